@@ -3,7 +3,7 @@
 from urllib.parse import quote, urlencode
 
 from django.contrib.auth.decorators import login_not_required
-from django.core.paginator import Paginator
+from django.core.paginator import Page, Paginator
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.utils.translation import gettext as _
@@ -17,6 +17,7 @@ from members.directory.reasons import Reason, in_both_languages, reasons
 from members.models import Member
 from news.document_list import readable_documents
 from news.models import Post
+from news.models.post import PostQuerySet
 from news.text import as_html
 
 FOUND_SHOWN = 9
@@ -33,31 +34,29 @@ def search(request: HttpRequest) -> HttpResponse:
     q, too_long = searched(request.GET.get("q", ""))
     typed = query_words(q)
     members = Member.objects.public()
-    posts = Post.objects.visible_to(request.user)
-    documents = readable_documents(request.user).select_related("post")
+    posts = Post.objects.visible_to(request.user).defer("search_vector")
+    documents = readable_documents(request.user).prefetch_related("post")
     # The extra document tells whether there are more than the page shows.
     found_documents = list(documents.named(typed)[: DOCUMENTS_SHOWN + 1])
 
-    member_words = typed
-    post_words = typed
     # Spelling correction does not know the names of files, so words that find a document are left as they are.
-    if typed and not found_documents:
+    may_correct = bool(typed) and not found_documents
+    member_words = typed
+    if may_correct:
         member_words = members.corrected(typed)
-        # Spelling correction knows only the public posts. It would replace a word that only a members-only post has.
-        typed_words_match = request.user.is_authenticated and posts.search_words(typed).exists()
-        if not typed_words_match:
-            post_words = posts.corrected(typed)
-
     found_members = list(for_cards(members.search_words(member_words), is_search=True)[:FOUND_SHOWN])
-    page = Paginator(posts.search_words(post_words), FOUND_SHOWN).get_page(request.GET.get("page"))
-    found_posts = list(page)
 
-    # If the words as typed find members or posts, they are spelt correctly, so results for a correction are dropped.
-    if found_members and member_words == typed:
-        if post_words != typed:
-            found_posts = []
-    elif found_posts and post_words == typed:
-        found_members = []
+    # The posts are searched as typed first, because spelling correction does not know the words of members-only posts.
+    post_words = typed
+    page = _page_of(posts, typed, request.GET.get("page"))
+    # If the words as typed find members or posts, they are spelt correctly, so no results for a correction are shown.
+    if page.paginator.count:
+        if member_words != typed:
+            found_members = []
+    elif may_correct and not (found_members and member_words == typed):
+        post_words = posts.corrected(typed)
+        page = _page_of(posts, post_words, request.GET.get("page"))
+    found_posts = list(page)
 
     words = member_words if found_members else post_words
     did_you_mean = ""
@@ -88,6 +87,11 @@ def search(request: HttpRequest) -> HttpResponse:
             "did_you_mean": did_you_mean,
         },
     )
+
+
+def _page_of(posts: PostQuerySet, words: list[str], number: str | None) -> "Page[Post]":
+    """Return one page of the posts that have all the words."""
+    return Paginator(posts.search_words(words), FOUND_SHOWN).get_page(number)
 
 
 def _why_found(post: Post, words: list[str]) -> list[Reason]:

@@ -1,14 +1,16 @@
 """The cards that show members in the directory and in search results, each with the reason why it was found."""
 
 import re
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
+from dataclasses import dataclass
+from functools import cached_property
 from typing import NamedTuple
 
 from django.conf import settings
-from django.contrib.postgres.expressions import ArraySubquery
-from django.db.models import OuterRef, QuerySet
-from django.utils.html import format_html, format_html_join
-from django.utils.safestring import SafeString
+from django.db.models import QuerySet
+from django.utils.html import format_html
+from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import get_language, gettext
 
 from cluster_portal.base.text.bilingual import field_order
@@ -16,13 +18,37 @@ from cluster_portal.base.text.cleaning import bare, bare_words
 from cluster_portal.base.text.rendering import as_html
 from members.directory.highlight import WORD, Marker, former_name
 from members.directory.reasons import Reason, SearchedText, in_both_languages, reasons
-from members.directory.tags import shown_tags
+from members.directory.tags import english_names, shown_tags
 from members.models import Area, Member, Tag
 
 OFFERS_SHOWN = 4
 NEAREST_SHOWN = 6
-# Cards do not show these fields, and they are slow to load.
-NOT_ON_CARDS = ("search_vector", "phone", "contact_phone")
+# A card shows these fields of a member.
+SHOWN_FIELDS = (
+    "name",
+    "slug",
+    "logo",
+    "is_example",
+    "former_names",
+    "summary_lt",
+    "summary_en",
+    "offers",
+    "seeks",
+    "certifications",
+    "municipality__name_lt",
+    "municipality__name_en",
+)
+# The search also reads these, so a card may quote them.
+HIDDEN_FIELDS = (
+    "legal_name",
+    "company_code",
+    "vat_code",
+    "description_lt",
+    "description_en",
+    "website",
+    "municipality__county__name_lt",
+    "municipality__county__name_en",
+)
 # The place between letters and digits, where a search may or may not have a space: "ISO 9001" and "ISO9001".
 BEFORE_DIGITS = re.compile(r"(?<=[^\W\d])[ -]?(?=\d)")
 
@@ -30,7 +56,8 @@ BEFORE_DIGITS = re.compile(r"(?<=[^\W\d])[ -]?(?=\d)")
 _WordsByTag = dict[str, set[str]]
 
 
-class Card(NamedTuple):
+@dataclass
+class Card:
     """The data of one member's card, with what matches the search marked."""
 
     member: Member
@@ -55,13 +82,16 @@ class Chosen(NamedTuple):
 
 def for_cards(members: QuerySet[Member], *, is_search: bool) -> QuerySet[Member]:
     """Return the queryset set to load what the cards need, which after a search includes the texts that it read."""
-    members = members.defer(*NOT_ON_CARDS)
-    if not is_search:
-        return members.select_related("municipality").defer("description_lt", "description_en")
-    areas = Area.objects.filter(members=OuterRef("pk"))
-    return members.select_related("municipality__county").annotate(
-        interests_lt=ArraySubquery(areas.values("name_lt")), interests_en=ArraySubquery(areas.values("name_en"))
-    )
+    if is_search:
+        return members.select_related("municipality__county").only(*SHOWN_FIELDS, *HIDDEN_FIELDS)
+    return members.select_related("municipality").only(*SHOWN_FIELDS)
+
+
+def members_for_cards(keys: Iterable[int], *, is_search: bool) -> list[Member]:
+    """Return the active members with these primary keys, in the same order, loaded through `for_cards`."""
+    keys = list(keys)
+    members = for_cards(Member.objects.public(), is_search=is_search).order_by().in_bulk(keys)
+    return [members[key] for key in keys if key in members]
 
 
 def cards(members: Iterable[Member], words: list[str], chosen: Chosen | None = None) -> list[Card]:
@@ -98,22 +128,25 @@ class _CardMaker:
 
     def __init__(self, members: list[Member], marker: Marker, chosen: Chosen) -> None:
         """Load the names of the members' tags, and find out which words of the search lead to each tag."""
+        self.members = members
         self.marker = marker
         self.chosen = chosen
         self.example = gettext("example")
         names = {name for member in members for name in (*member.offers, *member.seeks)}
-        self.known: dict[str, Tag] = {}
-        # The tags are loaded only for their English names, which a search matches and English pages show.
-        if marker.words or get_language() != settings.LANGUAGE_CODE:
-            self.known = Tag.meant_by(names)
-        self.shown = {tag.value: tag for tag in shown_tags(names, self.known)}
-        self.findings = Tag.found_by(marker.words, names)
+        self.english: dict[str, str] = {}
+        # A search matches the English names, and English pages show them.
+        if names and (marker.words or get_language() != settings.LANGUAGE_CODE):
+            self.english = english_names()
+        self.shown = {tag.value: tag for tag in shown_tags(names, self.english)}
         # For each tag, these are the words of the search that find it as a need, which only its own names do.
         self.need_words = {name: marker.words_in(self.shown[name].name) for name in names}
+        # A tag that shows all the words needs no explanation.
+        unexplained = [name for name in names if self.need_words[name] != set(marker.words)]
+        self.findings = Tag.found_by(marker.words, unexplained)
         # Two letters also find the beginning of an offer in the other language, which the vocabulary does not tell.
         begun = Marker(word for word in marker.words if len(word) == 2)
-        for name, tag in self.known.items():
-            self.need_words[name] |= begun.words_in(f"{name} {tag.name_en}")
+        for name in names:
+            self.need_words[name] |= begun.words_in(f"{name} {self.english.get(name, '')}")
         # As an offer, it is also found by the words of all that it covers.
         self.offer_words = {name: set(words) for name, words in self.need_words.items()}
         for name, findings in self.findings.items():
@@ -133,10 +166,10 @@ class _CardMaker:
         needs = [name for name in member.seeks if name in found_needs or name in self.chosen.seeks]
 
         excerpts = []
-        if with_reasons:
+        if with_reasons and self.marker.words:
             shown = self._words_outside_tags(member) | self.marker.words_in(f"{former} {place}")
             shown.update(*found_offers.values(), *found_needs.values())
-            excerpts = reasons(self.marker, shown, _hidden_texts(member))
+            excerpts = reasons(self.marker, shown, self._hidden_texts(member))
         return Card(
             member=member,
             name=self._mark_compound(member.name, self._words_for_whole_name(member)),
@@ -204,8 +237,12 @@ class _CardMaker:
             return tag.html
         html = tag._replace(name=self._mark_compound(tag.name, words)).html
         lacking = words - self.marker.words_in(tag.name)
+        if not lacking:
+            return html
         _own_field, other_field = field_order("name")
-        other_name = getattr(self.known.get(name), other_field, "")
+        other_name = name
+        if other_field == "name_en":
+            other_name = self.english.get(name, "")
         if self.marker.words_in(other_name) & lacking:
             return format_html('{} (<span lang="{}">{}</span>)', html, other_field.removeprefix("name_"), other_name)
         if terms := self._unseen_terms(name, lacking):
@@ -223,6 +260,31 @@ class _CardMaker:
                 terms.append(finding.term)
         return list(dict.fromkeys(terms))
 
+    def _hidden_texts(self, member: Member) -> Iterator[SearchedText]:
+        """Yield the texts that the search reads (`member_lay_out` in SQL) and a card hides, the clearest first."""
+        yield SearchedText(gettext("Legal name"), member.legal_name)
+        yield SearchedText(gettext("Company code"), member.company_code)
+        yield SearchedText(gettext("VAT code"), member.vat_code)
+        if member.municipality:
+            yield from in_both_languages(gettext("Municipality"), member.municipality, "name")
+            yield from in_both_languages(gettext("County"), member.municipality.county, "name")
+        yield from in_both_languages(gettext("Description"), member, "description", as_html)
+        yield from in_both_languages(gettext("Description"), member, "summary")
+        for field in field_order("name"):
+            for area in self._areas[member.pk]:
+                language = field.removeprefix("name_")
+                yield SearchedText(gettext("Interests in the cluster"), getattr(area, field), language)
+        yield SearchedText(gettext("Website"), member.website)
+
+    @cached_property
+    def _areas(self) -> dict[int, list[Area]]:
+        """Return the areas of the page's members by their primary keys. Few searches need this query."""
+        areas = defaultdict(list)
+        links = Member.areas.through.objects.filter(member__in=self.members).select_related("area").order_by("area")
+        for link in links:
+            areas[link.member_id].append(link.area)
+        return areas
+
 
 def _best(tags: _WordsByTag) -> _WordsByTag:
     """Return the tags that the most words of the search find, and any that add a word which those lack."""
@@ -236,20 +298,4 @@ def _best(tags: _WordsByTag) -> _WordsByTag:
 
 def _listed(items: Iterable[SafeString]) -> SafeString:
     """Return pieces of HTML separated by commas."""
-    return format_html_join(", ", "{}", ((item,) for item in items))
-
-
-def _hidden_texts(member: Member) -> Iterator[SearchedText]:
-    """Yield the texts that the search reads (`member_lay_out` in SQL) and a card does not show, the clearest first."""
-    yield SearchedText(gettext("Legal name"), member.legal_name)
-    yield SearchedText(gettext("Company code"), member.company_code)
-    yield SearchedText(gettext("VAT code"), member.vat_code)
-    if member.municipality:
-        yield from in_both_languages(gettext("Municipality"), member.municipality, "name")
-        yield from in_both_languages(gettext("County"), member.municipality.county, "name")
-    yield from in_both_languages(gettext("Description"), member, "description", as_html)
-    yield from in_both_languages(gettext("Description"), member, "summary")
-    for field in field_order("interests"):
-        for name in getattr(member, field):
-            yield SearchedText(gettext("Interests in the cluster"), name, field.removeprefix("interests_"))
-    yield SearchedText(gettext("Website"), member.website)
+    return mark_safe(", ".join(items))

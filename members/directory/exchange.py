@@ -6,6 +6,7 @@ from itertools import chain
 from typing import NamedTuple
 
 from cluster_portal.country.lt.sorting import sort_key
+from cluster_portal.page_cache.parts import cached_part
 from members.directory.partners import Partner, list_url, write_url
 from members.directory.query import DirectoryQuery
 from members.directory.tags import ShownTag, join_html, shown_tags
@@ -28,8 +29,9 @@ def commonest(members: Iterable[list[str]], wanted: Iterable[list[str]] = ()) ->
     return sorted(counts, key=lambda tag: (-counts[tag], -wanted_counts[tag], sort_key(tag)))
 
 
-def has_needs_met(offered: set[str], sought: set[str], at_least: int) -> bool:
-    """Return whether the offers cover at least so many of the needs."""
+@cached_part
+def has_needs_met(offered: frozenset[str], sought: frozenset[str], at_least: int) -> bool:
+    """Return whether the offers of all members cover at least so many of their needs."""
     # The needs that are offered in the same words usually suffice, and they cost no query.
     if len(offered & sought) >= at_least:
         return True

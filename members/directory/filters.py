@@ -1,23 +1,18 @@
 """The directory's filter panel: which choices each filter offers, and their checkboxes."""
 
-from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections import Counter, defaultdict
 from functools import lru_cache
 from itertools import chain
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 from urllib.parse import quote
 
-from django.conf import settings
-from django.contrib.postgres.expressions import ArraySubquery
-from django.db.models import OuterRef
 from django.utils.html import format_html
 from django.utils.safestring import SafeString, mark_safe
-from django.utils.translation import get_language
 
 from cluster_portal.country.lt.sorting import sort_key
+from members.directory.facets import Facets
 from members.directory.query import TITLES, DirectoryQuery
 from members.directory.tags import ShownTag, shown_tags
-from members.models import Area, Tag
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -26,6 +21,8 @@ if TYPE_CHECKING:
 FILTERS = ("group", "offers", "seeks", "municipality", "kind", "area", "role")
 CHOICES_MAX = 30  # The most choices that a filter offers, apart from those that are already chosen.
 CHOICES_OPEN = 8  # The choices after these are folded away under "More choices".
+# Every page sorts the same few hundred labels.
+_sort_key = lru_cache(maxsize=4096)(sort_key)
 
 
 class Filter(NamedTuple):
@@ -90,18 +87,15 @@ def filters(wanted: DirectoryQuery) -> list[Filter]:
     that is already chosen is always listed, even if the other filters leave no member with it.
     """
     counts_by_filter = members_by_choice(wanted)
-    tags = {}
-    if get_language() != settings.LANGUAGE_CODE:
-        tags = wanted.chosen_tags | Tag.meant_by({*counts_by_filter["offers"], *counts_by_filter["seeks"]})
     shown = []
     for name in FILTERS:
         counts = counts_by_filter[name]
         chosen = getattr(wanted, name)
-        choices = labelled_values(wanted, name, [value for value in counts if value], tags)
-        choices.sort(key=lambda choice: (-counts[choice.value], sort_key(choice.name)))
+        choices = labelled_values(wanted, name, [value for value in counts if value])
+        choices.sort(key=lambda choice: (-counts[choice.value], _sort_key(choice.name)))
         choices = choices[:CHOICES_MAX]
         listed = {choice.value for choice in choices}
-        choices += labelled_values(wanted, name, [value for value in chosen if value not in listed], tags)
+        choices += labelled_values(wanted, name, [value for value in chosen if value not in listed])
         if len(choices) > 1 or chosen:
             shown.append(Filter(name=name, title=TITLES[name], choices=choices, chosen=chosen, counts=counts))
     return shown
@@ -113,25 +107,16 @@ def members_by_choice(wanted: DirectoryQuery) -> dict[str, Counter[str]]:
     Each filter's counts apply the search and the other filters of `wanted`, but not that filter itself. Members without
     a municipality are counted under "".
     """
-    # One query loads every member that the search finds, with a boolean column for each filter that is set.
-    passes = {f"passes_{facet}": condition for facet, condition in wanted.conditions.items()}
-    areas = ArraySubquery(Area.objects.filter(members=OuterRef("pk")).values("slug"))
-    members = wanted.found.order_by().annotate(area=areas, **passes)
-    all_rows = list(members.values("area", "kind", "is_founder", "municipality", "offers", "seeks", *passes))
-
     counts = {}
     for name in FILTERS:
-        own_facet = name
+        own_condition = name
         if name == "municipality":
-            own_facet = "place"
-        rows = all_rows
-        for facet in wanted.conditions:
-            if facet != own_facet:
-                rows = [row for row in rows if row[f"passes_{facet}"]]
+            own_condition = "place"
+        members = wanted.facets_of_found(ignoring=own_condition)
         if name == "group":
-            counts[name] = members_by_group(wanted, [row["offers"] for row in rows])
+            counts[name] = members_by_group(wanted, [member.offers for member in members])
         else:
-            counts[name] = count_values(name, rows)
+            counts[name] = count_values(name, members)
     # Within a group, only its own offers narrow the list down.
     if wanted.group:
         listed = wanted.offers_in_groups.union(wanted.offers)
@@ -141,35 +126,32 @@ def members_by_choice(wanted: DirectoryQuery) -> dict[str, Counter[str]]:
 
 def members_by_group(wanted: DirectoryQuery, offered: list[list[str]]) -> Counter[str]:
     """Count the members in each group, by its slug. `offered` has each member's offers. Empty groups are left out."""
+    members_offering: dict[str, list[int]] = defaultdict(list)
+    for position, offers in enumerate(offered):
+        for name in offers:
+            members_offering[name].append(position)
     counts: Counter[str] = Counter()
     for slug, group in wanted.groups.items():
-        in_group = set(group.offers)
-        if count := sum(not in_group.isdisjoint(offers) for offers in offered):
-            counts[slug] = count
+        if members := {position for name in group.offers for position in members_offering[name]}:
+            counts[slug] = len(members)
     return counts
 
 
-def count_values(name: str, rows: Sequence[Mapping[str, Any]]) -> Counter[str]:
-    """Count how many members have each value of the directory filter `name`, such as "kind" or "offers".
-
-    Each of `rows` is a dictionary of one member's fields.
-    """
+def count_values(name: str, members: list[Facets]) -> Counter[str]:
+    """Count how many members have each value of the directory filter `name`, such as "kind" or "offers"."""
     if name == "role":
-        return Counter("founder" if row["is_founder"] else "member" for row in rows)
+        return Counter("founder" if member.is_founder else "member" for member in members)
     if name in ("kind", "municipality"):
-        return Counter(row[name] or "" for row in rows)
+        return Counter(getattr(member, name) or "" for member in members)
     # A member has a list of offers, of needs and of areas.
-    return Counter(chain.from_iterable(row[name] for row in rows))
+    return Counter(chain.from_iterable(getattr(member, name) for member in members))
 
 
-def labelled_values(wanted: DirectoryQuery, name: str, values: list[str], tags: dict[str, Tag]) -> list[ShownTag]:
-    """Return a `ShownTag` (value and translated label) for each of `values` of the directory filter `name`.
-
-    `tags` has the tags among the values, by their Lithuanian names.
-    """
-    if name in ("offers", "seeks"):
-        return shown_tags(values, tags)
+def labelled_values(wanted: DirectoryQuery, name: str, values: list[str]) -> list[ShownTag]:
+    """Return a `ShownTag` (value and translated label) for each of `values` of the directory filter `name`."""
     if not values:
         return []
+    if name in ("offers", "seeks"):
+        return shown_tags(values, wanted.translated_tags)
     labels = wanted.labels(name)
     return [ShownTag(value=value, name=str(labels[value])) for value in values]

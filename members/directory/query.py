@@ -6,16 +6,18 @@ from functools import cached_property
 from typing import Any
 from urllib.parse import urlencode
 
+from django.conf import settings
 from django.db.models import F, Q
 from django.http import QueryDict
+from django.utils.translation import get_language, gettext_lazy
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
-from cluster_portal.base.text.bilingual import field_order
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.country.lt.places import Places
 from cluster_portal.country.lt.search import query_words, searched, shared_root, without_vague
-from members.models import Area, County, Kind, Member, Municipality, Tag, TagGroup
+from members.directory.facets import Facets, facets_of_members, groups_by_slug, stored_labels
+from members.directory.tags import english_names
+from members.models import Kind, Member, Municipality, Tag, TagGroup
 from members.models.member import MemberQuerySet
 from members.models.organisation import TAG_LENGTH
 
@@ -50,12 +52,6 @@ CHOICES: dict[str, dict[str, Any]] = {
         "joined": gettext_lazy("Newest first"),
     },
     "view": {"": gettext_lazy("List"), "map": gettext_lazy("Map"), "matches": gettext_lazy("Offers and needs")},
-}
-# The parameters whose choices are in the database, each with its model and the field that has the value.
-IN_DATABASE: dict[str, tuple[type[Area] | type[County] | type[Municipality], str]] = {
-    "area": (Area, "slug"),
-    "county": (County, "code"),
-    "municipality": (Municipality, "code"),
 }
 
 
@@ -112,11 +108,11 @@ class DirectoryQuery:
             self.found = self.found.search_words(self.words)
 
         # Search results are ordered by relevance unless another order is requested.
-        self.members = self.found.filter(*self.conditions.values())
         if self.sort == "joined":
-            self.members = self.members.order_by(F("joined_on").desc(nulls_last=True), "sort_key", "pk")
-        elif self.sort or not self.q:
-            self.members = self.members.order_by("sort_key", "pk")
+            self.found = self.found.order_by(F("joined_on").desc(nulls_last=True), "sort_key", "pk")
+        elif self.sort:
+            self.found = self.found.order_by("sort_key", "pk")
+        self.members = self.found.filter(*self.conditions.values())
 
     def clean_parameters(self) -> None:
         """Normalise the filter, sort and view parameters in place. Drop unknown values and report them in `errors`.
@@ -126,7 +122,6 @@ class DirectoryQuery:
         """
         typed = {name: distinct_values(getattr(self, name)) for name in self.LISTS}
         tags = Tag.meant_by([*typed["offers"], *typed["seeks"]])
-        self.chosen_tags = {tag.name_lt: tag for tag in tags.values()}
         for name, values in typed.items():
             if name in ("offers", "seeks"):
                 # A word that names no tag is not an error. It just finds nobody.
@@ -157,15 +152,46 @@ class DirectoryQuery:
         if name == "group":
             return {slug: group.name for slug, group in self.groups.items()}
         if name not in self.choices:
-            model, key = IN_DATABASE[name]
-            rows = model.objects.order_by().values_list(key, *field_order("name"))
-            self.choices[name] = {value: label or other_language for value, label, other_language in rows}
+            self.choices[name] = stored_labels(name)
         return self.choices[name]
 
     @cached_property
     def groups(self) -> dict[str, TagGroup]:
         """Return all the groups of the vocabulary by their slugs, in their order, each with the offers in it."""
-        return {group.slug: group for group in TagGroup.objects.with_offers()}
+        return groups_by_slug()
+
+    @cached_property
+    def facets(self) -> dict[int, Facets]:
+        """Return the facets of every active member, whether or not it is found, by its primary key."""
+        return facets_of_members()
+
+    @cached_property
+    def translated_tags(self) -> dict[str, str]:
+        """Return the English names of tags for `shown_tags`. A Lithuanian page needs none."""
+        if get_language() == settings.LANGUAGE_CODE:
+            return {}
+        return english_names()
+
+    @cached_property
+    def failed_filters(self) -> dict[int, list[str]]:
+        """Return the primary key of each member in `found`, in order, with the `conditions` that it does not meet.
+
+        The count, the page and the filters' counts all come from this, so the database searches only once.
+        """
+        passes = {f"passes_{name}": condition for name, condition in self.conditions.items()}
+        failed = {}
+        for key, *passed in self.found.annotate(**passes).values_list("pk", *passes):
+            failed[key] = [name for name, is_passed in zip(self.conditions, passed, strict=True) if not is_passed]
+        return failed
+
+    def member_keys(self, ignoring: str = "") -> list[int]:
+        """Return the primary keys of `members`, in order. `ignoring` names one of the `conditions` to leave out."""
+        return [key for key, failed in self.failed_filters.items() if not failed or failed == [ignoring]]
+
+    def facets_of_found(self, ignoring: str = "") -> list[Facets]:
+        """Return the facets of the members that `member_keys` gives."""
+        # A member that was admitted a moment ago may be missing from the cached facets.
+        return [self.facets[key] for key in self.member_keys(ignoring) if key in self.facets]
 
     @property
     def offers_in_groups(self) -> set[str]:

@@ -41,13 +41,13 @@ def in_both_languages(
 def reasons(marker: Marker, shown: set[str], sources: Iterable[SearchedText]) -> list[Reason]:
     """Return an excerpt for each word of the search that is not among those `shown`, from the first source with it."""
     lacking = [word for word in marker.words if word not in shown]
+    if not lacking:
+        return []
     found = []
     for source in sources:
-        if not lacking:
-            break
-        finder = Marker(lacking, by_roots=marker.by_roots)
-        if not finder.words_in(source.text):
+        if marker.words_in(source.text).isdisjoint(lacking):
             continue
+        finder = Marker(lacking, by_roots=marker.by_roots)
         text = _readable(source, finder)
         while finder.words_in(text):
             excerpt = finder.excerpt(text)
@@ -55,6 +55,9 @@ def reasons(marker: Marker, shown: set[str], sources: Iterable[SearchedText]) ->
             explained = finder.words_in(excerpt)
             lacking = [word for word in lacking if word not in explained]
             finder = Marker(lacking, by_roots=marker.by_roots)
+        # The next source may need a query.
+        if not lacking:
+            break
     return found
 
 

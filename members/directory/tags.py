@@ -8,6 +8,7 @@ from django.utils.html import conditional_escape, format_html
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import get_language
 
+from cluster_portal.page_cache.parts import cached_part
 from members.models import Tag
 
 
@@ -29,21 +30,26 @@ class ShownTag(NamedTuple):
         return conditional_escape(self.name)
 
 
-def shown_tags(names: Iterable[str], known: dict[str, Tag] | None = None) -> list[ShownTag]:
+@cached_part
+def english_names() -> dict[str, str]:
+    """Return the English name of every tag, which may be empty, by its Lithuanian name."""
+    return dict(Tag.objects.order_by().values_list("name_lt", "name_en"))
+
+
+def shown_tags(names: Iterable[str], english: dict[str, str] | None = None) -> list[ShownTag]:
     """Translate Lithuanian tag names into the active language, keeping their order.
 
-    Pass the result of `Tag.meant_by` as `known` to save a query. Lithuanian pages need no query.
+    To save a query, pass `english_names()` as `english`, which knows no aliases. Lithuanian pages need no query.
     """
     names = list(names)
     if get_language() == settings.LANGUAGE_CODE:
         return [ShownTag(name, name) for name in names]
-    if known is None:
-        known = Tag.meant_by(names)
+    if english is None:
+        english = {name: tag.name_en for name, tag in Tag.meant_by(names).items()}
     tags = []
     for name in names:
-        tag = known.get(name)
-        if tag and tag.name_en:
-            tags.append(ShownTag(value=name, name=tag.name_en))
+        if english.get(name):
+            tags.append(ShownTag(value=name, name=english[name]))
         else:
             tags.append(ShownTag(value=name, name=name, language=settings.LANGUAGE_CODE))
     return tags

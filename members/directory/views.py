@@ -6,7 +6,6 @@ from typing import Any, NamedTuple, cast
 
 from django.contrib.auth.decorators import login_not_required
 from django.core.paginator import Paginator
-from django.db.models import QuerySet
 from django.http import FileResponse, HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import render
 from django.template.loader import render_to_string
@@ -22,7 +21,7 @@ from cluster_portal.country.lt import outlines
 from cluster_portal.page_cache.pages import has_cacheable_url, public_page
 from cluster_portal.page_cache.parts import cached_part
 from members.directory.api import json_file
-from members.directory.cards import Chosen, cards, for_cards, nearest_cards
+from members.directory.cards import Chosen, cards, for_cards, members_for_cards, nearest_cards
 from members.directory.exchange import OFFERS_SHOWN, Match, commonest, has_needs_met, matches
 from members.directory.export import csv_file, member_rows
 from members.directory.filters import FILTERS, filters, labelled_values, members_by_choice, members_by_group
@@ -42,14 +41,6 @@ class ChoiceLink(NamedTuple):
     label: str
     url: str
     is_current: bool
-
-
-class Exchange(NamedTuple):
-    """The offers and the needs of each active member, and whether enough of them meet for the table to be linked."""
-
-    offered: list[list[str]]
-    sought: list[list[str]]
-    has_matches: bool
 
 
 @login_not_required
@@ -73,26 +64,19 @@ def _cached_listing(query_string: str) -> SafeString:
     return _listing(QueryDict(query_string))
 
 
-@cached_part
-def _exchange() -> Exchange:
-    """Return what all active members offer and seek, which does not depend on the search or the filters."""
-    tag_lists = list(Member.objects.public().order_by().values_list("offers", "seeks"))
-    offered = [offers for offers, _seeks in tag_lists]
-    sought = [seeks for _offers, seeks in tag_lists]
-    return Exchange(offered, sought, has_needs_met(set(chain(*offered)), set(chain(*sought)), MATCHES_NEEDED))
-
-
 def _listing(parameters: QueryDict) -> SafeString:
     """Render the directory's search form, filters and results, which are the same for every visitor."""
-    offered, sought, has_matches = _exchange()
-    is_large = len(offered) > FEW
-
     wanted = DirectoryQuery.read(parameters)
-    rows: list[Match] | QuerySet[Member]
+    offered = [member.offers for member in wanted.facets.values()]
+    sought = [member.seeks for member in wanted.facets.values()]
+    is_large = len(wanted.facets) > FEW
+    has_matches = has_needs_met(frozenset(chain(*offered)), frozenset(chain(*sought)), MATCHES_NEEDED)
+
+    rows: list[Match] | list[int]
     if wanted.view == "matches":
         rows = matches(wanted)
     else:
-        rows = for_cards(wanted.members, is_search=bool(wanted.q))
+        rows = wanted.member_keys()
     page = Paginator(rows, PAGE_SIZE).get_page(parameters.get("page"))
     count = page.paginator.count
 
@@ -105,7 +89,8 @@ def _listing(parameters: QueryDict) -> SafeString:
         coordinator = Member.objects.public().filter(is_coordinator=True, takes_messages=True).first()
     elif not wanted.view:
         chosen = Chosen(offers=wanted.offers or wanted.offers_in_groups, seeks=wanted.seeks)
-        shown_cards = cards(cast(list[Member], list(page)), wanted.words, chosen)
+        members = members_for_cards(cast(list[int], list(page)), is_search=bool(wanted.q))
+        shown_cards = cards(members, wanted.words, chosen)
 
     corrected = ""
     if count and wanted.words != wanted.typed_words:
@@ -152,7 +137,7 @@ def groups_with_members(wanted: DirectoryQuery, offered: list[list[str]]) -> lis
 def offers_within_groups(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
     """Return links to the most common offers in the chosen groups, leaving out those that all the members have."""
     in_groups = wanted.offers_in_groups
-    offered = [in_groups.intersection(offers) for offers in wanted.members.order_by().values_list("offers", flat=True)]
+    offered = [in_groups.intersection(member.offers) for member in wanted.facets_of_found()]
     of_all = in_groups.intersection(*offered)
     return offer_links(wanted, commonest(list(offers - of_all) for offers in offered))
 
@@ -191,7 +176,7 @@ def chips(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
     patterns = {"offers": _("offers: %(tag)s"), "seeks": _("looks for: %(tag)s")}
     result = []
     for name in wanted.LISTS:
-        for choice in labelled_values(wanted, name, getattr(wanted, name), wanted.chosen_tags):
+        for choice in labelled_values(wanted, name, getattr(wanted, name)):
             # Both the pattern and `choice.html` are escaped.
             label = mark_safe(escape(patterns.get(name, "%(tag)s")) % {"tag": choice.html})
             url = address("members:list") + wanted.query_string(without=(name, choice.value))

@@ -205,19 +205,27 @@ class Tag(models.Model):
             return {}
         own_field, _other_field = field_order("name")
         # The best term has the whole search in its names, or else the word. Among equals the broadest is the source.
+        # The steps are materialised, so that each word's query and each tag's own words are worked out only once.
         query = """
-            SELECT tag.name_lt, word, words_of(tag_words(ARRAY[tag.id], false)) @@ query, (
-                SELECT CASE %(field)s WHEN 'name_en' THEN term.name_en ELSE term.name_lt END
-                FROM members_tag AS term
-                    JOIN members_tagcoverage AS its ON its.tag_id = term.id,
-                    ts_filter(its.search_vector, '{b}') AS names
-                WHERE term.id = ANY (coverage.covers) AND term.group_id IS NOT NULL AND its.search_vector @@ query
-                ORDER BY names @@ whole DESC, names @@ query DESC, cardinality(its.covers), term.id LIMIT 1
+            WITH typed AS MATERIALIZED (
+                SELECT word, position, member_word_query(word) AS query
+                FROM unnest(%(words)s::text[]) WITH ORDINALITY AS typed (word, position)
+            ), found AS MATERIALIZED (
+                SELECT name_lt, covers, search_vector, words_of(tag_words(ARRAY[id], false)) AS own_words
+                FROM members_tag JOIN members_tagcoverage ON tag_id = id
+                WHERE name_lt = ANY (%(offers)s) AND search_vector @@ ANY (ARRAY(SELECT query FROM typed))
             )
-            FROM unnest(%(words)s::text[]) WITH ORDINALITY AS typed (word, position),
-                member_word_query(word) AS query, member_query(%(words)s::text[]) AS whole,
-                members_tag AS tag JOIN members_tagcoverage AS coverage ON coverage.tag_id = tag.id
-            WHERE tag.name_lt = ANY (%(offers)s) AND coverage.search_vector @@ query ORDER BY typed.position
+            SELECT found.name_lt, word, own_words @@ query, (
+                SELECT CASE %(field)s WHEN 'name_en' THEN term.name_en ELSE term.name_lt END
+                FROM members_tagcoverage AS its
+                    JOIN members_tag AS term ON term.id = its.tag_id,
+                    ts_filter(its.search_vector, '{b}') AS names
+                WHERE its.tag_id = ANY (found.covers) AND term.group_id IS NOT NULL AND its.search_vector @@ query
+                ORDER BY names @@ member_query(%(words)s::text[]) DESC, names @@ query DESC,
+                    cardinality(its.covers), term.id
+                LIMIT 1
+            )
+            FROM typed JOIN found ON found.search_vector @@ query ORDER BY typed.position
         """
         findings: dict[str, list[TagFinding]] = {}
         with connection.cursor() as cursor:

@@ -43,6 +43,10 @@ END $$;
 
 -- All the names of these tags as one text. Each name stays whole, because words that stand together rank higher.
 CREATE FUNCTION tag_words(tags bigint[], with_related boolean) RETURNS text LANGUAGE plpgsql STABLE
+-- A search calls it for many tags, and planning again for each takes longer than the work.
+SET plan_cache_mode = force_generic_plan
+SET enable_seqscan = off
+SET jit = off
 AS $$
 BEGIN
     RETURN (

@@ -3,6 +3,8 @@
 import re
 
 import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
 
 from members.models import Area, Member, Tag
 from news.models import Post
@@ -49,6 +51,16 @@ def test_a_card_shows_whichever_text_has_the_word(client):
         page = re.sub("</?span[^>]*>", "", markup(client.get("/en/members/", {"q": query})))
         assert shown in page, query
     assert 'class="reason"' not in markup(client.get("/en/members/?q=alfa+quick"))
+
+
+def test_the_directory_searches_once_and_reads_the_interests_of_all_cards_together(client):
+    for name in ("Alfa", "Beta"):
+        factories.member(name).areas.set(Area.objects.filter(slug="bendra-rinkodara"))
+    with CaptureQueriesContext(connection) as queries:
+        assert names(client, "marketing") == ["Alfa", "Beta"]
+    statements = [query["sql"] for query in queries]
+    assert sum('"members_member"."search_vector" @@' in sql for sql in statements) == 1
+    assert sum('FROM "members_member_areas"' in sql for sql in statements) == 1
 
 
 def test_the_site_search_shows_where_the_text_of_a_member_or_a_post_has_the_word(client):

@@ -11,6 +11,7 @@ import re
 import unicodedata
 from collections.abc import Callable
 from contextlib import suppress
+from itertools import filterfalse
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -85,7 +86,7 @@ def without_invisible(text: str) -> str:
 def bare(text: str) -> str:
     """Return the text in lower case and without diacritics, for comparing names and words."""
     letters = unicodedata.normalize("NFKD", text.lower())
-    return "".join(letter for letter in letters if not unicodedata.combining(letter))
+    return "".join(filterfalse(unicodedata.combining, letters))
 
 
 def bare_words(text: str) -> list[str]:

@@ -1,0 +1,51 @@
+"""What the directory's filters know of all members and groups. No search changes it, so it is cached."""
+
+from typing import NamedTuple
+
+from django.contrib.postgres.aggregates import ArrayAgg
+from django.db.models import Q
+
+from cluster_portal.base.text.bilingual import field_order
+from cluster_portal.page_cache.parts import cached_part
+from members.models import Area, County, Member, Municipality, TagGroup
+
+# The parameters whose choices are in the database, each with its model and the field that has the value.
+IN_DATABASE: dict[str, tuple[type[Area] | type[County] | type[Municipality], str]] = {
+    "area": (Area, "slug"),
+    "county": (County, "code"),
+    "municipality": (Municipality, "code"),
+}
+
+
+class Facets(NamedTuple):
+    """One member's values for the directory's filters."""
+
+    offers: list[str]
+    seeks: list[str]
+    area: list[str]
+    kind: str
+    is_founder: bool
+    municipality: str | None
+
+
+@cached_part
+def facets_of_members() -> dict[int, Facets]:
+    """Return the facets of every active member, by its primary key."""
+    slugs = ArrayAgg("areas__slug", filter=Q(areas__isnull=False), default=[])
+    members = Member.objects.public().order_by().annotate(slugs=slugs)
+    rows = members.values_list("pk", "offers", "seeks", "slugs", "kind", "is_founder", "municipality")
+    return {key: Facets(*values) for key, *values in rows}
+
+
+@cached_part
+def groups_by_slug() -> dict[str, TagGroup]:
+    """Return all the groups of the vocabulary in their order, each with the offers in it."""
+    return {group.slug: group for group in TagGroup.objects.with_offers()}
+
+
+@cached_part
+def stored_labels(name: str) -> dict[str, str]:
+    """Return `{value: label}` for the choices of the parameter `name`, which is a key of IN_DATABASE."""
+    model, key = IN_DATABASE[name]
+    rows = model.objects.order_by().values_list(key, *field_order("name"))
+    return {value: label or other_language for value, label, other_language in rows}
