@@ -31,7 +31,7 @@ from members.organisation.forms import ProfileForm, RecordForm
 from members.organisation.history import photo_revisions, revisions
 from members.organisation.logo import scale_logo
 from members.organisation.photo_forms import scale_photos
-from members.permissions import founder_of, is_owner, keeps_organisation, keeps_ownership, organisations_of, signed_in
+from members.permissions import founder_of, keeps_organisation, keeps_ownership, organisations_of, roles_of, signed_in
 
 View = Callable[[HttpRequest, Member], HttpResponse]
 # The form fields whose text `refused` shows again, so that the user does not lose it.
@@ -154,7 +154,7 @@ def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
         "untranslated": [form[name] for name, field in form.english_names.items() if not field.tag.name_en],
         "waiting": waiting,
         "departure": Departure.waiting_of(member),
-        "is_owner": is_owner(signed_in(request), member),
+        "is_owner": roles_of(request.user).owns(member),
         "to_confirm": member.needs_confirmation,
         "missing": [(part.advice, part.url) for part in parts if not part.is_present],
         "there": sum(part.is_present for part in parts),

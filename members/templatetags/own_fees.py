@@ -7,7 +7,7 @@ from django import template
 from cluster_portal.base.money import ZERO
 from members.fees.account import visible_fees
 from members.models import FeeSettings, Member, User
-from members.permissions import is_owner
+from members.permissions import roles_of
 
 register = template.Library()
 
@@ -15,7 +15,7 @@ register = template.Library()
 @register.filter
 def sees_fees_of(user: User, member: Member) -> bool:
     """Return whether the cluster charges fees, and the user may see those of this member."""
-    return FeeSettings.objects.exists() and is_owner(user, member)
+    return roles_of(user).owns(member) and FeeSettings.objects.exists()
 
 
 @register.filter

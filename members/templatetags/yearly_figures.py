@@ -5,7 +5,7 @@ from django import template
 from members.figures.totals import label_of, write_figure
 from members.figures.years import foremost_figures
 from members.models import Member, User, YearlyFigures
-from members.permissions import is_owner
+from members.permissions import roles_of
 
 register = template.Library()
 
@@ -13,10 +13,9 @@ register = template.Library()
 @register.simple_tag
 def own_figures(user: User, member: Member) -> YearlyFigures | None:
     """Return the member's open request or latest figures, but only to one of its main representatives."""
-    figures = foremost_figures(member)
-    if figures and is_owner(user, member):
-        return figures
-    return None
+    if not roles_of(user).owns(member):
+        return None
+    return foremost_figures(member)
 
 
 @register.inclusion_tag("admin/members/figures/card.html")

@@ -12,7 +12,9 @@ from django.utils import timezone
 from django.views.decorators.http import require_safe
 
 from cluster_portal.page_cache.pages import public_page
+from cluster_portal.page_cache.parts import cached_part
 from members.directory import schema_org
+from members.permissions import may_read_for_members
 from news.events.calendar import for_everybody
 from news.events.marks import marked_events
 from news.models import Post
@@ -39,7 +41,7 @@ def event_list(request: HttpRequest) -> HttpResponse:
     events = marked_events(page, request.user)
     calls = []
     if page.number == 1:
-        calls = [*posts.open_calls(), *posts.closed_calls()[:CLOSED_SHOWN]]
+        calls = _listed_calls(is_for_member=may_read_for_members(request.user))
     calendar_url = settings.SITE_URL + reverse("events:calendar")
     context = {
         "page_obj": page,
@@ -49,6 +51,13 @@ def event_list(request: HttpRequest) -> HttpResponse:
         "subscription": f"webcal://{calendar_url.partition('://')[2]}",
     }
     return render(request, "news/events/list.html", context)
+
+
+@cached_part
+def _listed_calls(*, is_for_member: bool) -> list[Post]:
+    """Return the open calls for partners, followed by the latest closed ones."""
+    posts = Post.objects.for_reader(is_for_member=is_for_member).for_tiles()
+    return [*posts.open_calls(), *posts.closed_calls()[:CLOSED_SHOWN]]
 
 
 @login_not_required

@@ -116,6 +116,7 @@ def test_parts_read_only_tables_that_are_watched(alfa, coordinator):
         "/nariai/?q=led",
         "/paieska/?q=led",
         "/nariams/",
+        "/renginiai/",
         "/naujienos/a/",
     ]
     visits = [(member, path) for path in paths] + [(logged_in(coordinator), "/admin/")]
