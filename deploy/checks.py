@@ -246,6 +246,5 @@ def explained(error: str, file: Path) -> str:
     cause = cause_of(error)
     if cause is None:
         return ""
-    return (
-        f"The details in {file} do not work, because {cause.found}: “{error}”. To mend it, {cause.advice(prefix='')}."
-    )
+    advice = cause.advice(prefix="")
+    return f"The details in {file} do not work, because {cause.found}: “{error}”. To mend it, {advice}."

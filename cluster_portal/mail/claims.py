@@ -7,6 +7,7 @@ import logging
 import time
 from collections.abc import Callable
 from datetime import timedelta
+from functools import cache
 from typing import TypeVar
 from uuid import UUID, uuid4
 
@@ -16,7 +17,7 @@ from django.db.models import Exists, F, Max, OuterRef, Q, QuerySet
 from django.db.models.functions import Now
 
 from cluster_portal.mail.conversation import DATA_TIMEOUT
-from cluster_portal.mail.models import MailFile, OutgoingMail, Pace, Stoppage
+from cluster_portal.mail.models import Content, OutgoingMail, Pace, Stoppage
 from cluster_portal.mail.pace import RUN_SECONDS, latest_possible_slot
 
 logger = logging.getLogger(__name__)
@@ -63,10 +64,11 @@ def others_at_work() -> bool:
     return claimed.exists() or bool(settings.MAIL_RATE and paced.exists())
 
 
-def claim(urgent: bool | None = None) -> OutgoingMail | None:
+def claim(urgent: bool | None = None, save_first: Callable[[], None] | None = None) -> OutgoingMail | None:
     """Mark the next due email as `sending` and return it, or return None if none is due.
 
     Urgent emails come first. With `urgent=True` only they are considered, and with `urgent=False` only the others.
+    `save_first` is called in the claim's transaction, and again if that has to be retried.
     """
     claim_id = uuid4()
 
@@ -76,24 +78,22 @@ def claim(urgent: bool | None = None) -> OutgoingMail | None:
             claimed = OutgoingMail.objects.select_related("content").filter(status=Status.SENDING, claim=claim_id)
             if mail := claimed.first():
                 return mail
-        return claim_first_due(claim_id, urgent)
+        return claim_first_due(claim_id, urgent, save_first)
 
     return retry_on_disconnect(claim_once)
 
 
 @transaction.atomic
-def claim_first_due(claim_id: UUID, urgent: bool | None) -> OutgoingMail | None:
+def claim_first_due(
+    claim_id: UUID, urgent: bool | None, save_first: Callable[[], None] | None = None
+) -> OutgoingMail | None:
     """Mark the first due email that no other worker has locked as `sending`, and return it or None.
 
-    `claim_id` is stored on the row to identify this attempt. With `urgent=True` only urgent emails are considered, with
-    False only the others, and with None all, the urgent ones first.
+    `claim_id` is stored on the row to identify this attempt. `claim` explains the other arguments.
     """
-    waiting = due()
-    if urgent is not None:
-        waiting = waiting.filter(urgent=urgent)
-    waiting = waiting.select_related("content").order_by("-urgent", "due_at", "pk")
-    has_files = Exists(MailFile.objects.filter(contents=OuterRef("content")))
-    mail = waiting.annotate(has_files=has_files).select_for_update(skip_locked=True, of=("self",)).first()
+    if save_first:
+        save_first()
+    mail = _claimable(urgent).first()
     if mail:
         if mail.has_files:
             # Without this, the trigger of `sql/files.sql` refuses the claim.
@@ -109,6 +109,20 @@ def claim_first_due(claim_id: UUID, urgent: bool | None) -> OutgoingMail | None:
             status=mail.status, claim=claim_id, attempts=mail.attempts, claimed_at=Now()
         )
     return mail
+
+
+@cache
+def _claimable(urgent: bool | None) -> QuerySet:
+    """Return the query that locks due emails in their order. It is built once, as that takes as long as running it.
+
+    Callers must derive another queryset from it, for example with `first()`, so that no rows are cached in it.
+    """
+    waiting = due()
+    if urgent is not None:
+        waiting = waiting.filter(urgent=urgent)
+    waiting = waiting.select_related("content").order_by("-urgent", "due_at", "pk")
+    has_files = Exists(Content.files.through.objects.filter(content=OuterRef("content")))
+    return waiting.annotate(has_files=has_files).select_for_update(skip_locked=True, of=("self",))
 
 
 def retry_on_disconnect(work: Callable[[bool], Result]) -> Result:

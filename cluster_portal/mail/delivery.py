@@ -5,8 +5,8 @@ that point, nobody can know whether the server accepted it. After `claims.LEASE`
 coordinator sees it, and it is never retried automatically. The same applies if the SMTP session breaks after the
 message data began. If the session breaks earlier, the email is simply retried.
 
-Emails are claimed one at a time, and each result is recorded before the next claim. So killing a worker leaves at most
-one email per connection in doubt.
+Emails are claimed one at a time, and each result is recorded before or together with the next claim. So killing a
+worker leaves at most one email per connection in doubt.
 """
 
 import logging
@@ -15,12 +15,13 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import timedelta
+from functools import cache
 from math import inf
 from typing import Any
 
 from django.conf import settings
 from django.db import InterfaceError, OperationalError, connection, transaction
-from django.db.models import Case, Value, When
+from django.db.models import Case, QuerySet, Value, When
 from django.db.models.functions import Now
 from django.utils.translation import gettext as _
 
@@ -58,6 +59,8 @@ MAX_URGENT_IN_A_ROW = 4
 MAX_HELD_BACK = 3
 # A held-back email waits longer than the pause of an outage, so that other emails are tried first.
 HOLD_BACK_DELAY = 1.5 * LONGEST_STOP
+# A second worker helps while more emails than this are due.
+BACKLOG = 50
 
 
 @dataclass
@@ -79,11 +82,21 @@ def can_send() -> bool:
     return bool(settings.EMAIL_URL or settings.DEMO)
 
 
-def deliver_due() -> int:
+def needs_help() -> bool:
+    """Return whether so many emails are due that a second worker should send some over a connection of its own.
+
+    That would gain nothing under MAIL_RATE. During an outage, the server is tried with one connection only.
+    """
+    if not settings.EMAIL_URL or settings.MAIL_RATE:
+        return False
+    return due().order_by()[BACKLOG:].exists() and not Stoppage.objects.exists()
+
+
+def deliver_due(*, is_helper: bool = False) -> int:
     """Send due emails over one connection for up to `RUN_SECONDS`, and return how many were sent.
 
     Any number of workers may call this at once. Without EMAIL_URL the emails stay queued, except that a demo marks them
-    as sent and shows them at /demo/mail/.
+    as sent and shows them at /demo/mail/. `DeliveryRun` explains `is_helper`.
     """
     mark_abandoned()
     if not can_send():
@@ -92,32 +105,33 @@ def deliver_due() -> int:
         # Load the sender's details once for the whole run.
         identity()
         smtp = EmailBackend() if settings.EMAIL_URL else None
-        return DeliveryRun(smtp).run()
+        return DeliveryRun(smtp, is_helper=is_helper).run()
 
 
 class DeliveryRun:
     """One worker's pass through the outbox, over one SMTP connection and for at most `RUN_SECONDS`.
 
     If `smtp` is None, as in a demo, emails are marked as sent without being sent. A secondary run sends only urgent
-    emails, over a second connection, while the main run waits for a slow reply.
+    emails, over a second connection, while the main run waits for a slow reply. A helper's run sends a backlog beside
+    another worker. Neither reports an outage if it cannot connect, because a server may allow only one connection.
 
     When the server permanently rejects an email and does not blame its recipient, it may be rejecting all our emails.
     Such an email is "held back": it is postponed, and marked as failed only if the run does not end in an outage.
     """
 
-    def __init__(self, smtp: EmailBackend | None, *, is_secondary: bool = False) -> None:
-        """Prepare one worker's pass through the queued emails, which may last `RUN_SECONDS` from now.
-
-        If `smtp` is None, as in a demo, emails are marked as sent without being sent. With `is_secondary`, the run
-        sends only urgent emails, over a second connection, while the main run waits for a slow reply.
-        """
+    def __init__(self, smtp: EmailBackend | None, *, is_secondary: bool = False, is_helper: bool = False) -> None:
+        """Prepare one worker's pass through the queued emails, which may last `RUN_SECONDS` from now."""
         self.smtp = smtp
         self.deadline = time.monotonic() + RUN_SECONDS
         self.is_secondary = is_secondary
+        self.is_helper = is_helper
         self.second_connection_works = True
         self.held_back: list[Attempt] = []
         self.encoded_files = EncodedFiles()
         self.closed_addresses = closed_addresses()
+        self.bad_addresses = set(BadAddress.objects.values_list("address", flat=True))
+        self.sent = 0
+        self.unsaved: Attempt | None = None
         self.urgent_in_a_row = Pace.objects.values_list("urgent_in_a_row", flat=True).first() or 0
 
     def run(self) -> int:
@@ -126,30 +140,33 @@ class DeliveryRun:
         The run ends early if the server cannot be reached or rejects everything. The SMTP connection is closed at the
         end.
         """
-        sent = 0
         try:
             while time.monotonic() < self.deadline and self.ensure_connected():
                 mail = self.claim_next()
                 if mail is None:
                     break
                 attempt = self.try_to_send(mail)
-                if attempt.status == Status.SENT:
-                    sent += 1
-                    self.fail_held_back()
                 if attempt.refused is About.MAIL:
                     self.hold_back(attempt)
+                elif attempt.status == Status.SENT and not settings.MAIL_RATE:
+                    # The next claim follows at once and saves this too, so that an email costs only one commit.
+                    self.unsaved = attempt
                 else:
                     self.record(attempt)
+                if attempt.status == Status.SENT:
+                    self.note_success(mail)
                 if self.server_rejects_everything(attempt):
                     # A rejection on a second connection says nothing about the first one.
                     if not self.is_secondary:
                         self.report_outage(attempt.fields["error"], mail)
                     break
         finally:
+            if self.unsaved:
+                self.record(self.unsaved)
             self.fail_held_back()
             close(self.smtp)
             Pace.objects.update(urgent_in_a_row=self.urgent_in_a_row)
-        return sent
+        return self.sent
 
     def ensure_connected(self) -> bool:
         """Open the SMTP connection if an email is due, and return whether the run can continue.
@@ -163,8 +180,7 @@ class DeliveryRun:
         try:
             self.smtp.open()
         except (OSError, smtplib.SMTPException) as error:
-            # A server that is working may still refuse a second connection.
-            if not self.is_secondary:
+            if not (self.is_secondary or self.is_helper):
                 self.report_outage(reason(error))
             return False
         return True
@@ -235,7 +251,8 @@ class DeliveryRun:
         With `urgent=True` only urgent emails are considered, and with False only the others. The run's count of urgent
         emails in a row is updated.
         """
-        mail = claim(urgent)
+        mail = claim(urgent, self.save_unsaved)
+        self.unsaved = None
         if mail is None:
             return None
         if mail.urgent:
@@ -243,6 +260,11 @@ class DeliveryRun:
         else:
             self.urgent_in_a_row = 0
         return mail
+
+    def save_unsaved(self) -> None:
+        """Save the result of the previous email in the caller's transaction, unless it is saved already."""
+        if self.unsaved:
+            _save_attempt(self.unsaved)
 
     def try_to_send(self, mail: OutgoingMail) -> Attempt:
         """Send an email that this worker has reserved, and return the result, which is not saved yet.
@@ -253,6 +275,16 @@ class DeliveryRun:
         if mail.to.lower() in self.closed_addresses or _is_overtaken(mail):
             return Attempt(mail, Status.DISCARDED)
         return send(mail, self.smtp, self.send_urgent_meanwhile, self.encoded_files)
+
+    def note_success(self, mail: OutgoingMail) -> None:
+        """Count an email that was accepted, and draw the conclusions: the server works, and so does the address."""
+        self.sent += 1
+        self.fail_held_back()
+        if self.sent == 1:
+            retry_on_disconnect(lambda _is_retry: Stoppage.objects.all().delete())
+        address = mail.to.lower()
+        if address in self.bad_addresses:
+            retry_on_disconnect(lambda _is_retry: BadAddress.objects.filter(address=address).delete())
 
     def hold_back(self, attempt: Attempt) -> None:
         """Postpone a rejected email instead of failing it, because the fault may be the mail server's.
@@ -298,14 +330,16 @@ class DeliveryRun:
     def record(self, attempt: Attempt) -> None:
         """Save the result of an attempt to send an email, retrying if the database connection breaks."""
         retry_on_disconnect(lambda _is_retry: _save_attempt(attempt))
+        if attempt.refused is About.ADDRESS:
+            self.bad_addresses.add(attempt.mail.to.lower())
 
 
-@transaction.atomic
+@transaction.atomic(savepoint=False)
 def _save_attempt(attempt: Attempt) -> None:
     """Save the result of an attempt to send an email on that email's row.
 
-    A permanently rejected recipient is added to `BadAddress`. A success removes the recipient from there and ends any
-    recorded outage (`Stoppage`). A confidential body that is not needed any more is deleted.
+    A permanently rejected recipient is added to `BadAddress`. A confidential body that is not needed any more is
+    deleted.
 
     The result is saved even if the email was marked as `uncertain` meanwhile, because only this worker knows what
     happened.
@@ -323,12 +357,8 @@ def _save_attempt(attempt: Attempt) -> None:
     OutgoingMail.objects.filter(pk=mail.pk, claim=mail.claim, status__in=statuses).update(**fields)
     if wipes_content:
         Content.objects.filter(pk=required(mail.content_id), mails=None).delete()
-    address = mail.to.lower()
     if attempt.refused is About.ADDRESS:
-        BadAddress.objects.update_or_create(address=address, defaults={"answer": attempt.fields["error"]})
-    elif attempt.status == Status.SENT:
-        BadAddress.objects.filter(address=address).delete()
-        Stoppage.objects.all().delete()
+        BadAddress.objects.update_or_create(address=mail.to.lower(), defaults={"answer": attempt.fields["error"]})
 
 
 def _is_overtaken(mail: OutgoingMail) -> bool:
@@ -339,7 +369,13 @@ def _is_overtaken(mail: OutgoingMail) -> bool:
     """
     if not mail.series:
         return False
-    return retry_on_disconnect(lambda _is_retry: OutgoingMail.objects.filter(pk=mail.pk).overtaken().exists())
+    return retry_on_disconnect(lambda _is_retry: _overtaken().filter(pk=mail.pk).exists())
+
+
+@cache
+def _overtaken() -> QuerySet[OutgoingMail]:
+    """Return the query for superseded emails. It is built once, because that takes as long as running it."""
+    return OutgoingMail.objects.overtaken()
 
 
 def _should_wipe_content(attempt: Attempt) -> bool:

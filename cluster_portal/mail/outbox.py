@@ -293,14 +293,14 @@ def wake_up_after_commit() -> None:
         transaction.on_commit(wake_up, robust=True)
 
 
-def wake_up(after: timedelta = timedelta()) -> None:
+def wake_up(after: timedelta = timedelta(), task: str = "cluster_portal.mail.tasks.deliver") -> None:
     """Ask a Celery worker to deliver the outbox, optionally after a delay.
 
     If the broker is down, the error is only logged. The scheduled sweep delivers the emails later.
     """
     try:
         current_app.send_task(
-            "cluster_portal.mail.tasks.deliver",
+            task,
             countdown=after.total_seconds(),
             expires=3600,
             retry=False,

@@ -9,11 +9,19 @@ def deliver(sweep: bool = False) -> int:
 
     The task runs after emails are queued, and also periodically with `sweep=True`. If it sent some emails and more are
     due, it schedules itself again. A periodic run skips that if other workers were already sending, because it would
-    start a second chain of runs.
+    start a second chain of runs. Each run of a chain asks for one helper if there is a backlog.
     """
     joins_others = sweep and claims.others_at_work()
+    if not joins_others and delivery.needs_help():
+        outbox.wake_up(task=help_deliver.name)
     sent = delivery.deliver_due()
     # A run that sent nothing must end the chain, which would otherwise spin.
     if sent and not joins_others and claims.due().exists():
         outbox.wake_up(after=pace.interval())
     return sent
+
+
+@shared_task
+def help_deliver() -> int:
+    """Send due emails beside `deliver` for the length of one run, and return how many were sent."""
+    return delivery.deliver_due(is_helper=True)

@@ -6,52 +6,57 @@ from collections.abc import Iterator
 from pathlib import Path
 from statistics import median
 
+from cluster_portal.base.required import required
 from cluster_portal.local_services.folder import ROOT
 from cluster_portal.local_services.processes import Child, port_is_free, stop, wait_until
-from tests.benchmarks.bench import Bench, memory
+from tests.benchmarks.bench import Bench, Effort, memory
 from tests.benchmarks.figures import Figure
 from tests.processes import free_port
 
 MEMBERS = ("small",)
 WORKERS = 2
+# A round that takes seconds varies little, so a few are enough.
+LONG_ROUNDS = 3
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
     """Yield the delivery rate, connection count, memory growth and queueing times."""
-    effort = bench.effort
-    mails, many = effort.delivered
     with Mailroom(bench) as room:
-        rounds = [(room.reference(mails), room.deliver(mails)) for _round in range(effort.rounds)]
-        ours, theirs, connections = (
-            median(mails / seconds for _reference, (seconds, _connections) in rounds),
-            median(mails / seconds for seconds, _ours in rounds),
-            max(connections for _reference, (_seconds, connections) in rounds),
-        )
-        yield Figure(
-            f"{mails:,} announcements by two workers",
-            ours,
-            "mails/s",
-            "Django's send_messages over one connection",
-            theirs,
-            ratio_at_least=0.1,
-        )
-        yield Figure(
-            f"connections for {mails:,} mails", connections, "connections", at_most=max(mails / 50, 2 * WORKERS)
-        )
-        before = room.memory()
-        room.deliver(many)
-        yield Figure(
-            f"a worker's memory after {many:,} mails more",
-            room.memory(),
-            "MB",
-            "before them",
-            before,
-            ratio_at_most=1.1,
-        )
+        yield from delivering(room, bench.effort)
+        # Workers that deliver would take the processor from the queueing.
+        room.stop_servers()
+        yield from queueing(room, bench.effort)
+
+
+def delivering(room: "Mailroom", effort: Effort) -> Iterator[Figure]:
+    """Yield the delivery rate and the connection count, and how a worker's memory has grown over all those emails."""
+    mails, many = effort.delivered
+    before = room.memory()
+    rounds = [(room.reference(mails), room.deliver(mails)) for _round in range(min(effort.rounds, LONG_ROUNDS))]
+    yield Figure(
+        f"{mails:,} announcements by two workers",
+        median(mails / seconds for _reference, (seconds, _connections) in rounds),
+        "mails/s",
+        "Django's send_messages over one connection",
+        median(mails / seconds for seconds, _ours in rounds),
+        ratio_at_least=0.6,
+    )
+    connections = max(connections for _reference, (_seconds, connections) in rounds)
+    yield Figure(f"connections for {mails:,} mails", connections, "connections", at_most=max(mails / 50, 2 * WORKERS))
+    if (rest := many - mails * len(rounds)) > 0:
+        room.deliver(rest)
+    yield Figure(
+        f"a worker's memory after {many:,} mails more", room.memory(), "MB", "before them", before, ratio_at_most=1.1
+    )
+
+
+def queueing(room: "Mailroom", effort: Effort) -> Iterator[Figure]:
+    """Yield the time that it takes to queue an email, for each number of recipients."""
     for recipients in effort.queued:
-        measured = [
-            (room.work("queue", recipients), room.work("bulk_create", recipients)) for _round in range(effort.rounds)
-        ]
+        rounds = effort.rounds
+        if recipients > 1_000:
+            rounds = min(rounds, LONG_ROUNDS)
+        measured = [(room.work("queue", recipients), room.work("bulk_create", recipients)) for _round in range(rounds)]
         yield Figure(
             f"queueing {recipients:,} mails in a request",
             median(ours for ours, _theirs in measured),
@@ -63,7 +68,7 @@ def measure(bench: Bench) -> Iterator[Figure]:
 
 
 class Mailroom:
-    """A context manager that runs two Celery workers as in the Procfile and an SMTP server that accepts everything."""
+    """A context manager that runs two Celery workers as in the Procfile, an SMTP server and `mail_work`."""
 
     def __init__(self, bench: Bench) -> None:
         self.bench, self.port = bench, free_port()
@@ -72,6 +77,14 @@ class Mailroom:
         self.children: list[Child] = []
 
     def __enter__(self) -> "Mailroom":
+        self.django = subprocess.Popen(
+            [sys.executable, "-m", "tests.benchmarks.mail_work"],
+            cwd=ROOT,
+            env=self.environment,
+            stdin=subprocess.PIPE,
+            stdout=subprocess.PIPE,
+            text=True,
+        )
         self.start("mail-sink", "tests.benchmarks.mail_sink", str(self.port), str(self.counts))
         wait_until(lambda: not port_is_free(self.port), self.children, 120, "the mail server")
         for number in range(WORKERS):
@@ -91,24 +104,26 @@ class Mailroom:
         return self
 
     def __exit__(self, *exception: object) -> None:
+        self.stop_servers()
+        self.django.kill()
+        self.django.communicate()
+
+    def stop_servers(self) -> None:
+        """Stop the workers and the SMTP server."""
         stop(self.children, 15)
+        self.children.clear()
 
     def start(self, name: str, module: str, *arguments: str) -> None:
         command = [sys.executable, "-m", module, *arguments]
         self.children.append(Child(name, command, self.bench.services.logs, env=self.environment))
 
     def work(self, does: str, count: int) -> float:
-        """Run `mail_work` with the action `does` and return the number that it prints. Exit if it fails."""
-        ended = subprocess.run(
-            [sys.executable, "-m", "tests.benchmarks.mail_work", does, str(count)],
-            cwd=ROOT,
-            env=self.environment,
-            capture_output=True,
-            text=True,
-        )
-        if ended.returncode:
-            sys.exit(f"The mail could not be measured ({does}):\n{ended.stderr[-3000:]}")
-        return float(ended.stdout)
+        """Give `mail_work` the action `does` and return the number that it prints. Exit if it fails."""
+        print(does, count, file=self.django.stdin, flush=True)
+        answer = required(self.django.stdout).readline()
+        if not answer:
+            sys.exit(f"The mail could not be measured ({does}).")
+        return float(answer)
 
     def reference(self, count: int) -> float:
         """Return the seconds that Django's `send_messages` takes for `count` emails."""

@@ -1,6 +1,6 @@
-"""The parts of the email benchmark that run in Django: `python -m tests.benchmarks.mail_work DOES COUNT`.
+"""The parts of the email benchmark that run in Django: `python -m tests.benchmarks.mail_work`.
 
-DOES is one of:
+It reads lines of the form "DOES COUNT", and prints a number for each. DOES is one of:
 
 - `queue`: queue an announcement for COUNT recipients in one transaction, and print the milliseconds.
 - `bulk_create`: insert COUNT prepared email rows in one transaction, and print the milliseconds.
@@ -19,8 +19,8 @@ TIMEOUT = 600  # Delivery may take at most this many seconds.
 
 
 def main(does: str, count: int) -> None:
-    django.setup()
-    print({"queue": queue, "bulk_create": bulk_create, "deliver": deliver, "reference": reference}[does](count))
+    action = {"queue": queue, "bulk_create": bulk_create, "deliver": deliver, "reference": reference}[does]
+    print(action(count), flush=True)
 
 
 def announce(count: int, occasion: str) -> None:
@@ -46,14 +46,16 @@ def announce(count: int, occasion: str) -> None:
 
 def queue(count: int) -> float:
     """Return the milliseconds that queueing takes, including the commit and waking a worker."""
-    from django.db import connection, transaction
+    from django.db import transaction
 
-    connection.ensure_connection()
-    announce(2, f"warm-up:{time.time_ns()}")  # Load the templates and wording of both languages before timing starts.
+    from cluster_portal.mail.models import OutgoingMail
+
     began = time.perf_counter()
     with transaction.atomic():
         announce(count, str(time.time_ns()))
-    return (time.perf_counter() - began) * 1000
+    milliseconds = (time.perf_counter() - began) * 1000
+    OutgoingMail.objects.filter(status="queued").delete()
+    return milliseconds
 
 
 def bulk_create(count: int) -> float:
@@ -93,10 +95,13 @@ def deliver(count: int) -> float:
         began = timezone.now()
     mails = OutgoingMail.objects.filter(key__startswith=f"bench:{occasion}:")
     until = time.monotonic() + TIMEOUT
-    while mails.exclude(status="sent").exists():
+    # This query reads a small index, so that it takes little time from the workers.
+    while OutgoingMail.objects.filter(status__in=["queued", "sending"]).exists():
         if time.monotonic() > until:
             sys.exit(f"not all was sent in {TIMEOUT} s")
         time.sleep(0.2)
+    if mails.filter(status="sent").count() != count:
+        sys.exit("not all was sent")
     return (mails.aggregate(last=Max("sent_at"))["last"] - began).total_seconds()
 
 
@@ -126,4 +131,7 @@ def reference(count: int) -> float:
 
 
 if __name__ == "__main__":
-    main(sys.argv[1], int(sys.argv[2]))
+    django.setup()
+    for line in sys.stdin:
+        does, count = line.split()
+        main(does, int(count))

@@ -16,7 +16,7 @@ from django.utils import timezone
 from cluster_portal.base.required import required
 from cluster_portal.mail import claims, delivery, outbox, pace
 from cluster_portal.mail.conversation import About, DeliveryUnknown, Refusal
-from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace
+from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
 from cluster_portal.mail.stoppage import growing_pause
 from tests.mail.sink import queued, state
 from tests.processes import free_port
@@ -218,7 +218,7 @@ def test_many_emails_share_one_connection_and_one_content(sink, django_assert_ma
     content = Content.objects.create(text="Laba diena\n", html="<p>Laba diena</p>")
     for number in range(60):
         queued(f"g{number}@example.org", content=content)
-    with django_assert_max_num_queries(60 * 9 + 12):
+    with django_assert_max_num_queries(60 * 5 + 14):
         assert delivery.deliver_due() == 60
     assert sink.connections == 1
 
@@ -308,6 +308,24 @@ def test_whoever_sent_it_knows_best_even_after_the_lease(sink, monkeypatch, late
     monkeypatch.setattr(delivery, "converse", meanwhile)
     delivery.deliver_due()
     assert state(mail) == (status, 1)
+
+
+def test_a_sent_email_is_saved_before_the_next_one_leaves_and_even_if_the_next_claim_fails(sink, monkeypatch):
+    for number in range(3):
+        queued(f"g{number}@example.org")
+    statuses = OutgoingMail.objects.order_by("pk").values_list("status", flat=True)
+    seen = []
+
+    def meanwhile(smtp, one, waiting, files):
+        seen.append(list(statuses.all()))
+        if len(seen) == 2:
+            monkeypatch.setattr(claims, "_claimable", lambda urgent: 1 / 0)
+
+    monkeypatch.setattr(delivery, "converse", meanwhile)
+    with pytest.raises(ZeroDivisionError):
+        delivery.deliver_due()
+    assert seen == [["sending", "queued", "queued"], ["sent", "sending", "queued"]]
+    assert list(statuses) == ["sent", "sent", "queued"]
 
 
 def test_a_claim_whose_answer_the_database_could_not_give_is_taken_up(sink, monkeypatch):
@@ -402,3 +420,29 @@ def test_at_a_set_rate_one_run_follows_the_other_and_none_spins(sink, settings, 
     assert (tasks.deliver(), tasks.deliver(sweep=True), woken) == (0, 0, [10])  # The next send slot has not come yet.
     Pace.objects.update(next_at=timezone.now())
     assert (tasks.deliver(), woken) == (1, [10, 10])
+
+
+def test_a_backlog_gets_one_helper_unless_a_rate_is_set_or_the_server_takes_nothing(sink, settings, monkeypatch):
+    from cluster_portal.mail import tasks
+
+    asked = []
+    monkeypatch.setattr(outbox, "wake_up", lambda after=None, task=None: asked.append(task))
+    monkeypatch.setattr(delivery, "BACKLOG", 1)
+    queued()
+    assert not delivery.needs_help()
+    queued("kita@example.org")
+    settings.MAIL_RATE = 30
+    assert not delivery.needs_help()
+    settings.MAIL_RATE = 0
+    Stoppage.objects.create(answer="554 no")
+    assert not delivery.needs_help()
+    Stoppage.objects.all().delete()
+    assert (tasks.deliver(), asked) == (2, [tasks.help_deliver.name])
+
+
+def test_a_helper_that_cannot_connect_postpones_nothing(sink, settings):
+    from cluster_portal.mail import tasks
+
+    settings.EMAIL_PORT = free_port()
+    queued()
+    assert (tasks.help_deliver(), delivery.due().count(), Stoppage.objects.count()) == (0, 1, 0)
