@@ -63,7 +63,7 @@ def queueing(room: "Mailroom", effort: Effort) -> Iterator[Figure]:
             "ms",
             "Django's bulk_create of as many rows",
             median(theirs for _ours, theirs in measured),
-            ratio_at_most=3 if recipients == 1_000 else None,
+            ratio_at_most=2 if recipients == 1_000 else None,
         )
 
 
