@@ -1,4 +1,4 @@
-"""Who is listed in the contacts. Every page, search and count starts from `listed_people`."""
+"""Who is listed in the contacts. Every page, search and count starts from `_listed_roles`."""
 
 from collections import defaultdict
 from collections.abc import Iterable
@@ -10,7 +10,7 @@ from django.db.models.lookups import Contains
 from django.utils.translation import ngettext
 
 from cluster_portal.country.lt.search import bare, query_words, root
-from cluster_portal.country.lt.sorting import sort_key_expression
+from cluster_portal.country.lt.sorting import sort_key, sort_key_expression
 from members.models import Member, Representative, User
 from members.people.represented import members_of
 
@@ -57,9 +57,11 @@ def listed_people() -> QuerySet[User]:
     )
 
 
-def listed_people_of(member: Member) -> QuerySet[User]:
-    """Return the listed people who represent this member."""
-    return listed_people().filter(pk__in=_current_roles().filter(member=member).values("user"))
+def listed_people_of(member: Member) -> list[User]:
+    """Return the listed people who represent this member, by last name."""
+    people = {role.user for role in _listed_roles().filter(member=member).select_related("user")}
+    # They are few, and the SQL for the Lithuanian order takes longer to build than the rest of the member's page.
+    return sorted(people, key=lambda person: (sort_key(person.last_name), sort_key(person.first_name), person.pk))
 
 
 def search_people(query: str) -> QuerySet[User]:
