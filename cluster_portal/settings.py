@@ -198,8 +198,8 @@ CACHES = {
         "OPTIONS": {"MAX_ENTRIES": 100_000},
     },
 }
-# Public pages are cached until their content changes (see page_cache/). With DEBUG this is off by default, so that a
-# developer sees every edit of a template.
+# Public pages and shared parts of pages are cached until their content changes (see page_cache/). With DEBUG this is
+# off by default, so that a developer sees every edit of a template.
 PAGE_CACHE = env.bool("PAGE_CACHE", default=not DEBUG)
 
 # Celery

@@ -35,7 +35,7 @@ class ExchangeSection(NamedTuple):
     partners: list[Partner]
 
 
-class Profile(NamedTuple):
+class MemberProfile(NamedTuple):
     """A member, with everything on its page that does not depend on who the reader is.
 
     `head`, `details` and `related` are HTML. `related` shows the member's partners and posts, and may be blank.
@@ -50,8 +50,8 @@ class Profile(NamedTuple):
     related: SafeString
 
 
-# Data that higher apps add to the cached `Profile`: for each context variable, a function of the member and of whether
-# the reader may read what is for members only. `contents.py` fills this.
+# Data that higher apps add to the cached `MemberProfile`: for each context variable, a function of the member and of
+# whether the reader may read what is for members only. `contents.py` fills this.
 FACTS: dict[str, Callable[[Member, bool], Any]] = {}
 
 
@@ -90,7 +90,7 @@ def preview(request: HttpRequest, slug: str, template: str = "members/preview.ht
     return _page(request, profile, template)
 
 
-def _page(request: HttpRequest, profile: Profile, template: str) -> HttpResponse:
+def _page(request: HttpRequest, profile: MemberProfile, template: str) -> HttpResponse:
     """Render the member's page. Users who may edit the member also get a link to do so.
 
     Users with access on behalf of any member also see this member's listed people.
@@ -114,13 +114,13 @@ def _page(request: HttpRequest, profile: Profile, template: str) -> HttpResponse
 
 
 @cached_part
-def _public_profile(slug: str, *, is_for_member: bool) -> Profile:
+def _public_profile(slug: str, *, is_for_member: bool) -> MemberProfile:
     """Return the profile of the active member with this slug, or raise `Member.DoesNotExist`."""
     member = Member.objects.public().select_related("municipality").get(slug=slug)
     return _profile(member, is_for_member=is_for_member)
 
 
-def _profile(member: Member, *, is_for_member: bool) -> Profile:
+def _profile(member: Member, *, is_for_member: bool) -> MemberProfile:
     """Read and render the member's profile. It lists members-only posts too if it `is_for_member`."""
     offers, needs = sides(member)
     photos = list(member.photos.all())
@@ -134,7 +134,7 @@ def _profile(member: Member, *, is_for_member: bool) -> Profile:
         "gallery": gallery(photos),
         **{name: get_fact(member, is_for_member) for name, get_fact in FACTS.items()},
     }
-    return Profile(
+    return MemberProfile(
         member=member,
         description=member.summary or member.beginning or member.name,
         linked_data=linked_data(member, photos),
