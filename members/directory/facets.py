@@ -34,7 +34,7 @@ def facets_of_members() -> dict[int, Facets]:
     slugs = ArrayAgg("areas__slug", filter=Q(areas__isnull=False), default=[])
     members = Member.objects.public().order_by().annotate(slugs=slugs)
     rows = members.values_list("pk", "offers", "seeks", "slugs", "kind", "is_founder", "municipality")
-    return {key: Facets(*values) for key, *values in rows}
+    return {row[0]: Facets(*row[1:]) for row in rows}
 
 
 @cached_part
