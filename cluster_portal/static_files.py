@@ -59,6 +59,17 @@ class ReleaseFilesStorage(CompressedManifestStaticFilesStorage):
 
     manifest_name = f"{settings.BASE_DIR.name}.json"
 
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Read the release's manifest, and start with no URLs worked out."""
+        super().__init__(*args, **kwargs)
+        self._urls: dict[tuple[str | None, bool], str] = {}
+
+    def url(self, name: str | None, force: bool = False) -> str:
+        """Return the URL of a static file. It is cached, because a process reads its manifest only once."""
+        if (name, force) not in self._urls:
+            self._urls[name, force] = super().url(name, force)
+        return self._urls[name, force]
+
     def delete(self, name: str) -> None:
         """Keep the static file instead of deleting it, because another release may still be serving it."""
 

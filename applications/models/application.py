@@ -128,6 +128,11 @@ REFERENCE = re.compile(r"(?:P-?)?(2[0-9]{3})-([0-9]{1,18})", re.IGNORECASE)
 ONE_OPEN_APPLICATION = {"one_open_application_a_company": "company_code", "one_open_application_a_vat_code": "vat_code"}
 
 
+def _involving(person: User | AnonymousUser) -> Q:
+    """Return a query condition: the user is the applicant or a colleague. Its join can repeat an application."""
+    return Q(applicant=person.pk) | Q(colleagues__accepted_by=person.pk, colleagues__revoked_at=None)
+
+
 class ApplicationQuerySet(models.QuerySet["Application"]):
     def open(self) -> "ApplicationQuerySet":
         """Return the applications that have been submitted and have not ended yet. Drafts are not included.
@@ -145,8 +150,11 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
 
     def shown_to(self, person: User | AnonymousUser) -> "ApplicationQuerySet":
         """Return the applications in which the user is the applicant or a colleague."""
-        colleague = Q(colleagues__accepted_by=person.pk, colleagues__revoked_at=None)
-        return self.filter(Q(applicant=person.pk) | Q(pk__in=self.model.objects.filter(colleague).values("pk")))
+        return self.filter(pk__in=self.model.objects.filter(_involving(person)).values("pk"))
+
+    def any_shown_to(self, person: User | AnonymousUser) -> bool:
+        """Return whether `shown_to` has any application. Every page's menu asks this, so it saves the subquery."""
+        return self.filter(_involving(person)).exists()
 
     def with_ballot_over_at(self, moment: datetime) -> "ApplicationQuerySet":
         """Return the applications still in voting whose deadline or early closing time had passed at `moment`."""

@@ -65,7 +65,7 @@ def menus_for(request: HttpRequest, roles: Roles, post_list: str) -> Menus:
         is_representative=roles.is_representative,
         is_voter=roles.is_voter,
         is_coordinator=roles.is_coordinator,
-        links_applications=not roles.has_start_page or Application.objects.shown_to(roles.user).exists(),
+        links_applications=not roles.has_start_page or Application.objects.any_shown_to(roles.user),
     )
     return _render(state)
 

@@ -44,16 +44,21 @@ def members_of(address: str) -> Represented:
     current = Member.objects.filter(status__in=[Member.Status.ACTIVE, Member.Status.SUSPENDED])
     candidates = list(current.annotate(has_role=by_role).filter(Q(has_role=True) | _naming(address)))
     with_role = {member.pk for member in candidates if member.has_role}
-    only_named = [member.pk for member in candidates if not member.has_role]
-    with_access = set(with_role)
-    if only_named:
-        with_access.update(_listing(current.filter(pk__in=only_named), address).values_list("pk", flat=True))
-    members = [member for member in candidates if member.pk in with_access]
+    members = [member for member in candidates if member.has_role or _is_listed(address, member)]
     return Represented(
         active=[member for member in members if member.status == Member.Status.ACTIVE],
         suspended=[member for member in members if member.status == Member.Status.SUSPENDED],
         with_role=with_role,
     )
+
+
+def _is_listed(address: str, member: Member) -> bool:
+    """Return whether the email address, which is the member's contact or public address, is its listed one."""
+    record = Member.objects.filter(pk=member.pk)
+    # The contact address comes first in `_listed_address`, so the slow rest of that rule cannot change the answer.
+    if member.contact_email.lower() == address.lower():
+        return not record.filter(is_out("contact_email")).exists()
+    return _listing(record, address).exists()
 
 
 def represented_by(address: str) -> QuerySet[Member]:
@@ -129,6 +134,7 @@ def listed_address(member: Member) -> str:
     return listed_addresses(Member.objects.filter(pk=member.pk)).get(member.pk, "")
 
 
+@cache
 def is_out(address: str, member: str = "pk") -> Q:
     """Return a query condition: the email address belongs to a removed representative or a closed account.
 
@@ -137,6 +143,8 @@ def is_out(address: str, member: str = "pk") -> Q:
 
     A removed representative is a user who once had a role in that member and has none now. Their other verified and
     earlier addresses match too, so changing the account's address does not restore the old one's access.
+
+    The condition is cached because building its subqueries takes longer than running them. It contains no data.
     """
     wanted = Lower(OuterRef(address))
     theirs = (
@@ -170,7 +178,7 @@ def _listed_address() -> Case:
     same check, was not entered by a representative, and the member has no active representative. Otherwise it is an
     empty string.
 
-    The expression is cached because building its subqueries takes longer than running them. It contains no data.
+    The expression is cached for the same reason as `is_out`.
     """
     return Case(
         When(~Q(contact_email="") & ~is_out("contact_email"), then="contact_email"),

@@ -4,8 +4,6 @@
 code that gives a place or shows the link to join checks here as well.
 """
 
-from functools import cache
-
 from django.db.models import Q
 
 from members.models import Member
@@ -13,12 +11,8 @@ from members.people.represented import is_out, represented_by
 from news.models import Post, Registration
 
 
-@cache
 def is_cut_off_from_member() -> Q:
-    """Return a condition on registrations: their member is not active, or has removed the person who made them.
-
-    The condition is cached because building its subqueries takes longer than running them. It contains no data.
-    """
+    """Return a condition on registrations: their member is not active, or has removed the person who made them."""
     return ~Q(member__status=Member.Status.ACTIVE) | is_out("email", "member")
 
 
