@@ -4,8 +4,7 @@ from django.utils.translation import ngettext
 
 from members.people.shutting_out import Loss
 from news.calls.closing import close_call
-from news.models import Post
-from news.models.post import PostQuerySet
+from news.models import Post, PostQuerySet
 
 
 def preview(loss: Loss) -> list[str]:

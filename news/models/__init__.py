@@ -4,7 +4,8 @@ from django.db.models import Model
 
 from news.models.answer import CallAnswer, CallPartner
 from news.models.document import Document
-from news.models.post import TEXTS, Picture, Post, PostQuerySet
+from news.models.post import Picture, Post
+from news.models.post_queries import TEXTS, PostQuerySet
 from news.models.proposal import Proposal
 from news.models.registration import Registration
 
