@@ -22,8 +22,8 @@ class MenuState(NamedTuple):
     """Everything that the menus depend on, besides the language."""
 
     # The URL name and the namespace of the current page, and the URL name of the list that its post belongs to.
-    here: str
-    space: str
+    view_name: str
+    namespace: str
     post_list: str
     page_links: PageLinks
     has_events: bool
@@ -46,16 +46,16 @@ class Menus(NamedTuple):
 
 def menus_for(request: HttpRequest, roles: Roles, post_list: str) -> Menus:
     """Return the menus of the requested page. `post_list` names the list of the post that it shows, if any."""
-    here = ""
-    space = ""
+    view_name = ""
+    namespace = ""
     if request.resolver_match:
-        here = request.resolver_match.view_name
-        space = request.resolver_match.namespace
+        view_name = request.resolver_match.view_name
+        namespace = request.resolver_match.namespace
     # The identity's query annotates this value (see READ_ALONG in identity/current.py).
     pages = getattr(cached_identity(), "linked_pages", [])
     state = MenuState(
-        here=here,
-        space=space,
+        view_name=view_name,
+        namespace=namespace,
         post_list=post_list,
         page_links=links_from(pages, request.path, is_for_member=roles.may_read_for_members),
         has_events=has_events(roles),
