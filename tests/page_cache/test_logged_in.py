@@ -15,7 +15,15 @@ from tests import factories
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("keeping")]
 
-PUBLIC_PATHS = ["/", "/en/", "/nariai/", "/en/members/?sort=joined", "/nariai/alfa/", "/en/members/alfa/"]
+PUBLIC_PATHS = [
+    "/",
+    "/en/",
+    "/nariai/",
+    "/en/members/?sort=joined",
+    "/nariai/alfa/",
+    "/en/members/alfa/",
+    "/renginiai/",
+]
 CSRF_TOKEN = re.compile(r"\b[a-zA-Z0-9]{64}\b")
 
 
@@ -62,6 +70,7 @@ def alfa():
 
 
 def test_nobody_gets_a_part_that_was_cached_for_another_role_or_language(alfa, coordinator, settings):
+    factories.call(members_only=True)
     visitors = {
         "editor": editor_of(alfa),
         "other member": editor_of(Member.objects.get(name="Beta")),
