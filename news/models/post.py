@@ -29,7 +29,7 @@ from news.models.call import CallDetails
 from news.models.document import Document
 from news.models.event import EventDetails
 from news.models.page import PageDetails
-from news.models.post_queries import TEXTS, PostQuerySet
+from news.models.post_queries import TEXTS, PostQuerySet, PostStatus
 
 
 @pghistory.track(
@@ -56,12 +56,7 @@ class Post(EventDetails, CallDetails, PageDetails):
     between the kinds.
     """
 
-    class Status(models.TextChoices):
-        DRAFT = "draft", _("draft")
-        PUBLISHED = "published", _("published")
-        # `save()` sets this status on a published post that is `members_only`. A filter on PUBLISHED can therefore
-        # never leak such a post, not even in version 1.0.0 after a rollback.
-        FOR_MEMBERS = "members", _("published for members")
+    Status = PostStatus
 
     slug = PageSlugField(_("address"), max_length=120, unique=True)
     title_lt = LineField(_("title (Lithuanian)"), max_length=200)

@@ -6,6 +6,7 @@ from django.db import models
 from django.db.models import Case, Count, Exists, F, Func, OuterRef, Subquery, TextField, Value, When
 from django.db.models.functions import Coalesce, Concat, Greatest, Replace, StrIndex
 from django.utils import timezone
+from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import CurrentTime
 from cluster_portal.country.lt.search import SearchQuerySet
@@ -19,6 +20,16 @@ TEXTS = [f"{part}_{language}" for part in ("title", "summary", "body") for langu
 POSTS_ON_MEMBER_PAGE = 5
 
 
+class PostStatus(models.TextChoices):
+    """Whether a post is published, and for whom. Other modules use it as `Post.Status`."""
+
+    DRAFT = "draft", _("draft")
+    PUBLISHED = "published", _("published")
+    # `Post.save` sets this status on a published post that is `members_only`. A filter on PUBLISHED can therefore
+    # never leak such a post, not even in version 1.0.0 after a rollback.
+    FOR_MEMBERS = "members", _("published for members")
+
+
 class PostQuerySet(SearchQuerySet):
     """The queries of `Post.objects`."""
 
@@ -27,14 +38,14 @@ class PostQuerySet(SearchQuerySet):
 
     def published(self) -> "PostQuerySet":
         """Return the posts that anybody may read: published, not members-only, and not scheduled for later."""
-        return self.filter(status=self.model.Status.PUBLISHED, published_at__lte=timezone.now())
+        return self.filter(status=PostStatus.PUBLISHED, published_at__lte=timezone.now())
 
     def live(self) -> "PostQuerySet":
         """Return the published posts whose publication time has come, including members-only posts.
 
         Do not show the result to anonymous visitors.
         """
-        return self.exclude(status=self.model.Status.DRAFT).filter(published_at__lte=CurrentTime())
+        return self.exclude(status=PostStatus.DRAFT).filter(published_at__lte=CurrentTime())
 
     def visible_to(self, user: User | AnonymousUser) -> "PostQuerySet":
         """Return the posts that the user may read.
@@ -87,7 +98,7 @@ class PostQuerySet(SearchQuerySet):
 
     def _published_revisions(self) -> models.QuerySet:
         """Return the history rows of posts that were not drafts at the time, whose slugs may be in shared links."""
-        return apps.get_model("news.PostEvent").objects.exclude(status=self.model.Status.DRAFT)
+        return apps.get_model("news.PostEvent").objects.exclude(status=PostStatus.DRAFT)
 
     def newest_about(self, member: Member, is_for_member: bool = False) -> "PostQuerySet":
         """Return the newest posts from or about the member, with only the fields that the member's page shows.
@@ -133,11 +144,11 @@ class PostQuerySet(SearchQuerySet):
 
     def hidden(self) -> "PostQuerySet":
         """Return the drafts and the posts whose publication time is still in the future."""
-        return self.filter(models.Q(status=self.model.Status.DRAFT) | models.Q(published_at__gt=timezone.now()))
+        return self.filter(models.Q(status=PostStatus.DRAFT) | models.Q(published_at__gt=timezone.now()))
 
     def scheduled(self) -> "PostQuerySet":
         """Return the posts that are set to be published at a future time. Drafts are left out."""
-        return self.hidden().exclude(status=self.model.Status.DRAFT)
+        return self.hidden().exclude(status=PostStatus.DRAFT)
 
     def agenda(self) -> "PostQuerySet":
         """Return all events: first those that have not ended, soonest first, then past ones, latest first."""
