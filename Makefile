@@ -10,7 +10,7 @@ export PORT CLUSTER
 # Packages are installed without bytecode. Python caches it on first use, whatever the caller has set.
 export PYTHONDONTWRITEBYTECODE =
 .DEFAULT_GOAL := help
-.PHONY: help run dev test drill lint types texts messages lock sbom audit bench soak install reset check python catalogue packages
+.PHONY: help run dev test drill lint types texts messages lock sbom audit bench soak screenshots install reset check python catalogue packages
 .DELETE_ON_ERROR:
 
 CATALOGUES := $(patsubst %.po,%.mo,$(wildcard cluster_portal/locale/*/LC_MESSAGES/*.po))
@@ -18,7 +18,7 @@ CATALOGUES := $(patsubst %.po,%.mo,$(wildcard cluster_portal/locale/*/LC_MESSAGE
 LINT_ENV := SECRET_KEY=lint DEBUG=1 DATABASE_URL=postgres://lint@127.0.0.1:1/lint REDIS_URL=redis://127.0.0.1:1/0
 
 help:  ## list the targets
-	@awk -F ':.*## +' '/^[a-z]+:.*## /{printf "make %-8s %s\n", $$1, $$2}' Makefile
+	@awk -F ':.*## +' '/^[a-z]+:.*## /{printf "make %-11s %s\n", $$1, $$2}' Makefile
 
 run: python check  ## start the portal with its demo at http://127.0.0.1:8000/ (PORT=8001 changes the port, CLUSTER=FILE.toml the cluster)
 	@$(MAKE) --silent --jobs=2 $(VENV)/run.stamp $(VENV)/servers.stamp catalogue
@@ -74,6 +74,10 @@ bench: $(VENV)/dev.stamp catalogue packages  ## measure against the goals; write
 
 soak: $(VENV)/dev.stamp catalogue  ## ten minutes of mixed visits, 40 a second, to the portal as on a server; writes soak.json (SOAK_SECONDS=60 makes it shorter)
 	@exec $(BIN)/python -m tests.benchmarks --output soak.json soak
+
+screenshots: DEBIAN += fonts-inter
+screenshots: $(VENV)/dev.stamp catalogue packages  ## renew the pictures of the guide and the README, from a fresh demo
+	@exec $(BIN)/python -m tests.screenshots
 
 install: export UV_COMPILE_BYTECODE = 1
 install: python $(VENV)/run.stamp catalogue  ## install the packages and compile the catalogue, for production

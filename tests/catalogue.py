@@ -1,8 +1,8 @@
 """Check the portal's texts: `python -m tests.catalogue`, part of `make lint`.
 
-It checks the catalogues under locale/lt, the Lithuanian templates (`*_lt.*`), the cluster files and the demo texts. It
-also looks for retired words in the code. Each fault is printed as "file:entry: reason", and any fault makes the exit
-status 1. A check whose tool is not installed is skipped with a notice.
+It checks the catalogues under locale/lt, the Lithuanian templates (`*_lt.*`) and guide, the cluster files and the demo
+texts. It also looks for retired words in the code. Each fault is printed as "file:entry: reason", and any fault makes
+the exit status 1. A check whose tool is not installed is skipped with a notice.
 """
 
 import ast
@@ -21,6 +21,7 @@ from tests import messages, wording
 
 ROOT = Path(__file__).resolve().parent.parent
 CATALOGUE = Path("cluster_portal/locale/lt/LC_MESSAGES/django.po")
+GUIDE = Path("docs/guide.lt.md")
 WORDS = ROOT / "tests" / "words_lt.txt"
 DICTIONARY = Path("/usr/share/hunspell")
 SKIPPED_FOLDERS = {".venv", ".local", ".git", "node_modules"}
@@ -126,11 +127,14 @@ def stale_entries() -> Iterator[str]:
 
 
 def lithuanian_files() -> Iterator[tuple[Path, str, str]]:
-    """Yield (file, line or key, text) for the Lithuanian-only templates, the cluster files and the demo."""
+    """Yield (file, line or key, text) for the Lithuanian-only templates and guide, the cluster files and the demo."""
     for path in project_files("*_lt.*"):
         if path.parts[0] == "templates":
             for number, line in enumerate((ROOT / path).read_text("utf-8").splitlines(), 1):
                 yield path, str(number), line.strip()
+    # The guide is checked by paragraphs, because a quotation may continue on the next line.
+    for number, paragraph in enumerate((ROOT / GUIDE).read_text("utf-8").split("\n\n"), 1):
+        yield GUIDE, f"paragraph {number}", re.sub(r"\n *", " ", paragraph)
     for path, data in cluster_files():
         yield from ((path, *pair) for pair in values(data, "_lt"))
         yield from ((path, *pair) for pair in lithuanian_synonyms(data))

@@ -44,6 +44,8 @@ def install(folder: Path) -> Path:
 def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_data(tmp_path):
     """One test covers another cluster's file, kill -9, a restart and Ctrl-C, because a first start is slow."""
     command = install(tmp_path / "environment")
+    installed = {file.name for file in tmp_path.glob("environment/lib/*/site-packages/cluster_portal/docs/*")}
+    assert installed == {"guide.md", "guide.lt.md"}
     home = tmp_path / "home"
     port = free_port()
     home.mkdir()

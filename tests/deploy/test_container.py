@@ -11,6 +11,7 @@ import yaml
 from django.conf import settings
 
 from cluster_portal.base import environment
+from cluster_portal.desk import guide
 from cluster_portal.local_services.processes import Child, stop, wait_until
 from tests.processes import database_url, free_port, in_procfile
 
@@ -51,6 +52,11 @@ def test_the_image_has_all_code():
     copied = set(re.findall(r"^COPY (\w+) \1$", (DEPLOY / "Containerfile").read_text(), re.M))
     apps = {name.partition(".")[0] for name in settings.INSTALLED_APPS}
     assert copied == {name for name in apps if Path(settings.BASE_DIR, name).exists()} | {"static", "templates"}
+
+
+def test_the_image_has_the_guide():
+    files = " ".join(str(file.relative_to(settings.BASE_DIR)) for file in guide.FILES.values())
+    assert f"\nCOPY {files} docs/\n" in (DEPLOY / "Containerfile").read_text()
 
 
 def test_the_portal_runs_as_a_user_without_a_name_who_can_write_its_data_alone(transactional_db, tmp_path):

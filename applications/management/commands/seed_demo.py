@@ -53,7 +53,7 @@ ENGLISH = 4
 # The name and company code of the example for each stage. The state register issues no codes that begin with 9.
 EXAMPLES = {
     "draft": ("Šilo baldai (pavyzdys)", "900000011"),
-    "submitted": ("Tikslieji įrankiai (pavyzdys)", "900000022"),
+    "submitted": ("Tikslieji įrankiai (pavyzdys)", "900001207"),
     "information_requested": ("Nemuno plastikas (pavyzdys)", "900000033"),
     "voting": ("Gintaro robotika (pavyzdys)", "900000044"),
     "approved": ("Žaliosios dangos (pavyzdys)", "900000055"),
@@ -108,7 +108,7 @@ def load(file: File) -> None:
         voters.append(demo_user(local_part, hashed, founder.name, language=language))
     owner = demo_user("member", hashed, "Ona", job_title="Gamybos vadovė", phone=PHONE)
     applicants = [
-        demo_user(f"example{number}", hashed, "Pavyzdys", job_title="Direktorius", phone=PHONE)
+        demo_user(f"example{number}", hashed, "Tadas", job_title="Direktorius", phone=PHONE)
         for number in range(1, len(EXAMPLES) + 1)
     ]
     people = [coordinator, demo_user("applicant", hashed, "Pareiškėja"), *voters, owner, *applicants]

@@ -1,0 +1,79 @@
+"""Take all pictures. Usage: `make screenshots`, or `python -m tests.screenshots`."""
+
+import io
+import os
+import signal
+import subprocess
+import sys
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+from PIL import Image
+from playwright.sync_api import Browser, Page, sync_playwright
+
+from cluster_portal.base.folders import ROOT
+from tests.chromium import CHROMIUM, OPTIONS
+from tests.screenshots.demo import running_demo
+from tests.screenshots.scenes import Coordinator, scenes
+
+WITH_INTER = {**os.environ, "FONTCONFIG_FILE": str(Path(__file__).with_name("fonts.conf"))}
+# The guide's pictures are just wide enough for the desk to show its whole menu.
+GUIDE_WIDTH = 1100
+README_WIDTH = 1280
+
+
+def main() -> None:
+    """Start a demo in a temporary folder and take the pictures."""
+    if not CHROMIUM or not has_inter():
+        sys.exit("The pictures need a browser and the font Inter: sudo apt-get install chromium fonts-inter")
+    # Exit normally on SIGTERM, so that the demo is stopped and the temporary folder is removed.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit("Stopped."))
+    print("Starting a fresh demo …", flush=True)
+    with TemporaryDirectory() as folder, running_demo(Path(folder, "demo")) as url:
+        take_pictures(url)
+
+
+def has_inter() -> bool:
+    """Return whether the browser will find the font Inter."""
+    match = subprocess.run(["fc-match", "--format", "%{family[0]}", "Inter"], env=WITH_INTER, capture_output=True)
+    return match.stdout == b"Inter"
+
+
+def take_pictures(url: str) -> None:
+    """Take the README's two pictures, and the guide's in both languages, from the demo at `url`."""
+    with sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path=CHROMIUM, args=OPTIONS, env=WITH_INTER)
+
+        page = new_page(browser, url, README_WIDTH)
+        page.goto("/en/")
+        page.locator(".demo").evaluate("banner => banner.remove()")
+        save(page, "docs/home.png", height=1055)
+        Coordinator(page, "en").follow()
+        save(page, "docs/desk.png", height=766)
+
+        for language in ("en", "lt"):
+            page = new_page(browser, url, GUIDE_WIDTH)
+            for name, height in scenes(page, language):
+                save(page, f"static/guide/{language}/{name}.webp", height)
+
+
+def new_page(browser: Browser, url: str, width: int) -> Page:
+    """Open a window of this width, with a session of its own."""
+    return browser.new_page(base_url=url, viewport={"width": width, "height": 1100}, reduced_motion="reduce")
+
+
+def save(page: Page, name: str, height: int) -> None:
+    """Save the top of the page to the project's file `name`. A palette makes the file about a third as large."""
+    page.mouse.move(0, 0)
+    page.wait_for_load_state("networkidle")
+    screenshot = Image.open(io.BytesIO(page.screenshot())).convert("RGB")
+    picture = screenshot.crop((0, 0, screenshot.width, height)).quantize(256, Image.Quantize.MAXCOVERAGE, kmeans=1)
+    file = ROOT / name
+    file.parent.mkdir(parents=True, exist_ok=True)
+    # PNG uses `optimize`, and WebP the other options.
+    picture.save(file, optimize=True, lossless=True, quality=100)
+    print(f"{name}: {file.stat().st_size // 1024} KB", flush=True)
+
+
+if __name__ == "__main__":
+    main()
