@@ -124,10 +124,10 @@ def test_emails_wait_and_everybody_is_told_why_but_no_secret(microsoft, install,
 
     with pytest.raises(Refusal) as installer:
         install()
-    told = [str(installer.value), str(services.mail_server()), str(work.mail())]
-    assert [text for text in told if remedy not in text] == []
+    reports = [str(installer.value), str(services.mail_server()), str(work.mail())]
+    assert [text for text in reports if remedy not in text] == []
     assert alarm in desk_alarm()
-    shown = " ".join([*told, desk_alarm(), caplog.text])
+    shown = " ".join([*reports, desk_alarm(), caplog.text])
     assert [secret for secret in (SECRET, TOKEN, "dXNlcj1") if secret in shown] == []  # The last is "user=" in Base64.
 
     vars(microsoft).update(token_answer=None, at_log_in="")
@@ -149,7 +149,7 @@ def test_a_token_server_that_is_down_or_never_finishes_is_named(microsoft, setti
     [
         ("430 4.2.0 STOREDRV; mailbox logon failure; MapiExceptionLogonFailed", "does not let the portal send"),
         ("554 5.2.252 SendAsDenied; a@example.org not allowed to send as b@example.org", "sender’s address"),
-        ("550 5.7.30 Basic authentication is not supported for Client Submission", "docs/email.md"),
+        ("550 5.7.30 Basic authentication is not supported for Client Submission", "as an application"),
     ],
 )
 def test_a_fault_in_the_set_up_that_shows_only_after_the_message_fails_no_email(sink, reply, alarm):
