@@ -117,6 +117,7 @@ class CurrentTime(models.Expression):
 
     output_field = models.DateTimeField()
 
-    def as_sql(self, compiler: SQLCompiler, connection: BaseDatabaseWrapper) -> tuple[str, tuple[datetime]]:
+    # Django's type stubs allow only strings and integers as parameters.
+    def as_sql(self, compiler: SQLCompiler, connection: BaseDatabaseWrapper) -> tuple[str, tuple[datetime]]:  # type: ignore[override]
         """Return a placeholder with the current time as its parameter."""
         return "%s", (timezone.now(),)

@@ -24,7 +24,7 @@ _cached: ContextVar[list[Identity] | None] = ContextVar("identity shown", defaul
 # The identity that this process read last, as a list of at most one item. Error pages use it.
 _last: list[Identity] = []
 # Subqueries for other values that the base template needs, by attribute name. They are annotated onto the identity's
-# query, which is a cached part and so may read only public content. They are cached, so they must take the
+# query, which is a cached part and so may read only public content. The query is built once, so they must take the
 # time from `CurrentTime`. `contents.py` registers them.
 READ_ALONG: dict[str, Callable[[], Subquery]] = {}
 
@@ -53,11 +53,7 @@ def _read() -> Identity:
     The same query fetches `row_version`, which changes with every update, and the values that other apps have
     registered in `READ_ALONG`.
     """
-    cluster = _query(threading.get_ident()).first()
-    if cluster is None:
-        return Identity.unnamed()
-    cluster.row_version = cluster.version
-    return cluster
+    return _query(threading.get_ident()).first() or Identity.unnamed()
 
 
 @lru_cache
@@ -69,7 +65,7 @@ def _query(thread: int) -> QuerySet[Identity]:
     # Every update gives a PostgreSQL row a new location (ctid) or a new transaction ID (xmin).
     version = Func(template="concat(ctid, xmin)", output_field=TextField())
     annotations = {name: subquery() for name, subquery in READ_ALONG.items()}
-    return Identity.objects.annotate(version=version, **annotations)
+    return Identity.objects.annotate(row_version=version, **annotations)  # type: ignore[no-redef]
 
 
 def last_known() -> Identity:
