@@ -26,9 +26,8 @@ def create_activity(ballots: int) -> User:
     coordinator = factories.person("coordinator@example.org", is_staff=True, is_superuser=True, language="lt")
     Identity.objects.update(second_factor=SecondFactor.OFFERED)
     owners = _create_people()
-    applicant = factories.person("applicant@example.org")
-    for _ in range(ballots):
-        factories.voting(applicant, coordinator)
+    for number in range(ballots):
+        factories.voting(factories.person(f"applicant{number}@example.org"), coordinator)
     create_fees()
     _pay_some_fees()
     _create_yearly_figures(owners)
