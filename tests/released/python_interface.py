@@ -37,6 +37,7 @@ FUNCTIONS = {
     "cluster_portal.mail.kinds": ["EmailKind", "Placeholder"],
     "cluster_portal.mail.outbox": ["AttachedFile", "AttachedPdf", "Recipient", "queue_mails"],
     "cluster_portal.page_cache.pages": ["public_page"],
+    "cluster_portal.page_cache.parts": ["cached_part"],
     "cluster_portal.reports.tables": ["ReportRow"],
     "members.desk.steps": ["MemberStep"],
     "members.permissions": ["members_only_page"],
