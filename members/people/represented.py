@@ -135,6 +135,15 @@ def listed_address(member: Member) -> str:
 
 
 @cache
+def holds_role(address: str, member: str) -> Exists:
+    """Return a query condition: the email address is the primary address of an active representative of the member.
+
+    The arguments name fields of the outer query, and the condition is cached, both as in `is_out`.
+    """
+    return Exists(_open_roles().filter(user__email=OuterRef(address), member=OuterRef(member)))
+
+
+@cache
 def is_out(address: str, member: str = "pk") -> Q:
     """Return a query condition: the email address belongs to a removed representative or a closed account.
 

@@ -179,7 +179,7 @@ def test_the_members_start_page_shows_every_part(client):
     assert "Susirinkimo protokolas (pavyzdys).pdf" in [document.name for document in cards["documents"]]
     assert cards["contacts_question"]
     assert "trys-sluoksniai@example.org" in client.get("/en/for-members/contacts/").text
-    assert len(client.get(cards["coming_events"][0].post.get_absolute_url()).context["organisations"]) > 1
+    assert client.get(cards["coming_events"][0].post.get_absolute_url()).context["organisations"].count("<li>") > 1
 
 
 @pytest.mark.parametrize("path", ["/", "/en/"])

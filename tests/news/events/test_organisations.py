@@ -1,5 +1,7 @@
 """Tests of the organisations that an event's page shows to members, and of the forms that say so."""
 
+import re
+
 import pytest
 from django.db import connection
 from django.test import Client
@@ -26,6 +28,10 @@ def representative(name: str):
     return user
 
 
+def names_shown(event, reader) -> list[str]:
+    return re.findall(r">([^<]+)</a>", organisations_coming(event, reader))
+
+
 def as_user(user) -> Client:
     client = Client()
     client.force_login(user)
@@ -38,21 +44,22 @@ def by_link(event, who: str) -> str:
 
 
 def test_only_active_members_whose_people_have_a_place_are_listed_once_each():
-    event = factories.event(places=7)
+    event = factories.event(places=8)
     reader = representative("reader")
     for name in ("beta", "alfa", "suspended", "former", "removed", "cancelled", "waiting"):
         representative(name)
     (cancelled,) = register(event, "cancelled")
     registering.cancel(event, cancelled.pk)
     register(event, "beta", "Ona", "Jonas")
-    for name in ("alfa", "suspended", "former", "removed"):
+    factories.member("Gama", contact_email="contact@example.org")
+    for name in ("alfa", "contact", "suspended", "former", "removed"):
         register(event, name)
     registering.register(event, Respondent("guest@example.org"), ["Ieva"], "lt", "Ieva Ievaitė")
     register(event, "waiting")
     for status in ("suspended", "former"):
         Member.objects.filter(name=status.title()).update(status=status)
     Representative.objects.filter(user__email="removed@example.org").delete()
-    assert [member.name for member in organisations_coming(event, reader)] == ["Alfa", "Beta"]
+    assert names_shown(event, reader) == ["Alfa", "Beta", "Gama"]
 
 
 def test_only_the_person_who_proposed_the_event_sees_how_many_have_a_place():
@@ -71,12 +78,12 @@ def test_nobody_is_listed_once_the_event_is_over_or_cancelled(clock):
     reader = representative("alfa")
     register(event, "alfa")
     clock(at(14, 11))
-    assert len(organisations_coming(event, reader)) == 1
+    assert names_shown(event, reader) == ["Alfa"]
     clock(at(14, 14))
-    assert organisations_coming(event, reader) == []
+    assert names_shown(event, reader) == []
     clock(at(5, 10))
     event.cancelled_at = at(5, 9)
-    assert organisations_coming(event, reader) == []
+    assert names_shown(event, reader) == []
 
 
 def test_only_logged_in_members_and_staff_see_the_organisations_and_nobody_the_names(client, desk):
