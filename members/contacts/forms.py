@@ -2,12 +2,15 @@
 
 from typing import Any
 
+from crispy_forms.templatetags.crispy_forms_filters import as_crispy_form
 from django import forms
 from django.utils.functional import cached_property
+from django.utils.safestring import SafeString
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.page_cache.parts import cached_part
 from members.contacts.listing import ContactEntry, may_be_listed, own_entry
 from members.models import User
 from members.people.forms import DetailsForm
@@ -49,11 +52,26 @@ class ListMeForm(Prompts, forms.ModelForm):
             return gettext("Add your phone number")
         return gettext("Add your job title and phone number")
 
+    @property
+    def fields_html(self) -> SafeString:
+        """Render the fields. They are empty until the form is posted, because it asks only for what is missing."""
+        if self.is_bound:
+            return as_crispy_form(self)
+        return _empty_fields(tuple(self.fields))
+
     def save(self, commit: bool = True) -> User:
         """List the person, save the details that they added, and return them. `commit` is ignored."""
         self.instance.in_contacts = True
         self.instance.save(update_fields=["in_contacts", *self.fields])
         return self.instance
+
+
+@cached_part
+def _empty_fields(names: tuple[str, ...]) -> SafeString:
+    """Render these fields of a `ListMeForm` that belongs to nobody."""
+    form = ListMeForm()
+    form.fields = {name: form.fields[name] for name in names}
+    return as_crispy_form(form)
 
 
 class DetailsAndListingForm(DetailsForm):

@@ -4,6 +4,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from django.db.models import Count
+from django.template.loader import render_to_string
+from django.utils.safestring import SafeString
 
 from cluster_portal.page_cache.parts import cached_part
 from members.models import Member, Tag, User
@@ -14,10 +16,22 @@ SHOWN = 4
 
 
 @dataclass(frozen=True)
+class _SharedCall:
+    """What is the same about an open call for every reader."""
+
+    sign: SafeString
+    heading: SafeString
+    # The offers that cover what it seeks: their names in the page's language, by their names in `Member.offers`.
+    wanted: dict[str, str]
+
+
+@dataclass(frozen=True)
 class OpenCall:
     """An open call as one person sees it."""
 
     post: Post
+    sign: SafeString
+    heading: SafeString
     # The offers of the person's members that cover what the call seeks, in the page's language.
     offered: list[str]
     has_answered: bool
@@ -42,13 +56,16 @@ def open_calls_for(user: User, members: Sequence[Member]) -> list[OpenCall]:
     answer_counts = _count_answers([post for post in calls if post.source in members and post.author_id == user.pk])
 
     rows = []
-    for post, wanted in calls.items():
+    for post, shared in calls.items():
+        wanted = shared.wanted
         candidates = [member for member in members if member != post.source]
         matching = [member for member in candidates if any(name in wanted for name in member.offers)]
         offered = dict.fromkeys(name for member in matching for name in member.offers if name in wanted)
         rows.append(
             OpenCall(
                 post=post,
+                sign=shared.sign,
+                heading=shared.heading,
                 offered=[wanted[name] for name in offered],
                 # An answer for another of the user's members does not settle a call that one of them matches.
                 has_answered=any((post.pk, member.pk) in answered for member in matching or candidates),
@@ -62,18 +79,19 @@ def open_calls_for(user: User, members: Sequence[Member]) -> list[OpenCall]:
 
 
 @cached_part
-def _open_calls(*, is_for_member: bool) -> dict[Post, dict[str, str]]:
-    """Return the open calls by their last day, each with the offers that cover what it seeks.
-
-    The offers map their Lithuanian names, as in `Member.offers`, to their names in the page's language.
-    """
+def _open_calls(*, is_for_member: bool) -> dict[Post, _SharedCall]:
+    """Return the open calls by their last day, each with what is the same for every reader."""
     posts = list(Post.objects.for_reader(is_for_member=is_for_member).open_calls().select_related("member"))
     covering = Tag.covering({name for post in posts for name in post.offers})
     tags = Tag.meant_by({offer for offers in covering.values() for offer in offers})
     calls = {}
     for post in posts:
         wanted = {offer for name in post.offers for offer in covering[name]}
-        calls[post] = {offer: str(tags.get(offer, offer)) for offer in wanted}
+        calls[post] = _SharedCall(
+            sign=render_to_string("news/calls/row_sign.html", {"post": post}),
+            heading=render_to_string("news/calls/row_heading.html", {"post": post}),
+            wanted={offer: str(tags.get(offer, offer)) for offer in wanted},
+        )
     return calls
 
 

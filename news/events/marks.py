@@ -9,7 +9,9 @@ from dataclasses import dataclass, field
 
 from django.contrib.auth.models import AnonymousUser
 from django.db.models import Q
+from django.template.loader import render_to_string
 from django.utils import timezone
+from django.utils.safestring import SafeString
 from django.utils.text import get_text_list
 from django.utils.translation import gettext, ngettext, pgettext
 
@@ -45,6 +47,7 @@ class MarkedEvent:
     marks: list[Mark] = field(default_factory=list)
     invitation: str = ""
     has_registration: bool = False
+    heading: str = ""  # The HTML of its date, title and place. Only `coming_events` sets it.
 
 
 def state_of(post: Post) -> Mark:
@@ -77,17 +80,21 @@ def coming_events(user: User) -> list[MarkedEvent]:
     An event that is under way or was cancelled is included only if the user has registered somebody for it. Later
     events for which the user is registered or waiting follow the first few.
     """
-    posts = _unfinished_events(is_for_member=may_read_for_members(user))
+    headings = _unfinished_events(is_for_member=may_read_for_members(user))
+    posts = list(headings)
     theirs = _registered_by(user, [post for post in posts if not post.is_ahead])
     events = marked_events([post for post in posts if post.is_ahead or post.pk in theirs], user)
+    for event in events:
+        event.heading = headings[event.post]
     return events[:COMING_SHOWN] + [event for event in events[COMING_SHOWN:] if event.has_registration]
 
 
 @cached_part
-def _unfinished_events(*, is_for_member: bool) -> list[Post]:
-    """Return the events that have not ended, soonest first, even if they were cancelled."""
+def _unfinished_events(*, is_for_member: bool) -> dict[Post, SafeString]:
+    """Return the events that have not ended, soonest first, even if they were cancelled, each with its heading."""
     events = Post.objects.for_reader(is_for_member=is_for_member).agenda().filter(ends_at__gt=timezone.now())
-    return list(events.with_places_taken())
+    posts = events.with_places_taken()
+    return {post: render_to_string("news/events/row_heading.html", {"post": post}) for post in posts}
 
 
 def _registered_by(user: User, posts: list[Post]) -> set[int]:
