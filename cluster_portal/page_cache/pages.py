@@ -118,19 +118,14 @@ class PageCacheMiddleware:
 def is_cacheable_request(request: HttpRequest) -> bool:
     """Return whether this is a request for a short URL on an allowed host, without credentials."""
     return (
-        _has_short_url(request)
+        len(request.path) + len(request.META.get("QUERY_STRING", "")) <= URL_LENGTH_MAX
         and "HTTP_AUTHORIZATION" not in request.META
         and is_allowed_host(request.META.get("HTTP_HOST", request.META["SERVER_NAME"]), *settings.ALLOWED_HOSTS)
     )
 
 
-def _has_short_url(request: HttpRequest) -> bool:
-    """Return whether the request's path and query string are short enough for a cache key."""
-    return len(request.path) + len(request.META.get("QUERY_STRING", "")) <= URL_LENGTH_MAX
-
-
 def has_cacheable_url(request: HttpRequest) -> bool:
-    """Return whether the URL is a short one of a `@public_page` view, with only the parameters that the view declares.
+    """Return whether the URL is that of a `@public_page` view, with only the parameters that the view declares.
 
     Search queries hardly ever repeat, so they would only fill the cache and are excluded.
     """
@@ -138,7 +133,7 @@ def has_cacheable_url(request: HttpRequest) -> bool:
     parameters = getattr(view, "public_parameters", None)
     if parameters is None or request.GET.get("q"):
         return False
-    return parameters.issuperset(request.GET) and _has_short_url(request)
+    return parameters.issuperset(request.GET)
 
 
 @lru_cache(maxsize=256)

@@ -18,7 +18,7 @@ from django.views.decorators.http import require_safe
 from cluster_portal.base.addresses import address
 from cluster_portal.base.concurrency import ConcurrencyLimit, refused_while_busy
 from cluster_portal.country.lt import outlines
-from cluster_portal.page_cache.pages import has_cacheable_url, public_page
+from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
 from members.directory.api import json_file
 from members.directory.cards import Chosen, cards, for_cards, members_for_cards, nearest_cards
@@ -51,17 +51,17 @@ def directory(request: HttpRequest) -> HttpResponse:
 
     The search, the filters, the view and the page number are all query parameters.
     """
-    if has_cacheable_url(request):
-        listing = _cached_listing(request.GET.urlencode())
-    else:
+    if request.GET:
         listing = _listing(request.GET)
+    else:
+        listing = _opening_listing()
     return render(request, "members/list.html", {"listing": listing})
 
 
 @cached_part
-def _cached_listing(query_string: str) -> SafeString:
-    """Return `_listing` for a query string without a search text."""
-    return _listing(QueryDict(query_string))
+def _opening_listing() -> SafeString:
+    """Return the listing with which the directory opens. The others are not cached, because there is no end to them."""
+    return _listing(QueryDict())
 
 
 def _listing(parameters: QueryDict) -> SafeString:

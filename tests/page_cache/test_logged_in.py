@@ -102,14 +102,15 @@ def test_a_change_of_the_content_or_of_a_role_shows_at_once(alfa):
     assert ["Omega" in text(client, path) for path in ("/", "/nariai/", "/nariai/alfa/")] == [True] * 3
 
 
-def test_searches_and_unknown_addresses_add_nothing_to_the_cache(alfa):
+def test_a_visitor_cannot_add_parts_by_making_up_urls(alfa):
     client = editor_of(alfa)
-    client.get("/nariai/?q=alfa")
-    before = set(generation.latest.entries)
-    for path in ("/nariai/?q=beta", "/nariai/?utm_source=x", "/nariai/?page=" + "1" * 600, "/nariai/niekas/"):
-        client.get(path)
-    added = set(generation.latest.entries) - before
-    assert [key for key in added if re.search("beta|utm_source|1111|niekas", repr(key[2:]))] == []
+    patterns = ("/nariai/?q={}", "/nariai/?page={}", "/nariai/?offers={}", "/nariai/{}/", "/naujienos/{}/", "/{}/")
+    sizes = []
+    for number in (1, 2):
+        for pattern in patterns:
+            client.get(pattern.format(number))
+        sizes.append(len(generation.latest.entries))
+    assert sizes[0] == sizes[1]
 
 
 def test_parts_read_only_tables_that_are_watched(alfa, coordinator):
