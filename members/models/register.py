@@ -84,7 +84,8 @@ class MembershipStep(models.Model):
 class MemberAddress(models.Model):
     """A current or former slug of a member. It leads to that member permanently.
 
-    The trigger `address_kept` writes these rows. It rejects a slug that another member has had.
+    The trigger `address_kept` adds the row for a new slug, and rejects a slug that another member has had. Only
+    `add_members` writes rows itself.
     """
 
     slug = models.SlugField(max_length=80, primary_key=True)

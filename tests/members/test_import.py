@@ -52,6 +52,11 @@ def test_both_separators_with_and_without_bom(tmp_path, start, mark):
     assert (member.municipality_id, member.areas.count(), member.offers) == ("LT-15", 2, ["LED", "optika"])
 
 
+def test_a_new_member_is_found_by_its_areas(tmp_path):
+    load(tmp_path, "name,areas\nAlfa,bendradarbiavimas\nBeta,\n")
+    assert [member.name for member in Member.objects.search_words(["bendradarbiavimas"])] == ["Alfa"]
+
+
 def test_by_code_else_by_name_and_again_unchanged(tmp_path):
     factories.member("Senas", company_code="301844044")
     factories.member("Aedilis")
