@@ -16,8 +16,7 @@ from members.directory.highlight import Marker
 from members.directory.reasons import Reason, in_both_languages, reasons
 from members.models import Member
 from news.document_list import readable_documents
-from news.models import Post
-from news.models.post import PostQuerySet
+from news.models import Post, PostQuerySet
 from news.text import as_html
 
 FOUND_SHOWN = 9

@@ -70,11 +70,6 @@ def represented_by(address: str) -> QuerySet[Member]:
     return _represented_among(Member.objects.public(), address)
 
 
-def suspended_members_of(address: str) -> QuerySet[Member]:
-    """Return the suspended members through which this email address would have access if they were active."""
-    return _represented_among(Member.objects.filter(status=Member.Status.SUSPENDED), address)
-
-
 def former_members_of(address: str) -> QuerySet[Member]:
     """Return the former members through which this email address would have access if they were active."""
     return _represented_among(Member.objects.filter(status=Member.Status.FORMER), address)
