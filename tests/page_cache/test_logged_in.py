@@ -102,7 +102,7 @@ def test_a_change_of_the_content_or_of_a_role_shows_at_once(alfa):
     assert ["Omega" in text(client, path) for path in ("/", "/nariai/", "/nariai/alfa/")] == [True] * 3
 
 
-def test_a_visitor_cannot_add_parts_by_making_up_urls(alfa):
+def test_made_up_urls_add_no_parts_to_the_cache(alfa):
     client = editor_of(alfa)
     patterns = ("/nariai/?q={}", "/nariai/?page={}", "/nariai/?offers={}", "/nariai/{}/", "/naujienos/{}/", "/{}/")
     sizes = []
