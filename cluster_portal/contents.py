@@ -22,7 +22,6 @@ import applications.mail_kinds
 import applications.member_facts
 import applications.retention
 import applications.tasks
-import cluster_portal.desk.guide
 import cluster_portal.desk.notes
 import cluster_portal.identity.admin
 import cluster_portal.identity.forms
@@ -268,7 +267,6 @@ def register_desk_urls() -> None:
         members.desk.colleagues.urls,
         members.fees.desk.urls.urls,
         members.figures.desk.urls,
-        cluster_portal.desk.guide.urls,
         cluster_portal.operations.retention_page.urls,
         cluster_portal.reports.pages.urls,
         news.writing.urls,

@@ -1,4 +1,4 @@
-"""The coordinator's guide at the desk, which shows the tasks of `docs/guide.md` or `docs/guide.lt.md`.
+"""Reads the tasks of the coordinator's guide from `docs/guide.md` or `docs/guide.lt.md`, for the desk to show them.
 
 In these files a task is a second-level heading, its text and one picture, which comes last. Quoted lines say how to try
 the task in the demo. The opening above the first task is meant for those who read the files in the repository.
@@ -6,25 +6,27 @@ the task in the demo. The opening above the first task is meant for those who re
 
 import re
 from dataclasses import dataclass
-from functools import partial
 from pathlib import Path
 
 from django.conf import settings
 from django.core.files.images import get_image_dimensions
-from django.http import HttpRequest, HttpResponse
-from django.urls import URLPattern, path, reverse
 from django.utils.safestring import SafeString, mark_safe
-from django.utils.translation import get_language
-from django.utils.translation import gettext as _
 from markdown_it import MarkdownIt
 
 from cluster_portal.base.required import required
-from cluster_portal.desk.navigation import Link
-from cluster_portal.desk.site import CoordinatorSite
 
 FILES = {
     "en": settings.BASE_DIR / "docs" / "guide.md",
     "lt": settings.BASE_DIR / "docs" / "guide.lt.md",
+}
+# The anchors of the tasks to which each section of the help page links.
+SECTION_TASKS = {
+    "applications": ["application", "admission"],
+    "members": ["member", "fees", "statement"],
+    "events": ["event", "call"],
+    "news": ["news"],
+    "mail": ["email"],
+    "reports": ["report"],
 }
 TASK = re.compile(r"(?P<title>.+?)\n(?P<text>.+)!\[(?P<alt>.+)\]\(\.\./static/(?P<picture>.+)\)\s*", re.DOTALL)
 ABOUT_THE_DEMO = re.compile(r"^>.*\n", re.MULTILINE)
@@ -65,17 +67,6 @@ def read_tasks(language: str) -> list[GuideTask]:
     return [GuideTask(**required(TASK.fullmatch(section)).groupdict()) for section in sections]
 
 
-def guide_page(site: CoordinatorSite, request: HttpRequest) -> HttpResponse:
-    """Show the guide in the user's language."""
-    return site.show(
-        request,
-        "admin/guide.html",
-        _("The coordinator’s guide"),
-        tasks=read_tasks(get_language()),
-        back_link=Link(_("Help"), reverse("admin:help")),
-    )
-
-
-def urls(site: CoordinatorSite) -> list[URLPattern]:
-    """Return the URL pattern of the guide, for the desk's admin site."""
-    return [path("guide/", site.admin_view(partial(guide_page, site)), name="guide")]
+def tasks_of_section(section: str, tasks: list[GuideTask]) -> list[GuideTask]:
+    """Return those of the tasks that are done in this section of the desk's menu."""
+    return [task for task in tasks if task.anchor in SECTION_TASKS.get(section, [])]

@@ -1,4 +1,4 @@
-"""The admin site for the coordinator's desk: its start page, search, log, help and access checks."""
+"""The admin site for the coordinator's desk: its start page, search, log, help, guide and access checks."""
 
 from collections.abc import Callable, Iterable
 from functools import update_wrapper
@@ -20,8 +20,8 @@ from django.urls import URLPattern, URLResolver, path, re_path, reverse
 from django.utils.decorators import method_decorator
 from django.utils.functional import Promise
 from django.utils.timezone import localdate
+from django.utils.translation import get_language, gettext_lazy
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_POST
 from django.views.generic import RedirectView
 
@@ -32,6 +32,7 @@ from cluster_portal.desk import start_page, to_do
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
 from cluster_portal.desk.entrance import answer_before
 from cluster_portal.desk.filters import SavedFilterForm, filter_of
+from cluster_portal.desk.guide import read_tasks, tasks_of_section
 from cluster_portal.desk.log import LogForm, log
 from cluster_portal.desk.models import SavedFilter, Snooze
 from cluster_portal.desk.navigation import HELP, SECTIONS, Link, navigation
@@ -86,6 +87,7 @@ class CoordinatorSite(admin.AdminSite):
             path("snooze/", self.admin_view(require_POST(self.snooze)), name="snooze"),
             path("to-do/<slug:name>/", self.admin_view(self.to_do_list), name="to-do"),
             path("help/", self.admin_view(self.help), name="help"),
+            path("guide/", self.admin_view(self.guide), name="guide"),
             path("settings/", self.admin_view(self.settings), name="settings"),
             path("filters/", self.admin_view(require_POST(self.saved_filters)), name="saved-filters"),
         ]
@@ -190,8 +192,22 @@ class CoordinatorSite(admin.AdminSite):
 
     def help(self, request: HttpRequest) -> TemplateResponse:
         """Show the help page, which has a part for each section of the menu."""
-        parts = [(section, SECTIONS[section], template) for section, template in HELP.items()]
+        tasks = read_tasks(get_language())
+        parts = [
+            (section, SECTIONS[section], template, tasks_of_section(section, tasks))
+            for section, template in HELP.items()
+        ]
         return self.show(request, "admin/help.html", _("Help"), parts=parts)
+
+    def guide(self, request: HttpRequest) -> TemplateResponse:
+        """Show the coordinator's guide in the user's language."""
+        return self.show(
+            request,
+            "admin/guide.html",
+            _("The coordinator’s guide"),
+            tasks=read_tasks(get_language()),
+            back_link=Link(_("Help"), reverse("admin:help")),
+        )
 
     def settings(self, request: HttpRequest) -> TemplateResponse:
         """Show the page that lists all settings."""
