@@ -1,7 +1,8 @@
 """Set-up of the services that the tests run against, and fixtures for the standard users.
 
 If DATABASE_URL or REDIS_URL is not set, the main pytest process starts PostgreSQL or Valkey in a temporary folder. The
-xdist workers inherit the URLs, and each worker uses a separate database and broker database.
+xdist workers inherit the URLs, and each worker uses a separate database and broker database. The user of a given
+DATABASE_URL must be allowed to create databases and roles.
 """
 
 import gc

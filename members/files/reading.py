@@ -474,7 +474,7 @@ def decode_csv(content: bytes) -> tuple[str, str]:
 def guess_separator(text: str) -> str:
     """Return the CSV separator (semicolon, tab or comma) that splits the header line into the most known titles."""
     top_lines = text.split("\n", HEADER_SEARCH_ROWS)[:HEADER_SEARCH_ROWS]
-    # A file that is not a table may be a single line with a million cells, so only the first ones are looked at.
+    # The splits stop at COLUMNS_MAX, because a file that is not a table may have a million cells in one line.
     header = max(top_lines, key=lambda line: count_known_titles(re.split(r"[,;\t]", line, maxsplit=COLUMNS_MAX)))
     return max(";\t,", key=lambda mark: (count_known_titles(header.split(mark, COLUMNS_MAX)), header.count(mark)))
 
