@@ -87,16 +87,16 @@ def needs_help() -> bool:
 
     That would gain nothing under MAIL_RATE. During an outage, the server is tried with one connection only.
     """
-    if not settings.EMAIL_URL or settings.MAIL_RATE:
+    if settings.MAIL_RATE:
         return False
     return due().order_by()[BACKLOG:].exists() and not Stoppage.objects.exists()
 
 
-def deliver_due(*, is_helper: bool = False) -> int:
+def deliver_due(*, is_helper: bool = False, once_connected: Callable[[], None] | None = None) -> int:
     """Send due emails over one connection for up to `RUN_SECONDS`, and return how many were sent.
 
     Any number of workers may call this at once. Without EMAIL_URL the emails stay queued, except that a demo marks them
-    as sent and shows them at /demo/mail/. `DeliveryRun` explains `is_helper`.
+    as sent and shows them at /demo/mail/. `DeliveryRun` explains the arguments.
     """
     mark_abandoned()
     if not can_send():
@@ -105,32 +105,43 @@ def deliver_due(*, is_helper: bool = False) -> int:
         # Load the sender's details once for the whole run.
         identity()
         smtp = EmailBackend() if settings.EMAIL_URL else None
-        return DeliveryRun(smtp, is_helper=is_helper).run()
+        return DeliveryRun(smtp, is_helper=is_helper, once_connected=once_connected).run()
 
 
 class DeliveryRun:
     """One worker's pass through the outbox, over one SMTP connection and for at most `RUN_SECONDS`.
 
-    If `smtp` is None, as in a demo, emails are marked as sent without being sent. A secondary run sends only urgent
-    emails, over a second connection, while the main run waits for a slow reply. A helper's run sends a backlog beside
-    another worker. Neither reports an outage if it cannot connect, because a server may allow only one connection.
+    If `smtp` is None, as in a demo, emails are marked as sent without being sent. Two kinds of run may work beside a
+    main run. A secondary run sends only urgent emails while the main run waits for a slow reply, and a helper's run
+    shares a backlog. That makes at most three connections, which is Microsoft's limit. Only the main run reports an
+    outage, because a server may reject further connections and still accept emails over the first.
 
     When the server permanently rejects an email and does not blame its recipient, it may be rejecting all our emails.
-    Such an email is "held back": it is postponed, and marked as failed only if the run does not end in an outage.
+    Such an email is "held back": it is postponed, and marked as failed only if the server then accepts another one, or
+    if a main run ends without an outage.
     """
 
-    def __init__(self, smtp: EmailBackend | None, *, is_secondary: bool = False, is_helper: bool = False) -> None:
-        """Prepare one worker's pass through the queued emails, which may last `RUN_SECONDS` from now."""
+    def __init__(
+        self,
+        smtp: EmailBackend | None,
+        *,
+        is_secondary: bool = False,
+        is_helper: bool = False,
+        once_connected: Callable[[], None] | None = None,
+    ) -> None:
+        """Prepare a run that may last `RUN_SECONDS` from now. `once_connected` is called after its first log-in."""
         self.smtp = smtp
         self.deadline = time.monotonic() + RUN_SECONDS
         self.is_secondary = is_secondary
-        self.is_helper = is_helper
+        self.is_main = not (is_secondary or is_helper)
+        self.once_connected = once_connected
         self.second_connection_works = True
         self.held_back: list[Attempt] = []
         self.encoded_files = EncodedFiles()
         self.closed_addresses = closed_addresses()
         self.bad_addresses = set(BadAddress.objects.values_list("address", flat=True))
         self.sent = 0
+        self.last_was_sent = False
         self.unsaved: Attempt | None = None
         self.urgent_in_a_row = Pace.objects.values_list("urgent_in_a_row", flat=True).first() or 0
 
@@ -153,25 +164,33 @@ class DeliveryRun:
                     self.unsaved = attempt
                 else:
                     self.record(attempt)
-                if attempt.status == Status.SENT:
+                self.last_was_sent = attempt.status == Status.SENT
+                if self.last_was_sent:
                     self.note_success(mail)
                 if self.server_rejects_everything(attempt):
-                    # A rejection on a second connection says nothing about the first one.
-                    if not self.is_secondary:
-                        self.report_outage(attempt.fields["error"], mail)
+                    self.report_outage(attempt.fields["error"], mail)
                     break
         finally:
-            if self.unsaved:
-                self.record(self.unsaved)
-            self.fail_held_back()
-            close(self.smtp)
-            Pace.objects.update(urgent_in_a_row=self.urgent_in_a_row)
+            self.finish()
         return self.sent
+
+    def finish(self) -> None:
+        """Save what the run has not saved yet, and close the SMTP connection."""
+        if self.unsaved:
+            self.record(self.unsaved)
+        # Another kind of run may have found nothing more to send only because the main run is reporting an outage.
+        if self.is_main:
+            self.fail_held_back()
+        # Another worker may have reported an outage meanwhile, and no email may be left whose success would end it.
+        if self.last_was_sent:
+            _end_outage()
+        close(self.smtp)
+        Pace.objects.update(urgent_in_a_row=self.urgent_in_a_row)
 
     def ensure_connected(self) -> bool:
         """Open the SMTP connection if an email is due, and return whether the run can continue.
 
-        If the server cannot be reached, all due emails are postponed.
+        If the server cannot be reached, a main run postpones all due emails.
         """
         if self.smtp is None or self.smtp.connection:
             return True
@@ -180,9 +199,11 @@ class DeliveryRun:
         try:
             self.smtp.open()
         except (OSError, smtplib.SMTPException) as error:
-            if not (self.is_secondary or self.is_helper):
-                self.report_outage(reason(error))
+            self.report_outage(reason(error))
             return False
+        if self.once_connected:
+            self.once_connected()
+            self.once_connected = None
         return True
 
     def send_urgent_meanwhile(self) -> None:
@@ -190,7 +211,7 @@ class DeliveryRun:
 
         If the second connection delivers nothing, it is not tried again in this run.
         """
-        if self.is_secondary or not self.second_connection_works:
+        if not self.is_main or not self.second_connection_works:
             return
         try:
             if due().filter(urgent=True).exists():
@@ -281,7 +302,7 @@ class DeliveryRun:
         self.sent += 1
         self.fail_held_back()
         if self.sent == 1:
-            retry_on_disconnect(lambda _is_retry: Stoppage.objects.all().delete())
+            _end_outage()
         address = mail.to.lower()
         if address in self.bad_addresses:
             retry_on_disconnect(lambda _is_retry: BadAddress.objects.filter(address=address).delete())
@@ -322,16 +343,22 @@ class DeliveryRun:
         """Record that the mail server accepts nothing, with its reply `answer`, and postpone all due emails.
 
         `refused` is the email that was just rejected, if any. Emails that this run postponed after a rejection stay
-        queued instead of being marked as failed.
+        queued instead of being marked as failed. Only a main run records anything.
         """
         self.held_back.clear()
-        stoppage.stop(answer, refused)
+        if self.is_main:
+            stoppage.stop(answer, refused)
 
     def record(self, attempt: Attempt) -> None:
         """Save the result of an attempt to send an email, retrying if the database connection breaks."""
         retry_on_disconnect(lambda _is_retry: _save_attempt(attempt))
         if attempt.refused is About.ADDRESS:
             self.bad_addresses.add(attempt.mail.to.lower())
+
+
+def _end_outage() -> None:
+    """Delete the record of an SMTP outage, if there is one."""
+    retry_on_disconnect(lambda _is_retry: Stoppage.objects.all().delete())
 
 
 @transaction.atomic(savepoint=False)

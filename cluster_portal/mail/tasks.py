@@ -12,9 +12,7 @@ def deliver(sweep: bool = False) -> int:
     start a second chain of runs. Each run of a chain asks for one helper if there is a backlog.
     """
     joins_others = sweep and claims.others_at_work()
-    if not joins_others and delivery.needs_help():
-        outbox.wake_up(task=help_deliver.name)
-    sent = delivery.deliver_due()
+    sent = delivery.deliver_due(once_connected=None if joins_others else _call_helper_if_needed)
     # A run that sent nothing must end the chain, which would otherwise spin.
     if sent and not joins_others and claims.due().exists():
         outbox.wake_up(after=pace.interval())
@@ -25,3 +23,12 @@ def deliver(sweep: bool = False) -> int:
 def help_deliver() -> int:
     """Send due emails beside `deliver` for the length of one run, and return how many were sent."""
     return delivery.deliver_due(is_helper=True)
+
+
+def _call_helper_if_needed() -> None:
+    """Ask for a helper if there is a backlog.
+
+    The caller must be connected already. Otherwise the helper might take the only connection that the server allows.
+    """
+    if delivery.needs_help():
+        outbox.wake_up(task=help_deliver.name)

@@ -360,7 +360,7 @@ def woken(monkeypatch):
 @pytest.fixture
 def short_run(monkeypatch):
     """Make each delivery run end after one email while another is still due."""
-    monkeypatch.setattr(delivery, "deliver_due", lambda: 1)
+    monkeypatch.setattr(delivery, "deliver_due", lambda once_connected: 1)
     queued()
 
 
@@ -437,12 +437,38 @@ def test_a_backlog_gets_one_helper_unless_a_rate_is_set_or_the_server_takes_noth
     Stoppage.objects.create(answer="554 no")
     assert not delivery.needs_help()
     Stoppage.objects.all().delete()
+    # The helper is called only after the run has connected, because a server may allow only one connection.
+    port = settings.EMAIL_PORT
+    settings.EMAIL_PORT = free_port()
+    assert (tasks.deliver(), asked) == (0, [])
+    settings.EMAIL_PORT = port
+    Stoppage.objects.all().delete()
+    OutgoingMail.objects.update(due_at=timezone.now())
     assert (tasks.deliver(), asked) == (2, [tasks.help_deliver.name])
 
 
 def test_a_helper_that_cannot_connect_postpones_nothing(sink, settings):
-    from cluster_portal.mail import tasks
-
     settings.EMAIL_PORT = free_port()
     queued()
-    assert (tasks.help_deliver(), delivery.due().count(), Stoppage.objects.count()) == (0, 1, 0)
+    assert (delivery.deliver_due(is_helper=True), delivery.due().count(), Stoppage.objects.count()) == (0, 1, 0)
+
+
+@pytest.mark.parametrize("reply", ["432 4.3.2 Concurrent connections limit exceeded", "554 5.7.1 Blocked"])
+def test_a_helper_that_is_refused_neither_fails_an_email_nor_reports_an_outage(sink, reply):
+    sink.at_data = reply
+    mail = queued()
+    delivery.deliver_due(is_helper=True)
+    assert (state(mail)[0], Stoppage.objects.count()) == ("queued", 0)
+
+
+def test_a_helper_opens_no_second_connection(sink):
+    queued(urgent=True)
+    delivery.DeliveryRun(None, is_helper=True).send_urgent_meanwhile()
+    assert sink.connections == 0
+
+
+def test_an_outage_that_another_worker_reports_meanwhile_ends_with_the_last_email(sink, monkeypatch):
+    queued()
+    queued("kita@example.org")
+    monkeypatch.setattr(delivery, "converse", lambda *_: Stoppage.objects.create(answer="421 Too many connections"))
+    assert (delivery.deliver_due(), Stoppage.objects.count()) == (2, 0)
