@@ -19,7 +19,7 @@ MICROSOFT_URL = "https://login.microsoftonline.com/{tenant}/oauth2/v2.0/token"
 SCOPE = "https://outlook.office365.com/.default"
 # Only these hosts get a secret or a token without encryption.
 LOOPBACK = ("localhost", "127.0.0.1")
-# Connecting may take this long, and so may the whole answer.
+# Connecting to each of the token server's IP addresses may take this long, and so may the whole answer.
 TIMEOUT_SECONDS = 10.0
 MAX_ANSWER_BYTES = 64 * 1024
 MAX_ERROR_LENGTH = 400
