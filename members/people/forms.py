@@ -35,7 +35,7 @@ class DetailsForm(EditForm):
                 "The coordinator’s staff see your job title and phone number. Members see them only if you"
                 " choose to be shown in their contacts."
             ),
-            "language": _("The portal writes its emails to you in this language."),
+            "language": _("Your emails come in this language. For the coordinator’s staff, the desk uses it too."),
         }
 
     prompts = {

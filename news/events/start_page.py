@@ -157,7 +157,7 @@ def next_event() -> Figure | None:
         return None
     day = timezone.localdate(event["starts_at"])
     return Figure(
-        label=gettext("Next event"),
+        label=gettext("Next event’s participants"),
         number=event["booked"],
         total=event["places"],
         url=reverse(POST_PAGE, args=[event["pk"]]),
