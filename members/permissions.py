@@ -17,7 +17,7 @@ from cluster_portal.base.requests.memo import once_per_page
 from cluster_portal.desk.entrance import asks_staff
 from cluster_portal.desk.permissions import is_coordinator, keeps_rights
 from members.models import Member, Representative, User
-from members.people.represented import former_members_of, members_of
+from members.people.represented import former_members_of, members_of_address
 
 _EDITING_ROLES = (Representative.Role.OWNER, Representative.Role.EDITOR)
 
@@ -195,7 +195,7 @@ class Roles:
         # Most people have a role, which saves the search for members that list their email address.
         if any(held.member_status == Member.Status.ACTIVE for held in self._held):
             return True
-        return bool(members_of(self.user.email).active)
+        return bool(members_of_address(self.user.email).active)
 
     @property
     def may_read_for_members(self) -> bool:
@@ -210,7 +210,7 @@ class Roles:
         """
         if not self.user.is_authenticated:
             return False
-        return self.has_member_access or bool(members_of(self.user.email).suspended)
+        return self.has_member_access or bool(members_of_address(self.user.email).suspended)
 
     @cached_property
     def _held(self) -> list[_HeldRole]:

@@ -12,7 +12,7 @@ from django.core import signing
 from django.urls import reverse
 
 from members.models import Member, User
-from members.people.represented import members_of
+from members.people.represented import members_of_address
 from news.models import Post
 
 SALT = "news.events"
@@ -36,7 +36,7 @@ class Respondent(NamedTuple):
 
         A member that they represent is preferred to one that only lists their email address.
         """
-        members = members_of(self.email)
+        members = members_of_address(self.email)
         with_role = [member for member in members.active if member.pk in members.with_role]
         return next(iter(with_role or members.active), None)
 

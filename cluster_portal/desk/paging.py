@@ -27,7 +27,7 @@ class TablePage(Generic[RowT]):
     numbers: Sequence[str] = ()
 
 
-def table_page(request: HttpRequest, rows: Sequence[RowT], key: Callable[[RowT], int]) -> TablePage[RowT]:
+def page_of_rows(request: HttpRequest, rows: Sequence[RowT], key: Callable[[RowT], int]) -> TablePage[RowT]:
     """Return the page that the query parameter `p` names, or else the one with the row whose `key` is in `row`."""
     paginator = Paginator(rows, ROWS_ON_PAGE, orphans=ORPHANS)
     if paginator.num_pages == 1:

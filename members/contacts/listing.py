@@ -12,7 +12,7 @@ from django.utils.translation import ngettext
 from cluster_portal.country.lt.search import bare, query_words, root
 from cluster_portal.country.lt.sorting import sort_key, sort_key_expression
 from members.models import Member, Representative, User
-from members.people.represented import members_of
+from members.people.represented import members_of_address
 
 # Too many unrelated words begin with a shorter root.
 _SHORTEST_ROOT = 4
@@ -106,7 +106,7 @@ def entries_of(people: Iterable[User]) -> list[ContactEntry]:
 
 def own_entry(user: User) -> ContactEntry:
     """Return the entry that the user would have if they agreed. It has no members if they cannot be listed."""
-    represented = members_of(user.email)
+    represented = members_of_address(user.email)
     return ContactEntry(user, [member for member in represented.active if member.pk in represented.with_role])
 
 

@@ -60,7 +60,7 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         # Saved rows leave this list, so the next page would skip as many others.
         page = paging.TablePage(missing)
     else:
-        page = paging.table_page(request, rows, key=attrgetter("member_id"))
+        page = paging.page_of_rows(request, rows, key=attrgetter("member_id"))
 
     if request.method == "POST":
         forms = _submitted_forms(request.POST, rows)

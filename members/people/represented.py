@@ -33,7 +33,7 @@ class Represented(NamedTuple):
 
 
 @once_per_page
-def members_of(address: str) -> Represented:
+def members_of_address(address: str) -> Represented:
     """Load the active and the suspended members for which the email address is a representative's or the listed one.
 
     Pages use this, because it is read once for the whole page. To lock the members, use `represented_by`.

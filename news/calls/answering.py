@@ -18,7 +18,7 @@ from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.editing import SeenForm, digests
 from cluster_portal.base.required import required
 from members.models import Member, User
-from members.people.represented import members_of, represented_by
+from members.people.represented import members_of_address, represented_by
 from members.permissions import may_read_for_members
 from news.calls import forwarding
 from news.calls.upkeep import withdraw
@@ -93,7 +93,7 @@ def panel(
     """
     members = []
     if person and post.pk:
-        members = members_of(person.email).active
+        members = members_of_address(person.email).active
 
     answer_forms = []
     for member in members:

@@ -20,7 +20,7 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.requests.rate_limits import DAY, HOUR, client, count_and_allow
 from cluster_portal.base.text.cleaning import clean_line, mailbox
 from cluster_portal.desk.admin import parse_pk
-from members.people.represented import members_of
+from members.people.represented import members_of_address
 from news.confirmations import allow_confirmation_request, confirmation_mails
 from news.events import emails, registering
 from news.events.namesakes import is_same_name
@@ -106,7 +106,7 @@ def panel(post: Post, person: Respondent | None, data: QueryDict | None = None) 
     if person is None:
         return {"free": free, "obstacle": registering.why_closed(post), "form": AskForLinkForm(data)}
 
-    members = members_of(person.email).active
+    members = members_of_address(person.email).active
     rows = list(post.registrations.filter(Q(email=person.email) | Q(member__in=members)))
     listed = [row for row in rows if row.status != Registration.State.CANCELLED]
     mine = [row for row in listed if row.email == person.email]

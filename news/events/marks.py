@@ -17,7 +17,7 @@ from django.utils.translation import gettext, ngettext, pgettext
 
 from cluster_portal.page_cache.parts import cached_part
 from members.models import Member, User
-from members.people.represented import members_of
+from members.people.represented import members_of_address
 from members.permissions import may_read_for_members
 from news.events.namesakes import is_same_name
 from news.events.outsiders import is_cut_off_from_member
@@ -116,7 +116,7 @@ def marked_events(posts: Iterable[Post], user: User | AnonymousUser) -> list[Mar
         return events
 
     person = Respondent(user.email.lower())
-    members = members_of(user.email).active
+    members = members_of_address(user.email).active
     rows = _registrations_around(person.email, members, [event.post for event in current])
     own_name = user.get_full_name()
     if rows and not own_name:

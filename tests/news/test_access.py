@@ -8,7 +8,7 @@ from django.urls import reverse
 from members.mailings import people_of
 from members.models import Member, MemberInvitation, Representative, User
 from members.people.contact_persons import invite_contacts
-from members.people.represented import members_addresses, members_of, represented_by
+from members.people.represented import members_addresses, members_of_address, represented_by
 from news.audiences import all_members
 from news.emails import send_post
 from tests import factories
@@ -32,7 +32,7 @@ def with_access(member: Member) -> set[str]:
     emailed = {to.email.lower() for to in people_of(member, [])}
     known = {member.email, member.contact_email, *EmailAddress.objects.values_list("email", flat=True)}
     assert {address.lower() for address in known if member in represented_by(address)} == emailed
-    assert {address.lower() for address in known if member in members_of(address).active} == emailed
+    assert {address.lower() for address in known if member in members_of_address(address).active} == emailed
     assert members_addresses() == emailed
     return {address.partition("@")[0] for address in emailed}
 

@@ -2,14 +2,14 @@
 
 from cluster_portal.base.requests.memo import once_per_page
 from members.models import User
-from members.people.represented import members_of
+from members.people.represented import members_of_address
 from news.models import Post, Proposal
 
 
 @once_per_page
 def proposals_of(user: User) -> list[Proposal]:
     """Return the user's waiting and returned proposals for members on whose behalf they still have access."""
-    proposals = Proposal.objects.filter(author=user, member__in=members_of(user.email).active)
+    proposals = Proposal.objects.filter(author=user, member__in=members_of_address(user.email).active)
     return list(proposals.select_related("member").only("title", "returned_at", "member__name"))
 
 
@@ -22,4 +22,4 @@ def has_proposed(user: User) -> bool:
     """Return whether the user has a proposal, or a post that was made from one."""
     if proposals_of(user):
         return True
-    return Post.objects.filter(author=user, member__in=members_of(user.email).active).exists()
+    return Post.objects.filter(author=user, member__in=members_of_address(user.email).active).exists()

@@ -13,7 +13,7 @@ from cluster_portal.pages.for_members.waiting import unpaid_fees, waiting_for
 from members.contacts.listing import contact_counts
 from members.contacts.question import question_for
 from members.models import Member, User
-from members.people.represented import members_of
+from members.people.represented import members_of_address
 from members.permissions import may_read_for_members, members_only_refusal, signed_in
 from news.calls.card import open_calls_for
 from news.document_list import documents_card
@@ -31,7 +31,7 @@ def for_members(request: HttpRequest) -> HttpResponse:
     for no member are sent to the desk, which is their start page.
     """
     user = signed_in(request)
-    represented = members_of(user.email)
+    represented = members_of_address(user.email)
     members = represented.active + represented.suspended
     if not members and is_coordinator(user):
         return redirect("admin:index")

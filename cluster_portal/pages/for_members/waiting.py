@@ -20,7 +20,7 @@ from members.fees.account import fees_shown_to_members
 from members.figures.answering import answer_url
 from members.figures.years import foremost_figures
 from members.models import Fee, FeeSettings, Member, MemberAccessRequest, User
-from members.people.represented import members_of
+from members.people.represented import members_of_address
 from members.permissions import roles_of, waits_until
 
 
@@ -158,7 +158,7 @@ def _yearly_confirmations(user: User) -> list[WaitingItem]:
             action=_("Check and confirm"),
             member=member,
         )
-        for member in members_of(user.email).active
+        for member in members_of_address(user.email).active
         if roles.may_edit(member) and member.needs_confirmation
     ]
 
@@ -186,6 +186,6 @@ def _yearly_figures(user: User) -> list[WaitingItem]:
 
 def _owned_by(user: User) -> list[Member]:
     """Return the active and the suspended members whose main representative the user is, in directory order."""
-    members = members_of(user.email)
+    members = members_of_address(user.email)
     owned = filter(roles_of(user).owns, members.active + members.suspended)
     return sorted(owned, key=attrgetter("sort_key"))

@@ -16,7 +16,7 @@ from django.utils.translation import pgettext_lazy
 
 from cluster_portal.base.money import ZERO
 from cluster_portal.desk.admin import DeskAdmin
-from cluster_portal.desk.paging import table_page
+from cluster_portal.desk.paging import page_of_rows
 from members.fees import ledger
 from members.fees.desk.base import YEARS, year_url
 from members.fees.desk.rows import FeeRow, rows_of
@@ -94,7 +94,7 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     fees = FeeList({fee: state for fee, state in states.items() if fee.year == year})
     earlier = FeeList({fee: state for fee, state in states.items() if fee.year < year})
     shown = fees.showing(show)
-    page = table_page(request, list(shown), key=attrgetter("pk"))
+    page = page_of_rows(request, list(shown), key=attrgetter("pk"))
     unpaid = fees.showing("unpaid")
     overdue = fees.showing("overdue")
     can_remind = Standing.OVERDUE in states.values()
