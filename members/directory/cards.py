@@ -9,8 +9,8 @@ from typing import NamedTuple
 
 from django.conf import settings
 from django.db.models import QuerySet
-from django.utils.html import format_html
-from django.utils.safestring import SafeString, mark_safe
+from django.utils.html import format_html, format_html_join
+from django.utils.safestring import SafeString
 from django.utils.translation import get_language, gettext
 
 from cluster_portal.base.text.bilingual import field_order
@@ -298,4 +298,4 @@ def _best(tags: _WordsByTag) -> _WordsByTag:
 
 def _listed(items: Iterable[SafeString]) -> SafeString:
     """Return pieces of HTML separated by commas."""
-    return mark_safe(", ".join(items))
+    return format_html_join(", ", "{}", ((item,) for item in items))
