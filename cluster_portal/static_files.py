@@ -60,7 +60,7 @@ class ReleaseFilesStorage(CompressedManifestStaticFilesStorage):
     manifest_name = f"{settings.BASE_DIR.name}.json"
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Read the release's manifest, and start with no URLs worked out."""
+        """Load the manifest of static files, and create an empty cache for the results of `url`."""
         super().__init__(*args, **kwargs)
         self._urls: dict[tuple[str | None, bool], str] = {}
 

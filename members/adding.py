@@ -11,7 +11,7 @@ BATCH_SIZE = 200
 
 
 class NewMember(NamedTuple):
-    """An unsaved member with its areas."""
+    """An unsaved `Member`, and the rows to add to its many-to-many field `areas` when it is saved."""
 
     member: Member
     areas: Iterable[Area]

@@ -18,7 +18,7 @@ RowT = TypeVar("RowT")
 
 @dataclass(frozen=True)
 class TablePage(Generic[RowT]):
-    """The rows that a table shows. `admin/components/table_pages.html` leads to the other pages."""
+    """One page of a paginated table. The template `admin/components/table_pages.html` renders its page links."""
 
     rows: Sequence[RowT]
     # The value of the query parameter `p` that opens this page. It is empty if the table has only one page.

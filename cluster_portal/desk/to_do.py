@@ -116,7 +116,7 @@ def waiting_for(person: Account, sources: list[Source], most: int = ROWS_SHOWN) 
 
 
 def _worth_reading(person: Account, sources: list[Source]) -> list[Source]:
-    """Return the sources that may have a record, using one query.
+    """Drop the sources of to-do items that certainly have none for this person, using one query for all of them.
 
     Most sources are empty on most days. Asking only that is much quicker than building the query for their rows.
     """

@@ -65,6 +65,7 @@ def _query(thread: int) -> QuerySet[Identity]:
     # Every update gives a PostgreSQL row a new location (ctid) or a new transaction ID (xmin).
     version = Func(template="concat(ctid, xmin)", output_field=TextField())
     annotations = {name: subquery() for name, subquery in READ_ALONG.items()}
+    # The type checker objects because the model defines `row_version` too, as the default for an unsaved identity.
     return Identity.objects.annotate(row_version=version, **annotations)  # type: ignore[no-redef]
 
 

@@ -32,8 +32,8 @@ def cached_part(make: Callable[Parameters, Result]) -> Callable[Parameters, Resu
     `public_changed`, and the moments in `SCHEDULED_CHANGES`. The arguments must be hashable and have few possible
     values, so never pass a request, a user or a search text. If the result differs by role, pass the role as a boolean.
 
-    The result is pickled, so every caller gets its own copy. An exception is not cached. The function simply runs in a
-    transaction, and outside GET and HEAD requests, which excludes previews, tasks and commands.
+    The result is pickled, so every caller gets its own copy. An exception is not cached. The cache is bypassed inside a
+    transaction and outside GET and HEAD requests, so previews, tasks and commands always call the function.
     """
 
     @wraps(make)

@@ -96,7 +96,7 @@ def _open_calls(*, is_for_member: bool) -> dict[Post, _SharedCall]:
 
 
 def _count_answers(posts: list[Post]) -> dict[int, int]:
-    """Return the number of answers that the author may read, by the primary key of each of these calls."""
+    """Map the primary key of each of these calls to the number of its answers that the call's author may read."""
     if not posts:
         return {}
     counts = dict(CallAnswer.objects.for_author().filter(post__in=posts).values_list("post").annotate(Count("pk")))

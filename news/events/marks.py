@@ -91,7 +91,10 @@ def coming_events(user: User) -> list[MarkedEvent]:
 
 @cached_part
 def _unfinished_events(*, is_for_member: bool) -> dict[Post, SafeString]:
-    """Return the events that have not ended, soonest first, even if they were cancelled, each with its heading."""
+    """Map each event that has not ended to the HTML of its date, title and place.
+
+    The soonest event comes first. Cancelled events are included, so that those who registered see the cancellation.
+    """
     events = Post.objects.for_reader(is_for_member=is_for_member).agenda().filter(ends_at__gt=timezone.now())
     posts = events.with_places_taken()
     return {post: render_to_string("news/events/row_heading.html", {"post": post}) for post in posts}
