@@ -12,7 +12,7 @@ from django.utils.html import format_html
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from cluster_portal.base.money import euros
+from cluster_portal.base.money import ZERO, euros
 from members.fees import ledger
 from members.fees.desk.rows import FeeRow, rows_of
 from members.models import Fee, Member
@@ -56,7 +56,10 @@ def fees_card(member: Member) -> FeesCard | None:
     if not rows:
         return None
     unpaid = sorted((row for row in rows if row.fee.left), key=lambda row: row.urgency)
-    return FeesCard(ledger.balance(member), unpaid, [row for row in rows if not row.fee.left])
+    # This equals `ledger.balance`, which would query the fees and payments that are already loaded.
+    charged = sum((row.fee.amount for row in rows), ZERO)
+    received = sum((payment.amount for row in rows for payment in row.payments_and_reversals), ZERO)
+    return FeesCard(charged - received, unpaid, [row for row in rows if not row.fee.left])
 
 
 def balance_cells(members: Sequence[Member]) -> dict[int, str]:
