@@ -9,6 +9,7 @@ from django.core.files.images import get_image_dimensions
 from django.core.management import call_command
 from django.test import override_settings
 from django.urls import reverse
+from lxml import html
 
 from applications.management.commands import seed_demo
 from applications.models import Application, Status
@@ -179,7 +180,8 @@ def test_the_members_start_page_shows_every_part(client):
     assert "Susirinkimo protokolas (pavyzdys).pdf" in [document.name for document in cards["documents"]]
     assert cards["contacts_question"]
     assert "trys-sluoksniai@example.org" in client.get("/en/for-members/contacts/").text
-    assert client.get(cards["coming_events"][0].post.get_absolute_url()).context["organisations"].count("<li>") > 1
+    event_page = html.fromstring(client.get(cards["coming_events"][0].post.get_absolute_url()).text)
+    assert len(event_page.xpath("//section[@aria-labelledby='organisations-coming']//li")) > 1
 
 
 @pytest.mark.parametrize("path", ["/", "/en/"])

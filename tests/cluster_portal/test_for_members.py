@@ -9,6 +9,7 @@ from django.utils import timezone, translation
 
 from applications.workflow.voting import cast_vote
 from cluster_portal.identity.models import Identity
+from cluster_portal.page_cache import generation
 from cluster_portal.pages.for_members.waiting import waiting_for
 from members.directory.partners import demand_for
 from members.models import Member, MemberAccessRequest, Representative, User
@@ -310,6 +311,8 @@ def test_the_number_of_queries_does_not_grow_with_the_rows(keeping, client, memb
         factories.voting(factories.person(), coordinator)
 
     def count_queries():
+        # Otherwise a change would cost one query more if it came within half a second of the previous request.
+        generation.latest.expire()
         with CaptureQueriesContext(connection) as queries:
             assert client.get(PAGE).status_code == 200
         return len(queries)

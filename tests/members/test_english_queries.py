@@ -4,6 +4,7 @@ import pytest
 from django.urls import reverse
 from django.utils import translation
 
+from members.models import Member
 from tests import factories
 
 # The names are letters of the Greek alphabet, so that only the offers can match. The offers are names of terms, their
@@ -115,7 +116,9 @@ def test_english_queries_find_exactly_the_members_that_offer_the_thing(client):
         directory = reverse("members:list")
     mistakes = {}
     for query, expected in FOUND.items():
-        found = {member.name for member in client.get(directory, {"q": query}).context["page_obj"]}
+        # The cards would include the near matches that are suggested when nothing is found.
+        keys = list(client.get(directory, {"q": query}).context["page_obj"])
+        found = set(Member.objects.filter(pk__in=keys).values_list("name", flat=True))
         if found != set(expected.split()):
             mistakes[query] = found
     assert mistakes == {}
