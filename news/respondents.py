@@ -48,6 +48,17 @@ class Respondent(NamedTuple):
         as_contact = Member.objects.public().filter(contact_email__iexact=self.email)
         return as_contact.values_list("contact_name", flat=True).first() or ""
 
+    def name_on_page(self, reader: User | AnonymousUser) -> str:
+        """Return this person's `known_name` for a page. If they are its reader, that needs no query of its own."""
+        if not reader.is_authenticated or reader.email.lower() != self.email:
+            return self.known_name()
+        if name := reader.get_full_name():
+            return name
+        for member in members_of_address(self.email).active:
+            if member.contact_email.lower() == self.email:
+                return member.contact_name
+        return ""
+
     def may_come(self, post: Post) -> bool:
         """Return whether this person may register: the event admits guests, or they act for a member."""
         return post.admits_guests or self.member() is not None

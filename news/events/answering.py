@@ -6,6 +6,7 @@ from typing import Any
 from django import forms
 from django.contrib import messages
 from django.contrib.auth.decorators import login_not_required
+from django.contrib.auth.models import AnonymousUser
 from django.core.exceptions import ValidationError
 from django.db.models import Q
 from django.http import HttpRequest, HttpResponseBase, QueryDict
@@ -20,6 +21,7 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.requests.rate_limits import DAY, HOUR, client, count_and_allow
 from cluster_portal.base.text.cleaning import clean_line, mailbox
 from cluster_portal.desk.admin import parse_pk
+from members.models import User
 from members.people.represented import members_of_address
 from news.confirmations import allow_confirmation_request, confirmation_mails
 from news.events import emails, registering
@@ -94,11 +96,13 @@ class RegistrationForm(Prompts, forms.Form):
         return clean_line(self.cleaned_data["organisation"])
 
 
-def panel(post: Post, person: Respondent | None, data: QueryDict | None = None) -> dict[str, Any]:
+def panel(
+    post: Post, user: User | AnonymousUser, person: Respondent | None, data: QueryDict | None = None
+) -> dict[str, Any]:
     """Return the context of `news/events/panel.html`: the person's registrations and the registration form.
 
     `obstacle` in the context says why the person cannot register, if so. Without a `person`, the form lets a visitor
-    request a registration link by email. `data` is posted form data to show again.
+    request a registration link by email. `user` is the page's reader, and `data` is posted form data to show again.
     """
     free = None
     if post.is_ahead:
@@ -114,7 +118,7 @@ def panel(post: Post, person: Respondent | None, data: QueryDict | None = None) 
         mine = []
     colleagues = [row for row in listed if row.email != person.email and row.name]
     cancelled = [row for row in rows if row.email == person.email and row.status == Registration.State.CANCELLED]
-    known_name = person.known_name()
+    known_name = person.name_on_page(user)
 
     # A guest's link carries the name that they typed, so a second link suggests a second name.
     name = person.name
@@ -125,7 +129,7 @@ def panel(post: Post, person: Respondent | None, data: QueryDict | None = None) 
     initial = {"names": name, "organisation": ""}
     if any(is_same_name(name, row.name) for row in mine):
         initial["names"] = ""
-    if mine:
+    if mine and not members:
         initial["organisation"] = mine[-1].comes_from
     form = RegistrationForm(data, initial=initial)
     if members:
@@ -158,7 +162,7 @@ def registration(request: HttpRequest, slug: str) -> HttpResponseBase:
     data = None
     if request.POST and not typed:
         data = request.POST
-    context = {"post": post, "typed": typed, **panel(post, None, data)}
+    context = {"post": post, "typed": typed, **panel(post, request.user, None, data)}
     form = context["form"]
     if request.method == "POST" and not context["obstacle"] and form.is_valid():
         # The response is the same for every email address, so that nobody can find out which belong to members.
@@ -199,7 +203,7 @@ def answer(request: HttpRequest, post: Post, person: Respondent, afterwards: Htt
     data = None
     if is_sent and "cancel" not in request.POST:
         data = request.POST
-    context = {"post": post, **panel(post, person, data)}
+    context = {"post": post, **panel(post, request.user, person, data)}
     try:
         if "cancel" in request.POST:
             take_cancellation(request, post, person)

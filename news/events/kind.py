@@ -168,7 +168,8 @@ class EventKind(PostKind):
 
         The person who proposed the event also gets the number of people who have a place.
         """
-        context = {**answering.panel(self.post, person), "organisations": organisations_coming(self.post, user)}
+        context = answering.panel(self.post, user, person)
+        context["organisations"] = organisations_coming(self.post, user)
         if user.is_authenticated and self.post.acting_author() == user:
             context["places_given"] = self.post.registrations.coming().count()
         return context

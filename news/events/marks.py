@@ -121,9 +121,7 @@ def marked_events(posts: Iterable[Post], user: User | AnonymousUser) -> list[Mar
     person = Respondent(user.email.lower())
     members = members_of_address(user.email).active
     rows = _registrations_around(person.email, members, [event.post for event in current])
-    own_name = user.get_full_name()
-    if rows and not own_name:
-        own_name = person.known_name()
+    own_name = person.name_on_page(user)
     # A colleague or the coordinator may have registered the person. The event's own page shows those rows too.
     own_rows = [row for row in rows if row.email == person.email or is_same_name(own_name, row.name)]
     for event in current:

@@ -1,6 +1,7 @@
 """Tests of what the members' start page and the list of events tell a logged-in person about each event."""
 
 import pytest
+from django.contrib.auth.models import AnonymousUser
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.utils import translation
@@ -8,6 +9,7 @@ from django.utils import translation
 from members.models import Member, Representative
 from news.events import registering
 from news.events.marks import COMING_SHOWN, coming_events, marked_events
+from news.respondents import Respondent
 from tests import factories
 from tests.markup import markup
 from tests.news.events.moments import at
@@ -52,6 +54,18 @@ def test_an_event_is_marked_with_her_own_registrations(ona, registrations, marks
     for who, names in registrations.items():
         register(event, who, *names)
     assert shown(event, ona) == (marks, invitation)
+
+
+@pytest.mark.parametrize(
+    ("first_name", "contact_email", "name"),
+    [("Ona", "ona@example.org", "Ona"), ("", "Ona@example.org", "Ona Onaitė"), ("", "jonas@example.org", "")],
+)
+def test_a_page_knows_a_person_by_the_same_name_whoever_reads_it(first_name, contact_email, name):
+    member = factories.member("Alfa", contact_email=contact_email, contact_name="Ona Onaitė")
+    ona = factories.person("ona@example.org", first_name=first_name)
+    Representative.objects.create(member=member, user=ona, role="owner")
+    readers = [ona, AnonymousUser(), factories.person(first_name="Jonas")]
+    assert [Respondent(ona.email).name_on_page(reader) for reader in readers] == [name] * 3
 
 
 def test_a_cancelled_registration_neither_counts_nor_fills_the_event(ona):
