@@ -20,6 +20,8 @@ from news.writing import mailings_about
 def context(request: HttpRequest, post: Post) -> dict[str, object]:
     """Return the context of the event's overview. The number of queries does not depend on the number of people."""
     counts = door.counts(post)
+    # Several parts of the page ask for the free places, and each would count them again.
+    post.places_taken = counts.coming
     invited = invitations_sent(post)
     invite = invitation(post, invited)
     main = _main_action(post, counts, invited)

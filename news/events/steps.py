@@ -59,6 +59,12 @@ class EventStep(Step[Post]):
         return ""
 
 
+class MemberSelect(forms.Select):
+    """A list of all members, which renders quickly because its options have no groups and no attributes."""
+
+    template_name = "admin/news/event/member_select.html"
+
+
 class AddAttendee(EventStep):
     """Register somebody who has telephoned or has come to the door."""
 
@@ -67,7 +73,9 @@ class AddAttendee(EventStep):
     prompts = {"name": _("Enter the first and last name.")}
 
     name = forms.CharField(label=_("First and last name"), max_length=NAME_LENGTH)
-    member = forms.ModelChoiceField(Member.objects.public().only("name"), label=_("Member"), required=False)
+    member = forms.ModelChoiceField(
+        Member.objects.public().only("name"), label=_("Member"), required=False, widget=MemberSelect
+    )
     organisation = forms.CharField(label=_("A guest’s organisation"), max_length=200, required=False)
     email = forms.EmailField(label=_("Email address"), max_length=254, required=False)
     is_here = forms.BooleanField(label=_("Is already here"), required=False, initial=True)

@@ -107,7 +107,7 @@ class Post(EventDetails, CallDetails, PageDetails):
     corrections = Bilingual()
     # pghistory adds this manager of the post's history rows. They have nothing to do with the event kind.
     events: models.Manager
-    # Only `with_places_taken` fills this in.
+    # `with_places_taken` and the event's overview fill this in. It must stay None in code that gives out places.
     places_taken: int | None = None
 
     class Meta:

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 from operator import attrgetter
 
-from django.db.models import F, Prefetch, Q, prefetch_related_objects
+from django.db.models import F, Prefetch, Q, Sum, prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
@@ -162,7 +162,13 @@ def _rows(fees: Iterable[Fee]) -> list[FeeRow]:
 
 def _overpayments() -> list[tuple[Member, Decimal, str]]:
     """Return each member that has overpaid, with the amount and the URL of the fee that it paid last."""
-    last_paid_fees = Fee.objects.filter(payments__amount__gt=0).order_by("member_id", "-payments__pk")
+    # Only a member that has paid too much for some fee can have overpaid in total, and usually there is none.
+    received = Fee.objects.order_by().annotate(received=Sum("payments__amount"))
+    candidates = list(received.filter(received__gt=F("amount")).values_list("member", flat=True))
+    if not candidates:
+        return []
+    paid_fees = Fee.objects.filter(member__in=candidates, payments__amount__gt=0)
+    last_paid_fees = paid_fees.order_by("member_id", "-payments__pk")
     fee_by_member = dict(last_paid_fees.distinct("member_id").values_list("member_id", "pk"))
     overpaid = {pk: -balance for pk, balance in ledger.balances(fee_by_member).items() if balance < 0}
     return [
