@@ -6,8 +6,10 @@ Usage: `make bench`, or `python -m tests.benchmarks [--quick] [suite …]`.
 import argparse
 import signal
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from importlib import import_module
 from pathlib import Path
+from types import ModuleType
 
 from cluster_portal.local_services.folder import ROOT
 from tests.benchmarks.bench import QUICK, Bench, Effort
@@ -15,6 +17,15 @@ from tests.benchmarks.figures import Figure, table, write
 
 SUITES = ("directory", "logged_in", "visit", "mail", "accounts", "exports", "desk", "statement", "backups")
 WHEN_ASKED = ("soak",)  # These run only when named, as `make soak` does.
+
+
+def prepare_suites(bench: Bench, suites: list[ModuleType]) -> None:
+    """Create the suites' own records, two suites at a time. That is safe, because nothing is being timed yet."""
+    # The last suite takes as long as all others together, so it begins first.
+    preparing = [suite for suite in reversed(suites) if hasattr(suite, "prepare")]
+    with ThreadPoolExecutor(2) as at_once:
+        results = {suite.__name__: at_once.submit(suite.prepare, bench) for suite in preparing}
+    bench.prepared = {name: result.result() for name, result in results.items()}
 
 
 def main(arguments: list[str]) -> None:
@@ -40,6 +51,8 @@ def main(arguments: list[str]) -> None:
         with Bench(effort) as bench:
             bench.note("making the databases")
             bench.prepare(sorted({getattr(effort, name) for suite in suites for name in suite.MEMBERS}))
+            bench.note("making the suites' records")
+            prepare_suites(bench, suites)
             for suite in suites:
                 for figure in suite.measure(bench):
                     bench.note(figure.name)

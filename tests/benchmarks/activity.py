@@ -4,7 +4,7 @@ from datetime import timedelta
 from decimal import Decimal
 
 from django.db import connection
-from django.test import Client
+from django.test import Client, override_settings
 from django.utils import timezone
 
 from cluster_portal.base.required import required
@@ -21,6 +21,8 @@ POSTS = 3
 RESPONDENTS = 30
 
 
+# The real hasher takes up to a second for each person, and nobody logs in with a password here.
+@override_settings(PASSWORD_HASHERS=["django.contrib.auth.hashers.MD5PasswordHasher"])
 def create_activity(ballots: int) -> User:
     """Give the members of the current database their activity, with this many open ballots. Return the coordinator."""
     coordinator = factories.person("coordinator@example.org", is_staff=True, is_superuser=True, language="lt")

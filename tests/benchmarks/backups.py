@@ -1,6 +1,7 @@
 """Benchmark of backup and restore, compared with pg_dump and a plain copy of the files.
 
-Run as a program, it creates the database and files to back up: `python -m tests.benchmarks.backups MEMBERS FILES`.
+Run as a program, it creates the database and files to back up:
+`python -m tests.benchmarks.backups FOUNDED MEMBERS FILES`.
 """
 
 import os
@@ -18,16 +19,21 @@ from cluster_portal.local_services.processes import server_program
 from tests.benchmarks.bench import Bench
 from tests.benchmarks.figures import Figure
 
-MEMBERS = ("large",)
+MEMBERS = ("founded",)
 DATABASE = "backups"
 EMAILS_OF_A_MEMBER = 3
 FILE = 1_000_000  # This is the size of each file in bytes.
 
 
+def prepare(bench: Bench) -> str:
+    """Create the database and the files to back up."""
+    effort = bench.effort
+    return bench.run("tests.benchmarks.backups", str(effort.founded), str(effort.large), str(effort.files))
+
+
 def measure(bench: Bench) -> Iterator[Figure]:
     """Time one backup and one restore, including Django's start-up and reading the archive back."""
     members, files = bench.effort.large, bench.effort.files
-    bench.run("tests.benchmarks.backups", str(members), str(files))
     dump = server_program("pg_dump")
     environment = bench.environment(DATABASE, PATH=f"{os.environ['PATH']}{os.pathsep}{dump.parent}")
 
@@ -48,15 +54,16 @@ def measure(bench: Bench) -> Iterator[Figure]:
     yield Figure("restore of it", seconds(*portal, "restore", backup, "--replace"), "s", *reference, at_most=60)
 
 
-def create_records(members: int, files: int) -> None:
-    """Copy the database that has this many members, and add emails and uploaded files to the copy."""
+def create_records(founded: int, members: int, files: int) -> None:
+    """Copy the database with `founded` members, grow the copy to `members`, and add emails and uploaded files."""
     from applications.models import Attachment
     from tests import factories
     from tests.benchmarks.mail_work import announce
-    from tests.benchmarks.prepare import copy, use
+    from tests.benchmarks.prepare import copy, grow, use
 
-    copy(f"members_{members}", DATABASE)
+    copy(f"members_{founded}", DATABASE)
     use(DATABASE)
+    grow(members)
     announce(members * EMAILS_OF_A_MEMBER, "backups")
     application = factories.application(factories.person())
     for _ in range(files):
@@ -65,4 +72,4 @@ def create_records(members: int, files: int) -> None:
 
 if __name__ == "__main__":
     django.setup()
-    create_records(int(sys.argv[1]), int(sys.argv[2]))
+    create_records(*map(int, sys.argv[1:]))

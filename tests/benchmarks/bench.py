@@ -26,7 +26,7 @@ from tests.processes import free_port
 # These are the WSGI applications that the suites serve.
 PORTAL, REFERENCE, HELLO = "cluster_portal.wsgi", "tests.benchmarks.reference", "tests.benchmarks.hello"
 CONNECTIONS = (1, 16)
-WARM_UP_SECONDS = 1.5
+WARM_UP_SECONDS = 1
 PAGE_SIZE = 24  # This must match the directory's page size. The reference project uses it.
 
 
@@ -108,6 +108,7 @@ class Bench:
         self.services = BackingServices(self.folder / "services", durable=not effort.quick)
         self.secret_key = secrets.token_urlsafe(48)
         self.servers: list[Server] = []
+        self.prepared: dict[str, str] = {}
         self.began = monotonic()
 
     def __enter__(self) -> "Bench":

@@ -13,14 +13,19 @@ MOST_QUERIES = 30
 # A page may take this many times as long as the minimal ListView.
 MOST_TIMES = 15
 # Each round requests the desk's page this often. The ListView is quicker, and so is requested more often.
-REQUESTS, REFERENCE_REQUESTS = 2, 15
+REQUESTS, REFERENCE_REQUESTS = 2, 8
+
+
+def prepare(bench: Bench) -> str:
+    """Create a small and a large cluster in use, and return the JSON that `desk_visits` prints about them."""
+    effort = bench.effort
+    sizes = [f"{effort.founded}:{FEW_BALLOTS}", f"{effort.usual}:{effort.ballots}"]
+    return bench.run("tests.benchmarks.desk_visits", *sizes).splitlines()[-1]
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
     """Yield the query counts and response times of the desk's pages. Query counts must not grow with the data."""
-    effort = bench.effort
-    sizes = [f"{effort.founded}:{FEW_BALLOTS}", f"{effort.usual}:{effort.ballots}"]
-    few, many = json.loads(bench.run("tests.benchmarks.desk_visits", *sizes).splitlines()[-1])
+    few, many = json.loads(bench.prepared[__name__])
 
     growing = [name for name, page in many["pages"].items() if page["queries"] > few["pages"][name]["queries"]]
     for name in growing:
@@ -30,7 +35,7 @@ def measure(bench: Bench) -> Iterator[Figure]:
     # One coordinator opens one page at a time, so one process is enough.
     portal = bench.serve(PORTAL, many["database"], workers=1)
     plain_list = Target(bench.serve(REFERENCE, many["database"], workers=1), ["/"])
-    bench.ask(plain_list, 1, effort.warm_up)
+    bench.ask(plain_list, 1, bench.effort.warm_up)
     for name, page in many["pages"].items():
         ours, theirs = times(bench, Target(portal, [page["path"]], many["session"]), plain_list)
         # A report sums up a whole year and is opened rarely, so it has no goal.

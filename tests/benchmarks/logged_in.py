@@ -33,9 +33,14 @@ PAGES = (
 )
 
 
+def prepare(bench: Bench) -> str:
+    """Create a cluster in use, and return the session key of a member's main representative."""
+    return bench.run("tests.benchmarks.logged_in", str(bench.effort.usual)).splitlines()[-1]
+
+
 def measure(bench: Bench) -> Iterator[Figure]:
     """Yield the requests per second of each page, with the page cache on as in production."""
-    session = bench.run("tests.benchmarks.logged_in", str(bench.effort.usual)).splitlines()[-1]
+    session = bench.prepared[__name__]
     portal = bench.serve(PORTAL, DATABASE)
     reference = bench.serve(REFERENCE, DATABASE)
     plain_list = Target(reference, ["/"])

@@ -94,7 +94,7 @@ def portal(transactional_db, monkeypatch, settings):
         (mail_work.main, ["reference", 2]),
         (desk_visits.main, [["10:1"]]),
         (statement.main, [10, 1, [10]]),
-        (backups.create_records, [1, 1]),
+        (backups.create_records, [6, 11, 1]),
         (queries.main, [[*dict(directory.PAGES).values(), *exports.FILES, *exports.PAGES], ["one"]]),
     ],
 )
