@@ -13,6 +13,7 @@ from allauth.mfa.models import Authenticator
 from django.db import connection
 from django.test import Client
 from django.utils import translation
+from lxml import html
 
 from applications.minutes_words import words_of
 from applications.models import Minutes
@@ -26,6 +27,7 @@ from cluster_portal.operations.backup.files import uploads
 from cluster_portal.operations.checks import CHECKS, OF_DATABASE, findings, work
 from cluster_portal.operations.checks.finding import State
 from members.accounts.second_factor import SecondFactorAdapter
+from members.fees.statements.matching import match
 from members.models import Member, Tag, User
 from members.vocabulary.reading import DEFAULT_FILE, read_vocabulary
 from news.calls import emails as call_emails
@@ -33,6 +35,7 @@ from news.emails import mails_about
 from news.events.emails import mails_to_registered
 from news.models import Post
 from tests.members.fees import factories as fees
+from tests.members.fees.statements.by_hand import read
 from tests.operations.restorable import restorable
 
 ARCHIVES = sorted(Path(__file__).parent.glob("*.tar.xz"))
@@ -89,7 +92,28 @@ PAGES_1_1_0 = {
         "/admin/news/post/9/": ["Atvešime gaminių pavyzdžių.", "Skambino: prisidės įrankiais."],
     },
 }
-PAGES = {"1.0.0": PAGES_1_0_0, "1.1.0": PAGES_1_1_0}
+PAGES_1_2_0 = {
+    "nobody": {
+        "/p/pavyzdiniai-projektai/": ["Robotai mažoms serijoms", "/media/news/"],
+        "/nariai/pavyzdine-gamykla/": ["Nuotraukos", "EN 1090-2"],
+    },
+    "member": {
+        "/mano-organizacija/pavyzdine-gamykla/mokesciai/": ["MP-2025-001", "MP-2026-009", "Mokėti nieko nereikia"],
+        "/nariams/pasiulyti-irasai/": ["kokio skersmens vamzdžius pjaunate", "Ant gamyklos stogo"],
+        "/nariams/kontaktai/": ["Projektų vadovė", "sestoji-asis@example.org"],
+    },
+    "coordinator": {
+        "/admin/members/fee/10/": ["Nario mokestis pagal pranešimą MP-2026-009"],
+        "/admin/figures/?year=2025": ["Atsakyta 2026-12-11"],
+        "/admin/reports/year/?year=2026": ["<strong>dirbo kartu</strong>"],
+        "/admin/news/post/12/": ["Du nariai laimėjo metų užsakymą lentynoms.", "Galime dažyti."],
+    },
+}
+PAGES = {"1.0.0": PAGES_1_0_0, "1.1.0": PAGES_1_1_0, "1.2.0": PAGES_1_2_0}
+# These releases had no fees.
+BEFORE_FEES = {"1.0.0", "1.1.0"}
+# The payments of this bank statement are recorded in the archive of 1.2.0.
+STATEMENT = Path(__file__).with_name("statement.xml")
 
 
 def contents() -> dict[str, list[dict]]:
@@ -165,7 +189,7 @@ def _check_that_fees_can_be_charged() -> None:
     assert notice.number in desk.get(f"/admin/log/?of=members.member:{fee.member_id}").text
 
 
-def _check_what_came_with_1_1_0() -> None:
+def _check_what_came_with_1_1_0(version: str) -> None:
     """Check the waiting list's order, that members-only files stay private, and the emails of events and calls."""
     event = Post.objects.get(slug="suvirinimo-mokymai")
     assert [row.name for row in event.registrations.coming()] == ["Rūta Žilė", "Ona Liepaitė"]
@@ -181,8 +205,21 @@ def _check_what_came_with_1_1_0() -> None:
     to_interested = OutgoingMail.objects.filter(series=call_emails.key_of(call))
     assert Counter(mail.status for mail in mails_about(event)) == {"sent": 8}
     assert Counter(mail.status for mail in mails_about(call)) == {"sent": 8}
-    assert Counter(mail.status for mail in mails_to_registered(event)) == {"sent": 3, "queued": 5}
-    assert Counter(mail.status for mail in to_interested) == {"sent": 3, "queued": 3}
+    # The emails that waited in the archive of 1.1.0 were delivered while the next archive was made.
+    later = "queued" if version == "1.1.0" else "sent"
+    assert Counter(mail.status for mail in mails_to_registered(event)) == Counter(["sent"] * 3 + [later] * 5)
+    assert Counter(mail.status for mail in to_interested) == Counter(["sent"] * 3 + [later] * 3)
+
+
+def _check_what_came_with_1_2_0() -> None:
+    """Check that a recorded bank statement is still recognised, and that an issued notice still has its PDF."""
+    again = match(read(STATEMENT.read_bytes()).entries)
+    assert (again.recorded, again.preselected()) == (4, [])
+
+    member = _client_of("member")
+    page = html.fromstring(member.get("/mano-organizacija/pavyzdine-gamykla/mokesciai/").text)
+    [notice] = page.xpath("//a[contains(., 'MP-2026-009')]/@href")
+    assert member.get(notice).getvalue().startswith(b"%PDF")
 
 
 @pytest.mark.parametrize("released", ARCHIVES, ids=lambda path: path.name)
@@ -206,18 +243,22 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             now = contents()
             # Restoring updates the heartbeat, and any migration that writes data changes `public_mark`.
             del before["operations_heartbeat"], before["public_mark"]
-            _expect_fees_area(before["members_user"])
+            if version in BEFORE_FEES:
+                _expect_fees_area(before["members_user"])
             assert {table: rows for table in before if (rows := lost(before[table], now[table]))} == {}
             _check_that_the_vocabulary_came(before, now)
             files = {name: sha256(uploads().read(name) or b"").hexdigest() for name in manifest.parts if name != DUMP}
             assert files == {name: manifest.parts[name][1] for name in files}
             assert [*lacking(version), *refused_links()] == []
             if version != "1.0.0":  # Each archive is made from the one before it.
-                _check_what_came_with_1_1_0()
+                _check_what_came_with_1_1_0(version)
             assert all(
                 words_of(minutes, "lt") for minutes in Minutes.objects.all()
             )  # An admission renders the minutes again, so old ones must still render.
-            _check_that_fees_can_be_charged()
+            if version in BEFORE_FEES:
+                _check_that_fees_can_be_charged()
+            else:
+                _check_what_came_with_1_2_0()
             second_factors = Authenticator.objects.filter(type=Authenticator.Type.TOTP)
             assert [SecondFactorAdapter().decrypt(app.data["secret"]) for app in second_factors] != []
             checks = {*CHECKS, *OF_DATABASE} - {work.backup}  # The last backup is as old as the archive.
