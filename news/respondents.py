@@ -49,7 +49,10 @@ class Respondent(NamedTuple):
         return as_contact.values_list("contact_name", flat=True).first() or ""
 
     def name_on_page(self, reader: User | AnonymousUser) -> str:
-        """Return this person's `known_name` for a page. If they are its reader, that needs no query of its own."""
+        """Return this person's `known_name` for a page. If they are its reader, that needs no query of its own.
+
+        A reader gets no name from a member that has removed them.
+        """
         if not reader.is_authenticated or reader.email.lower() != self.email:
             return self.known_name()
         if name := reader.get_full_name():

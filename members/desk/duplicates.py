@@ -77,7 +77,10 @@ def resembling(
 
 
 def _may_resemble(organisation: Organisation, model: type[Organisation]) -> Q:
-    """Return the query condition that `similarities` finds any. It needs the annotation `likeness`."""
+    """Return a query condition for the records in which `similarities` finds a reason, so change the two together.
+
+    It needs the annotation `likeness`.
+    """
     # The same words in any order have a likeness of 1.
     condition = Q(likeness__gte=SIMILAR_NAME_THRESHOLD)
     if organisation.key_name.strip():

@@ -236,6 +236,8 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
         before.update(contents())
 
     monkeypatch.setattr(restoring, "load", load_and_look)
+    # The desk offers only the reports of recent years, and the archives' years stay the same.
+    monkeypatch.setattr("cluster_portal.reports.access.YEARS", 100)
     with django_db_blocker.unblock():
         if manifest.postgres > postgres_major():
             pytest.skip(f"the backup is of PostgreSQL {manifest.postgres}")
