@@ -43,6 +43,8 @@ class RemindMembers(YearStep):
 
     def preview(self) -> Preview:
         """Explain who is emailed, up to which day bank statements were read, and why some members are not listed."""
+        if not any(debtor.can_be_reminded for debtor in self.late):
+            return Preview([_("Nobody can be reminded now: these members were reminded today or have no address.")])
         sentences = [
             _("Each ticked member gets one email with what is overdue at that moment. Nobody is suspended."),
             self._statement_sentence(),

@@ -130,6 +130,15 @@ def test_a_reminder_has_the_balance_of_the_press_and_goes_once(desk):
     assert "Beta" in next(iter(desk.get(REMIND).context["messages"])).message
 
 
+def test_the_page_says_why_nobody_can_be_reminded(desk, monkeypatch):
+    now = timezone.now()
+    monkeypatch.setattr(timezone, "now", lambda: now)
+    fee = overdue("Alfa")
+    assert "Dabar nėra kam priminti" not in desk.get(REMIND).text
+    send_reminders([fee.member_id])
+    assert "Dabar nėra kam priminti" in desk.get(REMIND).text
+
+
 def test_a_recently_reminded_member_is_not_suggested_but_can_be_ticked(desk):
     fee = overdue("Alfa")
     Fee.objects.update(reminded_at=timezone.now() - timedelta(days=3))
