@@ -16,11 +16,16 @@ FORMS = {
 
 def main(rounds: int) -> None:
     django.setup()
-    from django.test import Client
+    from django.contrib.auth.hashers import make_password
+    from django.test import Client, override_settings
 
-    from tests.factories import person
+    from members.models import User
+    from tests.factories import PASSWORD, person
 
-    known = [person(f"yra{number}@example.org").email for number in range(rounds + 1)]
+    # Hashing a password takes up to a second, so all accounts share one hash.
+    with override_settings(PASSWORD_HASHERS=["django.contrib.auth.hashers.MD5PasswordHasher"]):
+        known = [person(f"yra{number}@example.org").email for number in range(rounds + 1)]
+    User.objects.filter(email__in=known).update(password=make_password(PASSWORD))
     found: dict[str, list[float]] = {}
     for name, (path, data) in FORMS.items():
         durations: list[list[float]] = []
