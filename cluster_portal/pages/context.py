@@ -11,7 +11,7 @@ from django.utils import translation
 from django.utils.encoding import escape_uri_path
 from django.utils.functional import SimpleLazyObject
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.addresses import address, address_in
 from cluster_portal.identity.current import cached_identity
 from members.directory.picture import SIZE
 from members.models import User
@@ -48,9 +48,18 @@ def _language_links(request: HttpRequest) -> list[tuple[str, str, str, bool]]:
     links = []
     for code, _name in settings.LANGUAGES:
         is_current = code == current_language
-        path = full_path if is_current else translate_url(full_path, code)
+        path = full_path if is_current else _path_in(code, request)
         links.append((code, translation.get_language_info(code)["name_local"], path, is_current))
     return links
+
+
+def _path_in(language: str, request: HttpRequest) -> str:
+    """Return the path and query string of the requested page in another language."""
+    match = request.resolver_match
+    # Only a URL without arguments may be cached, because an argument can be a secret.
+    if match and match.url_name and not (match.args or match.kwargs or request.META.get("QUERY_STRING")):
+        return address_in(language, match.view_name)
+    return translate_url(request.get_full_path(), language)
 
 
 def events_are_for_members() -> Subquery:
