@@ -13,7 +13,7 @@ def test_a_members_visit_costs_few_queries_and_ends_with_their_role(client, keep
     news = Post.objects.create(slug="naujiena", title_lt="Naujiena", body_lt="Tekstas", status="published")
     client.force_login(person)
     # Every page reads the generation, the session, the user, their roles and whether they have applications.
-    for post, queries in ((news, 5), (call, 7), (event, 9)):
+    for post, queries in ((news, 5), (call, 7), (event, 8)):
         client.get(post.get_absolute_url())
         with django_assert_num_queries(queries):
             assert client.get(post.get_absolute_url()).status_code == 200
