@@ -24,6 +24,8 @@ from cluster_portal.base.environment import WANTED
 from cluster_portal.identity.cluster_file import TABLES
 from cluster_portal.pages.api import api
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
+from members.fees.desk.statement import StatementForm
+from news.forms import PostForm
 from tests.released import python_interface
 from tests.released.python_interface import OURS, is_ours
 
@@ -99,8 +101,13 @@ def of_api() -> Iterator[str]:
 
 
 def form_fields() -> Iterator[str]:
-    """Yield the visible fields of the application form and the ballot form."""
-    forms: dict[str, Any] = {"application": (*SECTION_FORMS.values(), ConsentForm), "ballot": (BallotForm,)}
+    """Yield the visible fields of the forms for an application, a ballot, a post and a bank statement."""
+    forms: dict[str, Any] = {
+        "application": (*SECTION_FORMS.values(), ConsentForm),
+        "ballot": (BallotForm,),
+        "post": (PostForm,),
+        "statement": (StatementForm,),
+    }
     for name, parts in forms.items():
         for part in parts:
             yield from (f"{name} {field}" for field, of in part.base_fields.items() if not of.widget.is_hidden)
