@@ -60,7 +60,7 @@ AS_TOLD = {
     "told_reason": Case(When(UNTOLD, then=Value("")), default=F("rejection_reason"), output_field=TextField()),
 }
 ORGANISATION = (
-    "name legal_name kind company_code vat_code municipality__name_lt address website summary_lt summary_en"
+    "name legal_name kind company_code vat_code municipality__name_lt address website employees summary_lt summary_en"
     " description_lt description_en offers seeks motivation created_at submitted_at public_status told_on told_reason"
 )
 TABLES = [

@@ -125,7 +125,7 @@ def new(request: HttpRequest) -> HttpResponse:
             return fill_in(request, draft, "code", typed_before)
         earlier = application_to_copy(request, person)
         if earlier:
-            initial = {name: getattr(earlier, name) for name in (*Application.COPIED, "motivation")}
+            initial = {name: getattr(earlier, name) for name in (*Application.COPIED, "employees", "motivation")}
         else:
             initial = {"contact_email": person.email}
         return fill_in(request, Application(applicant=person, **initial), "code", typed_before, earlier=earlier)

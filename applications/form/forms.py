@@ -19,7 +19,9 @@ from cluster_portal.base.forms.editing import OpenedForm
 from cluster_portal.base.requests.rate_limits import DAY, count_and_allow
 from cluster_portal.base.text.bilingual import field_order
 from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
-from members.models import User
+from members.fees.classes import depends_on_size
+from members.figures.forms import EmployeesField
+from members.models import FeeClass, User
 from members.organisation.forms import TagsField
 
 if TYPE_CHECKING:
@@ -257,10 +259,18 @@ class CompanyCodeForm(CodeForm):
 
 
 class OrganisationForm(CodeForm):
-    """The section with the organisation's names, type, location, website and VAT code."""
+    """The section with the organisation's names, type, location, website, VAT code and size."""
 
     code = "vat_code"
 
+    employees = EmployeesField(
+        label=_("Number of employees"),
+        required=False,
+        help_text=_(
+            "The membership fee depends on it. After admission it is shown on your public page, where you can"
+            " remove it."
+        ),
+    )
     vat_code_confirmed = forms.BooleanField(label=_("I have checked again: the VAT code is correct"), required=False)
 
     class Meta:
@@ -275,9 +285,12 @@ class OrganisationForm(CodeForm):
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Label the empty option of the municipality field."""
+        """Label the empty option of the municipality field, and ask for employees only if the fee depends on them."""
         super().__init__(*args, **kwargs)
         cast(forms.ModelChoiceField, self.fields["municipality"]).empty_label = _("Choose a municipality")
+        # A number that was given earlier stays editable, because admission publishes it.
+        if self.instance.employees is None and not depends_on_size(list(FeeClass.objects.all())):
+            del self.fields["employees"]
 
     def clean_vat_code(self) -> str:
         """Reject a VAT code that a member or another of this user's open applications already has."""

@@ -81,7 +81,7 @@ def answers(application: Application) -> list[tuple[str, str, list[Answer]]]:
         rows = []
         for field in form.visible_fields():
             value = form.stored.get(field.name)
-            if value and not isinstance(field.field, forms.BooleanField):
+            if value not in (None, "", []) and not isinstance(field.field, forms.BooleanField):
                 rows.append(Answer(str(field.label), display_value(field, value), language_of(field.name)))
         sections.append((str(SECTION_TITLES[section]), section_address(application, section), rows))
     return sections

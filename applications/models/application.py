@@ -105,7 +105,7 @@ class Section(models.TextChoices):
 # The fields that belong to each section.
 SECTION_FIELDS = {
     Section.CODE: ["company_code"],
-    Section.ORGANISATION: ["name", "legal_name", "kind", "municipality", "address", "website", "vat_code"],
+    Section.ORGANISATION: ["name", "legal_name", "kind", "municipality", "address", "website", "employees", "vat_code"],
     Section.ACTIVITY: ["areas", "summary_lt", "summary_en", "description_lt", "description_en", "offers", "seeks"],
     Section.MOTIVATION: ["motivation"],
     Section.CONTACT: ["contact_name", "contact_email", "contact_phone"],
@@ -260,6 +260,8 @@ class Application(Organisation):
     name = LineField(_("name"), max_length=120, blank=True)
     summary_en = LineField(_("summary (English)"), max_length=200, blank=True, default="", db_default="")
     description_en = LongTextField(_("description (English)"), max_length=5000, blank=True, default="", db_default="")
+    # With a default, a form that is posted without this field leaves the stored number alone.
+    employees = models.PositiveIntegerField(_("employees"), null=True, blank=True, default=None)
     without_code = models.BooleanField(_("has no company code in Lithuania"), default=False, db_default=False)
     company_code_confirmed = models.BooleanField(_("company code confirmed in spite of its check digit"), default=False)
     vat_code_confirmed = models.BooleanField(_("VAT code confirmed in spite of its check digit"), default=False)

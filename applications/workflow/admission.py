@@ -58,7 +58,7 @@ def admit(
         Representative.objects.create(member=member, user=editor, role=Representative.Role.EDITOR)
     for person in User.objects.filter(representations__member=member):
         person.ask_again_about_contacts()
-    FirstFees(member).charge()
+    FirstFees(member, application.employees).charge()
     set_status(application, Status.ADMITTED, member=member, outside_decision=outside_decision)
     issue_admission(application)
     emails.member_admitted(application, member, announce(member), words)
@@ -80,6 +80,8 @@ def member_to_be(application: Application) -> Member:
         # A returning member keeps its old text in a language that the application leaves empty.
         if value or not name.endswith(("_lt", "_en")):
             setattr(member, name, value)
+    if application.employees is not None:
+        member.employees = application.employees
     member.joined_on = member.confirmed_on = timezone.localdate()
     member.is_example = application.is_example
     member.is_founder = False

@@ -80,6 +80,11 @@ def _range_in_words(first: int | None, limits: Sequence[int]) -> str:
     return _("employees: %(first)d–%(last)d") % {"first": first, "last": last}
 
 
+def depends_on_size(classes: Sequence[FeeClass]) -> bool:
+    """Return whether the number of employees decides between these classes."""
+    return len(classes) > 1 and any(fee_class.from_employees is not None for fee_class in classes)
+
+
 def class_for(employees: int | None, classes: Sequence[FeeClass]) -> FeeClass | None:
     """Return the class of a member with this many employees, or None if the coordinator must choose it.
 

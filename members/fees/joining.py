@@ -20,8 +20,8 @@ class FirstFees:
     There are none if the cluster charges no fees, or if that day is not recent.
     """
 
-    def __init__(self, member: Member) -> None:
-        """Work out the fees, without saving them."""
+    def __init__(self, member: Member, stated_size: int | None = None) -> None:
+        """Work out the fees, without saving them. `stated_size` is the number of employees in its application."""
         self.member = member
         self.entry_fee: Fee | None = None
         self.fee_proposals: list[FeeProposal] = []
@@ -43,7 +43,7 @@ class FirstFees:
             if existing := charged.filter(kind=Fee.Reason.YEARLY, year=year).first():
                 self.existing.append(existing)
             else:
-                self.fee_proposals += proposals_for([member], year)
+                self.fee_proposals += proposals_for([member], year, stated_size)
 
     @property
     def fees(self) -> list[Fee]:

@@ -11,7 +11,7 @@ from django.utils.translation import ngettext
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.money import CENT, euros
-from members.fees.classes import class_for
+from members.fees.classes import class_for, depends_on_size
 from members.models import Billing, Departure, Fee, FeeClass, Member, YearlyFigures
 
 MONTHS = 12
@@ -104,16 +104,17 @@ def to_propose(year: int) -> QuerySet[Member]:
     return Member.objects.public().exclude(joined_on__year__gt=year).filter(~Exists(has_fee), ~Exists(is_gone))
 
 
-def proposals_for(members: Sequence[Member], year: int) -> list[FeeProposal]:
+def proposals_for(members: Sequence[Member], year: int, stated_size: int | None = None) -> list[FeeProposal]:
     """Return a proposal for each of these members, which may be unsaved. Nothing is written.
 
     The class is the one that was chosen for the member, or else the one for its size, or else the first one. The list
-    is empty if the cluster has no classes.
+    is empty if the cluster has no classes. `stated_size` is the number of employees in an application, which is newer
+    than a returning member's yearly figures.
     """
     classes = list(FeeClass.objects.all())
     if not classes:
         return []
-    size_matters = len(classes) > 1 and any(fee_class.from_employees is not None for fee_class in classes)
+    size_matters = depends_on_size(classes)
     pks = [member.pk for member in members if member.pk]
     billings = Billing.objects.filter(member__in=pks).select_related("fee_class")
     chosen_classes = {billing.member_id: billing.fee_class for billing in billings}
@@ -130,7 +131,9 @@ def proposals_for(members: Sequence[Member], year: int) -> list[FeeProposal]:
         fee_class = chosen_classes.get(member.pk)
         goes_by_size = size_matters and fee_class is None
         employees = None
-        if goes_by_size:
+        if goes_by_size and stated_size is not None:
+            employees = stated_size
+        elif goes_by_size:
             employees = reported_sizes.get(member.pk, member.employees)
         fee_class = fee_class or class_for(employees, classes)
         proposals.append(
