@@ -14,17 +14,13 @@ register = template.Library()
 def fee_card(*, asks_for_missing_fee: bool = False, is_brief: bool = False) -> dict[str, object]:
     """Render what membership costs, with the button to apply.
 
-    The cluster's own text about the fee replaces the classes of fee, which are then not queried. If the cluster
+    The cluster's own text about the fee replaces the classes of fee, but not the entry fee. If the cluster
     states no fee, `asks_for_missing_fee` adds a link for asking about it. If it `is_brief`, a class that depends on
     size is called only by its range of employees.
     """
-    cluster = identity()
-    fees = None
-    if not cluster.fee:
-        fees = public_fees()
     return {
-        "cluster": cluster,
-        "fees": fees,
+        "cluster": identity(),
+        "fees": public_fees(),
         "asks_for_missing_fee": asks_for_missing_fee,
         "is_brief": is_brief,
         "demo": settings.DEMO,

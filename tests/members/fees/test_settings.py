@@ -154,7 +154,7 @@ def test_applicants_see_the_classes_unless_the_cluster_has_its_own_text(client, 
     for page in pages:
         text = client.get(page).text
         assert "Pagal susitarimą" in text
-        assert "€" not in text
+        assert re.findall(r"€\d+", text) == ["€50"]
 
 
 def test_the_checklist_counts_classes_as_a_fee(coordinator):
