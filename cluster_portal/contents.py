@@ -64,6 +64,7 @@ import members.fees.desk.settings
 import members.fees.desk.start_page
 import members.fees.desk.urls
 import members.fees.history
+import members.fees.leaving
 import members.fees.mail_kinds
 import members.fees.permissions
 import members.fees.privacy
@@ -76,6 +77,7 @@ import members.figures.reports
 import members.files.admin
 import members.mail_kinds
 import members.mailings
+import members.organisation.views
 import members.people.addresses
 import members.people.shutting_out
 import members.privacy.erasure
@@ -319,6 +321,7 @@ def register_member_hooks() -> None:
     members.desk.mistakes.OBSTACLES += [applications.member_facts.why_no_mistake]
     members.desk.mistakes.EFFECTS += [news.mistakes.effects]
     members.desk.mistakes.DETACHERS += [news.mistakes.detach]
+    members.organisation.views.AFTER_STAYING += [members.fees.leaving.resume_notices]
 
 
 def register_reports() -> None:

@@ -1,6 +1,6 @@
 """A member's fees and payments as the member sees them.
 
-A proposal is the desk's business. The member sees a fee once it has a notice, has a payment or is wholly paid.
+A proposal is the desk's business. The member sees a fee once it has a notice, a reminder or a payment, or is paid.
 """
 
 from dataclasses import dataclass
@@ -64,7 +64,8 @@ class MemberAccount:
 def fees_shown_to_members() -> FeeQuerySet:
     """Return the fees of all members, without those that only the desk knows about so far."""
     fees = Fee.objects.alias(received=Sum("payments__amount", default=ZERO))
-    return fees.filter(Q(due_on__isnull=False) | Q(received__gt=0) | Q(amount__gt=0, paid=F("amount")))
+    is_asked_for = Q(due_on__isnull=False) | Q(reminded_at__isnull=False)
+    return fees.filter(is_asked_for | Q(received__gt=0) | Q(amount__gt=0, paid=F("amount")))
 
 
 def visible_fees(member: Member) -> QuerySet[Fee]:

@@ -87,7 +87,7 @@ def _subject(fee: Fee) -> int | None:
 
 def _progress(fee: Fee) -> tuple[bool, bool]:
     """Return whether something has been paid for the fee, and whether it has been sent."""
-    return fee.paid > 0, fee.due_on is not None
+    return ledger.paid_without_overpayment(fee) > 0, fee.due_on is not None
 
 
 def _left_before(earlier: Member, later: Member) -> bool:

@@ -36,14 +36,24 @@ def email_notices(payer: Payer, notices: Sequence[PaymentNotice], put: Put = que
 
 
 def email_reminder(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put: Put = queue_mails) -> None:
-    """Email a member what is left to pay of these overdue fees."""
-    context = {
-        "numbers": ", ".join(fee.notice.number for fee in fees if fee.notice),
-        "fees": lambda: "\n\n".join(_describe_overdue(fee) for fee in fees),
+    """Email a member what is left to pay of these fees."""
+    _queue("fee_reminder", payer, fees, _describe_transfer(fees, account), kind=REMINDER, put=put)
+
+
+def email_remaining_debt(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put: Put = queue_mails) -> None:
+    """Email a former member that it still owes these fees. Like a reminder, this is recalled if the balance changes."""
+    _queue("fee_remaining_debt", payer, fees, _describe_transfer(fees, account), kind=REMINDER, put=put)
+
+
+def _describe_transfer(fees: Sequence[Fee], account: FeeSettings) -> dict[str, object]:
+    """Return the context of an email that asks for one payment of all these fees."""
+    numbers = [fee.notice.number for fee in fees if fee.notice]
+    return {
+        "numbers": lambda: ", ".join(numbers or [fee.title for fee in fees]),
+        "fees": lambda: "\n\n".join(_describe_unpaid(fee) for fee in fees),
         "amount": sum(fee.left for fee in fees),
         "account": account,
     }
-    _queue("fee_reminder", payer, fees, context, kind=REMINDER, put=put)
 
 
 def email_nothing_left(payer: Payer, fee: Fee, balance: Decimal, put: Put = queue_mails) -> None:
@@ -86,10 +96,14 @@ def _describe_notice(notice: PaymentNotice, first_day: date) -> str:
     return "\n".join(lines)
 
 
-def _describe_overdue(fee: Fee) -> str:
-    """Return the lines on one overdue fee."""
+def _describe_unpaid(fee: Fee) -> str:
+    """Return the lines on one unpaid fee, with its last day if it has had a notice."""
     lines = _sums(fee.title, fee.amount, fee.left)
-    lines.append(_("The last day to pay was %(day)s") % {"day": date_format(required(fee.due_on), "DATE_FORMAT")})
+    if fee.due_on:
+        message = _("This fee may be paid by %(day)s")
+        if fee.state == Fee.Standing.OVERDUE:
+            message = _("The last day to pay was %(day)s")
+        lines.append(message % {"day": date_format(fee.due_on, "DATE_FORMAT")})
     return "\n".join(lines)
 
 

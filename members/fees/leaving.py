@@ -1,24 +1,20 @@
-"""What becomes of a member's open fees when its membership ends."""
+"""What becomes of a member's open fees when its membership ends, and when that is undone."""
 
 from collections.abc import Sequence
 from datetime import date, timedelta
 from decimal import Decimal
 
-from django.db import models
+from django.db.models import QuerySet
 
 from cluster_portal.base.money import ZERO
 from members.fees import ledger, notices
+from members.fees.asking import OnLeaving, fees_on_hold, fees_to_ask_for, sent_fees_and_debts
+from members.fees.emails import email_remaining_debt
+from members.fees.issuing import update_waiting_notices
 from members.fees.proposals import MONTHS, months_left, share
-from members.models import Departure, Fee, Member, User
-
-
-class OnLeaving(models.TextChoices):
-    """What the coordinator can decide about the open fees. Only KEEP_ALL keeps those of years after the membership."""
-
-    KEEP = "keep"
-    MONTHS = "months"
-    WAIVE = "waive"
-    KEEP_ALL = "all"
+from members.fees.recalling import recall_reminders
+from members.fees.recipients import payer_of
+from members.models import Departure, Fee, FeeSettings, Member, MembershipStep, User
 
 
 def last_day_of_membership(leaves_on: date) -> date:
@@ -31,17 +27,33 @@ def is_for_later_year(fee: Fee, leaves_on: date) -> bool:
     return fee.kind == Fee.Reason.YEARLY and fee.year > last_day_of_membership(leaves_on).year
 
 
+def is_to_be_dropped(fee: Fee) -> bool:
+    """Return whether a confirmed departure will drop this unpaid fee, whatever its amount is by then."""
+    departure = Departure.waiting_of(fee.member)
+    if departure is None or departure.confirmed_day is None:
+        return False
+    return is_for_later_year(fee, departure.confirmed_day) and fees_on_hold().filter(pk=fee.pk).exists()
+
+
 def open_fees(member: Member, leaves_on: date) -> list[Fee]:
-    """Return the member's unpaid fees, and its yearly fees for the years after it leaves even if they are paid."""
-    charged = Fee.objects.filter(member=member, amount__gt=0).select_related("member")
-    return [fee for fee in charged if fee.left or is_for_later_year(fee, leaves_on)]
+    """Return the member's unpaid fees, and its yearly fees for the years after it leaves even if they are paid.
+
+    A fee of its last year also counts as unpaid if it takes an overpayment to cover it.
+    """
+    last_year = last_day_of_membership(leaves_on).year
+    fees = []
+    for fee in Fee.objects.filter(member=member, amount__gt=0).select_related("member"):
+        uses_overpayment = fee.year == last_year and ledger.paid_without_overpayment(fee) < fee.paid
+        if fee.left or uses_overpayment or is_for_later_year(fee, leaves_on):
+            fees.append(fee)
+    return fees
 
 
 def amount_on_leaving(fee: Fee, choice: str, leaves_on: date) -> Decimal:
     """Return the amount that an open fee gets from the coordinator's choice.
 
     A fee for a year after the membership is dropped, and what was paid for it becomes an overpayment. No other fee
-    falls below what has been paid, because statutes differ on refunds.
+    falls below what was paid for it, because statutes differ on refunds.
     """
     if choice == OnLeaving.KEEP_ALL:
         return fee.amount
@@ -49,51 +61,123 @@ def amount_on_leaving(fee: Fee, choice: str, leaves_on: date) -> Decimal:
         return ZERO
     if choice == OnLeaving.KEEP:
         return fee.amount
+    paid = ledger.paid_without_overpayment(fee)
     if choice == OnLeaving.WAIVE:
-        return fee.paid
+        return paid
     last_day = last_day_of_membership(leaves_on)
-    if fee.kind != Fee.Reason.YEARLY or fee.year < last_day.year:
+    if fee.kind != Fee.Reason.YEARLY or fee.year < last_day.year or _is_cut_already(fee):
         return fee.amount
     # The fee of a member that joined during the year is already for fewer months.
     months_charged = months_left(fee.member.joined_on, fee.year)
     months_after_leaving = MONTHS - last_day.month
-    if months_charged <= months_after_leaving:
-        return fee.paid
-    return max(share(fee.amount, months_charged - months_after_leaving, of=months_charged), fee.paid)
+    if months_charged <= months_after_leaving or leaves_on == fee.member.joined_on:
+        return paid
+    return max(share(fee.amount, months_charged - months_after_leaving, of=months_charged), paid)
 
 
-def close_fees(fees: Sequence[Fee], choice: str, leaves_on: date, by: User) -> None:
-    """Give these open fees their new amounts, and tell the member about those for which it had a notice.
+def _endings_of(member_pk: int) -> QuerySet[MembershipStep]:
+    """Return the steps that ended a membership of this member, the latest first."""
+    return MembershipStep.objects.filter(member=member_pk, kind=MembershipStep.Kind.END)
+
+
+def _is_cut_already(fee: Fee) -> bool:
+    """Return whether the fee has the amount that the end of an earlier membership gave it."""
+    return any(fee in _find_old_amounts(ending) for ending in _endings_of(fee.member_id))
+
+
+def close_fees(member: Member, fees: Sequence[Fee], choice: str, leaves_on: date, by: User) -> None:
+    """Give these open fees their new amounts, and store the old ones with the step that has just ended the membership.
 
     The caller must hold the ledger's lock.
     """
     # All amounts are worked out first, because one change can move an overpayment to the next fee.
-    amounts = [(fee, amount_on_leaving(fee, choice, leaves_on)) for fee in fees]
-    changed = []
-    for fee, amount in amounts:
-        if amount != fee.amount:
-            ledger.change_amount(fee, amount)
-            changed.append(fee)
-    for fee in changed:
-        fee.refresh_from_db()
-        notices.amount_changed(fee, by)
+    amounts = {fee: amount_on_leaving(fee, choice, leaves_on) for fee in fees}
+    changes = {fee: amount for fee, amount in amounts.items() if amount != fee.amount}
+    ending = _endings_of(member.pk)[0]
+    ending.lowered_fees = {str(fee.pk): [str(fee.amount), str(amount)] for fee, amount in changes.items()}
+    ending.save(update_fields=["lowered_fees"])
+    _change_amounts(member, changes, by)
+
+
+def _change_amounts(member: Member, amounts: dict[Fee, Decimal], by: User) -> None:
+    """Give the fees these amounts, and tell the member about those for which it had a notice."""
+    for fee, amount in amounts.items():
+        ledger.change_amount(fee, amount)
+    notices.announce_amounts(member, list(amounts), by)
+
+
+def tell_of_remaining_debt(member: Member) -> None:
+    """Email a member whose membership has just ended what it still owes, unless new notices have just said all of it.
+
+    Fees without a notice count only if staff who see fees have decided about this ending. The caller must hold the
+    ledger's lock.
+    """
+    ending = _endings_of(member.pk)[0]
+    owed = fees_to_ask_for()
+    if ending.lowered_fees is None:
+        owed = sent_fees_and_debts()
+    fees = list(owed.filter(member=member).prefetch_related("notices"))
+    lowered = _find_old_amounts(ending)
+    if all(fee.notice and fee in lowered for fee in fees):
+        return
+    if account := FeeSettings.current():
+        recall_reminders([member.pk])
+        email_remaining_debt(payer_of(member.pk), fees, account)
+
+
+def _find_old_amounts(ending: MembershipStep) -> dict[Fee, Decimal]:
+    """Return the fees that this ending has lowered and nobody has changed since, with the amounts that they had."""
+    lowered = ending.lowered_fees or {}
+    amounts = {}
+    for fee in Fee.objects.filter(pk__in=list(lowered)):
+        old_amount, new_amount = lowered[str(fee.pk)]
+        if fee.amount == Decimal(new_amount):
+            amounts[fee] = Decimal(old_amount)
+    return amounts
+
+
+def amounts_to_restore(member: Member) -> dict[Fee, Decimal]:
+    """Return the amounts that undoing the member's last ending gives back. A fee that was entered again is left out."""
+    amounts = {}
+    for fee, amount in _find_old_amounts(_endings_of(member.pk)[0]).items():
+        same = Fee.objects.filter(member=member, year=fee.year, kind=fee.kind, amount__gt=0)
+        if fee.amount or not same.exists():
+            amounts[fee] = amount
+    return amounts
+
+
+def restore_fees(member: Member, by: User) -> None:
+    """Undo what the member's last ending did to its fees. The caller must hold the ledger's lock."""
+    _change_amounts(member, amounts_to_restore(member), by)
+    ending = _endings_of(member.pk)[0]
+    ending.lowered_fees = None
+    ending.save(update_fields=["lowered_fees"])
 
 
 def decide_ahead(departure: Departure, fees: Sequence[Fee], choice: str) -> None:
-    """Store the choice with a confirmed departure. Nothing changes before its day, as it can still be withdrawn."""
+    """Store the choice with a confirmed departure. No amount changes before its day, as it can still be withdrawn."""
     decision = {"choice": choice, "amounts": {str(fee.pk): str(fee.amount) for fee in fees}}
     Departure.objects.filter(pk=departure.pk).update(about_fees=decision)
+
+
+def resume_notices(member: Member) -> None:
+    """Queue the notices that a withdrawn departure had cancelled. The caller must hold the ledger's lock."""
+    update_waiting_notices([member.pk])
 
 
 def carry_out_decision(departure: Departure, leaves_on: date, by: User | None) -> None:
     """Apply the choice that was stored with a departure, now that the membership has ended.
 
-    A fee that was added or changed since then stays owed, because the coordinator did not decide about that amount. The
-    caller must hold the ledger's lock.
+    The choice holds for all years after the membership. Any other fee that was added or changed since then stays owed,
+    because the coordinator did not decide about that amount. The caller must hold the ledger's lock.
     """
     decision = departure.about_fees
     if not decision or by is None:
         return
     fees = open_fees(departure.member, leaves_on)
-    decided = [fee for fee in fees if decision["amounts"].get(str(fee.pk)) == str(fee.amount)]
-    close_fees(decided, decision["choice"], leaves_on, by)
+    decided = [
+        fee
+        for fee in fees
+        if is_for_later_year(fee, leaves_on) or decision["amounts"].get(str(fee.pk)) == str(fee.amount)
+    ]
+    close_fees(departure.member, decided, decision["choice"], leaves_on, by)

@@ -1,15 +1,14 @@
 """The only code that changes what members owe and what they have paid.
 
-A member's balance is the sum of its fees less the sum of its payments. A payment first covers the fee for which it was
-recorded. Whatever exceeds that fee covers the member's other fees, the oldest first, and the rest stays an overpayment
-until there is another fee. `settle` works this out again after every change, and stores the result in `Fee.paid`.
+A member's balance is the sum of its fees less the sum of its payments. `allocation.py` decides which fees the
+payments cover. `settle` works this out again after every change, and stores the result in `Fee.paid`.
 
-A reminder states a balance, so a change recalls the member's reminders that still wait in the outbox.
+Reminders and notices state what is left to pay. A change therefore recalls the member's reminders that still wait in
+the outbox, and cancels or replaces its notices there.
 
 A caller takes `lock_ledger` before it reads the rows on which it bases a change.
 """
 
-from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from datetime import date
 from decimal import Decimal
@@ -21,6 +20,8 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.money import ZERO
 from cluster_portal.desk.steps import StepRefused
+from members.fees.allocation import load_books
+from members.fees.issuing import update_waiting_notices
 from members.fees.recalling import recall_reminders
 from members.models import BankEntry, Fee, Member, Payment, User
 
@@ -39,7 +40,10 @@ def charge(fees: Sequence[Fee]) -> None:
     """Save new fees, and cover them with what their members have overpaid. The objects get their new `paid`."""
     lock_ledger()
     Fee.objects.bulk_create(fees)
-    covered = settle({fee.member_id for fee in fees})
+    member_pks = {fee.member_id for fee in fees}
+    covered = settle(member_pks)
+    recall_reminders({fee.member_id for fee in fees if fee.kind == Fee.Reason.DEBT})
+    update_waiting_notices(member_pks)
     for fee in fees:
         fee.paid = covered[fee.pk]
 
@@ -47,6 +51,8 @@ def charge(fees: Sequence[Fee]) -> None:
 @transaction.atomic
 def change_amount(fee: Fee, amount: Decimal) -> None:
     """Change the amount of a fee, without telling the member. Zero waives the fee, and frees what was paid for it.
+
+    The caller sees to the member's notices, usually with `notices.amount_changed`.
 
     Raise StepRefused if this would revive a waived fee while the member has another yearly fee for the same year.
     """
@@ -73,7 +79,10 @@ def record(payments: Sequence[Payment]) -> None:
     _refuse_reversing_too_much({payment.reverses_id for payment in payments if payment.reverses_id})
     _refuse_assigning_too_much({payment.bank_entry_id for payment in payments if payment.bank_entry_id})
     fees = Fee._base_manager.filter(pk__in={payment.fee_id for payment in payments})
-    settle(set(fees.values_list("member", flat=True)))
+    member_pks = set(fees.values_list("member", flat=True))
+    settle(member_pks)
+    if payments:
+        update_waiting_notices(member_pks, payments[0].recorded_by)
 
 
 def reversal_of(
@@ -119,9 +128,9 @@ def settle(member_pks: Collection[int]) -> dict[int, Decimal]:
     """
     covered: dict[int, Decimal] = {}
     changed = []
-    for own_fees in _with_receipts(member_pks).values():
-        covered |= _cover(own_fees)
-        for fee in own_fees:
+    for books in load_books(member_pks).values():
+        covered |= {pk: cover.total for pk, cover in books.allocate_payments().items()}
+        for fee in books.fees.values():
             if fee.paid != covered[fee.pk]:
                 fee.paid = covered[fee.pk]
                 changed.append(fee)
@@ -132,32 +141,16 @@ def settle(member_pks: Collection[int]) -> dict[int, Decimal]:
 
 def paid_if_changed(fee: Fee, amount: Decimal) -> Decimal:
     """Return how much of the fee would be paid if it had this amount. Nothing is changed."""
-    own_fees = _with_receipts([fee.member_id])[fee.member_id]
-    for own_fee in own_fees:
-        if own_fee == fee:
-            own_fee.amount = amount
-    return _cover(own_fees)[fee.pk]
+    books = load_books([fee.member_id])[fee.member_id]
+    books.fees[fee.pk].amount = amount
+    return books.allocate_payments()[fee.pk].total
 
 
-def _with_receipts(member_pks: Collection[int]) -> dict[int, dict[Fee, Decimal]]:
-    """Return each member's fees, the oldest first, with the sum of the payments that were recorded for each."""
-    fees_by_member: dict[int, dict[Fee, Decimal]] = defaultdict(dict)
-    fees = Fee._base_manager.filter(member__in=member_pks).order_by("year", "pk")
-    for fee in fees.annotate(received=Sum("payments__amount", default=ZERO)):
-        fees_by_member[fee.member_id][fee] = fee.received
-    return fees_by_member
-
-
-def _cover(receipts: dict[Fee, Decimal]) -> dict[int, Decimal]:
-    """Return how much of each fee of one member its payments cover, by the fee's primary key."""
-    surplus = sum((max(received - fee.amount, ZERO) for fee, received in receipts.items()), ZERO)
-    covered = {}
-    for fee, received in receipts.items():
-        paid_directly = min(received, fee.amount)
-        paid_from_surplus = min(surplus, fee.amount - paid_directly)
-        surplus -= paid_from_surplus
-        covered[fee.pk] = paid_directly + paid_from_surplus
-    return covered
+def paid_without_overpayment(fee: Fee) -> Decimal:
+    """Return the part of the fee that the member has paid for it, and that therefore stays if the rest is waived."""
+    if not fee.paid or not fee.pk:
+        return fee.paid
+    return load_books([fee.member_id])[fee.member_id].allocate_payments()[fee.pk].paid_for_it
 
 
 def balances(member_pks: Iterable[int]) -> dict[int, Decimal]:

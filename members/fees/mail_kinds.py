@@ -63,6 +63,7 @@ _KINDS = [
         PAGE_OF_FEES,
         reason=PAYS_FEES,
     ),
+    kind("members/emails/fee_remaining_debt", _("Fees: a former member’s debt"), MEMBER, *TRANSFER, reason=PAYS_FEES),
     kind(
         "members/emails/fee_nothing_left",
         _("Fees: a notice need not be paid"),

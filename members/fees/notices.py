@@ -2,11 +2,9 @@
 
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
-from copy import copy
 from dataclasses import dataclass
 from datetime import date, timedelta
 from decimal import Decimal
-from itertools import count
 
 from django.db import transaction
 from django.db.models import prefetch_related_objects
@@ -15,15 +13,16 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from cluster_portal.base.money import euros
-from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.base.required import required
 from cluster_portal.desk.steps import Preview
 from cluster_portal.identity.current import read_once
 from cluster_portal.mail.outbox import Letter, MailPreview
 from members.fees import ledger
 from members.fees.account import account_of
+from members.fees.asking import fees_on_hold, fees_to_ask_for
 from members.fees.emails import email_nothing_left, email_notices
-from members.fees.recalling import NOTHING_LEFT, emails_about, fee_topic, recall_reminders, unsent_notices
+from members.fees.issuing import draft_notices, queue_notices, renew_notice, update_waiting_notices
+from members.fees.recalling import NOTHING_LEFT, emails_about, fee_topic, recall_reminders
 from members.fees.recipients import Payer, payer_of, payers
 from members.models import Fee, FeeSettings, Member, PaymentNotice, User
 from members.models.fees import FeeQuerySet
@@ -60,6 +59,16 @@ def no_address_message(members: Sequence[Member]) -> str:
     return message % {"members": some_names(members)}
 
 
+def explain_hold(fee: Fee) -> str:
+    """Return why the member is not asked to pay this fee, or "" if the fee is not on hold."""
+    if not fees_on_hold().filter(pk=fee.pk).exists():
+        return ""
+    return _(
+        "The member’s departure is confirmed, and this fee is dropped or lowered on that day. No notice is sent until"
+        " then. To keep the fee, confirm the departure again with another choice."
+    )
+
+
 def some_names(members: Sequence[Member]) -> str:
     """Return the members' names for a message. A long list ends with the number of the others."""
     names = ", ".join(str(member) for member in members[:NAMED])
@@ -71,16 +80,17 @@ def some_names(members: Sequence[Member]) -> str:
 def to_send(year: int | None = None) -> FeeQuerySet:
     """Return the fees that wait for their first notice, in this year or in any."""
     if year is None:
-        return Fee.objects.unsent()
-    return Fee.objects.unsent().filter(year=year)
+        return fees_to_ask_for().unsent()
+    return fees_to_ask_for().unsent().filter(year=year)
 
 
 def to_remind(year: int | None = None) -> FeeQuerySet:
     """Return the overdue fees of all years. With `year`, leave out the members that are only late with later ones."""
+    overdue = fees_to_ask_for().overdue()
     if year is None:
-        return Fee.objects.overdue()
-    late_members = Fee.objects.overdue().filter(year__lte=year).values("member")
-    return Fee.objects.overdue().filter(member__in=late_members)
+        return overdue
+    late_members = overdue.filter(year__lte=year).values("member")
+    return overdue.filter(member__in=late_members)
 
 
 def by_member(fees: Iterable[Fee]) -> dict[int, list[Fee]]:
@@ -98,13 +108,13 @@ def last_day_to_pay() -> date:
 
 @transaction.atomic
 def send_notices(fees: Sequence[Fee], by: User) -> SentNotices:
-    """Issue and email a new notice for each of the fees of which something is left, and set its `due_on`.
+    """Issue and email a new notice for each of the fees that is unpaid and not on hold, and set its `due_on`.
 
     A member that nobody can be reached for gets its notices too, but no email.
     """
     ledger.lock_ledger()
-    unpaid = Fee.objects.unpaid().filter(pk__in=[fee.pk for fee in fees]).order_by("member__number", "year", "pk")
-    unpaid_fees = list(unpaid.select_related("member"))
+    unpaid = _in_order_of_numbers(fees)
+    unpaid_fees = list(unpaid)
     if not unpaid_fees:
         return SentNotices([], [])
     due_on = last_day_to_pay()
@@ -118,28 +128,32 @@ def send_notices(fees: Sequence[Fee], by: User) -> SentNotices:
 def send_again(fee: Fee, by: User) -> SentNotices:
     """Email the notice of an unpaid fee again. If it is out of date, a new one with the same last day replaces it."""
     ledger.lock_ledger()
-    return _send([_true_notice(fee.pk, by)], by)
+    return _send([renew_notice(fee.pk, by)], by)
+
+
+def amount_changed(fee: Fee, by: User) -> SentNotices:
+    """Tell the member of one fee's new amount, as `announce_amounts` does."""
+    return announce_amounts(fee.member, [fee], by)
 
 
 @transaction.atomic
-def amount_changed(fee: Fee, by: User) -> SentNotices:
-    """Tell the member of a fee's new amount, unless the fee has no notice yet.
+def announce_amounts(member: Member, fees: Sequence[Fee], by: User) -> SentNotices:
+    """Tell the member of the new amounts of those fees that have had a notice.
 
-    The member gets a new notice, or a short email if nothing is left to pay.
+    For each it gets a new notice, or a short email if nothing is left to pay.
     """
     ledger.lock_ledger()
-    stored = Fee.objects.select_related("member").get(pk=fee.pk)
-    if stored.notice is None:
-        return SentNotices([], [])
-    emails_about([fee.member_id]).filter(topic=fee_topic(fee.pk), kind=NOTHING_LEFT).recall()
-    if stored.left:
-        return send_notices([fee], by)
-    payer = payer_of(fee.member_id)
-    _email(payer, [], by)
-    account = account_of(stored.member)
-    # An overpayment beside an unpaid fee has gone to a proposal, so it does not lessen what the notices ask for.
-    email_nothing_left(payer, stored, account.to_pay or -account.overpaid)
-    return SentNotices([], [])
+    with_notice = [fee for fee in Fee.objects.filter(pk__in=[fee.pk for fee in fees]) if fee.notice]
+    emails_about([member.pk]).filter(topic__in=[fee_topic(fee.pk) for fee in with_notice], kind=NOTHING_LEFT).recall()
+    sent = send_notices([fee for fee in fees if fee in with_notice], by)
+    # The change may also have moved an overpayment to or from the member's other fees.
+    update_waiting_notices([member.pk], by)
+    for fee in with_notice:
+        if not fee.left:
+            account = account_of(member)
+            # An overpayment beside an unpaid fee has gone to a proposal, so it does not lessen what notices ask for.
+            email_nothing_left(payer_of(member.pk), fee, account.to_pay or -account.overpaid)
+    return sent
 
 
 def renew_unsent(member: Member, by: User) -> None:
@@ -148,7 +162,7 @@ def renew_unsent(member: Member, by: User) -> None:
     The caller must hold the ledger's lock.
     """
     if emails_about([member.pk]).exists():
-        _email(payer_of(member.pk), [], by)
+        queue_notices(payer_of(member.pk), [], by)
 
 
 def account_changed(by: User) -> None:
@@ -160,7 +174,7 @@ def account_changed(by: User) -> None:
     recall_reminders(member_pks)
     with read_once():
         for payer in payers(member_pks).values():
-            _email(payer, [], by)
+            queue_notices(payer, [], by)
 
 
 def preview_of_change(fee: Fee, amount: Decimal) -> Preview:
@@ -181,12 +195,24 @@ def preview_of_change(fee: Fee, amount: Decimal) -> Preview:
 
 
 def sample_letters(payer: Payer, fees: Sequence[Fee]) -> list[Letter]:
-    """Render the email that `send_notices` would queue for these fees of one member, without saving anything."""
+    """Render the email that one member would get from `send_notices`, without saving anything.
+
+    Pass the fees of all members that are sent together, because they decide which numbers this member gets.
+    """
     due_on = last_day_to_pay()
-    dated = [copy(fee) for fee in fees]
+    dated = list(_in_order_of_numbers(fees))
     for fee in dated:
         fee.due_on = due_on
-    return letters_with(payer, _drafts(dated))
+    own_drafts = [draft for draft in draft_notices(dated) if draft.fee.member == payer.member]
+    if not own_drafts:
+        return []
+    return letters_with(payer, own_drafts)
+
+
+def _in_order_of_numbers(fees: Sequence[Fee]) -> FeeQuerySet:
+    """Return those of the fees that may get a notice, in the order in which the notices are numbered."""
+    asked_for = fees_to_ask_for().filter(pk__in=[fee.pk for fee in fees])
+    return asked_for.select_related("member").order_by("member__number", "year", "pk")
 
 
 def letters_with(payer: Payer, notices: Sequence[PaymentNotice]) -> list[Letter]:
@@ -196,55 +222,14 @@ def letters_with(payer: Payer, notices: Sequence[PaymentNotice]) -> list[Letter]
     return preview.letters
 
 
-def notice_as_of_today(fee: Fee) -> PaymentNotice:
-    """Return the notice of an unpaid fee that was sent, or an unsaved replacement if its details are out of date."""
-    notice = fee.notice
-    [draft] = _drafts([fee])
-    facts = ("amount", "to_pay", "payee", "iban", "member_name", "company_code")
-    if notice and all(getattr(notice, fact) == getattr(draft, fact) for fact in facts):
-        return notice
-    return draft
-
-
-def _drafts(fees: Sequence[Fee]) -> list[PaymentNotice]:
-    """Return an unsaved notice for each fee, with the next numbers of the fee's year. The fees need a `due_on`."""
-    account = required(FeeSettings.current())
-    years = {fee.year for fee in fees}
-    sequences = {year: count(number_after_the_last(PaymentNotice, "sequence", year=year)) for year in years}
-    return [
-        PaymentNotice(
-            fee=fee,
-            year=fee.year,
-            sequence=next(sequences[fee.year]),
-            amount=fee.amount,
-            to_pay=fee.left,
-            due_on=required(fee.due_on),
-            payee=account.payee,
-            iban=account.iban,
-            member_name=fee.member.legal_name or fee.member.name,
-            company_code=fee.member.company_code,
-        )
-        for fee in fees
-    ]
-
-
 def _issue(fees: Sequence[Fee], by: User) -> list[PaymentNotice]:
     """Save a new notice for each fee. The caller must hold the ledger's lock, which keeps the numbers unique."""
-    notices = _drafts(fees)
+    notices = draft_notices(fees)
     for notice in notices:
         notice.issued_by = by
     PaymentNotice.objects.bulk_create(notices)
     prefetch_related_objects(fees, "notices")
     return notices
-
-
-def _true_notice(fee_pk: int, by: User) -> PaymentNotice:
-    """Return the notice of an unpaid fee that was sent, after replacing it if it is out of date."""
-    notice = notice_as_of_today(Fee.objects.select_related("member").get(pk=fee_pk))
-    if notice.pk is None:
-        notice.issued_by = by
-        notice.save()
-    return notice
 
 
 def _send(notices: list[PaymentNotice], by: User) -> SentNotices:
@@ -255,30 +240,7 @@ def _send(notices: list[PaymentNotice], by: User) -> SentNotices:
     unreached = []
     with read_once():
         for member_pk, payer in payers(by_payer.keys()).items():
-            _email(payer, by_payer[member_pk], by)
+            queue_notices(payer, by_payer[member_pk], by)
             if not payer.recipients:
                 unreached.append(payer.member)
     return SentNotices(notices, unreached)
-
-
-def _email(payer: Payer, notices: list[PaymentNotice], by: User) -> None:
-    """Email a member these notices, if there are any, and recall its unsent emails that they repeat or that are wrong.
-
-    A recalled email may have had the notices of other unpaid fees too, so the new one takes those over.
-    """
-    fee_pks = {notice.fee_id for notice in notices}
-    recalled_pks: set[int] = set()
-    for copies, carried_pks in unsent_notices(payer.member.pk):
-        if (carried_pks & fee_pks or _any_out_of_date(carried_pks)) and copies.recall():
-            recalled_pks |= carried_pks
-    if recalled_pks:
-        asked_for = Fee.objects.unpaid().filter(pk__in=fee_pks | recalled_pks)
-        notices = [_true_notice(fee_pk, by) for fee_pk in asked_for.values_list("pk", flat=True)]
-    if notices:
-        email_notices(payer, notices)
-
-
-def _any_out_of_date(fee_pks: Iterable[int]) -> bool:
-    """Return whether the notice of any of these fees is out of date. The fees must have been sent."""
-    fees = Fee.objects.filter(pk__in=fee_pks).select_related("member")
-    return any(notice_as_of_today(fee).pk is None for fee in fees)

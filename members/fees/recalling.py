@@ -45,9 +45,30 @@ def unsent_notices(member_pk: int) -> list[tuple[OutgoingMailQuerySet, set[int]]
     unsent = emails_about([member_pk]).filter(kind=NOTICE, recalled=False)
     unsent = unsent.exclude(status__in=[OutgoingMail.Status.SENT, OutgoingMail.Status.DISCARDED])
     return [
-        (unsent.filter(occasion=occasion), {int(pk) for pk in re.findall(r"fee:(\d+)", occasion)})
+        (unsent.filter(occasion=occasion), _read_fee_pks(occasion))
         for occasion in set(unsent.values_list("occasion", flat=True))
     ]
+
+
+def find_undelivered_fees(member_pks: Collection[int]) -> tuple[set[int], set[int]]:
+    """Return the keys of these members' fees whose notice can still go, and of those whose last email was cancelled."""
+    waiting_pks = set()
+    last_occasions = {}
+    not_cancelled = set()
+    emails = emails_about(member_pks).filter(kind=NOTICE).order_by("pk")
+    for occasion, status, is_recalled in emails.values_list("occasion", "status", "recalled"):
+        fee_pks = _read_fee_pks(occasion)
+        last_occasions.update(dict.fromkeys(fee_pks, occasion))
+        if not is_recalled or status in GONE:
+            not_cancelled.add(occasion)
+        if not is_recalled and status not in (OutgoingMail.Status.SENT, OutgoingMail.Status.DISCARDED):
+            waiting_pks.update(fee_pks)
+    return waiting_pks, {pk for pk, occasion in last_occasions.items() if occasion not in not_cancelled}
+
+
+def _read_fee_pks(occasion: str) -> set[int]:
+    """Return the primary keys of the fees that `new_occasion` has listed."""
+    return {int(pk) for pk in re.findall(r"fee:(\d+)", occasion)}
 
 
 def recall_reminders(member_pks: Collection[int]) -> None:

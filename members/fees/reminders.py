@@ -15,6 +15,7 @@ from django.utils import timezone
 from cluster_portal.base.money import ZERO
 from cluster_portal.base.required import required
 from cluster_portal.identity.current import read_once
+from members.fees.asking import sent_fees_and_debts
 from members.fees.emails import email_reminder
 from members.fees.ledger import lock_ledger
 from members.fees.notices import by_member, to_remind
@@ -29,7 +30,7 @@ PAUSE_AFTER_REMINDER = timedelta(days=14)
 
 @dataclass(frozen=True)
 class Debtor:
-    """A member with its overdue fees."""
+    """A member that has an overdue fee, with all the fees that its reminder names."""
 
     payer: Payer
     fees: list[Fee]
@@ -63,27 +64,32 @@ class Debtor:
 
 
 def not_reminded_lately(year: int | None = None) -> FeeQuerySet:
-    """Return the fees of `to_remind`, except those of members that have just had a reminder of one of them."""
-    reminded = Fee.objects.overdue().filter(reminded_at__gt=timezone.now() - PAUSE_AFTER_REMINDER)
+    """Return the fees of `to_remind`, except those of members that have just had a reminder of an unpaid fee."""
+    reminded = Fee.objects.unpaid().filter(reminded_at__gt=timezone.now() - PAUSE_AFTER_REMINDER)
     return to_remind(year).exclude(member__in=reminded.values("member"))
 
 
+def fees_in_reminders(overdue: FeeQuerySet) -> FeeQuerySet:
+    """Return all sent fees and entered debts that are open, of the members that have these overdue fees."""
+    return sent_fees_and_debts().filter(member__in=overdue.values("member"))
+
+
 def debtors(overdue: FeeQuerySet) -> list[Debtor]:
-    """Group these overdue fees by member, in the order of the members' names."""
-    fees = by_member(overdue.prefetch_related("notices").order_by("member__sort_key", "year", "pk"))
+    """Return the members that have these overdue fees, in the order of their names."""
+    fees = by_member(fees_in_reminders(overdue).prefetch_related("notices").order_by("member__sort_key", "year", "pk"))
     payer_by_member = payers(fees.keys())
     return [Debtor(payer_by_member[member_pk], own_fees) for member_pk, own_fees in fees.items()]
 
 
 @transaction.atomic
 def send_reminders(member_pks: Collection[int]) -> list[Debtor]:
-    """Email each of these members what is overdue now, and return those that were reminded.
+    """Email each of these members what it has to pay now, and return those that were reminded.
 
     A member is skipped if it has nothing overdue, has no email address or has been reminded today.
     """
     lock_ledger()
     account = required(FeeSettings.current())
-    late = debtors(Fee.objects.overdue().filter(member__in=member_pks))
+    late = debtors(to_remind().filter(member__in=member_pks))
     reminded = [debtor for debtor in late if debtor.can_be_reminded]
     recall_reminders([debtor.payer.member.pk for debtor in reminded])
     fee_pks = [fee.pk for debtor in reminded for fee in debtor.fees]

@@ -45,6 +45,8 @@ class MembershipStep(models.Model):
     joined_on = models.DateField(null=True, blank=True, validators=[day_until_now])
     by = models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, null=True, related_name="+")
     made_at = models.DateTimeField(default=timezone.now)
+    # The fees that an ending has lowered, as {primary key: [old amount, new amount]}. Undoing the ending clears it.
+    lowered_fees = models.JSONField(null=True, editable=False)
 
     class Meta:
         verbose_name_plural = _("steps of the membership")

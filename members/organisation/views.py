@@ -34,6 +34,8 @@ from members.organisation.photo_forms import scale_photos
 from members.permissions import founder_of, keeps_organisation, keeps_ownership, organisations_of, roles_of, signed_in
 
 View = Callable[[HttpRequest, Member], HttpResponse]
+# These are called with a member that has withdrawn its departure. `contents.py` adds them.
+AFTER_STAYING: list[Callable[[Member], None]] = []
 # The form fields whose text `refused` shows again, so that the user does not lose it.
 TEXTS = (
     "name",
@@ -289,5 +291,7 @@ def stay_in_cluster(request: HttpRequest, member: Member) -> HttpResponse:
     if waiting:
         waiting.withdraw(person)
         emails.departure(waiting)
+        for react in AFTER_STAYING:
+            react(member)
         messages.success(request, _("Withdrawn: your organisation stays in the cluster."))
     return redirect("edit-organisation", member.slug)

@@ -11,14 +11,15 @@ from cluster_portal.base.required import required
 from cluster_portal.desk.steps import StepRefused
 from members.desk.steps.applying import apply_step
 from members.desk.steps.status import EndOfMembership
-from members.fees.leaving import carry_out_decision
+from members.fees.leaving import carry_out_decision, tell_of_remaining_debt
 from members.models import Departure, Member
 
 
 def end_confirmed() -> int:
     """End the memberships whose confirmed departure date has come, and return how many were ended.
 
-    The representatives get no email about the ending, because they got one when the departure was confirmed.
+    The representatives get no email about the ending, because they got one when the departure was confirmed. A
+    member that still owes something is told so.
     """
     due = Departure.objects.waiting().filter(confirmed_day__lte=timezone.localdate())
     if not due.exists():
@@ -38,5 +39,6 @@ def end_confirmed() -> int:
                     reason=departure.confirmed_reason,
                 )
                 carry_out_decision(departure, required(departure.confirmed_day), departure.confirmed_by)
+                tell_of_remaining_debt(departure.member)
                 ended += 1
     return ended

@@ -12,6 +12,7 @@ from cluster_portal.base.money import AmountField, euros
 from cluster_portal.desk.steps import Preview
 from members.fees import ledger, notices
 from members.fees.desk.base import FeeStep
+from members.fees.leaving import is_to_be_dropped
 from members.fees.recipients import payer_of
 from members.models import Fee, User
 
@@ -26,7 +27,7 @@ def _change(fee: Fee, amount: Decimal, by: User) -> str:
         message = _("%(fee)s: the amount is now %(amount)s.") % {"fee": fee, "amount": euros(amount)}
     else:
         message = _("%(fee)s: waived.") % {"fee": fee}
-    return f"{message} {sent.message}".strip()
+    return f"{message} {sent.message or notices.explain_hold(fee)}".strip()
 
 
 class ChangeAmount(FeeStep):
@@ -60,6 +61,8 @@ class ChangeAmount(FeeStep):
         if fee.paid:
             message = _("%(paid)s has been paid. If the new amount is less, the difference becomes an overpayment.")
             sentences.append(message % {"paid": euros(fee.paid)})
+        if is_to_be_dropped(fee):
+            return Preview([*sentences, notices.explain_hold(fee)])
         if fee.notice is None:
             return Preview([*sentences, *notices.preview_of_change(fee, fee.amount).sentences])
         message = _(
@@ -79,7 +82,7 @@ class ChangeAmount(FeeStep):
 
 
 class WaiveFee(FeeStep):
-    """The step that waives what is left of a fee. What has been paid stays paid."""
+    """The step that waives what is left of a fee. What was paid for it stays paid, and an overpayment is freed."""
 
     title = gettext_lazy("Waive the fee")
     stale = CHANGED_MEANWHILE
@@ -89,24 +92,25 @@ class WaiveFee(FeeStep):
         """Return why the fee cannot be waived (it is waived or paid already), or "" if it can."""
         if not record.amount:
             return _("The fee has been waived already.")
-        if not record.left:
+        if ledger.paid_without_overpayment(record) == record.amount:
             return _("The fee is paid, so nothing is left to waive.")
         return ""
 
     def preview(self) -> Preview:
         """Say how much is waived, and whether the member is told."""
         fee = self.record
+        paid = ledger.paid_without_overpayment(fee)
         message = _("The member no longer owes %(left)s.")
-        if fee.paid:
+        if paid:
             message = _("The member no longer owes the remaining %(left)s. The fee becomes the %(paid)s that is paid.")
-        emailed = notices.preview_of_change(fee, fee.paid)
-        sentences = [
-            message % {"left": euros(fee.left), "paid": euros(fee.paid)},
-            *emailed.sentences,
-            _("To undo this, change the fee’s amount."),
-        ]
-        return Preview(sentences, recipients=emailed.recipients)
+        emailed = notices.preview_of_change(fee, paid)
+        sentences = [message % {"left": euros(fee.amount - paid), "paid": euros(paid)}]
+        if paid < fee.paid:
+            message = _("The member keeps the overpayment of %(amount)s that was set against this fee.")
+            sentences.append(message % {"amount": euros(fee.paid - paid)})
+        how_to_undo = _("To undo this, change the fee’s amount.")
+        return Preview([*sentences, *emailed.sentences, how_to_undo], recipients=emailed.recipients)
 
     def take(self, by: User) -> str:
-        """Waive the unpaid part by lowering the fee's amount to what has been paid."""
-        return _change(self.record, self.record.paid, by)
+        """Waive the unpaid part by lowering the fee's amount to what was paid for it."""
+        return _change(self.record, ledger.paid_without_overpayment(self.record), by)

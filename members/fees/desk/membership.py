@@ -16,10 +16,12 @@ from cluster_portal.base.money import ZERO, euros
 from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview, Step
 from members.fees import leaving, ledger
+from members.fees.asking import OnLeaving, fees_on_hold
 from members.fees.desk.base import YEARS
+from members.fees.issuing import update_waiting_notices
 from members.fees.joining import FirstFees
-from members.fees.leaving import OnLeaving
 from members.fees.permissions import sees_fees
+from members.fees.recalling import recall_reminders
 from members.models import Departure, Fee, Member, MembershipStep, User
 
 if TYPE_CHECKING:
@@ -119,7 +121,7 @@ class AsksAboutFees(DatedStep):
         """Return the help text below the choice of what a leaving member still owes.
 
         It names the day of leaving for which the amounts were worked out. Where they apply, it also says that the fees
-        of later years are dropped, and that the member is emailed about a changed amount.
+        of later years are dropped, and that the member is emailed about a changed amount and about its debt.
         """
         message = _("These amounts hold if it leaves from %(day)s. A month that has begun counts in full.")
         sentences = [message % {"day": short_date(self.typed_day)}]
@@ -127,6 +129,13 @@ class AsksAboutFees(DatedStep):
             sentences.append(_("All choices but the last drop the fees for the years after it leaves."))
         if any(fee.due_on for fee in self.open_fees):
             sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
+        if self.typed_day > timezone.localdate():
+            sentences.append(_("Until that day, no notice or reminder is sent for a fee that will change."))
+            sentences.append(_("On that day, the member gets an email about what it still owes."))
+        elif "tells" in self.fields:
+            sentences.append(_("If you email its representatives, the member is also told what it still owes."))
+        else:
+            sentences.append(_("The member gets an email about what it still owes."))
         return " ".join(sentences)
 
     def clean(self) -> dict[str, Any]:
@@ -167,13 +176,21 @@ class AsksAboutFees(DatedStep):
         if self.announced and day > timezone.localdate():
             if choice:
                 leaving.decide_ahead(self.announced, self.open_fees, choice)
+            elif self.shows_fees and not self.open_fees:
+                leaving.decide_ahead(self.announced, [], OnLeaving.KEEP)
+            update_waiting_notices([self.record.pk], by)
+            if fees_on_hold().filter(member=self.record).exists():
+                recall_reminders([self.record.pk])
             if choice and self._changes(choice):
                 return f"{message} " + _("The fees change on that day.")
             return message
         if choice:
-            leaving.close_fees(self.open_fees, choice, day, by)
+            leaving.close_fees(self.record, self.open_fees, choice, day, by)
         elif self.announced:
             leaving.carry_out_decision(self.announced, day, by)
+        update_waiting_notices([self.record.pk], by)
+        if self.cleaned_data.get("tells", True):
+            leaving.tell_of_remaining_debt(self.record)
         if not self.open_fees:
             return message
         return f"{message} " + _("Fees: %(balance)s.") % {"balance": _balance_in_words(ledger.balance(self.record))}
@@ -189,7 +206,7 @@ def _balance_in_words(balance: Decimal) -> str:
 
 
 class ProposesFirstFees(DatedStep):
-    """The fees of a readmitted member. Undoing an ending on its own day begins no new membership, and proposes none."""
+    """The fees of a readmitted member. Undoing an ending on its own day proposes none, but restores the old ones."""
 
     def _first_fees(self, day: date) -> FirstFees | None:
         """Return the fees of a membership that begins on this day, or None if the earlier one only continues."""
@@ -200,20 +217,31 @@ class ProposesFirstFees(DatedStep):
         return FirstFees(returning)
 
     def preview(self) -> Preview:
-        """Add the fees that readmission would propose to the step's preview, if the user may see fees."""
+        """Add the fees that readmission would propose or restore to the step's preview, if the user may see fees."""
         preview = super().preview()
         if not self.shows_fees:
             return preview
         sentences = list(preview.sentences)
         if first_fees := self._first_fees(self.typed_day):
             sentences += first_fees.sentences()
+            if self.record.steps.filter(lowered_fees__isnull=False).exclude(lowered_fees={}).exists():
+                sentences.append(_("If you give the day on which it left, its earlier fees are restored instead."))
+        elif amounts := leaving.amounts_to_restore(self.record):
+            message = _("%(fee)s: the amount is %(amount)s again.")
+            sentences += [message % {"fee": fee.title, "amount": euros(amount)} for fee, amount in amounts.items()]
+            if any(fee.due_on for fee in amounts):
+                sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
         elif self.record.fees.exists():
             sentences.append(_("Its fees stay as they are. If you lowered one when it left, change it under “Fees”."))
         return replace(preview, sentences=sentences)
 
     def take(self, by: User) -> "StrOrPromise":
-        """Readmit the member, and propose its fees."""
+        """Readmit the member, and propose or restore its fees."""
         message = super().take(by)
         if first_fees := self._first_fees(self.cleaned_data["day"]):
             first_fees.charge()
+        else:
+            leaving.restore_fees(self.record, by)
+        # An email about its debt would still say that the membership has ended.
+        recall_reminders([self.record.pk])
         return message

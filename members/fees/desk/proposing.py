@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.money import CENT, ZERO, AmountField, euros
 from cluster_portal.desk.steps import Preview
-from members.fees import ledger
+from members.fees import ledger, notices
 from members.fees.desk.base import YEARS, YearStep, year_url
 from members.fees.proposals import FeeProposal, proposals_for, to_propose
 from members.models import Fee, FeeClass, Member, User
@@ -166,7 +166,8 @@ class AddFee(YearStep):
         """Create the fee from the form's values, through the ledger."""
         fee = Fee(**self.cleaned_data)
         ledger.charge([fee])
-        return _("Added: %(fee)s, %(amount)s.") % {"fee": fee, "amount": euros(fee.amount)}
+        message = _("Added: %(fee)s, %(amount)s.") % {"fee": fee, "amount": euros(fee.amount)}
+        return f"{message} {notices.explain_hold(fee)}".strip()
 
     def success_url(self) -> str:
         """Return the URL of the fee's year, or of this form with the same kind and year if the user wants another."""

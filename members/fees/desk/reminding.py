@@ -9,11 +9,12 @@ from django.utils.translation import gettext_lazy, ngettext
 
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import MailPreview
+from members.fees.asking import fees_on_hold, fees_to_ask_for
 from members.fees.desk.base import YearStep
 from members.fees.emails import email_reminder
 from members.fees.notices import some_names, to_remind
 from members.fees.reminders import Debtor, debtors, send_reminders
-from members.models import Fee, Member, User
+from members.models import Member, User
 
 
 class RemindMembers(YearStep):
@@ -32,13 +33,15 @@ class RemindMembers(YearStep):
 
     @cached_property
     def late(self) -> list[Debtor]:
-        """Return the members that have overdue fees, each with those fees."""
+        """Return the members that have overdue fees, each with the fees that its reminder names."""
         return debtors(to_remind(self.year))
 
     def obstacles(self) -> list[str]:
         """Return a refusal if no fee is overdue."""
         if self.late:
             return []
+        if fees_on_hold().overdue().filter(year__lte=self.year).exists():
+            return [_("Confirmed departures will drop or lower the overdue fees, so nobody needs a reminder.")]
         return [_("No fee is overdue, so nobody needs a reminder.")]
 
     def preview(self) -> Preview:
@@ -46,10 +49,10 @@ class RemindMembers(YearStep):
         if not any(debtor.can_be_reminded for debtor in self.late):
             return Preview([_("Nobody can be reminded now: these members were reminded today or have no address.")])
         sentences = [
-            _("Each ticked member gets one email with what is overdue at that moment. Nobody is suspended."),
+            _("Each ticked member gets one email with all its unpaid notices and debts. Nobody is suspended."),
             self._statement_sentence(),
         ]
-        not_due = Fee.objects.unpaid().filter(year=self.year, due_on__isnull=False)
+        not_due = fees_to_ask_for().filter(year=self.year, due_on__isnull=False)
         if not_due.exclude(member__in=[debtor.payer.member for debtor in self.late]).exists():
             sentences.append(_("Members that still have time to pay are not listed."))
         return Preview(sentences)

@@ -151,7 +151,10 @@ class FeeRow:
     @property
     def destructive_step(self) -> Link | None:
         """Return the step that waives an unpaid fee or undoes the payment of a paid one, if there is such a step."""
-        if self.fee.left:
+        fee = self.fee
+        is_proposal = fee.amount and fee.kind != Fee.Reason.DEBT and not self.notices and not self.payments
+        # A proposal can be waived even if an overpayment covers all of it.
+        if fee.left or is_proposal:
             return Link(_("Waive the fee"), address("admin:fee-waive", self.fee.pk))
         if len(self.payments) == 1:
             return Link(_("Undo the payment"), address("admin:fees-undo", self.payments[0].pk))

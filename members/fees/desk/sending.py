@@ -14,14 +14,17 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from cluster_portal.base.money import ZERO, euros
+from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.steps import Preview
 from members.fees import notices
+from members.fees.asking import fees_on_hold
 from members.fees.desk.base import FeeStep, YearStep
+from members.fees.issuing import notice_as_of_today
 from members.fees.notice_pdf import pdf_response
 from members.fees.recalling import emails_about
 from members.fees.recipients import Payer, payer_of, payers
-from members.models import Fee, FeeSettings, PaymentNotice, User
+from members.models import Fee, FeeSettings, Member, PaymentNotice, User
 
 # A longer list of members is folded, so that the button stays in sight.
 UNFOLDED = 8
@@ -66,16 +69,26 @@ class SendNotices(YearStep):
         return [Dispatch(payer_by_member[member_pk], own_fees) for member_pk, own_fees in fees.items()]
 
     def state(self) -> str:
-        """Return a checksum of the amounts and the account that the page shows."""
+        """Return a checksum of the amounts, the account and the number that the page shows."""
         amounts = [(fee.pk, fee.amount, fee.paid) for fee in self.unsent]
         account = self.record
-        return sha256(repr([amounts, account.payee, account.iban, account.days_to_pay]).encode()).hexdigest()
+        number = number_after_the_last(PaymentNotice, "sequence", year=self.year)
+        return sha256(repr([amounts, number, account.payee, account.iban, account.days_to_pay]).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
         """Return a refusal if no fee waits for its first notice."""
         if self.unsent:
             return []
-        return [_("Every unpaid fee of this year already has a notice.")]
+        return self._name_members_on_hold() or [_("Every unpaid fee of this year already has a notice.")]
+
+    def _name_members_on_hold(self) -> list[str]:
+        """Return a sentence on the leaving members whose fees are left out, if there are any."""
+        on_hold = fees_on_hold().unsent().filter(year=self.year)
+        members = list(Member.objects.filter(pk__in=on_hold.values("member")))
+        if not members:
+            return []
+        message = _("No notice is sent for fees that a confirmed departure will drop or lower: %(members)s.")
+        return [message % {"members": notices.some_names(members)}]
 
     def preview(self) -> Preview:
         """State the number of notices, their total and the account, and name the members without an address."""
@@ -97,14 +110,14 @@ class SendNotices(YearStep):
         if unreached:
             message = _("No email address is known for: %(members)s. Their notices are issued for you to pass on.")
             sentences.append(message % {"members": notices.some_names(unreached)})
-        return Preview(sentences)
+        return Preview(sentences + self._name_members_on_hold())
 
     def extra_context(self) -> dict[str, object]:
         """Give the template each member's fees and recipients, and the email of the first member that gets one."""
         reached = [dispatch for dispatch in self.dispatches if dispatch.payer.recipients]
         letters = []
         if reached:
-            letters = notices.sample_letters(reached[0].payer, reached[0].fees)
+            letters = notices.sample_letters(reached[0].payer, self.unsent)
         return {
             "also": [self.year],
             "dispatches": self.dispatches,
@@ -126,7 +139,7 @@ class SendOneNotice(FeeStep):
     """Send a fee's first notice, or its current notice again."""
 
     title = gettext_lazy("Send the payment notice")
-    stale = gettext_lazy("This fee has just been sent, paid or changed, so nothing more was sent. Check it again.")
+    stale = gettext_lazy("This fee or its notice’s number has just changed, so nothing more was sent. Check it again.")
     template = "admin/members/fee/emailing.html"
 
     @cached_property
@@ -144,15 +157,21 @@ class SendOneNotice(FeeStep):
         return str(cls.title)
 
     def state(self) -> str:
-        """Add the number of the member's fee emails to the fingerprint, so that a double press sends only one more."""
-        return f"{super().state()} {emails_about([self.record.member_id]).count()}"
+        """Add the number of the member's fee emails to the fingerprint, so that a double press sends only one more.
+
+        The next notice's number is added too, because the preview may show it.
+        """
+        number = number_after_the_last(PaymentNotice, "sequence", year=self.record.year)
+        return f"{super().state()} {emails_about([self.record.member_id]).count()} {number}"
 
     def obstacles(self) -> list[str]:
-        """Refuse if nothing is left to pay, or if sending again would neither email nor issue anything."""
+        """Refuse if the fee is paid or on hold, or if sending again would neither email nor issue anything."""
         fee = self.record
         if not fee.left or not FeeSettings.objects.exists():
             return [_("Nothing is left to pay, so no notice is needed.")]
-        if fee.due_on and not self.payer.recipients and notices.notice_as_of_today(fee) == fee.notice:
+        if hold := notices.explain_hold(fee):
+            return [hold]
+        if fee.due_on and not self.payer.recipients and notice_as_of_today(fee) == fee.notice:
             return [notices.no_address_message([fee.member])]
         return []
 
@@ -169,7 +188,7 @@ class SendOneNotice(FeeStep):
 
     def _what_is_sent_again(self) -> str:
         """Return the sentence that says whether the notice is sent as it is, or replaced."""
-        notice = notices.notice_as_of_today(self.record)
+        notice = notice_as_of_today(self.record)
         if notice.pk:
             return _("Notice %(number)s is sent again.") % {"number": notice.number}
         message = _("The amount left or other details have changed, so a new notice for %(amount)s is issued.")
@@ -182,7 +201,7 @@ class SendOneNotice(FeeStep):
             return {}
         if fee.due_on is None:
             return {"letters": notices.sample_letters(self.payer, [fee])}
-        return {"letters": notices.letters_with(self.payer, [notices.notice_as_of_today(fee)])}
+        return {"letters": notices.letters_with(self.payer, [notice_as_of_today(fee)])}
 
     def take(self, by: User) -> str:
         """Send the fee's first notice, or its current one again. The message is a warning if nobody can be emailed."""

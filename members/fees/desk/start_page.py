@@ -15,9 +15,9 @@ from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source, Urgency, facts
 from cluster_portal.desk.start_page import FigureSource
-from members.fees.notices import to_remind, to_send
+from members.fees.notices import to_send
 from members.fees.proposals import to_propose
-from members.fees.reminders import not_reminded_lately
+from members.fees.reminders import fees_in_reminders, not_reminded_lately
 from members.models import Fee, FeeSettings, Member, PaymentNotice
 from members.models.fees import NOTICE_PREFIX
 
@@ -29,12 +29,17 @@ NOTICE_NUMBER = re.compile(rf"(?:{NOTICE_PREFIX}\W*)?([0-9]{{4}})\W*([0-9]{{1,6}
 def unpaid_fees() -> Figure | None:
     """Add up what is left to pay of all years' fees, and count those that are overdue."""
     is_overdue = Q(due_on__lt=timezone.localdate())
-    fees = Fee.objects.unpaid().aggregate(left=Sum(LEFT), count=Count("pk"), overdue=Count("pk", filter=is_overdue))
+    debts = Sum(LEFT, filter=Q(kind=Fee.Reason.DEBT, due_on=None))
+    fees = Fee.objects.unpaid().aggregate(
+        left=Sum(LEFT), debts=debts, count=Count("pk"), overdue=Count("pk", filter=is_overdue)
+    )
     if not fees["count"]:
         return None
     line = gettext("None is overdue")
     if fees["overdue"]:
         line = format_html('<span class="late">{}</span>', gettext("%(overdue)d of %(count)d overdue") % fees)
+    elif fees["debts"]:
+        line = gettext("Earlier debts: %(amount)s") % {"amount": euros(fees["debts"])}
     url = reverse("admin:fees", query={"show": "unpaid"})
     return Figure(label=gettext("Unpaid fees"), number=euros(fees["left"]), url=url, line=line)
 
@@ -95,7 +100,7 @@ WAITING = [
         name="fees-to-send",
         title=_("Send the payment notices"),
         records=lambda person: newest_unsent_of_each_year(),
-        only_if=to_send,
+        only_if=Fee.objects.unsent,
         page="admin:fees-notices",
         key="year",
         label="year",
@@ -109,13 +114,13 @@ WAITING = [
         name="fees-to-remind",
         title=_("Remind members of overdue fees"),
         records=lambda person: newest_to_remind(),
-        only_if=to_remind,
+        only_if=Fee.objects.overdue,
         page="admin:fees-remind",
         key="year",
         label="year",
         moment="due_on",
         row_title=_("Remind members of overdue fees"),
-        describe=lambda row: members_and_sum(not_reminded_lately()),
+        describe=lambda row: members_and_sum(fees_in_reminders(not_reminded_lately())),
         icon="euro",
         button=pgettext_lazy("to do", "Remind…"),
         area=DeskArea.FEES,

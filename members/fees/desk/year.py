@@ -20,6 +20,7 @@ from cluster_portal.desk.paging import page_of_rows
 from members.fees import ledger
 from members.fees.desk.base import YEARS, year_url
 from members.fees.desk.rows import FeeRow, rows_of
+from members.fees.notices import to_send
 from members.fees.proposals import to_propose
 from members.fees.reminders import not_reminded_lately
 from members.models import Fee, FeeSettings, Member
@@ -97,10 +98,11 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     page = page_of_rows(request, list(shown), key=attrgetter("pk"))
     unpaid = fees.showing("unpaid")
     overdue = fees.showing("overdue")
+    debts = sum((fee.left for fee in unpaid if fee.kind == Fee.Reason.DEBT and fee.due_on is None), ZERO)
     can_remind = Standing.OVERDUE in states.values()
     counts = {
         "to_propose": to_propose(year).count(),
-        "to_send": list(fees.states.values()).count(Standing.UNSENT),
+        "to_send": to_send(year).count() if Standing.UNSENT in fees.states.values() else 0,
         "to_remind": not_reminded_lately(year).values("member").distinct().count() if can_remind else 0,
     }
     return fee_admin.show(
@@ -119,7 +121,8 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         rows=_rows(page.rows),
         unpaid=unpaid,
         overdue=overdue,
-        not_overdue=unpaid.left - overdue.left,
+        not_overdue=unpaid.left - overdue.left - debts,
+        debts=debts,
         paid_up=fees.members - unpaid.members,
         earlier=earlier,
         earlier_rows=_rows(earlier),

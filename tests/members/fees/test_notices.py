@@ -143,9 +143,9 @@ def test_a_true_notice_that_is_just_leaving_is_not_sent_twice_with_that_of_anoth
 def test_the_balance_in_an_email_is_not_lessened_by_money_that_went_to_a_proposal(staff, member):
     entry, yearly = fees.fee(member, "100", kind="entry", year=YEAR), fees.fee(member, year=YEAR)
     fees.notice(entry)
-    fees.notice(yearly)
     fees.fee(member, "250", kind="debt", year=YEAR - 1)
     fees.payment(entry)
+    fees.notice(yearly)
     change(entry, "0", staff)
     [word] = waiting()
     assert "Left to pay for other fees: €600." in word.text

@@ -1,0 +1,52 @@
+"""Which fees a member may be asked to pay, in a notice or a reminder."""
+
+from django.db.models import DateField, Exists, Func, OuterRef, Q, TextChoices, TextField, Value
+from django.db.models.functions import Cast
+from django.db.models.lookups import Exact
+
+from members.models import Departure, Fee
+from members.models.fees import FeeQuerySet
+
+
+class OnLeaving(TextChoices):
+    """What the coordinator can decide about the open fees. Only KEEP_ALL keeps those of years after the membership."""
+
+    KEEP = "keep"
+    MONTHS = "months"
+    WAIVE = "waive"
+    KEEP_ALL = "all"
+
+
+def fees_to_ask_for() -> FeeQuerySet:
+    """Return the unpaid fees, except those that are on hold."""
+    return Fee.objects.unpaid().filter(~_is_lowered_by_departure())
+
+
+def fees_on_hold() -> FeeQuerySet:
+    """Return the unpaid fees that a confirmed departure will drop, waive or cut on its day."""
+    return Fee.objects.unpaid().filter(_is_lowered_by_departure())
+
+
+def sent_fees_and_debts() -> FeeQuerySet:
+    """Return the fees to ask for, except those that are only proposed."""
+    return fees_to_ask_for().filter(Q(due_on__isnull=False) | Q(kind=Fee.Reason.DEBT))
+
+
+def _is_lowered_by_departure() -> Exists:
+    """Return a condition on fees that foresees `leaving.carry_out_decision`. It is SQL so that pages can count fees."""
+    fee_key = Cast(OuterRef("pk"), TextField())
+    seen_amount = Func(
+        "about_fees", Value("amounts"), fee_key, function="jsonb_extract_path_text", output_field=TextField()
+    )
+    is_unchanged = Q(Exact(seen_amount, Cast(OuterRef("amount"), TextField())))
+    is_dropped = _is_yearly_and_leaves_before(month=1) & ~Q(about_fees__choice=OnLeaving.KEEP_ALL)
+    is_cut = _is_yearly_and_leaves_before(month=12) & Q(about_fees__choice=OnLeaving.MONTHS)
+    is_waived = Q(about_fees__choice=OnLeaving.WAIVE)
+    decided = Departure.objects.waiting().filter(member=OuterRef("member"), about_fees__isnull=False)
+    return Exists(decided.filter(is_dropped | (is_unchanged & (is_cut | is_waived))))
+
+
+def _is_yearly_and_leaves_before(month: int) -> Q:
+    """Return a condition on departures: the outer fee is yearly, and this month of its year is after the membership."""
+    first_day = Func(OuterRef("year"), month, 1, function="make_date", output_field=DateField())
+    return Q(Exact(Cast(OuterRef("kind"), TextField()), Value(Fee.Reason.YEARLY)), confirmed_day__lte=first_day)

@@ -1,0 +1,368 @@
+"""Tests that nobody is asked for the wrong amount, and that undoing a step about fees gives back the books."""
+
+from datetime import UTC, date, datetime, timedelta
+from decimal import Decimal
+from itertools import count
+
+import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
+from django.urls import reverse
+from django.utils import timezone
+
+from applications.form.forms import OrganisationForm
+from applications.models import Application
+from applications.workflow.admission import admit
+from cluster_portal.identity.current import identity
+from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.outbox import resend
+from members.desk.steps import end_confirmed
+from members.fees import ledger, notices
+from members.fees.account import account_of
+from members.models import Departure, Fee, FeeClass, Payment, PaymentNotice, Representative, YearlyFigures
+from tests import factories
+from tests.forms import filled_in
+from tests.members.fees import factories as fees
+
+pytestmark = pytest.mark.django_db
+NEW_YEAR = date(2025, 1, 1)
+APRIL = date(2024, 4, 1)
+
+
+@pytest.fixture
+def desk(client, coordinator):
+    fees.fee_settings(entry_fee=Decimal(77))
+    client.force_login(coordinator)
+    return client
+
+
+@pytest.fixture
+def member(desk):
+    return factories.member("Beta", joined_on=date(2020, 1, 1), contact_email="beta@example.org")
+
+
+@pytest.fixture
+def travel(monkeypatch):
+    """Set the clock to 1 December 2024, and return a function that sets another day."""
+
+    def set_day(day):
+        ticks = count()
+        morning = datetime(day.year, day.month, day.day, 9, tzinfo=UTC)
+        monkeypatch.setattr(timezone, "now", lambda: morning + timedelta(milliseconds=next(ticks)))
+
+    set_day(date(2024, 12, 1))
+    return set_day
+
+
+def waiting():
+    mails = OutgoingMail.objects.filter(topic__startswith="fee:", status="queued").order_by("pk")
+    return [" ".join(mail.text.split()) for mail in mails]
+
+
+def books(member):
+    return list(member.fees.values_list("amount", "paid"))
+
+
+def press(desk, name, key, **data):
+    url = reverse(f"admin:{name}", args=[key])
+    assert desk.post(url, {**filled_in(desk.get(url), "seen"), **data}).status_code == 302
+
+
+def send(*unsent):
+    notices.send_notices(unsent, fees.staff_member())
+
+
+def end(desk, member, day, choice, **data):
+    url = reverse("admin:members_member_end", args=[member.pk])
+    assert desk.post(url, {"day": day, "reason": "Išeina", "open_fees": choice, **data}).status_code == 302
+
+
+def readmit(desk, member, day):
+    url = reverse("admin:members_member_step", args=[member.pk, "readmit"])
+    assert desk.post(url, {"day": day}).status_code == 302
+
+
+def confirm_departure(desk, member, choice="keep", day=NEW_YEAR):
+    Departure.objects.create(member=member, asked_by=factories.person(), day=day, reason="Išeina")
+    end(desk, member, day, choice)
+
+
+def add_owner(member, **fields):
+    return Representative.objects.create(member=member, user=factories.person(**fields), role="owner").user
+
+
+@pytest.mark.parametrize("history", ["seen", "added", "changed"])
+def test_a_leaving_member_gets_no_notice_for_a_dropped_year(desk, member, travel, history):
+    if history == "added":
+        confirm_departure(desk, member)
+        dropped = fees.fee(member, year=2025)
+    else:
+        dropped = fees.fee(member, year=2025)
+        confirm_departure(desk, member)
+    if history == "changed":
+        press(desk, "fee-amount", dropped.pk, amount="700")
+    other = fees.fee(year=2025)
+
+    press(desk, "fees-notices", 2025)
+
+    assert [notice.fee for notice in PaymentNotice.objects.all()] == [other]
+    assert desk.get("/admin/fees/?year=2025").context["to_send"] == 0
+    assert reverse("admin:fees-notices", args=[2025]) not in desk.get("/admin/").text
+    assert len(desk.get(reverse("admin:fee-notice", args=[dropped.pk])).context["obstacles"]) == 1
+    travel(NEW_YEAR)
+    end_confirmed()
+    assert books(member) == [(0, 0)]
+
+
+@pytest.mark.parametrize("choice", ["keep", "months", "waive", "all"])
+@pytest.mark.parametrize("day", [date(2024, 12, 2), NEW_YEAR, date(2025, 1, 2), date(2025, 12, 1), date(2025, 12, 2)])
+def test_exactly_the_fees_that_a_departure_leaves_alone_are_sent(desk, member, travel, choice, day):
+    for year in (2024, 2025, 2026):
+        fees.fee(member, year=year)
+    fees.fee(member, year=2025, kind="entry")
+    confirm_departure(desk, member, choice, day)
+    fees.fee(member, year=2023)
+    to_send = list(notices.to_send())
+    travel(day)
+    end_confirmed()
+    assert to_send == list(member.fees.filter(amount=600))
+
+
+def test_a_departure_holds_back_notices_and_reminders_until_it_is_withdrawn(desk, member, travel):
+    owner = add_owner(member)
+    fees.notice(fees.fee(member, year=2026), -1)
+    send(fees.fee(member, year=2025))
+    before = waiting()
+    confirm_departure(desk, member)
+    desk.post("/admin/fees/2026/remind/", {"members": member.pk})
+    assert waiting() == []
+
+    desk.force_login(owner)
+    desk.post(reverse("stay-in-cluster", args=[member.slug]))
+    assert waiting() == before
+    assert notices.to_remind().count() == 1
+
+
+@pytest.mark.parametrize("status", ["queued", "failed", "uncertain"])
+def test_the_notice_of_a_paid_fee_is_neither_sent_nor_resent(member, status):
+    fee = fees.fee(member)
+    send(fee)
+    OutgoingMail.objects.update(status=status)
+    fees.payment(fee)
+    assert resend(OutgoingMail.objects.filter(kind="notice")) == 0
+    assert waiting() == []
+
+
+@pytest.mark.parametrize(("paid", "left", "issued"), [("600", 150, 2), ("200", 550, 3), ("700", 50, 3)])
+def test_the_unpaid_rest_of_a_waiting_email_still_goes(member, paid, left, issued):
+    fee = fees.fee(member)
+    send(fee, fees.fee(member, "150", kind="entry"))
+    fees.payment(fee, paid)
+    [text] = waiting()
+    assert f"Mokėtina suma: {left} €" in text
+    assert PaymentNotice.objects.count() == issued
+
+
+def test_a_notice_is_cancelled_when_lowering_another_fee_pays_it(desk, member):
+    earlier = fees.fee(member, year=2023)
+    fees.payment(earlier)
+    send(fees.fee(member, year=2024))
+    press(desk, "fee-amount", earlier.pk, amount="0")
+    assert waiting() == []
+
+
+def test_a_cancelled_notice_goes_once_if_the_payment_is_undone(member):
+    fee = fees.fee(member)
+    send(fee)
+    before = waiting()
+    for expected in (before, []):
+        payment = fees.payment(fee)
+        assert waiting() == []
+        ledger.record([ledger.reversal_of(payment, Payment.Cause.MISTAKE, day=payment.day, by=payment.recorded_by)])
+        assert waiting() == expected
+        OutgoingMail.objects.filter(status="queued").update(status="sent", sent_at=timezone.now())
+
+
+def test_recording_needs_no_query_for_each_member(desk, coordinator):
+    def count_queries(members):
+        unpaid = [fees.fee(factories.member(contact_email="narys@example.org")) for _ in range(members)]
+        send(*unpaid)
+        OutgoingMail.objects.update(status="sent", sent_at=timezone.now())
+        with CaptureQueriesContext(connection) as captured:
+            ledger.record([Payment(fee=fee, amount=600, day=APRIL, recorded_by=coordinator) for fee in unpaid])
+        return len(captured)
+
+    assert count_queries(1) == count_queries(3)
+
+
+def test_the_preview_shows_the_number_that_the_member_gets(desk, member):
+    fees.fee(member, year=2024)
+    fees.fee(factories.member("Alfa", contact_email="alfa@example.org"), year=2024)
+    [letter] = desk.get("/admin/fees/2024/notices/").context["letters"]
+    press(desk, "fees-notices", 2024)
+    assert OutgoingMail.objects.get(to="alfa@example.org").text == letter.text
+
+
+def test_a_preview_whose_number_was_taken_meanwhile_is_shown_again(desk, member):
+    url = reverse("admin:fee-notice", args=[fees.fee(member, year=2024).pk])
+    data = filled_in(desk.get(url), "seen")
+    send(fees.fee(year=2024))
+    assert desk.post(url, data).status_code == 200
+    assert PaymentNotice.objects.count() == 1
+
+
+def test_a_reminder_names_debts_and_sent_fees_but_no_proposal(desk, member):
+    fees.fee(member, "500", year=2023, kind="debt")
+    fees.notice(fees.fee(member, "500", year=2024), -1)
+    fees.notice(fees.fee(member, "77", year=2024, kind="entry"))
+    fees.fee(member, year=2025)
+    desk.post("/admin/fees/2024/remind/", {"members": member.pk})
+    [text] = waiting()
+    assert "Liko sumokėti: 1 077 €" in text
+    assert "paskirtis: MP-2024-001, MP-2024-002" in text
+    assert account_of(member).to_pay == 1077
+    fees.fee(member, year=2022, kind="debt")
+    assert waiting() == []
+
+
+def test_a_debt_is_not_said_to_be_not_due_yet(desk, member):
+    fees.fee(member, "500", year=2023, kind="debt")
+    page = desk.get("/admin/fees/?year=2023")
+    assert page.context["not_overdue"] == 0
+    assert "Ankstesnės skolos: 500" in page.text
+
+
+@pytest.mark.parametrize(("language", "line"), [("lt", "Liko sumokėti: 650 €"), ("en", "Left to pay: €650")])
+@pytest.mark.parametrize("is_ahead", [False, True])
+def test_a_former_member_is_told_of_the_debt_that_stays(desk, member, travel, language, line, is_ahead):
+    add_owner(member, language=language)
+    fees.notice(fees.fee(member, year=2024))
+    fees.fee(member, "50", year=2023, kind="debt")
+    fees.fee(member, year=2025)
+    if is_ahead:
+        confirm_departure(desk, member)
+        travel(NEW_YEAR)
+        end_confirmed()
+    else:
+        end(desk, member, APRIL, "keep", tells="on")
+    assert [line in text for text in waiting()] == [True]
+
+
+@pytest.mark.parametrize("overpaid", [200, 600])
+@pytest.mark.parametrize(("step", "amount"), [("fee-waive", 0), ("waive", 0), ("months", 150)])
+def test_waiving_or_cutting_consumes_no_overpayment(desk, member, overpaid, step, amount):
+    fees.payment(fees.fee(member, year=2023), 600 + overpaid)
+    fee = fees.fee(member, year=2024)
+    if step == "fee-waive":
+        desk.post(reverse("admin:fee-waive", args=[fee.pk]))
+    else:
+        end(desk, member, APRIL, step)
+    assert books(member) == [(600, 600), (amount, amount)]
+    assert ledger.balance(member) == amount - overpaid
+
+
+def test_what_was_paid_towards_a_debt_under_another_number_stays_paid(desk, member):
+    debt = fees.fee(member, "500", year=2023, kind="debt")
+    fees.payment(fees.fee(member, year=2024), "900")
+    press(desk, "fee-waive", debt.pk)
+    assert books(member) == [(300, 300), (600, 600)]
+
+
+def test_a_payment_covers_the_sent_notices_first_and_a_later_notice_reopens_nothing(member):
+    debt = fees.fee(member, "500", year=2023, kind="debt")
+    yearly = fees.fee(member, year=2024)
+    send(yearly, fees.fee(member, "150", year=2024, kind="entry"))
+    fees.payment(yearly, "750")
+    assert books(member) == [(500, 0), (600, 600), (150, 150)]
+    send(debt)
+    fees.payment(debt, "1")
+    assert books(member) == [(500, 1), (600, 600), (150, 150)]
+    assert ledger.balance(member) == 499
+
+
+@pytest.mark.parametrize("first", ["keep", "months", "waive"])
+@pytest.mark.parametrize(("second", "amounts"), [("months", [300, 0]), ("all", [600, 600])])
+def test_ending_again_after_undoing_gives_the_books_of_ending_once(desk, member, first, second, amounts):
+    fee = fees.fee(member, year=2024)
+    fees.payment(fee, "100")
+    send(fee, fees.fee(member, year=2025))
+    before = books(member)
+    end(desk, member, APRIL, first)
+    readmit(desk, member, APRIL)
+    assert books(member) == before
+    end(desk, member, date(2024, 7, 1), second)
+    assert [amount for amount, _paid in books(member)] == amounts
+    assert fee.notice.to_pay == amounts[0] - 100
+
+
+def test_undoing_a_confirmed_departure_restores_only_what_nobody_has_changed_since(desk, member, travel):
+    changed, _entered_again, _untouched = (fees.fee(member, year=year) for year in (2023, 2024, 2025))
+    confirm_departure(desk, member, "waive")
+    travel(NEW_YEAR)
+    end_confirmed()
+    ledger.change_amount(changed, Decimal(10))
+    fees.fee(member, "20", year=2024)
+    readmit(desk, member, NEW_YEAR)
+    assert books(member) == [(10, 0), (0, 0), (20, 0), (600, 0)]
+
+
+def test_the_fee_of_an_earlier_membership_is_not_cut_twice(desk, member):
+    fees.fee(member, year=2024)
+    end(desk, member, APRIL, "months")
+    readmit(desk, member, date(2024, 10, 1))
+    end(desk, member, date(2024, 11, 1), "months")
+    assert books(member) == [(150, 0)]
+
+
+def test_readmitting_again_after_undoing_gives_the_books_of_readmitting_once(desk, member, travel):
+    end(desk, member, APRIL, "")
+    readmit(desk, member, date(2024, 10, 15))
+    end(desk, member, date(2024, 10, 15), "months")
+    readmit(desk, member, date(2024, 11, 15))
+    assert ledger.balance(member) == 77 + 100
+
+
+def charge_by_size():
+    FeeClass.objects.update(from_employees=0)
+    FeeClass.objects.create(name_lt="Dideli", amount=1200, from_employees=50)
+
+
+def test_the_application_asks_for_employees_only_if_the_fee_depends_on_them(desk, applicant):
+    draft = Application.objects.create(applicant=applicant)
+    assert "employees" not in OrganisationForm(instance=draft).fields
+    charge_by_size()
+    desk.force_login(applicant)
+    url = reverse("applications:section", args=[draft.pk, "organisation"])
+    data = {**filled_in(desk.get(url), "name"), "later": "1"}
+    assert "employees" in data
+    del data["employees"], data["seen"]
+    for typed, stored in [("60", 60), (None, 60), ("-1", 60), ("9" * 12, 60), ("0", 0), ("", None)]:
+        desk.post(url, data if typed is None else {**data, "employees": typed})
+        draft.refresh_from_db()
+        assert draft.employees == stored
+
+
+@pytest.mark.parametrize("is_returning", [False, True])
+def test_the_applications_employees_decide_the_first_fee(desk, applicant, coordinator, founders, is_returning):
+    charge_by_size()
+    application = factories.approved(applicant, coordinator, founders, employees=60)
+    if is_returning:
+        former = factories.member(company_code=application.company_code, status="former")
+        YearlyFigures.objects.create(member=former, year=2020, employees=3)
+    member = admit(application, coordinator).member
+    assert member.employees == 60
+    assert member.fees.get(kind=Fee.Reason.YEARLY).amount == 100 * (13 - member.joined_on.month)
+
+
+@pytest.mark.parametrize("path", ["/", "/kaip-prisijungti/", "review"])
+def test_the_clusters_own_sentence_does_not_hide_the_entry_fee(desk, applicant, path):
+    cluster = identity()
+    cluster.fee_lt = "Pagal susitarimą"
+    cluster.save()
+    desk.logout()
+    if path == "review":
+        desk.force_login(applicant)
+        path = reverse("applications:review", args=[Application.objects.create(applicant=applicant).pk])
+    text = desk.get(path).text
+    assert "Pagal susitarimą" in text
+    assert "77\N{NO-BREAK SPACE}€" in text
