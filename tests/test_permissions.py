@@ -322,7 +322,7 @@ EXAMPLES = {
     "year": str(YEAR),
 }
 # The model of the record in a URL below /admin/fees/, by the word that follows. Without such a word it is a fee.
-FEE_RECORDS = {"notices": "paymentnotice", "payments": "payment", "members": "member"}
+FEE_RECORDS = {"notices": "paymentnotice", "payments": "payment", "members": "member", "questions": "unansweredentry"}
 
 
 def addresses(resolver: URLResolver, names: tuple[str, ...] = (), before: str = "/") -> Iterator[Address]:
@@ -483,6 +483,7 @@ def create_records() -> World:
     notice = fee_factories.notice(fee)
     entry = BankEntry.objects.create(key="a", day=timezone.localdate(), amount=100, payer_name="Mokėtojas")
     fee_factories.payment(fee, "100", bank_entry=entry)
+    member.unanswered_entries.create(key="b", day=entry.day, amount=100)
     Authenticator.objects.create(user=owner, type="totp", data={})
     change = AccountChange.objects.create(user=owner, what="email_changed", old_address=owner.email)
     arguments: dict[str, list[Any]] = {

@@ -38,6 +38,7 @@ from members.models import (
     MemberInvitation,
     MemberPhoto,
     RecordChange,
+    UnansweredEntry,
     User,
     YearlyConfirmation,
 )
@@ -135,11 +136,11 @@ def _surplus_photos(kept: Member, other: Member) -> list[MemberPhoto]:
 def describe_moved_rows(kept: Member, other: Member) -> list[str]:
     """Return a text such as "Representatives: 2" for each kind of row that a merge moves away from `other`.
 
-    Fees are left out, because not all staff may know of them.
+    Fees and questions about payments are left out, because not all staff may know of them.
     """
     counts = {}
     for relation in relations_to_move():
-        if relation.related_model is Fee:
+        if relation.related_model in (Fee, UnansweredEntry):
             continue
         name = str(capfirst(relation.related_model._meta.verbose_name_plural))
         counts[name] = related_rows(relation, other).count()

@@ -45,7 +45,7 @@ def _of_members(created: date) -> Iterator[ExampleEntry]:
         (demo.IN_DEBT, 8, "1", "Skola ir nario mokestis: {numbers}"),
         (demo.PAID_BY_HAND, demo.PAID_BY_HAND_DAYS_AGO, "1", "{numbers}"),
         (demo.PART_PAID, 4, "0.25", "Dalis nario mokesčio, {numbers}"),
-        # Without a notice's number, this payer is recognised only by the account from which it paid before.
+        # Without a notice's number, this payer is recognised only by its name and account.
         (demo.ALSO_DUE, 2, "1", "Klasterio nario mokestis"),
     )
     for slug, days_ago, share, purpose in rows:

@@ -69,13 +69,15 @@ def change_amount(fee: Fee, amount: Decimal) -> None:
 
 @transaction.atomic
 def record(payments: Sequence[Payment]) -> None:
-    """Save new payments and reversals. Build a reversal with `reversal_of`, after its payment has been saved.
+    """Save new payments and reversals. Build a reversal with `reversal_of`.
 
     Raise StepRefused, and save nothing, if more would be reversed than was paid, or if more of a bank's entry would be
     assigned than it holds.
     """
     lock_ledger()
-    Payment.objects.bulk_create(payments)
+    # A reversal needs the primary key of its payment, which may be new too.
+    Payment.objects.bulk_create(payment for payment in payments if not payment.cause)
+    Payment.objects.bulk_create(payment for payment in payments if payment.cause)
     _refuse_reversing_too_much({payment.reverses_id for payment in payments if payment.reverses_id})
     _refuse_assigning_too_much({payment.bank_entry_id for payment in payments if payment.bank_entry_id})
     fees = Fee._base_manager.filter(pk__in={payment.fee_id for payment in payments})

@@ -21,7 +21,8 @@ from members.fees.ledger import lock_ledger
 from members.fees.notices import by_member, to_remind
 from members.fees.recalling import recall_reminders
 from members.fees.recipients import Payer, payers
-from members.models import Fee, FeeSettings
+from members.fees.statements.questions import credits_in_question
+from members.models import Fee, FeeSettings, UnansweredEntry
 from members.models.fees import FeeQuerySet
 
 # After a reminder, a member has this long to pay before the desk suggests another.
@@ -34,6 +35,8 @@ class Debtor:
 
     payer: Payer
     fees: list[Fee]
+    # These credits may be its payments, but the coordinator has not answered the questions about them.
+    unanswered: list[UnansweredEntry]
 
     @property
     def left(self) -> Decimal:
@@ -57,7 +60,9 @@ class Debtor:
 
     @property
     def is_suggested(self) -> bool:
-        """Return whether the member can get a reminder, and has had time to pay since any earlier one."""
+        """Return whether the member can be reminded, has no credit in question, and was not reminded lately."""
+        if self.unanswered:
+            return False
         if self.reminded_at and self.reminded_at > timezone.now() - PAUSE_AFTER_REMINDER:
             return False
         return self.can_be_reminded
@@ -78,7 +83,8 @@ def debtors(overdue: FeeQuerySet) -> list[Debtor]:
     """Return the members that have these overdue fees, in the order of their names."""
     fees = by_member(fees_in_reminders(overdue).prefetch_related("notices").order_by("member__sort_key", "year", "pk"))
     payer_by_member = payers(fees.keys())
-    return [Debtor(payer_by_member[member_pk], own_fees) for member_pk, own_fees in fees.items()]
+    unanswered = credits_in_question(fees.keys())
+    return [Debtor(payer_by_member[pk], own_fees, unanswered.get(pk, [])) for pk, own_fees in fees.items()]
 
 
 @transaction.atomic

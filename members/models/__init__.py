@@ -19,12 +19,13 @@ from members.models.mailings import Mailing
 from members.models.member import Member, MemberArea, Representative, VoterNotice
 from members.models.messages import ReceivedMessage
 from members.models.organisation import Area, Kind, Organisation
-from members.models.payments import BankEntry, Payment
+from members.models.payments import BankEntry, Payment, ReplacedPayment
 from members.models.people import AccountChange, ErasureRequest, User
 from members.models.photos import MemberPhoto
 from members.models.places import County, Municipality
 from members.models.register import MemberAddress, MembershipStep
 from members.models.requests import Departure, MemberRequest, RecordChange, YearlyConfirmation
+from members.models.statements import DismissedEntry, StatementPeriod, UnansweredEntry
 from members.models.tags import SearchWord, Tag, TagCoverage, TagGroup, TagName
 from members.models.tariff import Billing, FeeClass, FeeSettings
 
@@ -52,6 +53,7 @@ __all__ = [
     "Certificate",
     "County",
     "Departure",
+    "DismissedEntry",
     "ErasureRequest",
     "Fee",
     "FeeClass",
@@ -75,13 +77,16 @@ __all__ = [
     "PaymentNotice",
     "ReceivedMessage",
     "RecordChange",
+    "ReplacedPayment",
     "Representative",
     "SearchWord",
+    "StatementPeriod",
     "Tag",
     "TagCoverage",
     "TagGroup",
     "TagName",
     "Transfer",
+    "UnansweredEntry",
     "Upload",
     "User",
     "VoterNotice",

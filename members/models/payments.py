@@ -10,7 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_until_now, short_date
-from cluster_portal.base.money import EuroField, euros
+from cluster_portal.base.money import ZERO, EuroField, euros
 from cluster_portal.base.text.cleaning import LineField
 from members.models.fees import Fee
 
@@ -86,3 +86,25 @@ class Payment(models.Model):
     def remaining(self) -> Decimal:
         """Return the part of a payment that has not been reversed. For many payments, prefetch `reversals`."""
         return sum((reversal.amount for reversal in self.reversals.all()), self.amount)
+
+
+class ReplacedPayment(models.Model):
+    """The coordinator's answer that a payment by hand and a bank's credit are the same money.
+
+    The row is deleted if she takes the answer back, so it is kept apart from the sealed payments.
+    """
+
+    payment = models.ForeignKey(Payment, models.PROTECT, related_name="replacements")
+    bank_entry = models.ForeignKey(BankEntry, models.PROTECT, related_name="replacements")
+    # This much of the payment was reversed in favour of the credit.
+    amount = EuroField()
+    # This much of the payment had been refunded. It stays in the books with its refund, and the credit is recorded
+    # without it.
+    refunded = EuroField(default=ZERO)
+
+    class Meta:
+        ordering = ["pk"]
+
+    def __str__(self) -> str:
+        """Return the day and the amount of the payment by hand."""
+        return str(self.payment)

@@ -38,7 +38,7 @@ class FeeSettings(models.Model):
     iban = models.CharField(_("account (IBAN)"), max_length=34)
     days_to_pay = models.PositiveSmallIntegerField(_("days to pay"), default=30)
     entry_fee = EuroField(_("entry fee"), default=ZERO)
-    # The last day that any saved bank statement has covered.
+    # The last day to whose end a saved statement of this account reaches.
     statement_until = models.DateField(null=True, editable=False, validators=[day_until_now])
     # pghistory adds this manager of the history rows.
     events: "ReverseManyToOneDescriptor[FeeSettingsEvent]"

@@ -26,7 +26,7 @@ ROUNDS_MAX = 3
 MOST_SECONDS = 5
 # Ten times the entries may take this many times as long, which allows for noise.
 MOST_GROWTH = 12
-# Of every ten credits, this many name a notice. One more is a suggestion, and the others are unmatched.
+# Of every ten credits, this many name a notice. One more is a question, and the others are unmatched.
 MATCHED = 7
 
 
@@ -98,7 +98,8 @@ def upload_and_save(client: Client, content: bytes, size: int) -> dict[str, floa
     begun = perf_counter()
     client.post(address, answers)
     saving = perf_counter() - begun
-    if (saved := BankEntry.objects.count()) != size * MATCHED // 10:
+    # Some credits that name a notice are questions, because it is nearly paid or another member has the same name.
+    if not size // 2 <= (saved := BankEntry.objects.count()) <= size * MATCHED // 10:
         sys.exit(f"{saved} of {size} credits were saved.")
     transaction.set_rollback(True)
     return {"upload to review": reviewing, "saving": saving, "both together": reviewing + saving}

@@ -48,8 +48,11 @@ def test_twenty_members_get_notices_in_eight_presses_then_pay_or_are_reminded(pe
     assert notices[0].number in reading.text(attachment.get_content())
 
     # Sixteen members pay in full, and one pays a part. The statement also has a wage.
-    credits = [ExampleEntry(today, notice.to_pay, notice.number.lower().replace("-", " ")) for notice in notices[:16]]
-    credits.append(ExampleEntry(today, Decimal(200), f"Dalis pagal {notices[16].number}"))
+    credits = [
+        ExampleEntry(today, notice.to_pay, notice.number.lower().replace("-", " "), notice.member_name)
+        for notice in notices[:16]
+    ]
+    credits.append(ExampleEntry(today, Decimal(200), f"Dalis pagal {notices[16].number}", notices[16].member_name))
     statement = statement_xml(IBAN, [*credits, ExampleEntry(today, Decimal(-900), "Atlyginimas")])
     hand.press("link", "Įkelti banko išrašą")
     desk.locator("[name=file]").set_input_files({"name": "israsas.xml", "mimeType": "text/xml", "buffer": statement})

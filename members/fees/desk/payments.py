@@ -21,11 +21,12 @@ if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 
-def day_field(label: "StrOrPromise", help_text: "StrOrPromise" = "") -> forms.DateField:
+def day_field(label: "StrOrPromise", help_text: "StrOrPromise" = "", *, required: bool = True) -> forms.DateField:
     """Return a field for a day until today, which is prefilled with today."""
     return forms.DateField(
         label=label,
         help_text=help_text,
+        required=required,
         initial=timezone.localdate,
         validators=[day_until_now],
         widget=forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"}),
@@ -66,7 +67,8 @@ class RecordPayment(FeeStep):
             if payment.remaining:
                 facts = {"amount": euros(payment.remaining), "when": short_date(payment.day)}
                 sentences.append(_("Already recorded: %(amount)s, received on %(when)s.") % facts)
-        sentences.append(_("No email is sent. If a bank statement shows this payment later, it is not counted twice."))
+        sentences.append(_("No email is sent."))
+        sentences.append(_("If a bank statement shows this payment later, you are asked whether it is the same money."))
         return Preview(sentences)
 
     def take(self, by: User) -> str:
@@ -124,7 +126,7 @@ class MarkSeveralPaid(YearStep):
         return Preview(
             [
                 _("For each ticked fee, a payment of all that is left is recorded. No notice or other email is sent."),
-                _("If a bank statement shows these payments later, they are not counted twice."),
+                _("If a bank statement shows these payments later, you are asked whether they are the same money."),
             ]
         )
 

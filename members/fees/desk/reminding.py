@@ -14,6 +14,7 @@ from members.fees.desk.base import YearStep
 from members.fees.emails import email_reminder
 from members.fees.notices import some_names, to_remind
 from members.fees.reminders import Debtor, debtors, send_reminders
+from members.fees.statements.periods import gap_warnings
 from members.models import Member, User
 
 
@@ -72,12 +73,13 @@ class RemindMembers(YearStep):
         return debtor.is_suggested
 
     def extra_context(self) -> dict[str, object]:
-        """Give the template the rows of members, and a sample email for the first one that can be reminded."""
+        """Give the template the gaps between statements, the rows of members, and the first email as a sample."""
         reachable = [debtor for debtor in self.late if debtor.can_be_reminded]
         preview = MailPreview()
         if reachable:
             email_reminder(reachable[0].payer, reachable[0].fees, self.record, put=preview)
         return {
+            "gaps": gap_warnings(self.record),
             "rows": [(debtor, self._is_ticked(debtor)) for debtor in self.late],
             "recipients": [recipient for debtor in reachable for recipient in debtor.payer.recipients],
             "letters": preview.letters[:1],

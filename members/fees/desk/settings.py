@@ -14,7 +14,7 @@ from members.fees.desk.settings_form import FeeSettingsForm
 from members.fees.ledger import lock_ledger
 from members.fees.notices import account_changed
 from members.fees.permissions import may_open_fees
-from members.models import Billing, Fee, FeeClass, FeeSettings, User
+from members.models import Billing, Fee, FeeClass, FeeSettings, StatementPeriod, UnansweredEntry, User
 from members.permissions import signed_in
 
 
@@ -77,9 +77,11 @@ class SwitchFeesOff(Step[FeeSettings]):
         )
 
     def take(self, by: User) -> str:
-        """Remove the settings, the classes and the members' billing details."""
+        """Remove the settings, the classes, the members' billing details and what statements left open."""
         Billing.objects.all().delete()
         FeeClass.objects.all().delete()
+        StatementPeriod.objects.all().delete()
+        UnansweredEntry.objects.all().delete()
         self.record.delete()
         return _("Fees are switched off.")
 

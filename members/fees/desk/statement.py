@@ -4,7 +4,7 @@ The file shows all of the cluster's income and wages, so the server keeps none o
 credits travel in the review's form, signed for the user who uploaded them.
 """
 
-from datetime import date
+from datetime import date, datetime
 from decimal import Decimal
 from typing import ClassVar
 
@@ -23,14 +23,16 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.steps import StepRefused
 from members.fees.demo_statement import has_sample, sample_statement
+from members.fees.desk.dismissing import DISMISSED
 from members.fees.desk.statement_review import StatementReview
-from members.fees.desk.statement_rows import ReviewPage, result_in_words
+from members.fees.desk.statement_rows import ReviewPage
+from members.fees.desk.statement_words import result_in_words
 from members.fees.ledger import lock_ledger
 from members.fees.statements import camt, reading
 from members.fees.statements.matching import own_ibans
+from members.fees.statements.periods import AccountPeriod, gap_warnings
 from members.fees.statements.reading import Statement, StatementEntry
-from members.fees.statements.saving import save
-from members.models import FeeSettings, User
+from members.models import FeeSettings, UnansweredEntry, User
 from members.permissions import signed_in
 
 # The review's form needs up to this many bytes for the coordinator's answers, beside the statement.
@@ -89,6 +91,8 @@ def statement_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         _("Upload a bank statement"),
         form=form,
         fee_settings=fee_settings,
+        gaps=gap_warnings(fee_settings),
+        unanswered=UnansweredEntry.objects.of_real_members().select_related("member"),
         has_sample=has_sample(),
         back=reverse("admin:fees"),
     )
@@ -110,10 +114,12 @@ def _answer_review(fee_admin: DeskAdmin, request: HttpRequest, statement: Statem
     review = StatementReview(statement, request.POST)
     if wants_to_save and not review.problem:
         try:
-            save(review.choices, until=statement.last_day, by=signed_in(request))
+            review.save(by=signed_in(request))
         except StepRefused as refusal:
             review.problem = str(refusal)
         else:
+            if review.newly_dismissed:
+                fee_admin.log_change(request, FeeSettings.objects.get(), DISMISSED)
             messages.add_message(
                 request, messages.SUCCESS if review.choices else messages.INFO, result_in_words(review)
             )
@@ -129,6 +135,7 @@ def _show_review(fee_admin: DeskAdmin, request: HttpRequest, review: StatementRe
         _("Check the payments"),
         review=review,
         page=ReviewPage(review),
+        gaps=gap_warnings(FeeSettings.objects.get(), review.statement.periods),
         packed=packed,
         back=reverse("admin:fees"),
     )
@@ -138,7 +145,9 @@ def pack(statement: Statement, user: User) -> str:
     """Return the statement as compressed text that only this user can send back, and nobody can change."""
     entries = [vars(entry) | {"day": str(entry.day), "amount": str(entry.amount)} for entry in statement.entries]
     days = {"first_day": str(statement.first_day or ""), "last_day": str(statement.last_day or "")}
-    return signing.dumps(vars(statement) | days | {"entries": entries}, salt=_salt(user), compress=True)
+    periods = [(iban, start.isoformat(), end.isoformat()) for iban, start, end in statement.periods]
+    values = vars(statement) | days | {"entries": entries, "periods": periods}
+    return signing.dumps(values, salt=_salt(user), compress=True)
 
 
 def unpack(packed: str, user: User) -> Statement:
@@ -150,6 +159,10 @@ def unpack(packed: str, user: User) -> Statement:
     ]
     for name in ("first_day", "last_day"):
         values[name] = date.fromisoformat(values[name]) if values[name] else None
+    values["periods"] = [
+        AccountPeriod(iban, datetime.fromisoformat(start), datetime.fromisoformat(end))
+        for iban, start, end in values.get("periods", ())
+    ]
     return Statement(**values)
 
 

@@ -2,24 +2,31 @@
 
 This is not a Django form, because a year's statement would need thousands of fields. A row sends `answer-N` only if
 something is ticked in it, and `fee-N` only if it shows the list of fees. N is the entry's position in the statement.
+A group of questions sends `together-N`, whose value is an answer followed by the positions of the group's entries.
 """
 
+from collections import Counter
 from dataclasses import dataclass
-from datetime import date, timedelta
 from functools import cached_property
 from hashlib import sha256
 
+from django.db import transaction
 from django.http import QueryDict
 from django.utils.translation import gettext as _
 
 from cluster_portal.desk.admin import parse_pk
-from members.fees.statements.findings import Booking, Doubt, EntryFinding, Ground
+from members.fees.statements import saving
+from members.fees.statements.findings import Booking, Choice, Dismissal, EntryFinding
 from members.fees.statements.matching import match
+from members.fees.statements.periods import store_periods
+from members.fees.statements.questions import store_questions
 from members.fees.statements.reading import Statement
-from members.fees.statements.saving import Choice
-from members.models import Fee, FeeSettings
+from members.models import Fee, User
 
-LEAVE_OUT = "no"
+LATER = "no"
+# Besides the dismissals, a group of questions can get these two answers.
+SAME_MONEY = "same"
+NEW_MONEY = "new"
 # A request may have 5,000 fields. If there are more matches than this, they have no checkboxes and count as ticked.
 CHECKBOXES_MAX = 2_000
 
@@ -29,8 +36,8 @@ class RowAnswer:
     """What is chosen for one entry."""
 
     finding: EntryFinding
-    booking: Booking | None = None
-    is_left_out: bool = False
+    # This is the value of the chosen option, or "" if none is chosen.
+    value: str = ""
     # This says what the coordinator must look at in this row before anything is saved.
     error: str = ""
 
@@ -38,31 +45,69 @@ class RowAnswer:
     def bookings(self) -> dict[str, Booking]:
         """Return the entry's bookings by their values in the form.
 
-        A value depends on all that the row offers. An answer is thus void once the row has changed, as it does when a
-        colleague records the same payment by hand.
+        A value also depends on the money in the books that the entry could be. An answer is thus void once a colleague
+        has recorded the same payment.
         """
         finding = self.finding
-        offered = [
-            (
+        by_hand = [(payment.identity, payment.remaining) for one in finding.bookings for payment in one.replaces]
+        bookings = {}
+        for booking in finding.bookings:
+            facts = (
+                finding.entry.key,
+                finding.lookalike and finding.lookalike.identity,
+                by_hand,
                 [(fee.pk, amount) for fee, amount in booking.shares],
-                [(payment.identity, payment.remaining) for payment in booking.replaces],
-                booking.reverses and booking.reverses.identity,
+                [receipt.identity for receipt in (*booking.replaces, booking.reverses) if receipt],
+                booking.is_part,
             )
-            for booking in finding.bookings
-        ]
-        digest = sha256(repr((finding.entry.key, finding.doubt, offered)).encode()).hexdigest()[:12]
-        return {f"{digest}{index}": booking for index, booking in enumerate(finding.bookings)}
+            bookings[sha256(repr(facts).encode()).hexdigest()[:12]] = booking
+        return bookings
+
+    @property
+    def dismissals(self) -> list[Dismissal]:
+        """Return the answers that record nothing and close the question."""
+        if self.finding.lookalike:
+            return [Dismissal.DUPLICATE, Dismissal.NOT_A_FEE]
+        return [Dismissal.NOT_A_FEE]
+
+    @property
+    def booking(self) -> Booking | None:
+        """Return how the entry is recorded, if it is."""
+        return self.bookings.get(self.value)
+
+    @property
+    def dismissal(self) -> Dismissal | None:
+        """Return the dismissal that is chosen. If nothing is chosen, an earlier dismissal holds."""
+        if self.value in self.dismissals:
+            return Dismissal(self.value)
+        if self.value:
+            return None
+        return self.finding.dismissal
+
+    @cached_property
+    def group_answers(self) -> dict[str, str]:
+        """Return the answers to a whole group that mean exactly one thing for this entry, each with its value here."""
+        if self.finding.is_reversal or self.finding.assigned:
+            return {}
+        values = {
+            SAME_MONEY: [value for value, booking in self.bookings.items() if booking.replaces_equal_amount],
+            NEW_MONEY: [value for value, booking in self.bookings.items() if not booking.replaces],
+            **{dismissal.value: [dismissal.value] for dismissal in self.dismissals},
+        }
+        return {answer: found[0] for answer, found in values.items() if len(found) == 1}
 
     @property
     def needs_no_tick(self) -> bool:
         """Return whether the entry can be recorded without a tick, because a fee chosen by hand takes all of it."""
         finding = self.finding
-        if finding.ground is not Ground.ASSIGNED or len(finding.bookings) != 1:
-            return False
         # The likeness may have shown only now that the member is known.
-        if finding.doubt is Doubt.LOOKS_RECORDED:
+        if not finding.assigned or len(finding.bookings) != 1 or finding.lookalike:
             return False
         return sum(amount for _fee, amount in finding.bookings[0].shares) == finding.amount
+
+    def choose_only_booking(self) -> None:
+        """Choose the booking of an entry that has exactly one."""
+        (self.value,) = self.bookings
 
 
 class StatementReview:
@@ -71,18 +116,26 @@ class StatementReview:
     def __init__(self, statement: Statement, data: QueryDict | None = None) -> None:
         """Match the statement, and apply the submitted answers. Without any, choose what is preselected."""
         self.statement = statement
-        self.data = data or QueryDict()
+        self.data: dict[str, str] = {name: str(value) for name, value in (data or QueryDict()).items()}
         self.matching = match(statement.entries, self._assigned())
+        self.answers = [RowAnswer(finding) for finding in self.matching.findings]
         self.problem = ""
         if data is None:
             self.has_checkboxes = len(self.matching.preselected()) <= CHECKBOXES_MAX
-            self.answers = [RowAnswer(finding, finding.preselected) for finding in self.matching.findings]
+            for answer in self.answers:
+                if answer.finding.is_sure:
+                    answer.choose_only_booking()
             return
+
         self.has_checkboxes = "ticked" not in data
-        self.answers = [self._answer(finding) for finding in self.matching.findings]
+        for answer in self.answers:
+            self._read_answer(answer)
+        is_outdated = data.get("seen") != self.matching.books.state
+        self._read_group_answers(is_outdated)
+        self._refuse_double_claims()
         has_errors = any(answer.error for answer in self.answers)
         # After a double press nothing is left to choose, and saving nothing does no harm.
-        if data.get("seen") != self.matching.books.state and (self.choices or has_errors):
+        if is_outdated and (self.choices or has_errors):
             self.problem = _(
                 "Fees or payments have changed in the meantime, so nothing was saved. Check this page and save again."
             )
@@ -94,15 +147,22 @@ class StatementReview:
         """Return the entries to record, each with its booking."""
         return [(answer.finding, answer.booking) for answer in self.answers if answer.booking]
 
-    @cached_property
-    def gap(self) -> tuple[date, date] | None:
-        """Return the first and the last of the days between the earlier statements and this one, if there are any."""
-        covered = FeeSettings.objects.values_list("statement_until", flat=True).first()
-        start = self.statement.first_day
-        one_day = timedelta(days=1)
-        if covered is None or start is None or start <= covered + one_day:
-            return None
-        return covered + one_day, start - one_day
+    @property
+    def newly_dismissed(self) -> int:
+        """Return the number of entries that this review dismisses."""
+        return sum(1 for answer in self.answers if answer.value in answer.dismissals)
+
+    @transaction.atomic
+    def save(self, by: User) -> None:
+        """Store the answers and the time that the statement covers. Raise StepRefused if nothing could be saved.
+
+        The caller must have held the ledger's lock since before the review was created.
+        """
+        choices = self.choices
+        saving.save(choices, by=by)
+        dismissed = {answer.finding: answer.dismissal for answer in self.answers if answer.dismissal}
+        store_questions(self.matching.findings, {finding for finding, _booking in choices}, dismissed)
+        store_periods(self.statement.periods)
 
     def _assigned(self) -> dict[str, int]:
         """Return the primary keys of the fees that were chosen by hand, by the keys of their entries."""
@@ -112,27 +172,45 @@ class StatementReview:
                 assigned[entry.key] = pk
         return assigned
 
-    def _answer(self, finding: EntryFinding) -> RowAnswer:
-        """Return what the submitted form says about the entry."""
-        answer = RowAnswer(finding)
+    def _read_answer(self, answer: RowAnswer) -> None:
+        """Fill in what the submitted form says in the entry's own row."""
+        finding = answer.finding
         value = self.data.get(f"answer-{finding.position}", "")
-        is_assigned = finding.ground is Ground.ASSIGNED
-        if self.data.get(f"fee-{finding.position}") and not is_assigned:
+        if self.data.get(f"fee-{finding.position}") and not finding.assigned:
             answer.error = _("The fee that you chose no longer exists. Choose another.")
         elif answer.needs_no_tick:
-            answer.booking = finding.bookings[0]
-        elif value == LEAVE_OUT:
-            answer.is_left_out = True
-        elif value and value in answer.bookings:
-            answer.booking = answer.bookings[value]
-        elif is_assigned and not finding.bookings:
+            answer.choose_only_booking()
+            if value in list(Dismissal):
+                answer.error = _("You have also chosen a fee. Clear that choice if this is not to be recorded.")
+        elif value in (LATER, *answer.dismissals, *answer.bookings):
+            answer.value = value
+        elif finding.assigned and not finding.bookings:
             answer.error = _("This member has no payment that could be reversed. Choose another, or none.")
-        elif is_assigned:
-            answer.booking = finding.preselected
+        elif finding.assigned:
             answer.error = _("Check which payment this is.")
         elif value:
-            answer.booking = finding.preselected
             answer.error = _("This has changed since you chose. Check it again.")
         elif finding.is_sure and not self.has_checkboxes:
-            answer.booking = finding.preselected
-        return answer
+            answer.choose_only_booking()
+
+    def _read_group_answers(self, is_outdated: bool) -> None:
+        """Give each group's answer to those of its entries that have none of their own."""
+        unanswered = {str(one.finding.position): one for one in self.answers if not one.value and not one.error}
+        for name, value in self.data.items():
+            if not name.startswith("together-"):
+                continue
+            group_answer, *positions = value.split(" ")
+            for answer in filter(None, map(unanswered.get, positions)):
+                answer.value = answer.group_answers.get(group_answer, "")
+                may_be_recorded = answer.finding.lookalike or any(one.replaces for one in answer.finding.bookings)
+                if not answer.value or (is_outdated and group_answer == NEW_MONEY and may_be_recorded):
+                    answer.value = ""
+                    answer.error = _("This has changed since you chose. Check it again.")
+
+    def _refuse_double_claims(self) -> None:
+        """Mark the answers that cannot all be true, since two entries would each be the whole of one payment."""
+        claims = Counter(payment for _finding, booking in self.choices for payment in booking.replaces)
+        for answer in self.answers:
+            booking = answer.booking
+            if booking and booking.replaces_equal_amount and any(claims[payment] > 1 for payment in booking.replaces):
+                answer.error = _("You have chosen the same payment by hand for another credit too. Change one answer.")

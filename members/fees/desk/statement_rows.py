@@ -1,35 +1,22 @@
-"""The review of a bank statement in words. They are put together here, because a template is slow for 5,000 rows."""
+"""The rows of the review of a bank statement. They are put together here, because a template is slow for 5,000 rows."""
 
-from collections.abc import Iterable
+from collections import defaultdict
+from collections.abc import Hashable
 from dataclasses import dataclass, field
 from decimal import Decimal
-from functools import cache, cached_property
+from functools import cached_property
 from typing import NamedTuple
 
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
-from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import ZERO, euros
-from members.fees.desk.statement_review import LEAVE_OUT, RowAnswer, StatementReview
-from members.fees.statements.findings import Booking, Doubt, EntryFinding, Ground
-from members.models import Fee
+from members.fees.desk.statement_review import LATER, RowAnswer, StatementReview
+from members.fees.desk.statement_words import GROUP_ANSWERS, ReviewWords
+from members.fees.statements.findings import Doubt, EntryFinding, Ground
 
 # Longer lists are folded away. Unmatched credits then get the list of fees only on request, since it is long too.
 MATCHES_SHOWN = 20
 UNMATCHED_SHOWN = 8
-
-REASONS = {
-    Ground.LIKE_A_NOTICE: gettext_lazy("The purpose has something like the number of a notice."),
-    Ground.INVOICE: gettext_lazy("The purpose has the number of the accountant’s invoice."),
-    Ground.CODE: gettext_lazy("The company code is this member’s."),
-    Ground.IBAN: gettext_lazy("This member’s fee has been paid from this account before."),
-    Ground.NAME: gettext_lazy("The payer has this member’s name."),
-    Doubt.UNDONE: gettext_lazy("This was recorded before, and undone as a mistake."),
-    Doubt.LOOKS_RECORDED: gettext_lazy("One just like it is already recorded. Record this only if there were two."),
-    Doubt.LUMP: gettext_lazy("The bank may have added up several payments here."),
-    Doubt.UNCLEAR_SPLIT: gettext_lazy("The amount differs from what these members owe together."),
-}
 
 
 class RowOption(NamedTuple):
@@ -66,25 +53,40 @@ class EntryRows:
 
     rows: list[EntryRow] = field(default_factory=list)
     is_open: bool = False
+    # Several questions of one sort can be given one of these answers together.
+    options: list[RowOption] = field(default_factory=list)
 
 
 class ReviewPage:
-    """The rows of a review in their three parts: questions, matches and unmatched credits."""
+    """The rows of a review in their parts: groups of questions, matches, unmatched credits and dismissed entries."""
 
     def __init__(self, review: StatementReview) -> None:
         """Describe every entry that is not recorded yet."""
         self.review = review
-        # Most days and fees occur in many rows, and translating them is slow.
-        self._day = cache(day_in_words)
-        self._fee = cache(str)
-        self.questions = EntryRows()
+        self._words = ReviewWords(review.matching.books)
         self.matches = EntryRows()
         self.unmatched = EntryRows()
+        self.dismissed = EntryRows()
+        questions: dict[Hashable, list[RowAnswer]] = defaultdict(list)
         for answer in review.answers:
-            part = self._part_for(answer)
-            row = self._row(answer, part)
-            part.rows.append(row)
-            part.is_open |= bool(row.error or row.shows_fees)
+            finding = answer.finding
+            is_changed = answer.value or answer.error or self._has_focus(finding)
+            if finding.is_sure:
+                self.matches.rows.append(self._match_row(answer))
+            elif finding.dismissal and not is_changed:
+                row = self._payer_row(answer)
+                row.note = self._words.dismissal_label(finding, finding.dismissal)
+                row.is_proposed = True
+                self.dismissed.rows.append(row)
+            # An unmatched reversal is a question, so that it is never folded away.
+            elif finding.is_reversal or (finding.members and not answer.needs_no_tick):
+                questions[_sort_of(answer)].append(answer)
+            else:
+                self.unmatched.rows.append(self._payer_row(answer))
+        # Single questions come first, so that none is taken for a part of the group above it.
+        self.questions = sorted(map(self._group, questions.values()), key=lambda group: bool(group.options))
+        for part in (self.matches, self.unmatched):
+            part.is_open = any(row.error or row.shows_fees for row in part.rows)
         self.matches.is_open |= len(self.matches.rows) <= MATCHES_SHOWN
         self.matched = euros(sum(_net(answer.finding) for answer in review.answers if answer.finding.is_sure))
         if len(self.unmatched.rows) <= UNMATCHED_SHOWN:
@@ -97,9 +99,9 @@ class ReviewPage:
         """Return the values and labels of the fees to assign to. Each member has at least one."""
         books = self.review.matching.books
         offered = {fee for member_pk in books.fees_of for fee in books.open_fees(member_pk)}
-        offered.update(found.fees[0] for found in self.review.matching.findings if found.ground is Ground.ASSIGNED)
+        offered.update(finding.assigned for finding in self.review.matching.findings if finding.assigned)
         return [
-            (str(fee.pk), f"{fee} – {euros(fee.left)}" if fee.left else fee.member.name)
+            (str(fee.pk), f"{self._words.fee(fee)} – {euros(fee.left)}" if fee.left else self._words.fee(fee))
             for fee in books.fees.values()
             if fee in offered
         ]
@@ -116,147 +118,73 @@ class ReviewPage:
         ]
         return " ".join(sentence % {"count": count} for sentence, count in counts if count)
 
-    def _part_for(self, answer: RowAnswer) -> EntryRows:
-        """Return where the entry is shown. An unmatched reversal is a question, so that it is never folded away."""
-        finding = answer.finding
-        if finding.is_sure:
-            return self.matches
-        if finding.is_reversal or (finding.bookings and not answer.needs_no_tick):
-            return self.questions
-        return self.unmatched
+    def _has_focus(self, finding: EntryFinding) -> bool:
+        """Return whether the coordinator has just asked to change or assign this entry."""
+        return self.review.data.get("open") == str(finding.position)
 
-    def _row(self, answer: RowAnswer, part: EntryRows) -> EntryRow:
-        """Return the entry's row for this part of the page."""
+    def _row(self, answer: RowAnswer, title: str) -> EntryRow:
+        """Return the entry's row without any option."""
         finding = answer.finding
         entry = finding.entry
-        position = str(finding.position)
-        facts = " · ".join(filter(None, (self._day(entry.day), entry.payer_name, entry.purpose)))
-        row = EntryRow(position, "", euros(finding.amount), facts, self._note(finding), answer.error)
-        row.has_focus = self.review.data.get("open") == position
-        if finding.ground is Ground.ASSIGNED:
-            row.fee = str(finding.fees[0].pk)
+        payer = entry.payer_name if entry.payer_name != title else ""
+        on_behalf = entry.debtor_name and _("on behalf of %(name)s") % {"name": entry.debtor_name}
+        facts = " · ".join(filter(None, (self._words.day(entry.day), payer, on_behalf, entry.purpose)))
+        note = self._words.note(finding)
+        row = EntryRow(str(finding.position), title, euros(finding.amount), facts, note, answer.error)
+        row.has_focus = self._has_focus(finding)
+        if finding.assigned:
+            row.fee = str(finding.assigned.pk)
         else:
             row.is_proposed = bool(finding.bookings)
         row.shows_fees = bool(row.has_focus or row.fee or (row.error and not finding.bookings))
-        if part is self.unmatched:
-            row.title = entry.payer_name or _("Unnamed payer")
-            row.facts = " · ".join(filter(None, (self._day(entry.day), entry.purpose)))
-        elif part is self.questions:
-            row.title = _question(finding, row.amount)
-            if not answer.needs_no_tick:
-                row.options = self._options(answer, must_choose=bool(row.fee and finding.bookings))
-        elif finding.preselected:
-            row.title = self._shares(finding.preselected)
-            if len(finding.bookings) > 1:
-                row.options = self._options(answer, must_choose=True)
-            elif self.review.has_checkboxes:
-                row.tick = RowOption(next(iter(answer.bookings)), row.title, answer.booking is not None)
-            elif row.has_focus or answer.is_left_out:
-                row.options = self._options(answer, must_choose=True)
         return row
 
-    def _note(self, finding: EntryFinding) -> str:
-        """Return why the entry is not a match, and what is special about it."""
-        notes = []
-        reason = finding.doubt or finding.ground
-        if reason in REASONS and not finding.is_sure:
-            notes.append(str(REASONS[reason]))
-        if finding.reversal:
-            message = _("The bank reversed it on %(day)s, so it pays nothing.")
-            notes.append(message % {"day": self._day(finding.reversal.day)})
-        elif finding.is_reversal and finding.preselected and finding.preselected.reverses:
-            message = _("The bank has reversed the payment of %(day)s.")
-            notes.append(message % {"day": self._day(finding.preselected.reverses.day)})
-        elif len(finding.bookings) == 1 and (left := finding.bookings[0].left):
-            message = _("Left to pay after it: %(amount)s.")
-            if left < 0:
-                message = _("This is %(amount)s more than is left to pay.")
-            notes.append(message % {"amount": euros(abs(left))})
-        return " ".join(notes)
+    def _payer_row(self, answer: RowAnswer) -> EntryRow:
+        """Return a row that has the payer as its title."""
+        return self._row(answer, answer.finding.entry.payer_name or _("Unnamed payer"))
 
-    def _options(self, answer: RowAnswer, *, must_choose: bool = False) -> list[RowOption]:
-        """Return one option, for a checkbox, or several of which the last leaves the entry out."""
-        options = [
-            RowOption(value, self._label(answer.finding, booking), booking is answer.booking)
-            for value, booking in answer.bookings.items()
-        ]
-        if must_choose or len(options) > 1:
-            options.append(RowOption(LEAVE_OUT, _("Do not record it"), answer.is_left_out))
-        return options
+    def _match_row(self, answer: RowAnswer) -> EntryRow:
+        """Return the row of a match. It has all the answers only once the coordinator wants to change it."""
+        [(value, booking)] = answer.bookings.items()
+        row = self._row(answer, self._words.shares(booking))
+        if row.has_focus or answer.value not in ("", value):
+            row.options = self._options(answer)
+        elif self.review.has_checkboxes:
+            row.tick = RowOption(value, row.title, answer.value == value)
+        return row
 
-    def _label(self, finding: EntryFinding, booking: Booking) -> str:
-        """Return the label of the checkbox or radio button that chooses this booking."""
-        if booking.reverses:
-            reversed_payment = f"{euros(booking.reverses.remaining)}, {self._day(booking.reverses.day)}"
-            return _("Undo the payment (%(payment)s): %(fee)s") % {
-                "payment": reversed_payment,
-                "fee": self._fees(fee for fee, _amount in booking.shares),
-            }
-        if booking.replaces:
-            payments = "; ".join(f"{euros(one.received)}, {self._day(one.day)}" for one in booking.replaces)
-            if booking.is_part:
-                message = _("It is a part of what was recorded by hand (%(payments)s), and the rest was paid too")
-            elif sum(one.received for one in booking.replaces) == finding.amount:
-                message = _("It is what was recorded by hand (%(payments)s)")
-            else:
-                message = _("It is what was recorded by hand (%(payments)s), but the bank’s amount is the right one")
-            return message % {"payments": payments}
-        if finding.is_sure and len(finding.bookings) > 1:
-            return _("It is another payment")
-        if len(finding.bookings) > 1 or finding.doubt is Doubt.LOOKS_RECORDED:
-            return _("It is another payment: %(fee)s") % {"fee": self._shares(booking)}
-        return _("Yes, record it: %(fee)s") % {"fee": self._shares(booking)}
+    def _group(self, answers: list[RowAnswer]) -> EntryRows:
+        """Return the rows of these questions of one sort. If there are several, they can be answered together."""
+        group = EntryRows()
+        for answer in answers:
+            row = self._row(answer, self._words.question(answer.finding))
+            if not answer.needs_no_tick:
+                row.options = self._options(answer)
+            group.rows.append(row)
+        if sum(1 for answer in answers if not answer.value) > 1:
+            positions = " ".join(row.position for row in group.rows)
+            for name in answers[0].group_answers:
+                group.options.append(RowOption(f"{name} {positions}", str(GROUP_ANSWERS[name]), is_chosen=False))
+        return group
 
-    def _shares(self, booking: Booking) -> str:
-        """Return the booking's fee in words. If it is split between several fees, name each with its amount."""
-        first = booking.shares[0][0]
-        if len(booking.shares) == 1:
-            return self._fee(first)
-        if all(fee.member_id == first.member_id for fee, _amount in booking.shares):
-            titles = ", ".join(f"{fee.title} ({euros(amount)})" for fee, amount in booking.shares)
-            return f"{first.member} – {titles}"
-        return "; ".join(f"{self._fee(fee)} ({euros(amount)})" for fee, amount in booking.shares)
-
-    def _fees(self, fees: Iterable[Fee]) -> str:
-        """Return the members and titles of these fees."""
-        return "; ".join(map(self._fee, fees))
+    def _options(self, answer: RowAnswer) -> list[RowOption]:
+        """Return the answers to choose from. The last one takes back a radio button that was chosen by a slip."""
+        finding = answer.finding
+        labels = {value: self._words.booking_label(finding, booking) for value, booking in answer.bookings.items()}
+        labels |= {dismissal.value: self._words.dismissal_label(finding, dismissal) for dismissal in answer.dismissals}
+        labels[LATER] = _("Decide later")
+        return [RowOption(value, label, value == (answer.value or answer.dismissal)) for value, label in labels.items()]
 
 
-def _question(finding: EntryFinding, amount: str) -> str:
-    """Return what the coordinator is asked about the entry."""
-    if finding.is_reversal:
-        return _("The bank has reversed %(amount)s. Was that a fee?") % {"amount": euros(-finding.amount)}
-    values = {"amount": amount, "member": ", ".join(dict.fromkeys(fee.member.name for fee in finding.fees))}
-    if finding.doubt is Doubt.LOOKS_RECORDED:
-        return _("Has %(member)s paid %(amount)s once more on this day?") % values
-    if len(finding.bookings) > 1:
-        return _("Has this %(amount)s of %(member)s already been recorded by hand?") % values
-    return _("Is this %(amount)s the fee of %(member)s?") % values
+def _sort_of(answer: RowAnswer) -> Hashable:
+    """Return what questions must share to be answered together: the doubt, the answers, and how well they fit."""
+    finding = answer.finding
+    if finding.doubt is Doubt.SEVERAL_MEMBERS:
+        return finding
+    pays_an_open_fee = any(not booking.replaces and not booking.left for booking in finding.bookings)
+    return finding.doubt, tuple(answer.group_answers), finding.clues.ground is Ground.NOTICE, pays_an_open_fee
 
 
 def _net(finding: EntryFinding) -> Decimal:
     """Return what the entry adds to the cluster's account, which is nothing if the bank has reversed it."""
     return ZERO if finding.reversal else finding.amount
-
-
-def result_in_words(review: StatementReview) -> str:
-    """Return one line about what has been saved."""
-    saved = [finding for finding, _booking in review.choices]
-    credits = [finding.amount for finding in saved if not finding.is_reversal]
-    reversals = [finding for finding in saved if finding.is_reversal or finding.reversal]
-    sentences = []
-    if credits:
-        message = _("Payments recorded: %(count)d, in all %(amount)s.")
-        sentences.append(message % {"count": len(credits), "amount": euros(sum(credits))})
-    if replacing := sum(1 for _finding, booking in review.choices if booking.replaces):
-        message = _("Of these, already recorded by hand and not counted twice: %(count)d.")
-        sentences.append(message % {"count": replacing})
-    if reversals:
-        sentences.append(_("Reversed by the bank: %(count)d.") % {"count": len(reversals)})
-    if not saved:
-        sentences.append(_("No new payment was recorded."))
-        if review.matching.recorded:
-            sentences.append(_("Already recorded: %(count)d.") % {"count": review.matching.recorded})
-    if left_out := len(review.answers) - len(saved):
-        sentences.append(_("Left unassigned: %(count)d.") % {"count": left_out})
-    return " ".join(sentences)

@@ -10,19 +10,25 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from cluster_portal.base.dates import short_date
 from cluster_portal.base.money import CENT, AmountField, euros
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step
-from members.fees import ledger
+from members.fees import ledger, undoing
 from members.fees.desk.choices import UnpaidFeeField, unpaid_fees
-from members.models import Fee, Payment, User
+from members.fees.desk.payments import day_field
+from members.models import Fee, Payment, ReplacedPayment, User
+
+ANSWER_NEEDED = gettext_lazy("Choose whether it is the same money.")
 
 
 class UndoPayment(Step[Payment]):
     """Reverse a payment or a part of it, or move it to another fee."""
 
     MOVED = "moved"
+    SEPARATE = "separate"
+    SAME = "same"
 
     title = gettext_lazy("Undo the payment")
     stale = gettext_lazy("The payment has just been changed, so nothing was done. Check what remains of it.")
@@ -48,6 +54,7 @@ class UndoPayment(Step[Payment]):
         help_text=gettext_lazy("Enter less to undo only a part, such as an overpayment that you have returned."),
         least=CENT,
     )
+    day = day_field(gettext_lazy("If the money went back, on which day"), required=False)
 
     @classmethod
     def serve(cls, fee_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
@@ -62,6 +69,49 @@ class UndoPayment(Step[Payment]):
         super().__init__(*args, **kwargs)
         self.initial["amount"] = self.record.remaining
         cast(UnpaidFeeField, self.fields["other_fee"]).queryset = unpaid_fees().exclude(pk=self.record.fee_id)
+        self.replaced = {f"replaced_{one.pk}": one for one in undoing.replaced_by(self.record)}
+        for name, replaced in self.replaced.items():
+            self._ask_about_replaced(name, replaced)
+        self.by_hand = {str(payment.pk): payment for payment in self._payments_by_hand_at_target()}
+        if self.by_hand:
+            self._ask_about_payments_at_target()
+
+    def _ask_about_replaced(self, name: str, replaced: ReplacedPayment) -> None:
+        """Add the question whether a payment by hand, which the credit has replaced, was separate money."""
+        label = _("This credit replaced a payment recorded by hand (%(payment)s). Was that separate money?")
+        self.fields[name] = forms.ChoiceField(
+            label=label % {"payment": _describe(replaced.payment, replaced.amount + replaced.refunded)},
+            help_text=_("You need not answer if the money went back to the payer."),
+            choices=[
+                (self.SEPARATE, _("Yes, it was separate money: record it again")),
+                (self.SAME, _("No, it was the same money")),
+            ],
+            widget=forms.RadioSelect,
+            required=False,
+        )
+
+    def _payments_by_hand_at_target(self) -> list[Payment]:
+        """Return the payments by hand of the other member to which the submitted form moves a credit."""
+        if not self.record.bank_entry or self.data.get("cause") != self.MOVED:
+            return []
+        try:
+            target = self.fields["other_fee"].clean(self.data.get("other_fee"))
+        except forms.ValidationError:
+            return []
+        if target is None or target.member_id == self.record.fee.member_id:
+            return []
+        return undoing.payments_by_hand(target.member_id)
+
+    def _ask_about_payments_at_target(self) -> None:
+        """Add the question that the statement's review would have asked, had the credit gone to that member."""
+        same = _("Yes, it is the same money as this: %(payment)s")
+        choices = [(pk, same % {"payment": _describe(one, one.remaining)}) for pk, one in self.by_hand.items()]
+        self.fields["same_money"] = forms.ChoiceField(
+            label=_("Has it already been recorded by hand for that member?"),
+            choices=[*choices, (self.SEPARATE, _("No, it is separate money"))],
+            widget=forms.RadioSelect,
+            error_messages=dict.fromkeys(["required", "invalid_choice"], ANSWER_NEEDED),
+        )
 
     @classmethod
     def obstacle(cls, payment: Payment) -> str:
@@ -83,14 +133,35 @@ class UndoPayment(Step[Payment]):
         return amount
 
     def clean(self) -> dict[str, Any]:
-        """Require the other fee if the payment is moved, and refuse one that would be ignored."""
+        """Require what the chosen cause needs, and refuse an answer that would be ignored."""
         cleaned = super().clean()
         is_moved = cleaned.get("cause") == self.MOVED
         if is_moved and not cleaned.get("other_fee") and "other_fee" not in self.errors:
             self.add_error("other_fee", _("Choose the fee to which the payment belongs."))
         elif cleaned.get("cause") and not is_moved and cleaned.get("other_fee"):
             self.add_error("cause", _("You have chosen a fee. Either move the payment to it, or clear that choice."))
+        if cleaned.get("cause") == Payment.Cause.RETURNED:
+            self._check_refund()
+        elif cleaned.get("cause"):
+            for name in self.replaced:
+                if cleaned.get(name) == "":
+                    self.add_error(name, ANSWER_NEEDED)
         return cleaned
+
+    def _check_refund(self) -> None:
+        """Require a possible day, and refuse to bring back a payment by hand."""
+        # The form of version 1.2.0 had no day, and meant today.
+        if "day" not in self.data:
+            self.cleaned_data["day"] = timezone.localdate()
+        day = self.cleaned_data.get("day")
+        if "day" not in self.errors and (day is None or day < self.record.day):
+            message = _("Enter the day on which the money went back. It was received on %(when)s.")
+            self.add_error("day", message % {"when": short_date(self.record.day)})
+        for name in self.replaced:
+            if self.cleaned_data.get(name) == self.SEPARATE:
+                self.add_error(
+                    name, _("A refund brings nothing back. Choose “No”, and record separate money yourself.")
+                )
 
     def preview(self) -> Preview:
         """Say what undoing does to the fee and to later statements."""
@@ -102,6 +173,7 @@ class UndoPayment(Step[Payment]):
             sentences.append(
                 _("If it was recorded by mistake, you can assign it again by uploading its bank statement once more.")
             )
+            sentences.append(_("If the whole credit is undone as a mistake, its payer’s details are erased."))
         return Preview(sentences)
 
     def take(self, by: User) -> str:
@@ -109,20 +181,21 @@ class UndoPayment(Step[Payment]):
         payment = self.record
         amount = self.cleaned_data["amount"]
         other_fee = self.cleaned_data["other_fee"]
+        separate = [one for name, one in self.replaced.items() if self.cleaned_data[name] == self.SEPARATE]
         if self.cleaned_data["cause"] == Payment.Cause.RETURNED:
-            today = timezone.localdate()
-            rows = [ledger.reversal_of(payment, Payment.Cause.RETURNED, day=today, by=by, amount=amount)]
+            day = self.cleaned_data["day"]
+            ledger.record([ledger.reversal_of(payment, Payment.Cause.RETURNED, day=day, by=by, amount=amount)])
         else:
-            # A mistake is cancelled on its own day, so that no period shows money that never came.
-            rows = [ledger.reversal_of(payment, Payment.Cause.MISTAKE, day=payment.day, by=by, amount=amount)]
+            same_money = self.by_hand.get(self.cleaned_data.get("same_money", ""))
+            undoing.undo_mistake(payment, amount, by=by, separate=separate, move_to=other_fee, same_money=same_money)
+
+        message = _("A payment of %(amount)s is undone.")
         if other_fee:
-            rows.append(
-                Payment(fee=other_fee, amount=amount, day=payment.day, bank_entry=payment.bank_entry, recorded_by=by)
-            )
-        ledger.record(rows)
-        if other_fee:
-            return _("A payment of %(amount)s is moved: %(fee)s.") % {"amount": euros(amount), "fee": other_fee}
-        return _("A payment of %(amount)s is undone.") % {"amount": euros(amount)}
+            message = _("A payment of %(amount)s is moved: %(fee)s.")
+        sentences = [message % {"amount": euros(amount), "fee": other_fee}]
+        if restored := sum(replaced.amount for replaced in separate):
+            sentences.append(_("Recorded by hand again: %(amount)s.") % {"amount": euros(restored)})
+        return " ".join(sentences)
 
     def back_url(self) -> str:
         """Return the URL of the overview of the payment's fee."""
@@ -134,3 +207,8 @@ class UndoPayment(Step[Payment]):
         if self.record.bank_entry and self.record.bank_entry.payer_name:
             lines.append(self.record.bank_entry.payer_name)
         return {"also": lines}
+
+
+def _describe(payment: Payment, amount: Decimal) -> str:
+    """Return this amount of a payment by hand with its day, its member and its fee."""
+    return f"{euros(amount)}, {short_date(payment.day)}, {payment.fee}"

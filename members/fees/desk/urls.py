@@ -12,6 +12,7 @@ from cluster_portal.desk.steps import Step
 from members.fees.desk import (
     amounts,
     billing,
+    dismissing,
     erasing,
     invoice,
     payments,
@@ -31,6 +32,7 @@ PAGES: list[tuple[str, str, Callable[..., HttpResponseBase]]] = [
     ("", "fees", year.year_page),
     ("statement/", "fees-statement", statement.statement_page),
     ("statement/sample/", "fees-sample-statement", statement.download_sample),
+    ("questions/<int:pk>/dismiss/", "fees-dismiss", dismissing.DismissQuestion.serve),
     ("<int:year>/propose/", "fees-propose", proposing.ProposeFees.serve),
     ("<int:year>/add/", "fees-add", proposing.AddFee.serve),
     ("settings/", "fees-settings", settings.settings_page),

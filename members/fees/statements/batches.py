@@ -19,6 +19,8 @@ class BankTransfer:
     payer_name: str = ""
     payer_iban: str = ""
     payer_code: str = ""
+    debtor_name: str = ""
+    debtor_code: str = ""
     purpose: str = ""
     is_lump: bool = False
 
@@ -72,6 +74,8 @@ def _transfer(entry: CamtEntry, part: CamtPart, amount: Decimal) -> BankTransfer
         payer_name=part["payer_name"],
         payer_iban=part["payer_iban"],
         payer_code=part["payer_code"],
+        debtor_name=part["debtor_name"],
+        debtor_code=part["debtor_code"],
         purpose=part["purpose"],
     )
 

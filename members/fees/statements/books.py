@@ -7,12 +7,20 @@ from hashlib import sha256
 from django.utils import timezone
 
 from cluster_portal.base.money import ZERO
-from members.fees.statements.findings import Receipt
-from members.models import BankEntry, Fee, Payment, PaymentNotice
+from members.fees.statements.findings import Lookalike, Receipt
+from members.models import (
+    BankEntry,
+    DismissedEntry,
+    Fee,
+    Member,
+    Payment,
+    PaymentNotice,
+    ReplacedPayment,
+    UnansweredEntry,
+)
 
-_FEE_COLUMNS = ("year", "kind", "amount", "paid", "invoice_number")
-_MEMBER_COLUMNS = ("member__name", "member__legal_name", "member__company_code")
-_PAYMENT_COLUMNS = ("pk", "fee_id", "amount", "day", "bank_entry_id", "reverses_id", "cause", "recorded_at")
+_FEE_COLUMNS = ("member", "year", "kind", "amount", "paid", "invoice_number")
+_MEMBER_COLUMNS = ("name", "legal_name", "company_code")
 
 
 class Books:
@@ -20,54 +28,98 @@ class Books:
 
     def __init__(self) -> None:
         """Read the ledger. A caller that goes on to save must hold its lock."""
-        # Payments are read first. Without the lock, all that they refer to is then sure to be found.
-        payments = list(Payment.objects.order_by("pk").values_list(*_PAYMENT_COLUMNS, named=True))
+        # Each table is read before those that it refers to. Without the lock, every reference is then still found.
+        replacements = list(ReplacedPayment.objects.filter(refunded__gt=0))
+        payments = list(Payment.objects.order_by("pk"))
         self.entries = {entry.key: entry for entry in BankEntry.objects.order_by("pk")}
-        fees = Fee.objects.select_related("member").only(*_FEE_COLUMNS, *_MEMBER_COLUMNS)
-        self.fees = {fee.pk: fee for fee in fees.order_by("member__sort_key", "year", "pk")}
-        self.fees_of: dict[int, list[Fee]] = defaultdict(list)
+        fees = list(Fee.objects.only(*_FEE_COLUMNS).order_by("member__sort_key", "year", "pk"))
+        self.members = Member.objects.unmerged().only(*_MEMBER_COLUMNS).in_bulk()
+        self.fees = {fee.pk: fee for fee in fees if fee.member_id in self.members}
+        self.fees_of: dict[int, list[Fee]] = {}
         for fee in self.fees.values():
-            self.fees_of[fee.member_id].append(fee)
+            fee.member = self.members[fee.member_id]
+            self.fees_of.setdefault(fee.member_id, []).append(fee)
         self.notices = {
             (year, sequence): self.fees[fee_pk]
             for year, sequence, fee_pk in PaymentNotice.objects.values_list("year", "sequence", "fee")
             if fee_pk in self.fees
         }
-        # These two are by the key of a stored entry.
-        self.assigned: dict[str, Decimal] = defaultdict(lambda: ZERO)
-        self.credits: dict[str, Receipt] = {}
-        # These are the payments that were recorded by hand, by the primary key of their member.
-        self.by_hand: dict[int, list[Receipt]] = defaultdict(list)
+        self.unanswered = list(UnansweredEntry.objects.all())
+        self.dismissed = dict(DismissedEntry.objects.values_list("key", "duplicate_of"))
 
-        entries = {entry.pk: entry for entry in self.entries.values()}
-        receipts: dict[int, Receipt] = {}
+        # These three are by the key of a stored entry.
+        self.assigned: dict[str, Decimal] = defaultdict(lambda: ZERO)
+        self.assigned_to: dict[str, dict[Fee, Decimal]] = defaultdict(lambda: defaultdict(Decimal))
+        self.credits: dict[str, Receipt] = {}
+        # These are the payments and the refunds that were recorded by hand, by the primary key of their member.
+        self.by_hand: dict[int, list[Receipt]] = defaultdict(list)
+        self.refunds: dict[int, list[Lookalike]] = defaultdict(list)
+        self._entries_by_pk: dict[int | None, BankEntry] = {entry.pk: entry for entry in self.entries.values()}
+        self._receipts: dict[int, Receipt] = {}
         for payment in payments:
-            entry = entries.get(payment.bank_entry_id)
-            if entry:
-                self.assigned[entry.key] += payment.amount
-            if payment.fee_id not in self.fees:
-                continue
-            fee = self.fees[payment.fee_id]
-            if payment.reverses_id:
-                receipt = receipts[payment.reverses_id]
-            elif entry:
-                receipt = self.credits.setdefault(entry.key, Receipt(entry.day, {}, entry))
-            else:
-                recorded_on = timezone.localdate(payment.recorded_at)
-                receipt = Receipt(payment.day, {}, hand_payment_pk=payment.pk, recorded_on=recorded_on)
-                self.by_hand[fee.member_id].append(receipt)
-            receipts[payment.pk] = receipt
-            receipt.standing[fee] = receipt.standing.get(fee, ZERO) + payment.amount
-            if payment.cause == Payment.Cause.RETURNED:
-                receipt.returned -= payment.amount
-                receipt.returned_on = max(receipt.returned_on, payment.day)
-                receipt.is_reversed_by_bank |= entry is not None
+            self._add_payment(payment)
+        for replacement in replacements:
+            self._pass_on_refund(replacement)
 
         # Payments and notices are never changed or deleted, so their numbers tell whether there are new ones.
         facts = [len(payments), len(self.notices), [(fee.pk, fee.member_id, fee.amount) for fee in self.fees.values()]]
         self.state = sha256(repr(facts).encode()).hexdigest()
 
+    def _add_payment(self, payment: Payment) -> None:
+        """Count a payment or a reversal with its receipt. A reversal must be added after its payment."""
+        entry = self._entries_by_pk.get(payment.bank_entry_id)
+        if entry:
+            self.assigned[entry.key] += payment.amount
+        fee = self.fees.get(payment.fee_id)
+        if fee is None:
+            return
+        if entry:
+            self.assigned_to[entry.key][fee] += payment.amount
+        if payment.reverses_id:
+            receipt = self._receipts[payment.reverses_id]
+        elif entry:
+            receipt = self.credits.setdefault(entry.key, Receipt(entry.day, {}, entry))
+        else:
+            recorded_on = timezone.localdate(payment.recorded_at)
+            receipt = Receipt(payment.day, {}, hand_payment_pk=payment.pk, recorded_on=recorded_on)
+            self.by_hand[fee.member_id].append(receipt)
+        self._receipts[payment.pk] = receipt
+        receipt.standing[fee] = receipt.standing.get(fee, ZERO) + payment.amount
+        if payment.cause == Payment.Cause.RETURNED:
+            receipt.returned -= payment.amount
+            receipt.returned_on = max(receipt.returned_on, payment.day)
+            if entry:
+                receipt.is_reversed_by_bank = True
+            else:
+                self.refunds[fee.member_id].append(Lookalike(str(payment.pk), payment.day, payment.amount, [fee]))
+
+    def _pass_on_refund(self, replacement: ReplacedPayment) -> None:
+        """Count the refunded part of a payment by hand with the credit that has replaced the payment."""
+        entry = self._entries_by_pk[replacement.bank_entry_id]
+        payment = self._receipts[replacement.payment_id]
+        credit = self.credits.setdefault(entry.key, Receipt(entry.day, {}, entry))
+        (fee,) = payment.standing
+        self.assigned[entry.key] += replacement.refunded
+        self.assigned_to[entry.key][fee] += replacement.refunded
+        payment.returned -= replacement.refunded
+        credit.returned += replacement.refunded
+        credit.standing.setdefault(fee, ZERO)
+        credit.is_reversed_by_bank |= payment.is_reversed_by_bank
+
+    def fees_with(self, key: str) -> list[Fee]:
+        """Return the fees for which a stored entry is recorded, without those from which it was moved or undone."""
+        return [fee for fee, amount in self.assigned_to[key].items() if amount]
+
+    def lookalike(self, identity: str) -> Lookalike | None:
+        """Return the stored entry or the refund with this `Lookalike.identity`, unless it has been undone."""
+        if fees := self.fees_with(identity):
+            entry = self.entries[identity]
+            return Lookalike(identity, entry.day, entry.amount, fees)
+        return next(
+            (refund for refunds in self.refunds.values() for refund in refunds if refund.identity == identity), None
+        )
+
     def open_fees(self, member_pk: int) -> list[Fee]:
         """Return the member's unpaid fees, the oldest first. If it owes nothing, return its latest fee."""
-        fees = self.fees_of[member_pk]
+        fees = self.fees_of.get(member_pk, [])
         return [fee for fee in fees if fee.left] or [fee for fee in fees if fee.amount][-1:] or fees[-1:]

@@ -21,6 +21,8 @@ EXIT_TOO_MANY = 5
 EXIT_DAMAGED = 6
 
 SECTIONS = {"BkToCstmrAcctRpt": "Rpt", "BkToCstmrStmt": "Stmt", "BkToCstmrDbtCdtNtfctn": "Ntfctn"}
+# These values of a message's header hold for each of its sections that has none of its own.
+HEADER = ("CreDtTm", "MsgPgntn/PgNb", "MsgPgntn/LastPgInd")
 # The standard nests its elements about 15 deep.
 DEPTH_MAX = 100
 # No real file of the accepted size has as many statements, entries or parts of batches.
@@ -40,11 +42,14 @@ class CamtPart(TypedDict):
     payer_name: str
     payer_iban: str
     payer_code: str
+    # These two are of the party on whose behalf the payer pays (`UltmtDbtr`).
+    debtor_name: str
+    debtor_code: str
     purpose: str
 
 
 class CamtEntry(TypedDict):
-    """A booked credit in euros or the reversal of one (`Ntry`). `number` counts all entries of the file from 1."""
+    """A booked credit in euros (`Ntry`), or its reversal or return. `number` counts the file's entries from 1."""
 
     number: int
     reference: str
@@ -63,6 +68,8 @@ class CamtSection(TypedDict):
     name: str
     is_notification: bool
     page: str
+    has_next_page: bool
+    created: str
     start: str
     end: str
     days: list[str]
@@ -94,7 +101,7 @@ def extract(content: bytes, ibans: Collection[str]) -> CamtFile:
         sys.exit(EXIT_TOO_MANY)
 
     found = CamtFile(sections=[], other_account="", other_accounts=0, other_currencies=0, not_booked=0)
-    pages = {message: _text(message, "GrpHdr/MsgPgntn/PgNb") for message in dict(sections)}
+    headers = {message: {path: _text(message, f"GrpHdr/{path}") for path in HEADER} for message in dict(sections)}
     entries_before = 0
     for message, section in sections:
         entries = section.findall("Ntry")
@@ -102,12 +109,16 @@ def extract(content: bytes, ibans: Collection[str]) -> CamtFile:
         # An account without an IBAN is named by its national number, which is the IBAN less four characters.
         account = next((iban for iban in ibans if named in (iban, iban[4:])), None)
         if account:
+            header = headers[message]
+            is_last_page = _text(section, "StmtPgntn/LastPgInd", "RptPgntn/LastPgInd") or header["MsgPgntn/LastPgInd"]
             found["sections"].append(
                 CamtSection(
                     account=account,
                     name=_text(section, "Id"),
                     is_notification=section.tag == "Ntfctn",
-                    page=(_text(section, "StmtPgntn/PgNb", "RptPgntn/PgNb") or pages[message])[:5],
+                    page=(_text(section, "StmtPgntn/PgNb", "RptPgntn/PgNb") or header["MsgPgntn/PgNb"])[:5],
+                    has_next_page=is_last_page.lower() in ("false", "0"),
+                    created=(_text(section, "CreDtTm") or header["CreDtTm"])[:40],
                     start=_text(section, "FrToDt/FrDtTm"),
                     end=_text(section, "FrToDt/ToDtTm"),
                     days=sorted({_booked(entry)[:10] for entry in entries if _is_booked(entry)}),
@@ -179,13 +190,22 @@ def _credits(entries: list[Element], first_number: int, account: str, found: Cam
         if not _is_in_euros(amount):
             found["other_currencies"] += 1
             continue
+        parts = entry.findall("NtryDtls/TxDtls")
+        returned_parts = []
+        if direction == "DBIT" and not is_reversal:
+            if _is_return(entry) or (parts and all(map(_is_return, parts))):
+                is_reversal = True
+            else:
+                returned_parts = [part for part in parts if _is_return(part)]
         # A credit that is a reversal brings back the cluster's own payment, so it is no fee.
-        if direction != ("DBIT" if is_reversal else "CRDT"):
+        if direction != ("DBIT" if is_reversal else "CRDT") and not returned_parts:
             continue
         if not _is_booked(entry):
             found["not_booked"] += 1
             continue
-        parts = entry.findall("NtryDtls/TxDtls")
+        if returned_parts:
+            credits += _returns_in_batch(entry, returned_parts, number, account)
+            continue
         is_batch = len(parts) > 1 or _text(entry, "NtryDtls/Btch/NbOfTxs").lstrip("0") not in ("", "1")
         if len(parts) > 1:
             # A batch of credits can hold debits too, such as the bank's charge.
@@ -205,6 +225,31 @@ def _credits(entries: list[Element], first_number: int, account: str, found: Cam
     return credits
 
 
+def _is_return(element: Element) -> bool:
+    """Return whether a debit, or one part of it, sends a transfer back to its payer."""
+    return element.find("RtrInf") is not None or _text(element, "BkTxCd/Domn/Fmly/SubFmlyCd").upper() == "RRTN"
+
+
+def _returns_in_batch(entry: Element, returned: list[Element], number: int, account: str) -> list[CamtEntry]:
+    """Return an entry for each returned transfer in a batch of debits. The batch's other parts may be wages."""
+    reference = _text(entry, "AcctSvcrRef")[:140]
+    booked = _booked(entry)[:50]
+    parts = [_part(details, account, is_reversal=True) for details in returned]
+    return [
+        CamtEntry(
+            number=number,
+            reference=reference,
+            booked=booked,
+            amount=part["amount"],
+            is_reversal=True,
+            is_batch=False,
+            remark="",
+            parts=[part],
+        )
+        for part in parts
+    ]
+
+
 def _part(details: Element, account: str, is_reversal: bool) -> CamtPart:
     """Copy the reference, amount, payer and purpose of one payment out of its `TxDtls` element."""
     payer = "RltdPties/Dbtr"
@@ -213,15 +258,35 @@ def _part(details: Element, account: str, is_reversal: bool) -> CamtPart:
     if is_reversal and not names_another_debtor and _account(details, "RltdPties/CdtrAcct") not in ("", account):
         payer = "RltdPties/Cdtr"
     amounts = [*details.findall("Amt"), *details.findall("AmtDtls/TxAmt/Amt")]
-    codes = details.findall(f"{payer}//OrgId/Othr")
+    debtor = details.find("RltdPties/UltmtDbtr")
+    party = details.find(payer)
+    if is_reversal and (party is None or _account(details, f"{payer}Acct") == account):
+        party = details.find("RltdPties/Cdtr")
     return CamtPart(
         reference=_text(details, "Refs/AcctSvcrRef"),
         amount=next((_text(amount, ".") for amount in amounts if _is_in_euros(amount)), ""),
-        payer_name=_text(details, f"{payer}/Nm", f"{payer}/Pty/Nm"),
+        payer_name=_name(party),
         payer_iban=_account(details, f"{payer}Acct"),
-        payer_code=next((_text(code, "Id") for code in codes if _text(code, "SchmeNm/Cd") in ("COID", "")), ""),
+        payer_code=_company_code(party),
+        debtor_name=_name(debtor),
+        debtor_code=_company_code(debtor),
         purpose=_purpose(details),
     )
+
+
+def _name(party: Element | None) -> str:
+    """Return the name of a party to a payment, or "" if the file has none."""
+    if party is None:
+        return ""
+    return _text(party, "Nm", "Pty/Nm")
+
+
+def _company_code(party: Element | None) -> str:
+    """Return the company code of a party to a payment, or "" if the file has none."""
+    if party is None:
+        return ""
+    codes = party.findall(".//OrgId/Othr")
+    return next((_text(code, "Id") for code in codes if _text(code, "SchmeNm/Cd") in ("COID", "")), "")
 
 
 def _purpose(details: Element) -> str:

@@ -1,151 +1,60 @@
 """The ways to record a credit: as a new payment, or as one that was first recorded by hand."""
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from datetime import timedelta
 from decimal import Decimal
 from itertools import combinations
 
 from cluster_portal.base.money import ZERO
 from members.fees.statements.books import Books
-from members.fees.statements.findings import Booking, Doubt, EntryFinding, Ground, Receipt
+from members.fees.statements.findings import MONTH, Booking, EntryFinding, Receipt
 from members.models import Fee
 
-WEEK = timedelta(days=7)
-MONTH = timedelta(days=31)
 YEAR = timedelta(days=366)
-# A credit is compared with this many payments that were recorded by hand, the nearest in time.
-COMPARED = 4
+# Besides the payments by hand of its own amount, a credit is compared with this many others, the nearest in time.
+COMPARED = 6
 
 HandPayments = tuple[Receipt, ...]
 
 
-def book_credits(credits: Sequence[EntryFinding], books: Books) -> None:
-    """Fill each credit's `bookings` with the ways to record it, and preselect one where that is safe.
-
-    A credit can be a new payment, or the bank's record of payments that staff have entered by hand. Each credit must
-    already have been matched to its `fees`.
-    """
-    possible = {credit: _possible(credit, books) for credit in credits}
-    clear = _clear_pairs({credit: _offers(credit, payments) for credit, payments in possible.items()})
-    used = {payment for payments in clear.values() for payment in payments}
+def offer_bookings(findings: Sequence[EntryFinding], books: Books) -> None:
+    """Give each credit that is not ticked the `bookings` from which the coordinator chooses."""
+    credits = [finding for finding in findings if not finding.is_reversal]
     left = {fee: fee.left for fee in books.fees.values()}
-    # A payment for several fees comes last, so that it is split by what the other credits leave to pay.
-    for credit in sorted(credits, key=lambda credit: len(credit.fees)):
-        its_payments = clear.get(credit, ())
-        # The payments of other credits are taken out first, so that they hide none that this credit could be.
-        free = [payment for payment in possible[credit] if payment in its_payments or payment not in used]
-        for payments in _offers(credit, free):
-            credit.bookings.append(_booking(credit, left, payments))
-            if len(payments) == 1 and payments[0].remaining > credit.amount:
-                credit.bookings.append(_booking(credit, left, payments, is_part=True))
-        credit.bookings.append(_booking(credit, left))
-        _preselect(credit, its_payments)
-        if credit.preselected and not credit.preselected.replaces and not credit.reversal:
+    for credit in credits:
+        if credit.preselected and not credit.reversal:
             for fee, amount in credit.preselected.shares:
                 left[fee] -= amount
+    for credit in credits:
+        if credit.members and not credit.is_sure:
+            targets = _targets(credit, books, left)
+            credit.bookings = list(_replacing_bookings(credit, targets, books, left))
+            credit.bookings += [book_credit(credit, fees, left) for fees in targets]
 
 
-def _preselect(credit: EntryFinding, clear: HandPayments) -> None:
-    """Preselect the payments that the credit clearly is, or else the only booking of a credit whose fees are sure."""
-    if credit.doubt:
-        return
-    if clear:
-        booking = next(booking for booking in credit.bookings if booking.replaces == clear)
-    elif len(credit.bookings) == 1 and credit.ground in (Ground.NOTICE, Ground.ASSIGNED):
-        booking = credit.bookings[0]
-    else:
-        return
-    if booking.left and len({fee.member_id for fee in credit.fees}) > 1:
-        # The ledger evens out the fees of one member, but only the payer knows which member was to get more or less.
-        credit.doubt = Doubt.UNCLEAR_SPLIT
-    else:
-        credit.preselected = booking
-
-
-def _possible(credit: EntryFinding, books: Books) -> list[Receipt]:
-    """Return the payments recorded by hand that the credit could be, the nearest in time first."""
-    members = dict.fromkeys(fee.member_id for fee in credit.fees)
-    possible = [payment for pk in members for payment in books.by_hand.get(pk, ()) if _could_be(credit, payment)]
-    return sorted(possible, key=lambda payment: _distance(credit, payment))
-
-
-def _offers(credit: EntryFinding, possible: Sequence[Receipt]) -> list[HandPayments]:
-    """Return the groups of payments recorded by hand that the credit may stand for, from the nearest in time.
-
-    If some have the credit's amount, the only others that are offered are those of which it could be a part.
-    """
-    nearest = possible[:COMPARED]
-    groups = [group for size in range(1, len(nearest) + 1) for group in combinations(nearest, size)]
-    equal = [group for group in groups if _received(group) == credit.amount]
-    if equal:
-        return equal + [(payment,) for payment in nearest if payment.remaining > credit.amount]
-    return [group for group in groups if len(group) in (1, len(nearest))]
-
-
-def _could_be(credit: EntryFinding, payment: Receipt) -> bool:
-    """Return whether the credit could be this payment, whose day may be a guess and whose fee may be the wrong one."""
-    if not payment.remaining and credit.entry.day > payment.returned_on:
-        return False
-    came_later = _delay(credit, payment) > MONTH
-    if _is_for_its_fees(credit, payment):
-        return not (came_later and _is_owed(credit))
-    if came_later:
-        return False
-    if credit.ground is Ground.NOTICE and _is_owed(credit):
-        return _distance(credit, payment) <= MONTH
-    return _distance(credit, payment) <= YEAR
-
-
-def _clearly_is(credit: EntryFinding, payment: Receipt) -> bool:
-    """Return whether the credit is this payment beyond reasonable doubt, given that the amounts agree."""
-    if payment.returned or _delay(credit, payment) > WEEK:
-        return False
-    is_near = _distance(credit, payment) <= WEEK
-    if credit.ground is Ground.NOTICE:
-        return _is_for_its_fees(credit, payment) and (is_near or not _is_owed(credit))
-    is_of_that_year = all(fee.year == credit.entry.day.year for fee in payment.standing)
-    return is_near or (is_of_that_year and not _is_owed(credit))
-
-
-def _clear_pairs(offers: dict[EntryFinding, list[HandPayments]]) -> dict[EntryFinding, HandPayments]:
-    """Return the payments that each credit clearly is. Of two equal credits, only the likelier one gets a payment."""
-
-    def unlikeliness(pair: tuple[EntryFinding, HandPayments]) -> tuple[bool, bool, int, timedelta]:
-        """Return the pair's sort key. Unreversed credits come first, then sure ones, fewer payments, nearer days."""
-        credit, payments = pair
-        is_suggested = credit.ground is not Ground.NOTICE
-        return bool(credit.reversal), is_suggested, len(payments), _distance(credit, payments[0])
-
-    pairs = [
-        (credit, payments)
-        for credit, offered in offers.items()
-        for payments in offered
-        if not credit.doubt
-        and _received(payments) == credit.amount
-        and all(_clearly_is(credit, payment) for payment in payments)
+def unconfirmed_payments(credit: EntryFinding, member_pks: Iterable[int], books: Books) -> list[Receipt]:
+    """Return the members' payments by hand that no statement has confirmed, unless they were refunded long before."""
+    return [
+        payment
+        for member_pk in member_pks
+        for payment in books.by_hand.get(member_pk, ())
+        if payment.remaining or (payment.returned and credit.entry.day - payment.returned_on <= MONTH)
     ]
-    clear = {}
-    used: set[Receipt] = set()
-    for credit, payments in sorted(pairs, key=unlikeliness):
-        if credit not in clear and used.isdisjoint(payments):
-            clear[credit] = payments
-            used.update(payments)
-    return clear
 
 
-def _booking(
-    credit: EntryFinding, left: dict[Fee, Decimal], replaces: HandPayments = (), *, is_part: bool = False
+def book_credit(
+    credit: EntryFinding,
+    fees: Sequence[Fee],
+    left: dict[Fee, Decimal],
+    replaces: HandPayments = (),
+    *,
+    is_part: bool = False,
 ) -> Booking:
-    """Return the booking that fills the credit's fees in their order. The last one gets whatever exceeds them."""
-    fees = credit.fees
-    if replaces and len(fees) == 1 and credit.ground is not Ground.NOTICE:
-        # The fee was only a guess, and whoever recorded the payment by hand knew better.
-        fees = list(dict.fromkeys(fee for payment in replaces for fee in payment.standing))
+    """Return the booking that fills these fees in their order. The last one gets whatever exceeds them."""
     room = {fee: left[fee] for fee in fees}
     for payment in replaces:
-        for fee, amount in payment.standing.items():
-            if fee in room:
-                room[fee] = min(fee.amount, room[fee] + (credit.amount if is_part else amount))
+        for fee in room.keys() & payment.standing.keys():
+            room[fee] = min(fee.amount, room[fee] + (credit.amount if is_part else payment.remaining))
     shares = []
     rest = credit.amount
     for fee in fees:
@@ -156,26 +65,65 @@ def _booking(
     return Booking(shares, sum(room.values(), ZERO) - credit.amount, replaces, is_part)
 
 
-def _received(payments: HandPayments) -> Decimal:
-    """Return how much came in with these payments."""
-    return sum((payment.received for payment in payments), ZERO)
+def _targets(credit: EntryFinding, books: Books, left: dict[Fee, Decimal]) -> list[list[Fee]]:
+    """Return each fee, or list of fees, that the credit may be for."""
+    if credit.assigned:
+        return [[credit.assigned]]
+    named = list(credit.clues.fees)
+    targets = []
+    if len({fee.member_id for fee, _amount in book_credit(credit, named, left).shares}) > 1:
+        targets.append(named)
+    for member_pk in credit.members:
+        its_named = [fee for fee in named if fee.member_id == member_pk]
+        if not its_named:
+            targets += [[fee] for fee in books.open_fees(member_pk)]
+            continue
+        targets.append(its_named)
+        if credit.amount > sum(left[fee] for fee in its_named):
+            # The payer may have copied the number from last year's transfer.
+            targets += [[fee] for fee in books.fees_of[member_pk] if left[fee] and fee not in its_named]
+    return targets
 
 
-def _is_owed(credit: EntryFinding) -> bool:
-    """Return whether at least the credit's amount is left to pay of its fees."""
-    return credit.amount <= sum(fee.left for fee in credit.fees)
+def _replacing_bookings(
+    credit: EntryFinding, targets: list[list[Fee]], books: Books, left: dict[Fee, Decimal]
+) -> Iterator[Booking]:
+    """Yield the bookings in which the credit is money that was recorded by hand."""
+    possible_fees = {fee for fees in targets for fee in fees}
+    payments = [
+        payment
+        for payment in unconfirmed_payments(credit, credit.members, books)
+        if credit.entry.day - payment.recorded_on <= YEAR or not possible_fees.isdisjoint(payment.standing)
+    ]
+    payments.sort(key=lambda payment: abs(payment.day - credit.entry.day))
+    for group in _groups(payments, credit.amount):
+        fees = _fees_when_replacing(credit, group, left)
+        if len(group) == 1 and group[0].received > credit.amount:
+            yield book_credit(credit, fees, left, group, is_part=True)
+        yield book_credit(credit, fees, left, group)
 
 
-def _is_for_its_fees(credit: EntryFinding, payment: Receipt) -> bool:
-    """Return whether the payment was recorded for one of the credit's fees."""
-    return any(fee in payment.standing for fee in credit.fees)
+def _groups(payments: Sequence[Receipt], amount: Decimal) -> list[HandPayments]:
+    """Return the groups of payments by hand that a credit may stand for. Those of its amount come first."""
+    groups: list[HandPayments] = [(payment,) for payment in payments if payment.received == amount]
+    others = [payment for payment in payments if payment.received != amount][:COMPARED]
+    smaller = tuple(payment for payment in others if payment.received < amount)
+    for size in range(2, len(smaller) + 1):
+        groups += [group for group in combinations(smaller, size) if sum(one.received for one in group) == amount]
+    if len(smaller) > 1 and smaller not in groups:
+        groups.append(smaller)
+    return groups + [(payment,) for payment in others]
 
 
-def _distance(credit: EntryFinding, payment: Receipt) -> timedelta:
-    """Return the time between the day of the credit and that of the payment."""
-    return abs(credit.entry.day - payment.day)
-
-
-def _delay(credit: EntryFinding, payment: Receipt) -> timedelta:
-    """Return how long after the payment was recorded the credit came. People record money once it has been sent."""
-    return credit.entry.day - max(payment.day, payment.recorded_on)
+def _fees_when_replacing(credit: EntryFinding, payments: HandPayments, left: dict[Fee, Decimal]) -> list[Fee]:
+    """Return the fees of a credit that replaces these payments: those that it names if they fit, or else theirs."""
+    if credit.assigned and left[credit.assigned]:
+        return [credit.assigned]
+    theirs = list(dict.fromkeys(fee for payment in payments for fee in payment.standing))
+    members = {fee.member_id for fee in theirs}
+    named = [fee for fee in credit.clues.fees if left[fee] or fee in theirs]
+    if credit.assigned or credit.amount <= sum(payment.received for payment in payments):
+        named = [fee for fee in named if fee.member_id in members]
+    if members <= {fee.member_id for fee in named}:
+        return named
+    return theirs

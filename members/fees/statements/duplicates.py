@@ -7,11 +7,11 @@ from datetime import date
 from decimal import Decimal
 
 from members.fees.statements.books import Books
-from members.fees.statements.findings import ClueIndex, Doubt, EntryFinding
+from members.fees.statements.findings import MONTH, WEEK, Doubt, EntryFinding
 from members.fees.statements.keys import next_key
 from members.fees.statements.reading import StatementEntry
-from members.fees.statements.recognising import Recogniser, name_words, plain, squeezed
-from members.models import BankEntry, Fee
+from members.fees.statements.recognising import name_words, squeezed
+from members.models import BankEntry
 
 
 def unrecorded(entries: Sequence[StatementEntry], books: Books) -> list[EntryFinding]:
@@ -32,7 +32,9 @@ def unrecorded(entries: Sequence[StatementEntry], books: Books) -> list[EntryFin
             while key in used_keys:
                 key = next_key(key)
             used_keys.add(key)
-            findings.append(EntryFinding(replace(entry, key=key), position, entry.amount, doubt=Doubt.LOOKS_RECORDED))
+            finding = EntryFinding(replace(entry, key=key), position, entry.amount)
+            _flag(finding, books.entries[entry.key], books)
+            findings.append(finding)
     return findings
 
 
@@ -70,41 +72,58 @@ def _facts(entry: BankEntry | StatementEntry) -> Hashable:
     return entry.day, entry.amount, entry.payer_iban, entry.payer_name, entry.purpose
 
 
-def doubt_lookalikes(findings: Sequence[EntryFinding], absent: Sequence[BankEntry], recogniser: Recogniser) -> None:
-    """Mark each new entry that looks like one of the stored entries that are `absent` from its file.
+def flag_possible_duplicates(findings: Sequence[EntryFinding], absent: Sequence[BankEntry], books: Books) -> None:
+    """Doubt each entry that looks like one of the stored entries that are `absent` from its file.
 
-    A bank may give one payment different references in its different kinds of statement, and so different keys. It may
-    also show a batch as one sum in one kind, and payment by payment in another.
+    In its different kinds of statement, a bank may give one payment different references or days, and so different
+    keys. It may also show a batch as one sum in one kind, and payment by payment in another.
     """
-    new = [finding for finding in findings if not finding.doubt]
-    days = {finding.entry.day for finding in new} & {entry.day for entry in absent}
-    stored: ClueIndex[BankEntry] = ClueIndex()
-    largest: dict[tuple[date, int], Decimal] = defaultdict(Decimal)
-    for entry in absent:
-        if entry.day not in days:
-            continue
-        credit = recogniser.books.credits.get(entry.key)
-        fees = list(credit.standing) if credit else recogniser.numbers_in(plain(entry.purpose))[0]
-        stored.add(entry, _looks(entry, fees))
-        for fee in fees:
-            largest[entry.day, fee.member_id] = max(largest[entry.day, fee.member_id], entry.amount)
-    for finding in new:
-        day = finding.entry.day
-        if day not in days:
-            continue
-        if lookalikes := stored.latest(_looks(finding.entry, finding.fees), 1):
-            stored.remove(lookalikes[0])
-            finding.doubt = Doubt.LOOKS_RECORDED
-        elif any(largest[day, fee.member_id] > finding.amount > 0 for fee in finding.fees):
-            finding.doubt = Doubt.LOOKS_RECORDED
+    by_look: dict[Hashable, list[BankEntry]] = defaultdict(list)
+    by_day: dict[date, list[BankEntry]] = defaultdict(list)
+    days_with: dict[Decimal, set[date]] = defaultdict(set)
+    for stored in absent:
+        if fees := books.fees_with(stored.key):
+            by_day[stored.day].append(stored)
+            days_with[stored.amount].add(stored.day)
+            for look in _looks(stored, [fee.member_id for fee in fees]):
+                by_look[look].append(stored)
+    by_key = {stored.key: stored for of_day in by_day.values() for stored in of_day}
+
+    for finding in findings:
+        entry = finding.entry
+        alike = []
+        if days := [day for day in days_with.get(entry.amount, ()) if abs(day - entry.day) <= MONTH]:
+            if entry.reference:
+                alike = [by_key[key] for key in map(entry.key_on, sorted(days)) if key in by_key]
+            equal = [stored for look in _looks(entry, finding.members) for stored in by_look.get(look, ())]
+            near = [stored for stored in equal if abs(stored.day - entry.day) <= WEEK]
+            alike += sorted(near, key=lambda stored: abs(stored.day - entry.day))
+        alike += [stored for stored in by_day.get(entry.day, ()) if _may_share_a_batch(finding, stored, books)]
+        if alike and not finding.lookalike:
+            _flag(finding, alike[0], books)
 
 
-def _looks(entry: BankEntry | StatementEntry, fees: Sequence[Fee]) -> list[Hashable]:
-    """Return the ways to recognise an entry for these fees without its key, the most telling first.
+def _flag(finding: EntryFinding, stored: BankEntry, books: Books) -> None:
+    """Note that the finding may repeat this stored entry."""
+    finding.doubt = Doubt.LOOKS_RECORDED
+    finding.lookalike = books.lookalike(stored.key)
+
+
+def _looks(entry: BankEntry | StatementEntry, member_pks: Sequence[int]) -> list[Hashable]:
+    """Return the ways to recognise an entry of these members without its key.
 
     The member alone is enough, because one kind of statement may leave out the payer, and a stored payer may be erased.
     """
     purpose = squeezed(entry.purpose)
     looks: list[Hashable] = [(purpose, payer) for payer in (entry.payer_iban, name_words(entry.payer_name)) if payer]
-    looks += [fee.member_id for fee in fees]
-    return [(entry.day, entry.amount, look) for look in looks]
+    return [(entry.amount, look) for look in [*looks, *member_pks]]
+
+
+def _may_share_a_batch(finding: EntryFinding, stored: BankEntry, books: Books) -> bool:
+    """Return whether a stored entry of the same day may be a sum that includes this credit, or a part of this sum."""
+    if finding.entry.is_lump:
+        return 0 < stored.amount <= finding.amount
+    if not stored.amount > finding.amount > 0:
+        return False
+    # A sum has no payer's account, and may have been recorded for only one of its members.
+    return not stored.payer_iban or any(fee.member_id in finding.members for fee in books.fees_with(stored.key))

@@ -1,40 +1,81 @@
 """What matching finds out about an entry of a bank statement, and the ways in which the entry can be recorded."""
 
 from collections import defaultdict
-from collections.abc import Hashable, Iterable
+from collections.abc import Hashable, Iterable, Sequence, Set
 from dataclasses import dataclass, field
-from datetime import date
+from datetime import date, timedelta
 from decimal import Decimal
-from enum import Enum, auto
+from enum import Enum, StrEnum, auto
 from itertools import islice
-from typing import Generic, TypeVar
+from typing import Generic, NamedTuple, TypeVar
 
 from cluster_portal.base.money import ZERO
 from members.fees.statements.reading import StatementEntry
 from members.models import BankEntry, Fee
 
+WEEK = timedelta(days=7)
+MONTH = timedelta(days=31)
+
 Item = TypeVar("Item", bound=Hashable)
 
 
 class Ground(Enum):
-    """Why an entry is taken for the payment of certain fees. Only a notice's number is sure."""
+    """The best reason for which an entry points to a member."""
 
     NOTICE = auto()
     LIKE_A_NOTICE = auto()
     INVOICE = auto()
+    ON_BEHALF = auto()
     CODE = auto()
     IBAN = auto()
     NAME = auto()
-    ASSIGNED = auto()
 
 
 class Doubt(Enum):
-    """Why an entry is never preselected, whatever its purpose says."""
+    """Why the coordinator is asked about an entry."""
 
-    UNDONE = auto()
     LOOKS_RECORDED = auto()
+    UNDONE = auto()
     LUMP = auto()
-    UNCLEAR_SPLIT = auto()
+    SEVERAL_MEMBERS = auto()
+    NO_FEE = auto()
+    PAID_BY_HAND = auto()
+    MAY_BE_REVERSED = auto()
+    EQUAL_CREDIT = auto()
+    NO_NOTICE = auto()
+    UNKNOWN_PAYER = auto()
+    SHARED_ACCOUNT = auto()
+    MORE_THAN_OPEN = auto()
+
+
+class Dismissal(StrEnum):
+    """An answer that records no money, and is remembered. Its value is the one in the review's form."""
+
+    NOT_A_FEE = "not-a-fee"
+    DUPLICATE = "duplicate"
+
+
+@dataclass(frozen=True)
+class Clues:
+    """What an entry itself says about its fees and its member. Members are given by their primary keys."""
+
+    ground: Ground | None = None
+    # The purpose names the notices or invoices of these fees.
+    fees: Sequence[Fee] = ()
+    # The entry points to these members. Those that its purpose names come first.
+    members: Sequence[int] = ()
+    # The payer has the company code, the name or a known account of these members.
+    payers: Set[int] = frozenset()
+
+
+class Lookalike(NamedTuple):
+    """Money in the books that an entry with an unknown key may repeat."""
+
+    # This is the key of a stored entry, or the primary key of a refund that was recorded by hand.
+    identity: str
+    day: date
+    amount: Decimal
+    fees: Sequence[Fee]
 
 
 @dataclass(eq=False)
@@ -62,6 +103,18 @@ class Receipt:
         return self.remaining + self.returned
 
     @property
+    def reversible(self) -> Decimal:
+        """Return what the bank can take back. For a credit that is not stored yet, that is its whole amount."""
+        if isinstance(self.entry, StatementEntry):
+            return self.entry.amount
+        return self.remaining
+
+    @property
+    def members(self) -> set[int]:
+        """Return the primary keys of the members for which the money has ever been recorded."""
+        return {fee.member_id for fee in self.standing}
+
+    @property
     def identity(self) -> str | int | None:
         """Return the key of the bank's credit, or the primary key of the payment that was recorded by hand."""
         if self.entry:
@@ -83,19 +136,28 @@ class Booking:
     is_part: bool = False
     reverses: Receipt | None = None
 
+    @property
+    def replaces_equal_amount(self) -> bool:
+        """Return whether the credit replaces payments by hand that add up to exactly its amount."""
+        return sum(payment.received for payment in self.replaces) == sum(amount for _fee, amount in self.shares)
+
 
 @dataclass(eq=False)
 class EntryFinding:
-    """An entry that has not been recorded yet. It is unmatched if it has no bookings."""
+    """An entry that has not been recorded yet."""
 
     entry: StatementEntry
     # This is the entry's index in the statement.
     position: int
     # This is the entry's amount, less any part of it that is already assigned.
     amount: Decimal
-    fees: list[Fee] = field(default_factory=list)
-    ground: Ground | None = None
+    clues: Clues = field(default_factory=Clues)
+    # The coordinator has chosen this fee from the list of all fees.
+    assigned: Fee | None = None
     doubt: Doubt | None = None
+    lookalike: Lookalike | None = None
+    # The coordinator gave this answer when an earlier statement showed the entry.
+    dismissal: Dismissal | None = None
     # The bank reverses this credit in the same file. The two are recorded together or not at all.
     reversal: StatementEntry | None = None
     bookings: list[Booking] = field(default_factory=list)
@@ -109,7 +171,17 @@ class EntryFinding:
     @property
     def is_sure(self) -> bool:
         """Return whether the entry is a match, which needs no answer from the coordinator."""
-        return self.preselected is not None and (self.is_reversal or self.ground is Ground.NOTICE)
+        return self.preselected is not None
+
+    @property
+    def members(self) -> Sequence[int]:
+        """Return the primary keys of the members whose money this may be. An unmatched entry has none."""
+        if self.assigned:
+            return [self.assigned.member_id]
+        return self.clues.members
+
+
+Choice = tuple[EntryFinding, Booking]
 
 
 class ClueIndex(Generic[Item]):

@@ -4,12 +4,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from members.fees.statements.books import Books
-from members.fees.statements.credits import book_credits
-from members.fees.statements.duplicates import doubt_lookalikes, unrecorded
-from members.fees.statements.findings import Booking, EntryFinding, Ground
+from members.fees.statements.credits import offer_bookings
+from members.fees.statements.duplicates import flag_possible_duplicates, unrecorded
+from members.fees.statements.findings import Choice, EntryFinding
+from members.fees.statements.questions import recall_dismissals
 from members.fees.statements.reading import StatementEntry
 from members.fees.statements.recognising import Recogniser
-from members.fees.statements.reversals import offer_payments, pair_reversals
+from members.fees.statements.reversals import offer_reversals, pair_reversals
+from members.fees.statements.ticking import tick_sure_credits
 from members.models import FeeSettings, PaymentNotice
 
 
@@ -21,7 +23,7 @@ class Matching:
     recorded: int
     books: Books
 
-    def preselected(self) -> list[tuple[EntryFinding, Booking]]:
+    def preselected(self) -> list[Choice]:
         """Return what is saved if the coordinator changes nothing."""
         return [(finding, finding.preselected) for finding in self.findings if finding.preselected]
 
@@ -42,15 +44,15 @@ def match(entries: Sequence[StatementEntry], assigned: Mapping[str, int] | None 
     findings = sorted(unrecorded(entries, books), key=lambda finding: finding.entry.day)
     recorded = len(entries) - len(findings)
     for finding in findings:
-        if assigned and (fee := books.fees.get(assigned.get(entries[finding.position].key, 0))):
-            finding.fees = [fee]
-            finding.ground = Ground.ASSIGNED
-        else:
-            finding.fees, finding.ground = recogniser.fees_for(finding.entry)
+        finding.clues = recogniser.clues_in(finding.entry)
+        if assigned:
+            finding.assigned = books.fees.get(assigned.get(entries[finding.position].key, 0))
     keys = {entry.key for entry in entries}
-    doubt_lookalikes(findings, [entry for key, entry in books.entries.items() if key not in keys], recogniser)
-    absorbed, recorded_by_hand = pair_reversals(findings, recogniser)
-    findings = [finding for finding in findings if finding not in absorbed]
-    book_credits([finding for finding in findings if finding.fees and not finding.is_reversal], books)
-    offer_payments(findings, books)
-    return Matching(findings, recorded + recorded_by_hand, books)
+    flag_possible_duplicates(findings, [entry for key, entry in books.entries.items() if key not in keys], books)
+    recall_dismissals(findings, keys, books)
+    joined = pair_reversals(findings, recogniser)
+    findings = [finding for finding in findings if finding not in joined]
+    tick_sure_credits(findings, books)
+    offer_bookings(findings, books)
+    offer_reversals(findings, books)
+    return Matching(findings, recorded, books)

@@ -2,7 +2,7 @@
 
 import json
 from collections.abc import Collection, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import date, timedelta
 from decimal import Decimal
 
@@ -15,6 +15,7 @@ from cluster_portal.base.uploads.confined import read_by
 from members.fees.statements import camt
 from members.fees.statements.batches import transfers_of
 from members.fees.statements.keys import Coverage, EqualPayments, first_key
+from members.fees.statements.periods import AccountPeriod, page_number, periods_of
 from members.fees.statements.values import amount_in, day_in, line_of, moment_in, shortened_purpose
 from members.models.tariff import in_groups_of_four
 
@@ -26,6 +27,9 @@ PURPOSE_LENGTH = 500
 CODE_LENGTH = 35
 # A bank may book a weekend's payments on the next working day, but no bank books this far ahead.
 FAR_AHEAD = timedelta(days=366)
+# Files in the formats ZIP, gzip, 7z and RAR start with these bytes. An Excel workbook is a ZIP file too.
+ARCHIVE_SIGNATURES = (b"PK\x03\x04", b"\x1f\x8b", b"7z\xbc\xaf", b"Rar!")
+WORKBOOK_MARKS = (b"[Content_Types].xml", b"opendocument")
 
 TOO_LARGE = gettext_lazy(
     "The file is larger than %(max)d MB. Download statements for shorter periods, and upload them one by one."
@@ -62,11 +66,22 @@ class StatementEntry:
     is_ambiguous: bool = False
     # The amount may be the sum of several payments, so a notice's number in the purpose does not say whose it is.
     is_lump: bool = False
+    # The payer has named this party as the one on whose behalf it pays.
+    debtor_name: str = ""
+    debtor_code: str = ""
+    # The key is made of these three too, which `keys.first_key` explains.
+    account: str = ""
+    reference: str = ""
+    position: int = 0
+
+    def key_on(self, day: date) -> str:
+        """Return the key that this payment has in a statement that books it on another day."""
+        return first_key(self.account, self.reference, day, self.amount, self.payer_iban, self.position)
 
 
 @dataclass(frozen=True)
 class Statement:
-    """The payments in a file, the numbers of entries that were skipped, and the days that the file covers."""
+    """The payments in a file, the numbers of entries that were skipped, and the days that the file names."""
 
     entries: list[StatementEntry]
     other_accounts: int
@@ -74,6 +89,8 @@ class Statement:
     not_booked: int
     first_day: date | None
     last_day: date | None
+    # The file lists all entries of these times, which may be less than its days.
+    periods: list[AccountPeriod] = field(default_factory=list)
 
 
 def read_statement(content: bytes, ibans: Collection[str]) -> Statement:
@@ -83,6 +100,10 @@ def read_statement(content: bytes, ibans: Collection[str]) -> Statement:
     """
     if len(content) > BYTES_MAX:
         raise ValidationError(TOO_LARGE % {"max": MEGABYTES_MAX})
+    if content.startswith(ARCHIVE_SIGNATURES) and not any(mark in content for mark in WORKBOOK_MARKS):
+        raise ValidationError(
+            _("This file is an archive, such as ZIP. Unpack it first, and choose the XML file in it.")
+        )
     process = read_by(camt.__file__, content, *ibans)
     if process.returncode:
         raise ValidationError(REFUSALS.get(process.returncode, NOT_CAMT))
@@ -112,6 +133,7 @@ def statement_from(found: camt.CamtFile, ibans: Collection[str]) -> Statement:
         not_booked=found["not_booked"] + len(entries) - len(booked),
         first_day=min(days, default=None),
         last_day=max(days, default=None),
+        periods=periods_of(found["sections"]),
     )
 
 
@@ -120,7 +142,7 @@ def _entries_of(section: camt.CamtSection, equal_payments: EqualPayments, today:
     coverage = Coverage(
         name=section["name"],
         is_notification=section["is_notification"],
-        page=int(section["page"]) if section["page"].isdecimal() else 1,
+        page=page_number(section),
         start=moment_in(section["start"]),
         end=moment_in(section["end"]),
     )
@@ -143,6 +165,11 @@ def _entries_of(section: camt.CamtSection, equal_payments: EqualPayments, today:
                 purpose=shortened_purpose(transfer.purpose, PURPOSE_LENGTH),
                 is_ambiguous=not transfer.reference and coverage.may_omit_payments_of(day),
                 is_lump=transfer.is_lump,
+                debtor_name=line_of(transfer.debtor_name, NAME_LENGTH),
+                debtor_code=line_of(transfer.debtor_code, CODE_LENGTH),
+                account=section["account"],
+                reference=transfer.reference,
+                position=transfer.position,
             )
 
 

@@ -1,15 +1,15 @@
-"""Telling from the purpose and the payer of a bank's entry which fees it is for."""
+"""Telling from the purpose and the payer of a bank's entry which fees and members it points to."""
 
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
-from decimal import Decimal
+from functools import cache
 from itertools import accumulate
 
 from cluster_portal.base.text.cleaning import bare
 from cluster_portal.country.lt.search import LEGAL_FORMS
 from members.fees.statements.books import Books
-from members.fees.statements.findings import Ground
+from members.fees.statements.findings import Clues, Ground
 from members.fees.statements.reading import StatementEntry
 from members.models import Fee
 from members.models.fees import NOTICE_PREFIX
@@ -58,6 +58,8 @@ class Recogniser:
     def __init__(self, books: Books) -> None:
         """Index the books, so that no entry needs a search through them."""
         self.books = books
+        # A payer occurs in many entries, and taking the legal form out of a name is slow.
+        self.words_of = cache(name_words)
         self.invoices: dict[str, list[Fee]] = defaultdict(list)
         # These three lead to the primary keys of members.
         self.codes: dict[str, set[int]] = defaultdict(set)
@@ -66,30 +68,49 @@ class Recogniser:
         for fee in books.fees.values():
             if len(number := squeezed(fee.invoice_number)) >= _INVOICE_LENGTH_MIN:
                 self.invoices[number].append(fee)
-        for member in (fees[0].member for fees in books.fees_of.values()):
+        for member in books.members.values():
             if member.company_code:
                 self.codes[member.company_code].add(member.pk)
             for words in filter(None, map(name_words, (member.name, member.legal_name))):
                 self.names[words].add(member.pk)
-        for credit in books.credits.values():
-            if credit.entry and credit.entry.payer_iban:
-                members = {fee.member_id for fee, amount in credit.standing.items() if amount or credit.returned}
-                self.ibans[credit.entry.payer_iban] |= members
+        for key, entry in books.entries.items():
+            if entry.payer_iban and entry.amount > 0:
+                self.ibans[entry.payer_iban] |= {fee.member_id for fee in books.fees_with(key)}
 
-    def fees_for(self, entry: StatementEntry) -> tuple[list[Fee], Ground | None]:
-        """Return the fees that the entry seems to be for, and why. The list is empty if nothing points to any."""
+    def clues_in(self, entry: StatementEntry) -> Clues:
+        """Return the fees that the entry names, and every member that it points to."""
         purpose = plain(entry.purpose)
         named, similar = self.numbers_in(purpose)
-        if named and not (similar and entry.amount > sum(fee.left for fee in named)):
-            return named, Ground.NOTICE
-        if similar:
-            return named + similar, Ground.LIKE_A_NOTICE
-        if invoiced := list(dict.fromkeys(self._invoices_in(purpose))):
-            return invoiced, Ground.INVOICE
-        for ground, member_pks in self._members_for(entry, purpose):
-            if fee := self._likely_fee(member_pks, entry.amount):
-                return [fee], ground
-        return [], None
+        invoiced = list(dict.fromkeys(self._invoices_in(purpose)))
+        fees = named or similar or invoiced
+        pointed_to = {Ground.NOTICE: _members_of(named), Ground.LIKE_A_NOTICE: _members_of(similar)}
+        if similar and entry.amount > sum(fee.left for fee in named):
+            fees = named + similar
+            pointed_to = {Ground.LIKE_A_NOTICE: _members_of(fees)}
+
+        by_code = self.codes.get(entry.payer_code, set())
+        by_name = self.names.get(self.words_of(entry.payer_name), set())
+        by_iban = self.ibans.get(entry.payer_iban, set())
+        in_purpose = [pk for code in _COMPANY_CODE.findall(purpose) for pk in self.codes.get(code, ())]
+        debtors = [*self.codes.get(entry.debtor_code, ()), *self.names.get(self.words_of(entry.debtor_name), ())]
+        pointed_to[Ground.INVOICE] = _members_of(invoiced)
+        pointed_to[Ground.ON_BEHALF] = debtors
+        pointed_to[Ground.CODE] = [*in_purpose, *by_code]
+        pointed_to[Ground.NAME] = sorted(by_name)
+        # An accounting office pays for many members. If the entry names one of them, it does not point to the others.
+        if all(by_iban.isdisjoint(members) for members in pointed_to.values()):
+            pointed_to[Ground.IBAN] = sorted(by_iban)
+        return Clues(
+            ground=next((ground for ground, members in pointed_to.items() if members), None),
+            fees=fees,
+            members=list(dict.fromkeys(pk for members in pointed_to.values() for pk in members)),
+            payers=by_code | by_iban | {pk for pk in by_name if not self._has_another_code(pk, entry.payer_code)},
+        )
+
+    def _has_another_code(self, member_pk: int, payer_code: str) -> bool:
+        """Return whether the company codes show that a payer with the member's name is another organisation."""
+        code = self.books.members[member_pk].company_code
+        return bool(code and _COMPANY_CODE.fullmatch(payer_code)) and code != payer_code
 
     def numbers_in(self, purpose: str) -> tuple[list[Fee], list[Fee]]:
         """Return the fees whose notices a `plain` purpose surely names, and those that it may mean besides."""
@@ -137,18 +158,7 @@ class Recogniser:
             for number in accumulate(parts[start : start + _INVOICE_PARTS]):
                 yield from self.invoices.get(number, ())
 
-    def _members_for(self, entry: StatementEntry, purpose: str) -> Iterator[tuple[Ground, Iterable[int]]]:
-        """Yield each clue to a member with the members that it fits, the best clue first."""
-        # A code in the purpose comes first, because somebody who pays for a member names it there.
-        for code in [*_COMPANY_CODE.findall(purpose), entry.payer_code]:
-            yield Ground.CODE, self.codes.get(code, ())
-        yield Ground.IBAN, self.ibans.get(entry.payer_iban, ())
-        yield Ground.NAME, self.names.get(name_words(entry.payer_name), ())
 
-    def _likely_fee(self, member_pks: Iterable[int], amount: Decimal) -> Fee | None:
-        """Return the fee of which this amount is left, or else the oldest open one. Never guess between members."""
-        fees = [fee for member_pk in member_pks for fee in self.books.open_fees(member_pk)]
-        likely = [fee for fee in fees if fee.left == amount] or [fee for fee in fees if fee.left] or fees
-        if len({fee.member_id for fee in likely}) == 1:
-            return likely[0]
-        return None
+def _members_of(fees: Iterable[Fee]) -> list[int]:
+    """Return the primary key of each fee's member."""
+    return [fee.member_id for fee in fees]

@@ -1,108 +1,132 @@
-"""Finding the payment that a bank's reversal takes back."""
+"""Finding the payment that a bank's reversal or return takes back."""
 
 from collections import defaultdict
 from collections.abc import Hashable, Sequence
+from dataclasses import replace
 from decimal import Decimal
 
 from members.fees.statements.books import Books
-from members.fees.statements.credits import MONTH
-from members.fees.statements.findings import Booking, ClueIndex, Doubt, EntryFinding, Ground, Receipt
+from members.fees.statements.findings import (
+    MONTH,
+    Booking,
+    ClueIndex,
+    Dismissal,
+    Doubt,
+    EntryFinding,
+    Ground,
+    Lookalike,
+    Receipt,
+)
 from members.fees.statements.reading import StatementEntry
 from members.fees.statements.recognising import Recogniser, plain, squeezed
 from members.models import BankEntry, Fee
 
 # A reversal is compared with this many credits, and a question offers this many payments.
-COMPARED = 5
+COMPARED = 12
 
 
-def pair_reversals(findings: Sequence[EntryFinding], recogniser: Recogniser) -> tuple[set[EntryFinding], int]:
-    """Pair each reversal with the credit that it clearly reverses, stored or in this file, and each credit only once.
+def pair_reversals(findings: Sequence[EntryFinding], recogniser: Recogniser) -> set[EntryFinding]:
+    """Pair each reversal with the credit that it surely reverses, stored or in this file, and each credit only once.
 
-    Return the reversals that need no row of their own, and how many of them had been recorded by hand before. The
-    others of them have joined their credits in this file.
+    Return the reversals that have joined their credits in this file, and so need no row of their own.
     """
-    # A doubtful reversal is left to the coordinator, and so is one that the coordinator has assigned.
-    reversals = [
-        finding
-        for finding in findings
-        if finding.is_reversal and not finding.doubt and finding.ground is not Ground.ASSIGNED
-    ]
+    books = recogniser.books
+    reversals = [finding for finding in findings if finding.is_reversal]
+    if not reversals:
+        return set()
     amounts = {-reversal.amount for reversal in reversals}
     in_file = {finding.entry.key: finding for finding in findings if not finding.is_reversal}
-    waiting = [
-        (credit, credit.entry)
-        for credit in _credits(findings, recogniser.books)
-        if credit.entry and credit.entry.amount in amounts
-    ]
+    credits = [(credit, credit.entry) for credit in _credits(findings, books) if credit.entry]
     # A reversal comes after its credit, so credits enter the index only as their days are reached.
-    waiting.sort(key=lambda pair: pair[0].day)
+    waiting = sorted((pair for pair in credits if pair[1].amount in amounts), key=lambda pair: pair[0].day)
     waiting.reverse()
+    # These members have a credit of this amount whose payer is unknown, because it is unanswered or was undone.
+    unknown = {(row.member_id, row.amount) for row in books.unanswered if row.key not in in_file}
+    unknown |= {(pk, entry.amount) for credit, entry in credits if not credit.received for pk in credit.members}
     earlier: ClueIndex[Receipt] = ClueIndex()
-    absorbed = set()
-    recorded = 0
-    for reversal in sorted(reversals, key=lambda reversal: reversal.entry.day):
+    joined = set()
+    for reversal in reversals:
         while waiting and waiting[-1][0].day <= reversal.entry.day:
             credit, entry = waiting.pop()
             earlier.add(credit, _clues(entry, recogniser))
         candidates = earlier.latest(_clues(reversal.entry, recogniser), COMPARED)
-        if not _is_clear(reversal, candidates, recogniser):
-            if candidates and not reversal.fees:
-                reversal.fees = [fee for candidate in candidates for fee in candidate.standing]
+        # A credit may have been recorded for another member than it points to.
+        members = [*reversal.clues.members, *(pk for credit in candidates for pk in _members_of(credit, in_file))]
+        reversal.clues = replace(reversal.clues, members=list(dict.fromkeys(members)))
+        if not reversal.doubt and (refund := _refund_by_hand(reversal, books)):
+            reversal.doubt = Doubt.LOOKS_RECORDED
+            reversal.lookalike = refund
+        if reversal.doubt or reversal.assigned or any((pk, -reversal.amount) in unknown for pk in members):
+            continue
+        if not _is_sure(reversal, candidates, in_file, recogniser):
             continue
         credit = candidates[0]
         earlier.remove(credit)
         if isinstance(credit.entry, StatementEntry):
             in_file[credit.entry.key].reversal = reversal.entry
-            absorbed.add(reversal)
-        elif credit.remaining:
-            reversal.preselected = _booking(reversal, credit)
+            joined.add(reversal)
+        elif not reversal.dismissal:
+            reversal.preselected = _book_reversal(reversal, credit)
             reversal.bookings = [reversal.preselected]
-        else:
-            absorbed.add(reversal)
-            recorded += 1
-    return absorbed, recorded
+    return joined
 
 
-def offer_payments(findings: Sequence[EntryFinding], books: Books) -> None:
-    """Give each reversal that has no pair the payments of its member that it could reverse, to choose from."""
-    unpaired = [finding for finding in findings if finding.is_reversal and finding.fees and not finding.bookings]
+def offer_reversals(findings: Sequence[EntryFinding], books: Books) -> None:
+    """Give each reversal that has no pair the payments of its members that it could reverse, to choose from."""
+    unpaired = [finding for finding in findings if finding.is_reversal and finding.members and not finding.is_sure]
     if not unpaired:
         return
-    paired = {booking.reverses.identity for finding in findings for booking in finding.bookings if booking.reverses} | {
-        finding.entry.key for finding in findings if finding.reversal
-    }
+    in_file = {finding.entry.key: finding for finding in findings if not finding.is_reversal}
+    paired = {booking.reverses.identity for finding in findings for booking in finding.bookings if booking.reverses}
+    paired |= {finding.entry.key for finding in findings if finding.reversal}
     receipts_of = defaultdict(list, {member_pk: list(receipts) for member_pk, receipts in books.by_hand.items()})
     for credit in _credits(findings, books):
         if credit.identity not in paired:
-            for member_pk in {fee.member_id for fee in credit.standing}:
+            finding = in_file.get(str(credit.identity))
+            for member_pk in {*_members_of(credit, in_file), *(finding.members if finding else ())}:
                 receipts_of[member_pk].append(credit)
     for reversal in unpaired:
-        amount = -reversal.amount
-        members = dict.fromkeys(fee.member_id for fee in reversal.fees)
         possible = [
             receipt
-            for receipt in dict.fromkeys(receipt for member_pk in members for receipt in receipts_of[member_pk])
+            for receipt in dict.fromkeys(receipt for pk in reversal.members for receipt in receipts_of[pk])
             # The day of a payment that was recorded by hand may be a guess.
-            if (receipt.day <= reversal.entry.day or not receipt.entry) and receipt.remaining
+            if (receipt.day <= reversal.entry.day or not receipt.entry) and receipt.reversible
         ]
-        possible.sort(key=lambda receipt: abs(receipt.day - reversal.entry.day))
-        equal = [receipt for receipt in possible if receipt.received == amount]
-        reversal.bookings = [_booking(reversal, receipt) for receipt in (equal or possible)[:COMPARED]]
+        possible.sort(key=lambda one: (one.reversible != -reversal.amount, abs(one.day - reversal.entry.day)))
+        large_enough = [
+            one for one in possible if (one.entry.amount if one.entry else one.received) >= -reversal.amount
+        ]
+        reversal.bookings = [_book_reversal(reversal, receipt) for receipt in (large_enough or possible)[:COMPARED]]
 
 
 def _credits(findings: Sequence[EntryFinding], books: Books) -> list[Receipt]:
-    """Return the credits that the bank has not reversed before: the stored ones, and the new ones of this file."""
-    credits = {key: credit for key, credit in books.credits.items() if not credit.is_reversed_by_bank}
+    """Return the credits that the bank can still reverse: the stored ones, and the new ones of this file."""
+    credits = {
+        key: credit for key, credit in books.credits.items() if credit.remaining or not credit.is_reversed_by_bank
+    }
     for finding in findings:
-        stored = credits.get(finding.entry.key)
-        if finding.is_reversal or finding.doubt is Doubt.LOOKS_RECORDED or (stored and stored.received):
+        stored = books.credits.get(finding.entry.key)
+        if finding.is_reversal or finding.dismissal is Dismissal.DUPLICATE:
             continue
-        if finding.bookings:
-            standing = dict(finding.bookings[-1].shares)
-        else:
-            standing = dict.fromkeys(finding.fees, finding.amount)
-        credits[finding.entry.key] = Receipt(finding.entry.day, standing, finding.entry)
+        if not (stored and stored.received):
+            credits[finding.entry.key] = Receipt(finding.entry.day, {}, finding.entry)
     return list(credits.values())
+
+
+def _members_of(credit: Receipt, in_file: dict[str, EntryFinding]) -> list[int]:
+    """Return the members for which a stored credit counts, or to which a credit of this file points."""
+    if isinstance(credit.entry, StatementEntry):
+        return list(in_file[credit.entry.key].clues.members)
+    return sorted({fee.member_id for fee, amount in credit.standing.items() if amount or credit.returned})
+
+
+def _refund_by_hand(reversal: EntryFinding, books: Books) -> Lookalike | None:
+    """Return a refund that was recorded by hand and may be this reversal. Its day may be that of its typing."""
+    for member_pk in reversal.members:
+        for refund in books.refunds.get(member_pk, ()):
+            if refund.amount >= reversal.amount and reversal.entry.day - refund.day <= MONTH:
+                return refund
+    return None
 
 
 def _clues(entry: BankEntry | StatementEntry, recogniser: Recogniser) -> list[Hashable]:
@@ -114,39 +138,46 @@ def _clues(entry: BankEntry | StatementEntry, recogniser: Recogniser) -> list[Ha
     return [(abs(entry.amount), *clue) for clue in [*clues, (iban,)] if all(clue)]
 
 
-def _is_clear(reversal: EntryFinding, candidates: list[Receipt], recogniser: Recogniser) -> bool:
-    """Return whether the reversal surely takes back the latest of these credits, or one with the same effect."""
+def _is_sure(
+    reversal: EntryFinding, candidates: list[Receipt], in_file: dict[str, EntryFinding], recogniser: Recogniser
+) -> bool:
+    """Return whether the reversal surely takes back the first of these credits, or one with the same effect."""
     if not candidates:
         return False
-    latest = candidates[0]
-    if reversal.ground is Ground.NOTICE and latest.entry:
-        # The credit may have been assigned to another fee than its purpose names.
-        named = recogniser.numbers_in(plain(latest.entry.purpose))[0]
-        if set(reversal.fees).isdisjoint([*named, *latest.standing]):
+    new = [credit.entry for credit in candidates if isinstance(credit.entry, StatementEntry)]
+    # What a new credit pays may depend on an answer, so only stored credits are known to have the same effect.
+    if len(candidates) > 1 and (new or len(reversal.members) > 1):
+        return False
+    if not reversal.members:
+        # The credit and its reversal point to no member, so the pair is only listed.
+        return any(squeezed(entry.purpose) == squeezed(reversal.entry.purpose) for entry in new)
+    if reversal.clues.ground is not Ground.NOTICE:
+        return False
+    for credit in candidates:
+        entry = credit.entry
+        if entry is None or credit.reversible != -reversal.amount or _has_another_payer(reversal, credit, in_file):
             return False
-    elif reversal.entry.day - latest.day > MONTH or _is_stored_for_another_purpose(latest, reversal.entry):
-        return False
-    rivals = [credit for credit in candidates if latest.day - credit.day <= MONTH]
-    return all(_effect(credit) == _effect(latest) for credit in rivals)
+        if set(recogniser.numbers_in(plain(entry.purpose))[0]) != set(reversal.clues.fees):
+            return False
+        if entry.key in in_file and in_file[entry.key].lookalike:
+            return False
+    return True
 
 
-def _is_stored_for_another_purpose(credit: Receipt, reversal: StatementEntry) -> bool:
-    """Return whether the credit counts as paid, and shares no more than its account and amount with the reversal.
+def _has_another_payer(reversal: EntryFinding, credit: Receipt, in_file: dict[str, EntryFinding]) -> bool:
+    """Return whether the money went back to somebody who did not pay this credit."""
+    iban = reversal.entry.payer_iban
+    # A bank may name the cluster's own account as the one from which a return is paid.
+    if credit.entry and credit.entry.payer_iban and iban not in ("", reversal.entry.account):
+        return iban != credit.entry.payer_iban
+    return not reversal.clues.payers <= set(_members_of(credit, in_file))
 
-    That is too little to undo a payment: the reversal may be of another credit of this payer, which was never stored.
+
+def _book_reversal(reversal: EntryFinding, receipt: Receipt) -> Booking:
+    """Return the booking that takes the reversal's amount back from the receipt, or as much as remains of it.
+
+    It has no shares if the receipt is a credit of this file, whose fees depend on the answer about that credit.
     """
-    if not credit.remaining or not isinstance(credit.entry, BankEntry):
-        return False
-    return squeezed(credit.entry.purpose) != squeezed(reversal.purpose)
-
-
-def _effect(credit: Receipt) -> set[int]:
-    """Return the members that would owe more if the credit were reversed."""
-    return {fee.member_id for fee, amount in credit.standing.items() if amount}
-
-
-def _booking(reversal: EntryFinding, receipt: Receipt) -> Booking:
-    """Return the booking that takes the reversal's amount back from the receipt, or as much as remains of it."""
     shares: list[tuple[Fee, Decimal]] = []
     rest = -reversal.amount
     for fee, standing in receipt.standing.items():

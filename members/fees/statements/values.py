@@ -47,6 +47,12 @@ def moment_in(text: str) -> datetime | None:
     return moment.replace(tzinfo=None)
 
 
+def has_time(text: str) -> bool:
+    """Return whether the text states a time of day, and not only a date."""
+    found = MOMENT.fullmatch(text)
+    return bool(found and found["time"])
+
+
 def day_in(text: str) -> date | None:
     """Return the bank's day, or None if the text is no date or time of this century."""
     moment = moment_in(text)
@@ -61,6 +67,8 @@ def reference_in(text: str) -> str:
 
 def line_of(text: str, length: int) -> str:
     """Return the text as one clean line of at most this length."""
+    if not text:
+        return ""
     # The text is cut before it is cleaned too, because composing a very long run of accents is slow.
     return clean_line(" ".join(text.split())[:length])[:length]
 

@@ -76,13 +76,13 @@ def test_on_any_day_only_the_example_members_have_fees_in_every_state_and_figure
 
     statement = read(sample_statement())
     sure, for_two, by_hand, part, suggested, unmatched = sorted(
-        match(statement.entries).findings, key=lambda finding: (not finding.fees, finding.entry.day)
+        match(statement.entries).findings, key=lambda finding: (not finding.members, finding.entry.day)
     )
     assert [sure.is_sure, for_two.is_sure, part.is_sure] == [True] * 3
     assert (sure.preselected.left, for_two.preselected.left, len(for_two.preselected.shares)) == (0, 0, 2)
-    assert by_hand.preselected.replaces
+    assert (by_hand.is_sure, by_hand.bookings[0].replaces_equal_amount) == (False, True)
     assert part.preselected.left > 0
-    assert (suggested.ground, suggested.fees) == (Ground.IBAN, [yearly[demo.ALSO_DUE]])
+    assert (suggested.clues.ground, suggested.members) == (Ground.NAME, [yearly[demo.ALSO_DUE].member_id])
     assert (unmatched.bookings, statement.other_currencies) == ([], 1)
 
 
@@ -102,12 +102,12 @@ def test_the_sample_counts_only_once_even_if_it_is_downloaded_again_next_year(cl
     address = reverse("admin:fees-sample-statement")
     assert address in client.get(reverse("admin:fees-statement")).text
     entries = read(client.get(address).content).entries
-    save(match(entries).preselected(), until=None, by=staff_member())
+    save(match(entries).preselected(), by=staff_member())
 
     later = timezone.now() + timedelta(days=400)
     monkeypatch.setattr(timezone, "now", lambda: later)
     again = match(read(sample_statement()).entries)
-    assert (again.recorded, again.preselected()) == (4, [])
+    assert (again.recorded, again.preselected()) == (3, [])
 
 
 @pytest.mark.parametrize("is_demo", [False, True])

@@ -6,15 +6,15 @@ from decimal import Decimal
 from itertools import count
 
 import pytest
-from django.utils import timezone
 
 from cluster_portal.desk.steps import StepRefused
 from members.fees import ledger
 from members.fees.payers import erase_payers
 from members.fees.statements.books import Books
-from members.fees.statements.findings import Doubt, Ground
+from members.fees.statements.findings import Dismissal, Doubt, Ground
 from members.fees.statements.keys import next_key
 from members.fees.statements.matching import match, own_ibans
+from members.fees.statements.questions import store_questions
 from members.fees.statements.reading import StatementEntry
 from members.fees.statements.recognising import Recogniser
 from members.fees.statements.saving import save
@@ -32,7 +32,7 @@ keys = count()
 
 def entry(amount="600", purpose=FIRST, days=0, **fields):
     """Return an entry with a key of its own, booked this many days after DAY."""
-    fields = {"payer_name": "Mokėtojas", "payer_iban": ACCOUNT, "payer_code": "", **fields}
+    fields = {"payer_name": "Žalia plokštė", "payer_iban": ACCOUNT, "payer_code": "", **fields}
     return StatementEntry(f"key-{next(keys)}", DAY + timedelta(days), Decimal(amount), purpose=purpose, **fields)
 
 
@@ -58,12 +58,17 @@ def undo(paid, cause, amount=None, days=0):
 def accept(*entries):
     """Save what is preselected, and return the matching."""
     matching = match(entries)
-    save(matching.preselected(), until=DAY, by=staff_member())
+    save(matching.preselected(), by=staff_member())
     return matching
 
 
 def choose(*choices):
-    save(choices, until=DAY, by=staff_member())
+    save(choices, by=staff_member())
+
+
+def confirm(*entries):
+    """Save each entry as its first answer says."""
+    choose(*[(finding, finding.bookings[0]) for finding in match(entries).findings])
 
 
 def only(*entries, **assigned):
@@ -115,36 +120,71 @@ def test_only_the_whole_number_of_a_notice_is_sure(first):
         | {purpose: ([], None) for purpose in unknown}
     )
     recogniser = Recogniser(books)
-    assert {purpose: recogniser.fees_for(entry(purpose=purpose)) for purpose in expected} == expected
+
+    def named(amount, purpose):
+        clues = recogniser.clues_in(entry(amount, purpose, payer_name=""))
+        return clues.fees, clues.ground
+
+    assert {purpose: named("600", purpose) for purpose in expected} == expected
     for purpose in ("MP-2024-010, 011", "MP-2024-010 ir 2024-011", "MP-2024-010 011", "MP-2024-010-011"):
-        assert recogniser.fees_for(entry("1200", purpose)) == ([fees[10], fees[11]], Ground.LIKE_A_NOTICE)
-    assert recogniser.fees_for(entry("1800", "MP-2024-010, 011 ir 101"))[0] == [fees[10], fees[11], fees[101]]
+        assert named("1200", purpose) == ([fees[10], fees[11]], Ground.LIKE_A_NOTICE)
+    assert named("1800", "MP-2024-010, 011 ir 101")[0] == [fees[10], fees[11], fees[101]]
 
 
 def test_other_clues_are_suggestions_that_are_not_preselected(first):
     accept(entry("100", days=-5))
-    stranger = {"payer_iban": "LT000"}
+    stranger = {"payer_iban": "LT000", "payer_name": ""}
     entries = [
         entry(purpose="", payer_code="110053842", **stranger),
         entry(purpose="Į. k. 110053842", **stranger),
         entry(purpose="pagal sf a0042", **stranger),
-        entry(purpose=""),
-        entry(purpose="", payer_name="ZALIA PLOKSTE, UAB", **stranger),
-        entry(purpose="SF A-00421, 1100538421", payer_name="Žalia", **stranger),
+        entry(purpose="", payer_name=""),
+        entry(purpose="", payer_name="ZALIA PLOKSTE, UAB", payer_iban="LT000"),
+        entry(purpose="SF A-00421, 1100538421", payer_name="Žalia", payer_iban="LT000"),
     ]
     matching = match(entries)
     grounds = [Ground.CODE, Ground.CODE, Ground.INVOICE, Ground.IBAN, Ground.NAME, None]
-    assert [finding.ground for finding in matching.findings] == grounds
-    assert [finding.fees for finding in matching.findings] == [[first]] * 5 + [[]]
+    assert [finding.clues.ground for finding in matching.findings] == grounds
+    assert [finding.members for finding in matching.findings] == [[first.member_id]] * 5 + [[]]
     assert matching.preselected() == []
 
 
-def test_an_account_that_pays_for_two_members_suggests_only_one_that_alone_owes(first):
+@pytest.mark.parametrize(
+    ("fields", "doubt"),
+    [
+        ({}, None),
+        ({"payer_name": "", "payer_iban": ACCOUNT}, None),
+        ({"payer_name": "", "payer_code": "110053842"}, None),
+        ({"payer_name": ""}, Doubt.UNKNOWN_PAYER),
+        ({"payer_code": "301844044"}, Doubt.UNKNOWN_PAYER),
+        ({"payer_code": "121215434"}, Doubt.SEVERAL_MEMBERS),
+        ({"payer_name": "Be mokesčio", "payer_iban": ACCOUNT}, Doubt.SEVERAL_MEMBERS),
+        ({"debtor_name": "Be mokesčio"}, Doubt.SEVERAL_MEMBERS),
+        ({"purpose": f"{FIRST} už 121215434"}, Doubt.SEVERAL_MEMBERS),
+        ({"purpose": "", "payer_name": "Be mokesčio"}, Doubt.NO_FEE),
+        ({"amount": "500.01"}, Doubt.MORE_THAN_OPEN),
+        ({"amount": "100", "days": 7}, Doubt.EQUAL_CREDIT),
+        ({"amount": "100", "days": 8}, None),
+    ],
+)
+def test_a_credit_is_ticked_only_if_it_meets_the_whole_rule(first, fields, doubt):
+    factories.member("Be mokesčio", company_code="121215434")
+    earlier = entry("100")
+    accept(earlier)
+    finding = only(earlier, entry(**{"amount": "500", "payer_iban": "LT000", **fields}))
+    assert (finding.doubt, finding.is_sure) == (doubt, doubt is None)
+
+
+def test_the_credits_of_one_file_are_ticked_only_while_their_notice_is_open(first):
+    accept(entry("400"), entry("300", days=20))
+    assert owed(first) == [200]
+
+
+def test_an_account_that_pays_for_two_members_proves_neither(first):
     second = asked()
-    accept(entry("100"), entry("100", "MP-2024-002"))
-    assert only(entry("500", "", days=1)).fees == []
-    accept(entry("500", days=1))
-    assert only(entry("300", "", days=2)).fees == [second]
+    confirm(entry("100"), entry("100", "MP-2024-002"))
+    assert only(entry("500", days=1)).doubt is Doubt.SHARED_ACCOUNT
+    assert only(entry("500", "", days=1, payer_name="")).members == [first.member_id, second.member_id]
 
 
 def test_a_replaced_notice_and_an_earlier_account_still_count(first):
@@ -157,23 +197,25 @@ def test_a_replaced_notice_and_an_earlier_account_still_count(first):
 
 def test_equal_part_payments_all_count_once_and_only_assigned_credits_are_stored(first):
     parts = [entry("250"), entry("250"), entry("250")]
-    accept(*parts[:2], entry(purpose="Nuoma", payer_iban=""))
-    assert accept(*parts).recorded == 2
+    assert match(parts).preselected() == []
+    confirm(*parts[:2])
+    assert accept(*parts, entry(purpose="Nuoma")).recorded == 2
+    confirm(*parts)
     assert owed(first) == [-150]
     assert set(BankEntry.objects.values_list("key", flat=True)) == {part.key for part in parts}
 
 
 def test_one_payment_is_split_between_members_by_what_the_other_credits_leave(first):
     second = asked(amount="300")
-    accept(entry("700", BOTH), entry("200", days=1))
+    confirm(entry("700", BOTH), entry("200", days=1))
     assert owed(first, second) == [0, 0]
 
 
-def test_a_wrong_total_is_a_question_for_two_members_but_not_for_one(first):
+def test_two_notices_are_a_question_for_two_members_but_not_for_one(first):
     asked()
     asked(first.member, "100", kind="entry")
     question = only(entry("1000", BOTH))
-    assert (question.doubt, question.preselected) == (Doubt.UNCLEAR_SPLIT, None)
+    assert (question.doubt, question.preselected) == (Doubt.SEVERAL_MEMBERS, None)
     accept(entry("650", "MP-2024-003 MP-2024-001"))
     assert owed(first) == [50]
 
@@ -184,23 +226,18 @@ def test_a_wrong_total_is_a_question_for_two_members_but_not_for_one(first):
     ids=["near", "guessed later", "guessed earlier", "two"],
 )
 @pytest.mark.parametrize("clue", [{}, {"purpose": "", "payer_code": "110053842"}], ids=["notice", "code"])
-def test_a_credit_that_clearly_was_recorded_by_hand_replaces_that(first, hand_payments, clue):
+def test_a_credit_replaces_payments_by_hand_only_on_an_answer(first, hand_payments, clue):
     recorded = [by_hand(first, *facts) for facts in hand_payments]
-    (finding,) = accept(entry(**clue)).findings
+    finding = only(entry(**clue))
+    assert (finding.doubt, finding.preselected) == (Doubt.PAID_BY_HAND, None)
+    choose((finding, finding.bookings[0]))
     assert finding.bookings[-1].replaces == ()
     assert owed(first) == [0]
     assert [one.reversals.get().cause for one in recorded] == [Payment.Cause.REPLACED] * len(recorded)
     assert BankEntry.objects.get().payments.get().amount == 600
 
 
-def test_a_payment_by_hand_goes_to_the_nearest_of_two_equal_credits(first):
-    by_hand(first, "300", days=3)
-    findings = accept(entry("300"), entry("300", days=3)).findings
-    assert [bool(finding.preselected.replaces) for finding in findings] == [False, True]
-    assert owed(first) == [0]
-
-
-@pytest.mark.parametrize(("index", "balance"), [(0, 200), (1, 0), (2, -400)], ids=["same", "part", "another"])
+@pytest.mark.parametrize(("index", "balance"), [(0, 0), (1, 200), (2, -400)], ids=["part", "same", "another"])
 def test_another_amount_by_hand_is_a_question_with_three_answers(first, index, balance):
     by_hand(first)
     finding = only(entry("400"))
@@ -211,7 +248,7 @@ def test_another_amount_by_hand_is_a_question_with_three_answers(first, index, b
 
 def test_two_credits_that_both_replace_one_payment_reverse_it_once(first):
     by_hand(first)
-    choose(*[(finding, finding.bookings[0]) for finding in match([entry("300"), entry("300")]).findings])
+    choose(*[(finding, finding.bookings[1]) for finding in match([entry("300"), entry("300")]).findings])
     assert owed(first) == [0]
 
 
@@ -229,17 +266,16 @@ def test_an_equal_payment_by_hand_does_not_hide_one_that_stands_for_the_other_in
 def test_many_instalments_that_were_recorded_by_hand_on_one_day_do_not_count_twice(first):
     for _instalment in range(6):
         by_hand(first, "100", days=200)
-    accept(*[entry("100", days=30 * month) for month in range(6)])
+    findings = match([entry("100", days=30 * month) for month in range(6)]).findings
+    choose(*[(finding, finding.bookings[month]) for month, finding in enumerate(findings)])
     assert owed(first) == [0]
 
 
-def test_a_credit_long_after_a_payment_by_hand_is_a_question_only_if_it_overpays(first):
-    by_hand(first, "300")
-    assert only(entry("300", days=90)).is_sure
-    by_hand(first, "300")
-    late = only(entry("300", days=90))
-    assert late.preselected is None
-    assert late.bookings[0].replaces
+def test_a_payment_by_hand_is_ignored_only_on_another_fee_and_a_month_after_it_was_typed(first):
+    by_hand(fee(first.member, year=2023), days=-100, recorded_after=100)
+    assert [only(entry(days=days)).is_sure for days in (-400, 31, 32)] == [False, False, True]
+    by_hand(first, "100")
+    assert only(entry("300", days=500)).doubt is Doubt.PAID_BY_HAND
 
 
 def test_a_payment_by_hand_for_the_members_other_fee_is_offered(first):
@@ -294,11 +330,11 @@ def test_a_credit_whose_payer_was_erased_is_not_taken_for_one_without_a_payer(fi
 
 
 def test_a_new_key_is_a_question_if_it_looks_like_a_stored_entry_that_the_file_lacks(first):
-    asked()
+    asked(factories.member("Beta"))
     accept(entry())
-    again, twin, other = match([entry(payer_iban=""), entry(), entry(purpose="MP-2024-002")]).findings
+    of_beta = entry(purpose="MP-2024-002", payer_name="Beta", payer_iban="LT2")
+    again, other = match([entry(payer_iban=""), of_beta]).findings
     assert (again.doubt, again.preselected) == (Doubt.LOOKS_RECORDED, None)
-    assert twin.is_sure
     assert other.is_sure
 
 
@@ -325,7 +361,7 @@ def test_equal_payments_without_a_reference_may_change_their_order(first):
     for_first, for_second = entry(), entry(purpose="MP-2024-002")
     accept(for_first)
     reordered = [replace(for_second, key=for_first.key), replace(for_first, key=for_second.key)]
-    accept(*reordered)
+    confirm(*reordered)
     assert accept(*reordered).findings == []
     assert owed(first, second) == [0, 0]
 
@@ -335,17 +371,17 @@ def test_a_reversal_takes_back_its_credit_once_and_for_good(first, is_same_file,
     second = asked()
     credit, reversal = entry("1200", BOTH), entry("-1200", purpose, days=2)
     if not is_same_file:
-        accept(credit)
-    accept(reversal, credit)
+        confirm(credit)
+    confirm(reversal, credit)
     assert owed(first, second) == [600, 600]
     assert accept(credit).findings == accept(reversal).findings == []
     assert only(entry("-1200", purpose, days=3)).bookings == []
-    accept(credit, reversal, entry("1200", BOTH, days=4))
+    confirm(credit, reversal, entry("1200", BOTH, days=4))
     assert owed(first, second) == [0, 0]
 
 
 def test_a_reversal_that_shares_only_the_account_with_a_stored_credit_is_a_question(first):
-    accept(entry(), entry(purpose="Už seminarą"))
+    accept(entry())
     (finding,) = accept(entry("-600", "Už seminarą", days=2)).findings
     assert owed(first) == [0]
     choose((finding, finding.bookings[0]))
@@ -355,46 +391,50 @@ def test_a_reversal_that_shares_only_the_account_with_a_stored_credit_is_a_quest
 def test_a_reversal_follows_a_credit_that_was_assigned_against_its_purpose(first):
     second = asked()
     credit = entry()
-    choose(*match([credit], {credit.key: second.pk}).preselected())
+    finding = only(credit, assigned={credit.key: second.pk})
+    choose((finding, finding.bookings[0]))
     accept(entry("-600", days=1))
     assert owed(first, second) == [600, 600]
 
 
 def test_a_reversal_never_takes_a_later_credit_or_one_of_another_notice(first):
     asked()
-    accept(entry(days=5), entry(purpose="MP-2024-002"))
-    assert only(entry("-600", days=2)).bookings == []
+    confirm(entry(days=5), entry(purpose="MP-2024-002"))
+    reversal = only(entry("-600", days=2))
+    assert not reversal.is_sure
+    assert [booking.reverses.day for booking in reversal.bookings] == [DAY]
 
 
 @pytest.mark.parametrize("cause", [Payment.Cause.RETURNED, Payment.Cause.MISTAKE])
 def test_a_reversal_that_was_recorded_by_hand_leaves_the_next_payment_alone(first, cause):
     accept(entry())
     undo(Payment.objects.get(), cause, days=1)
-    matching = accept(entry("-600", days=1), entry(days=3))
-    assert matching.recorded == 1
+    confirm(entry(days=1))
+    assert not accept(entry("-600", days=1)).preselected()
     assert owed(first) == [0]
 
 
 def test_a_reversal_that_fits_two_members_is_a_question(first):
     second = asked()
-    finding = accept(entry(), entry(purpose="MP-2024-002"), entry("-600", "", days=1)).findings[-1]
+    confirm(entry(), entry(purpose="MP-2024-002"))
+    finding = only(entry("-600", "", days=1))
     assert finding.preselected is None
     assert {booking.shares[0][0] for booking in finding.bookings} == {first, second}
 
 
 def test_a_reversed_credit_takes_its_payment_by_hand_with_it(first):
     by_hand(first)
-    accept(entry(), entry("-600", days=1))
+    confirm(entry(), entry("-600", days=1))
     assert owed(first) == [600]
 
 
 def test_an_assigned_reversal_undoes_a_payment_by_hand_whose_credit_then_does_not_count(first):
     by_hand(first)
-    reversal = entry("-600", "", days=1, payer_iban="")
+    reversal = entry("-600", "", days=1, payer_iban="", payer_name="")
     assert only(reversal).bookings == []
     finding = only(reversal, assigned={reversal.key: first.pk})
     choose((finding, finding.bookings[0]))
-    accept(entry(), reversal)
+    confirm(entry(), reversal)
     assert owed(first) == [600]
 
 
@@ -406,7 +446,20 @@ def test_two_reversals_of_one_payment_save_nothing(first):
     assert (Payment.objects.count(), BankEntry.objects.count()) == (1, 0)
 
 
-def test_the_covered_day_only_moves_forward_and_never_past_today(first):
-    for until, expected in [(DAY, DAY), (DAY - timedelta(1), DAY), (None, DAY), (date.max, timezone.localdate())]:
-        save([], until=until, by=staff_member())
-        assert FeeSettings.current().statement_until == expected
+def test_a_reversal_to_another_payer_does_not_take_the_members_own_credit(first):
+    accept(entry())
+    assert not only(entry("-600", days=1, payer_name="Kitas", payer_iban="LT2")).is_sure
+
+
+def test_a_credit_is_a_question_if_its_reversal_was_uploaded_first(first):
+    store_questions([only(entry("-600", days=1))], set(), {})
+    assert only(entry()).doubt is Doubt.MAY_BE_REVERSED
+
+
+def test_a_dismissal_does_not_hide_an_equal_payment_that_takes_over_its_key(first):
+    training = entry(purpose="Už mokymus")
+    finding = only(training)
+    store_questions([finding], set(), {finding: Dismissal.NOT_A_FEE})
+    assert only(training).dismissal is Dismissal.NOT_A_FEE
+    whole_day = [replace(entry(), key=training.key), replace(training, key=next_key(training.key))]
+    assert [finding.dismissal for finding in match(whole_day).findings] == [None, None]

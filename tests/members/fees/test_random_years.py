@@ -1,230 +1,161 @@
-"""A seeded property test: whatever happens to fees and payments, the ledger agrees with a sum that is kept apart.
+"""A seeded property test: a coordinator who keeps every preselection and answers truthfully gets true books.
 
-A story knows what has really been paid. The portal learns it from payments by hand and from overlapping statements in
-real XML. Where the review asks a question, the story answers as a coordinator who knows the truth would.
+`FUZZ=250 make test PYTEST_ARGS=tests/members/fees/test_random_years.py` runs 1,000 histories.
 """
 
-import random
-from collections import Counter
-from dataclasses import dataclass, replace
-from datetime import UTC, date, datetime, time, timedelta
-from decimal import Decimal
+from datetime import timedelta
 
 import pytest
+from django.db.models import Sum
+from django.http import QueryDict
+from django.utils.http import urlencode
 
-from members.fees import ledger
-from members.fees.statements.example import ExampleEntry, statement_xml
-from members.fees.statements.matching import match
-from members.fees.statements.saving import save
+from members.fees import undoing
+from members.fees.desk.statement_review import LATER, StatementReview
+from members.fees.statements.example import statement_xml
+from members.fees.statements.findings import Dismissal
 from members.models import Fee, Payment
-from tests import factories
 from tests.fuzzing.values import MORE
 from tests.members.fees import factories as fees
 from tests.members.fees.statements.by_hand import read
+from tests.members.fees.statements.history import FIRST_DAY, History
 
 pytestmark = pytest.mark.django_db
-
-FIRST_DAY = date(2025, 1, 10)
-STEPS = 60
-# There are few amounts, so that equal payments on one day are common.
-AMOUNTS = [Decimal(text) for text in ("50", "150", "300.50", "600")]
-# Fees are small or large, so that an overpayment of one often covers only a part of the member's others.
-FEE_AMOUNTS = [Decimal(text) for text in ("50", "150", "1200.50", "3000")]
+STEPS_A_YEAR = 25
 
 
-@dataclass(eq=False)
-class Transfer:
-    """Money that has really moved. Its payer's name is unique, which lets the story recognise it without the key."""
+class Coordinator:
+    """She knows what each entry of a statement really is, but looks only at those that are not ticked."""
 
-    entry: ExampleEntry
-    fee: Fee
-    is_counted: bool = False
-    by_hand: Payment | None = None
-    # Something has happened to it that a reversal by the bank or an undoing would only repeat.
-    is_settled: bool = False
+    def __init__(self, history):
+        self.history = history
+        self.random = history.random
 
+    def upload_recent_days(self):
+        """Upload a file that may overlap with the earlier ones or leave a gap, and put off some questions."""
+        first_day = self.history.today - timedelta(days=self.random.choice([0, 5, 30, 90, 400]))
+        self.upload(first_day, self.random.choice(["052", "053"]), putting_off=0.1)
 
-class Story:
-    def __init__(self, seed):
-        self.random = random.Random(seed)
-        self.coordinator = fees.staff_member()
-        self.members = [factories.member() for _ in range(3)]
-        self.today = self.covered = FIRST_DAY
-        self.bank: list[ExampleEntry] = []
-        self.transfers: dict[str, Transfer] = {}
-        self.cash: dict[Payment, Decimal] = {}
-        self.amounts: dict[Fee, Decimal] = {}
-        self.numbers: dict[Fee, str] = {}
-        self.odd_cents = iter(range(1, 1000))
-        for _ in range(9):
-            self.charge()
+    def upload(self, first_day, kind, putting_off=0.0):
+        entries = {one: one.reported if kind == "052" else one.entry for one in self.history.transfers}
+        entries = {one: entry for one, entry in entries.items() if first_day <= entry.day <= self.history.today}
+        layout = {"kind": kind, "version": self.random.choice([2, 8]), "period": (first_day, self.history.today)}
+        statement = read(statement_xml(fees.IBAN, list(entries.values()), **layout))
+        self.shown = list(entries)
+        self.put_off = {transfer for transfer in self.shown if self.random.random() < putting_off}
 
-    def any_fee(self):
-        return self.random.choice(list(self.amounts))
+        review = StatementReview(statement)
+        data = {"seen": review.matching.books.state}
+        # A credit that she assigns to a fee may come back as a question, and then so may its reversal.
+        for _attempt in range(3):
+            self.keys = {transfer: transfer.key for transfer in self.history.transfers}
+            self.reversed_keys = set()
+            answers = sorted(review.answers, key=lambda answer: answer.finding.is_reversal)
+            is_complete = all([self.fill_in(answer, data) for answer in answers])
+            review = StatementReview(statement, QueryDict(urlencode(data)))
+            if is_complete:
+                break
+        assert is_complete, "The true answer is not offered."
+        assert [answer.error for answer in review.answers if answer.error] == []
+        review.save(self.history.by)
+        for finding, _booking in review.choices:
+            self.shown[finding.position].key = finding.entry.key
+            if finding.reversal:
+                self.shown[statement.entries.index(finding.reversal)].key = finding.reversal.key
 
-    def odd_amount(self):
-        """Return an amount that no other payment has, so that nobody could take one for the other."""
-        return self.random.choice([20, 200, 700]) + Decimal(next(self.odd_cents)) / 100
+    def fill_in(self, answer, data):
+        """Put the row's answer into the form and return True, or else choose the right fee from the list."""
+        finding = answer.finding
+        transfer = self.shown[finding.position]
+        value = self.true_answer(answer, transfer)
+        data[f"answer-{finding.position}"] = value or ""
+        if value is None:
+            data[f"fee-{finding.position}"] = transfer.fee.pk
+        elif value in answer.bookings:
+            self.keys[transfer] = finding.entry.key
+        return value is not None
 
-    def wait(self):
-        self.today += timedelta(days=self.random.choice([1, 1, 2, 20]))
+    def true_answer(self, answer, transfer):
+        finding = answer.finding
+        if finding.is_sure:
+            return next(iter(answer.bookings))
+        if finding.dismissal or transfer in self.put_off:
+            return ""
+        if not transfer.fee:
+            return Dismissal.NOT_A_FEE
+        if transfer.key:
+            return Dismissal.DUPLICATE if finding.lookalike else None
+        if transfer.reverses:
+            return self.answer_reversal(answer, transfer)
+        for value, booking in answer.bookings.items():
+            replaced = {payment.hand_payment_pk for payment in booking.replaces}
+            if (
+                {fee.member for fee, _amount in booking.shares} == {transfer.fee.member}
+                and replaced == {payment.pk for payment in transfer.by_hand}
+                and (booking.is_part == transfer.is_part or booking.replaces_equal_amount)
+            ):
+                return value
+        return None
 
-    def charge(self):
-        member, year = self.random.choice(self.members), self.random.choice([2023, 2024, 2025])
-        has_one = any((fee.member, fee.year) == (member, year) for fee in self.amounts)
-        amount = self.random.choice(FEE_AMOUNTS)
-        fee = fees.fee(member, amount, year=year, kind=Fee.Reason.DEBT if has_one else Fee.Reason.YEARLY)
-        self.amounts[fee] = amount
-        # A fee that an overpayment covers gets no notice, so the coordinator has to assign its payments.
-        self.numbers[fee] = fees.notice(fee).number if fee.left else "Nario mokestis"
-
-    def change_amount(self):
-        fee = self.any_fee()
-        self.amounts[fee] = self.random.choice([Decimal(0), *FEE_AMOUNTS])
-        ledger.change_amount(fee, self.amounts[fee])
-
-    def record_by_hand(self, fee, amount):
-        return fees.payment(fee, amount, day=self.today, recorded_at=datetime.combine(self.today, time(10), UTC))
-
-    def pay_in_cash(self):
-        amount = self.odd_amount()
-        self.cash[self.record_by_hand(self.any_fee(), amount)] = amount
-
-    def undo_cash(self):
-        if standing := [payment for payment, remaining in self.cash.items() if remaining]:
-            payment = self.random.choice(standing)
-            amount = min(self.cash[payment], self.random.choice([Decimal(5), payment.amount]))
-            cause = self.random.choice([Payment.Cause.MISTAKE, Payment.Cause.RETURNED])
-            ledger.record([ledger.reversal_of(payment, cause, day=self.today, by=self.coordinator, amount=amount)])
-            self.cash[payment] -= amount
-
-    def transfer(self, fee, amount, **fields):
-        name = f"Mokėtojas {len(self.transfers)}"
-        reference = self.random.choice(["", f"R{len(self.transfers)}"])
-        entry = ExampleEntry(self.today, amount, self.numbers[fee], name, f"LT{fee.member_id}", reference=reference)
-        self.transfers[name] = Transfer(replace(entry, **fields), fee)
-        return self.transfers[name]
-
-    def pay_at_the_bank(self):
-        fields = self.random.choice([{}, {}, {"purpose": "Už narystę"}])
-        self.bank.append(self.transfer(self.any_fee(), self.random.choice(AMOUNTS), **fields).entry)
-
-    def pay_twice(self):
-        fee, amount = self.any_fee(), self.random.choice(AMOUNTS)
-        reference = self.random.choice(["", "of the day"])
-        self.bank += [self.transfer(fee, amount, reference=reference).entry for _ in range(2)]
-
-    def pay_in_a_batch(self):
-        parts = [self.transfer(self.any_fee(), self.random.choice(AMOUNTS)).entry for _ in range(3)]
-        total = sum(part.amount for part in parts)
-        self.bank.append(ExampleEntry(self.today, total, reference=f"B{len(self.bank)}", parts=parts))
-
-    def pay_and_tell_the_coordinator(self):
-        transfer = self.transfer(self.any_fee(), self.odd_amount())
-        transfer.by_hand = self.record_by_hand(transfer.fee, transfer.entry.amount)
-        transfer.is_counted = transfer.is_settled = True
-        self.bank.append(transfer.entry)
-
-    def reverse_at_the_bank(self):
-        credits = [each for each in self.transfers.values() if not each.is_settled and "MP" in each.entry.purpose]
-        if credits:
-            credit = self.random.choice(credits)
-            reversal = self.transfer(credit.fee, -credit.entry.amount, is_reversal=True)
-            credit.is_settled = reversal.is_settled = True
-            self.bank.append(reversal.entry)
+    def answer_reversal(self, answer, transfer):
+        """Choose the reversed credit. If an earlier reversal has taken that, one with the same purpose will do."""
+        credit = transfer.reverses
+        if not self.keys[credit]:
+            return LATER
+        offered = {
+            booking.reverses.identity: value
+            for value, booking in answer.bookings.items()
+            if booking.reverses.reversible == credit.entry.amount
+        }
+        of_member = [one for one in self.keys if one.fee and one.fee.member == credit.fee.member]
+        for key in map(
+            self.keys.get, [credit, *(one for one in of_member if one.entry.purpose == credit.entry.purpose)]
+        ):
+            if key in offered and key not in self.reversed_keys:
+                self.reversed_keys.add(key)
+                return offered[key]
+        return LATER if answer.finding.assigned else None
 
     def undo_a_credit(self):
-        """Undo a credit as a mistake. It counts again once a statement has shown it again."""
-        # The bank's reversal may have been recorded against any of several equal credits.
-        taken_back = {(each.fee, -each.entry.amount) for each in self.transfers.values() if each.entry.is_reversal}
-        credits = [each for each in self.transfers.values() if each.is_counted and not each.is_settled]
-        if credits := [each for each in credits if (each.fee, each.entry.amount) not in taken_back]:
-            credit = self.random.choice(credits)
-            payment = Payment.objects.get(bank_entry__payer_name=credit.entry.payer_name)
-            ledger.record([ledger.reversal_of(payment, Payment.Cause.MISTAKE, day=payment.day, by=self.coordinator)])
-            credit.is_counted, credit.is_settled = False, True
-
-    def do_other_business(self):
-        other = ExampleEntry(self.today, Decimal(600), self.numbers[self.any_fee()], "Kitas", reference="other")
-        changes = [{"amount": Decimal(-600)}, {"currency": "USD"}, {"is_booked": False}, {"purpose": "Už seminarą"}]
-        self.bank.append(replace(other, **self.random.choice(changes)))
-
-    def upload(self, first_day=None):
-        """Upload a statement up to this moment, which overlaps with the previous one by at least a day."""
-        first_day = first_day or self.covered - timedelta(days=self.random.choice([0, 0, 3, 400]))
-        shown = [entry for entry in self.bank if entry.day >= first_day]
-        layout = {"kind": self.random.choice(["052", "053"]), "version": self.random.choice([2, 8])}
-        statement = read(statement_xml(fees.IBAN, shown, period=(first_day, self.today), **layout))
-        assigned = {
-            entry.key: self.transfers[entry.payer_name].fee.pk
-            for entry in statement.entries
-            if entry.payer_name in self.transfers and not entry.purpose.startswith("MP")
-        }
-        findings = match(statement.entries, assigned).findings
-        choices = []
-        for finding in findings:
-            if finding.bookings:
-                choices.append((finding, finding.preselected or self.answer(finding, choices)))
-        save(choices, until=statement.last_day, by=self.coordinator)
-        self.covered = self.today
-        for transfer in self.transfers.values():
-            transfer.is_counted |= transfer.entry.day >= first_day
-
-    def answer(self, finding, choices):
-        """Return the booking that the coordinator chooses where none is preselected."""
-        transfer = self.transfers[finding.entry.payer_name]
-        if finding.is_reversal:
-            used = [booking.reverses for _finding, booking in choices]
-            free = [each for each in finding.bookings if each.reverses not in used]
-            return next(each for each in free if each.shares == [(transfer.fee, transfer.entry.amount)])
-        same_money = [transfer.by_hand.pk] if transfer.by_hand else []
-        return next(each for each in finding.bookings if [it.hand_payment_pk for it in each.replaces] == same_money)
-
-    def check(self):
-        received = Counter()
-        for payment, remaining in self.cash.items():
-            received[payment.fee] += remaining
-        for transfer in self.transfers.values():
-            if transfer.is_counted:
-                received[transfer.fee] += transfer.entry.amount
-
-        balances, paid = {}, {}
-        for member in self.members:
-            its_fees = sorted((fee for fee in self.amounts if fee.member == member), key=lambda fee: (fee.year, fee.pk))
-            balances[member.pk] = sum(self.amounts[fee] - received[fee] for fee in its_fees)
-            # Overpayments cover the oldest fees, so what the member owes falls on the newest ones.
-            owed = max(balances[member.pk], 0)
-            for fee in reversed(its_fees):
-                left = min(owed, max(self.amounts[fee] - received[fee], 0))
-                paid[fee.pk] = self.amounts[fee] - left
-                owed -= left
-        assert ledger.balances(balances) == balances
-        assert dict(Fee.objects.values_list("pk", "paid")) == paid
-
-
-EVENTS = {
-    Story.wait: 4,
-    Story.charge: 2,
-    Story.change_amount: 2,
-    Story.pay_in_cash: 1,
-    Story.undo_cash: 1,
-    Story.pay_at_the_bank: 3,
-    Story.pay_twice: 1,
-    Story.pay_in_a_batch: 1,
-    Story.pay_and_tell_the_coordinator: 1,
-    Story.reverse_at_the_bank: 3,
-    Story.undo_a_credit: 1,
-    Story.do_other_business: 1,
-    Story.upload: 4,
-}
+        """Undo a credit by a slip, and bring back what it replaced. A later statement shows it again."""
+        if not (recorded := [transfer for transfer in self.history.transfers if transfer.key and not transfer.is_part]):
+            return
+        transfer = self.random.choice(recorded)
+        if payment := self.history.payment_of(transfer):
+            last = Payment.objects.latest("pk")
+            undoing.undo_mistake(payment, payment.remaining, by=self.history.by, separate=undoing.replaced_by(payment))
+            transfer.by_hand = list(Payment.objects.filter(pk__gt=last.pk, reverses=None).order_by("pk"))
+            transfer.key = ""
 
 
 @pytest.mark.parametrize("seed", range(4 * MORE))
-def test_every_balance_and_every_paid_amount_equals_an_independent_sum(seed):
+def test_each_members_books_equal_the_truth(seed):
     fees.fee_settings()
-    story = Story(seed)
-    for event in story.random.choices(list(EVENTS), list(EVENTS.values()), k=STEPS):
-        event(story)
-        story.check()
-    story.upload(FIRST_DAY)
-    story.check()
+    history = History(seed)
+    coordinator = Coordinator(history)
+    events = {
+        history.wait: 8,
+        history.pay_a_notice: 5,
+        history.pay_twice: 1,
+        history.pay_with_a_wrong_number: 2,
+        history.pay_without_a_number: 1,
+        history.pay_for_another: 1,
+        history.pay_for_training: 1,
+        history.pay_in_cash: 1,
+        history.type_a_transfer: 3,
+        history.send_back: 2,
+        history.refund: 1,
+        coordinator.upload_recent_days: 5,
+        coordinator.undo_a_credit: 1,
+    }
+    for year in (FIRST_DAY.year, FIRST_DAY.year + 1):
+        history.start_year(year)
+        for event in history.random.choices(list(events), list(events.values()), k=STEPS_A_YEAR):
+            event()
+    coordinator.upload(FIRST_DAY, "053")
+
+    for member in history.members:
+        truth = history.paid[member.pk]
+        assert Payment.objects.filter(fee__member=member).aggregate(sum=Sum("amount", default=0))["sum"] == truth
+        totals = Fee.objects.filter(member=member).aggregate(charged=Sum("amount"), covered=Sum("paid"))
+        assert totals["covered"] == min(truth, totals["charged"])

@@ -1,6 +1,7 @@
 """Tests of uploading, reviewing and saving a bank statement at the desk."""
 
-from datetime import date
+from dataclasses import replace
+from datetime import date, timedelta
 from decimal import Decimal
 
 import pytest
@@ -12,16 +13,15 @@ from lxml import html
 
 from members.fees import ledger
 from members.fees.desk import statement_review
-from members.fees.statements.example import ExampleEntry, statement_xml
+from members.fees.statements.example import ExampleEntry
 from members.models import BankEntry, FeeSettings, Payment
 from tests import factories
-from tests.forms import filled_in
-from tests.members.fees.factories import IBAN, fee, fee_settings, notice, payment
+from tests.members.fees.factories import fee, fee_settings, notice, payment
+from tests.members.fees.statements.reviewing import URL, choice, form_of, ticked, upload
 from tests.statements import writing
 
-URL = "/admin/fees/statement/"
 DAY = date(2024, 3, 1)
-MATCH = ExampleEntry(DAY, Decimal(600), "MP-2024-001", "Mokėtojas", reference="1")
+MATCH = ExampleEntry(DAY, Decimal(600), "MP-2024-001", "Lygi siūlė", reference="1")
 SUGGESTION = ExampleEntry(DAY, Decimal(300), "Mokestis", "UAB Vario gija", reference="2")
 UNMATCHED = ExampleEntry(DAY, Decimal(450), "<b>Nuoma</b>", "Jonas", reference="3")
 
@@ -44,14 +44,6 @@ def fees(desk):
     ]
     notice(created[0])
     return created
-
-
-def upload(desk, *entries):
-    return desk.post(URL, {"file": SimpleUploadedFile("israsas.xml", statement_xml(IBAN, entries))})
-
-
-def form_of(page):
-    return filled_in(page, "statement")
 
 
 def values_of(page, name):
@@ -79,7 +71,10 @@ def test_the_review_stores_nothing_and_one_press_saves_only_the_matches(desk, fe
     assert "&lt;b&gt;Nuoma" in page.text
     assert "Atlyginimas" not in page.text
 
-    assert result_of(desk.post(URL, form_of(page))) == "Payments recorded: 1, in all €600. Left unassigned: 2."
+    assert result_of(desk.post(URL, form_of(page))) == (
+        "Payments recorded: 1, in all €600. Left unassigned: 1. "
+        "Unanswered and not recorded: 1. To answer, upload the statement again."
+    )
     assert result_of(desk.post(URL, form_of(page))).startswith("No new payment was recorded. Already recorded: 1.")
     assert owed(fees) == [0, 300, 450]
     assert BankEntry.objects.get().purpose == "MP-2024-001"
@@ -104,9 +99,9 @@ def test_a_match_can_go_to_another_member_and_asking_for_the_list_saves_nothing(
 def test_a_credit_assigned_by_hand_is_first_offered_as_the_payment_recorded_by_hand(desk, fees):
     payment(fees[2], day=DAY)
     page = desk.post(URL, form_of(upload(desk, MATCH, UNMATCHED)) | {"fee-1": fees[2].pk})
-    assert "It is what was recorded by hand (€450" in page.text
+    assert "answer-1" not in form_of(page)
     assert not BankEntry.objects.exists()
-    desk.post(URL, form_of(page))
+    desk.post(URL, form_of(page, "The same money as was recorded by hand (€450"))
     assert owed(fees) == [0, 300, 0]
     assert BankEntry.objects.count() == 2
 
@@ -128,6 +123,46 @@ def test_a_payment_recorded_meanwhile_refuses_the_page_once_and_keeps_the_other_
     assert not BankEntry.objects.exists()
     desk.post(URL, form_of(page))
     assert owed(fees) == [0, 0, 0]
+
+
+def test_equal_pairs_are_answered_together_and_a_rows_own_answer_wins(desk, fees):
+    for one in fees:
+        payment(one, day=DAY)
+    page = upload(desk, *[ExampleEntry(DAY, one.amount, "Mokestis", one.member.name) for one in fees])
+    assert ticked(page) == []
+    desk.post(URL, form_of(page, "Each is the same money", "A new payment: Vario gija"))
+    assert owed(fees) == [0, -300, 0]
+    assert BankEntry.objects.count() == 3
+
+
+def test_an_answer_to_a_group_is_void_for_a_member_that_was_marked_as_paid_meanwhile(desk, fees):
+    page = upload(desk, *[ExampleEntry(DAY, one.amount, "Mokestis", one.member.name) for one in fees])
+    payment(fees[1], day=DAY)
+    page = desk.post(URL, form_of(page, "Each is a new payment"))
+    desk.post(URL, form_of(page))
+    assert owed(fees) == [0, 0, 0]
+
+
+def test_two_credits_cannot_both_be_the_whole_of_one_payment_by_hand(desk, fees):
+    payment(fees[0], day=DAY)
+    page = upload(desk, MATCH, replace(MATCH, reference="9"))
+    page = desk.post(URL, form_of(page, "Each is the same money"))
+    assert "for another credit too" in page.text
+    assert not BankEntry.objects.exists()
+    desk.post(URL, form_of(page) | choice(page, "A new payment", "answer-1"))
+    assert owed(fees) == [-600, 300, 450]
+
+
+def test_not_a_fee_together_with_a_fee_saves_nothing(desk, fees):
+    page = desk.post(URL, form_of(upload(desk, SUGGESTION), "Not a fee") | {"fee-0": fees[2].pk})
+    assert "You have also chosen a fee" in page.text
+    assert not Payment.objects.exists()
+
+
+def test_twenty_members_that_pay_their_own_notices_need_no_answer(desk):
+    notices = [notice(fee(factories.member(f"Įmonė {number}"), year=2024)) for number in range(20)]
+    page = upload(desk, *[ExampleEntry(DAY, one.to_pay, one.number, f"UAB {one.member_name}") for one in notices])
+    assert result_of(desk.post(URL, form_of(page))) == "Payments recorded: 20, in all €12,000."
 
 
 def test_saving_takes_the_ledgers_lock_before_it_matches(desk, fees):
@@ -160,7 +195,7 @@ def test_days_between_two_statements_are_pointed_out(desk):
     FeeSettings.objects.update(statement_until=date(2024, 1, 31))
     page = upload(desk, MATCH)
     assert "No statement covers" in page.text
-    assert page.context["review"].gap == (date(2024, 2, 1), date(2024, 2, 29))
+    assert "from 1 February 2024 to 29 February 2024" in " ".join(page.text.split())
 
 
 def test_a_changed_statement_or_one_of_another_user_is_refused(desk, fees, superuser):
@@ -190,10 +225,12 @@ def test_a_long_statement_needs_no_more_fields_or_queries_and_every_row_can_be_c
 
     def saved(year, count):
         """Save this many matches, reversed matches and unmatched credits. Return the numbers of fields and queries."""
-        day = date(year, 3, 1)
-        kinds = [(1, "MP-2024-001"), (2, "MP-2024-001"), (-2, "MP-2024-001"), (3, "Nuoma")]
+        day = date(year, 1, 1)
+        kinds = [(amount, MATCH.purpose, MATCH.payer_name) for amount in (1, 2, -2)] + [(3, "Nuoma", "")]
         entries = [
-            ExampleEntry(day, Decimal(amount), purpose, is_reversal=amount < 0) for amount, purpose in kinds * count
+            ExampleEntry(day + timedelta(8 * week), Decimal(amount), purpose, payer, is_reversal=amount < 0)
+            for week in range(count)
+            for amount, purpose, payer in kinds
         ]
         with CaptureQueriesContext(connection) as queries:
             page = desk.post(URL, form_of(upload(desk, *entries)) | {"open": "0"})

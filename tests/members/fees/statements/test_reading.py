@@ -67,6 +67,18 @@ def test_debits_and_other_accounts_never_leave_the_restricted_process():
     assert "Atlyginimas" not in printed
 
 
+def test_a_returned_transfer_is_read_by_either_mark_and_without_the_wages_of_its_batch():
+    returned = part("3", more="<RtrInf/>")
+    debits = [
+        entry("2", way="DBIT", more=tags("BkTxCd/Domn/Fmly/SubFmlyCd", "RRTN")),
+        entry("3", returned, way="DBIT"),
+        entry("10", returned + part("7", purpose="Atlyginimas"), way="DBIT"),
+    ]
+    content = document(section("".join(debits)))
+    assert [each.amount for each in read(content).entries] == [-2, -3, -3]
+    assert "Atlyginimas" not in str(camt.extract(content.encode(), [IBAN]))
+
+
 def test_a_reversal_names_the_payer_even_if_the_bank_calls_it_the_creditor():
     parties = tags("DbtrAcct/Id/IBAN", IBAN) + tags("Cdtr/Nm", "Ąžuolas") + tags("CdtrAcct/Id/IBAN", PAYER)
     [found] = payments(entry(parts=tags("TxDtls/RltdPties", parties), way="DBIT", more="<RvslInd>true</RvslInd>"))

@@ -1,0 +1,149 @@
+"""The time that bank statements cover, and the gaps between them."""
+
+from collections.abc import Iterable, Sequence
+from datetime import date, datetime, time, timedelta
+from itertools import pairwise
+from typing import NamedTuple
+
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.dates import short_date
+from members.fees.statements.camt import CamtSection
+from members.fees.statements.keys import START_OF_DAY
+from members.fees.statements.values import BANKS_ZONE, day_in, has_time, moment_in
+from members.models import FeeSettings, StatementPeriod
+from members.models.tariff import in_groups_of_four
+
+DAY = timedelta(days=1)
+# Banks end a whole day at 23:59 or some seconds later.
+END_OF_DAY = time(23, 59)
+# One statement may end at 08:59:59 and the next start at 09:00:00.
+SECOND = timedelta(seconds=1)
+# The reader accepts no earlier day.
+EARLIEST_DAY = date(2000, 1, 1)
+
+
+class AccountPeriod(NamedTuple):
+    """A time on one bank account, from `start` up to but not including `end`."""
+
+    iban: str
+    start: datetime
+    end: datetime
+
+
+def periods_of(sections: Sequence[CamtSection]) -> list[AccountPeriod]:
+    """Return the times for which a file lists every entry. A notification (camt.054) promises that for no time."""
+    statements = [section for section in sections if not section["is_notification"]]
+    pages = {page_number(section) for section in statements}
+    has_last_page = any(not section["has_next_page"] for section in statements)
+    has_all_pages = has_last_page and len(pages) >= max(pages)
+    return _joined(filter(None, (_period_of(section, has_all_pages) for section in statements)))
+
+
+def page_number(section: CamtSection) -> int:
+    """Return the number of the statement's page, which is 1 if it states none."""
+    if section["page"].isdecimal():
+        return int(section["page"])
+    return 1
+
+
+def _period_of(section: CamtSection, has_all_pages: bool) -> AccountPeriod | None:
+    """Return the time that one statement covers: the period that it states, or else the days of its entries."""
+    days = [day for text in section["days"] if (day := day_in(text))]
+    start = _rounded_moment(section["start"])
+    end = _rounded_moment(section["end"])
+    last_day = day_in(section["end"])
+    # Some banks mean a whole day by its first moment. An entry of that day proves it.
+    if last_day and (not has_time(section["end"]) or (end == _midnight(last_day) and last_day in days)):
+        end = _midnight(last_day + DAY)
+    if days:
+        start = start or _midnight(min(days))
+        end = end or _midnight(max(days) + DAY)
+    if not has_all_pages:
+        # Each page states the whole period. A day that two pages share counts with the later one.
+        if not days:
+            return None
+        if page_number(section) > 1:
+            start = _midnight(min(days))
+        if section["has_next_page"]:
+            end = _midnight(max(days))
+    if start is None or end is None:
+        return None
+
+    # A statement that is ordered up to today states the end of the day, but knows nothing after it was made.
+    created = _rounded_moment(section["created"])
+    if created and created > start:
+        end = min(end, created)
+    end = min(end, timezone.localtime(timezone=BANKS_ZONE))
+    if start >= end:
+        return None
+    return AccountPeriod(section["account"], start, end)
+
+
+def _rounded_moment(text: str) -> datetime | None:
+    """Return the time in the text, or midnight if it is within a minute of that."""
+    moment = moment_in(text)
+    if moment is None:
+        return None
+    if moment.time() <= START_OF_DAY:
+        return _midnight(moment.date())
+    if moment.time() >= END_OF_DAY:
+        return _midnight(moment.date() + DAY)
+    return moment.replace(tzinfo=BANKS_ZONE)
+
+
+def _midnight(day: date) -> datetime:
+    """Return the first moment of the bank's day."""
+    return datetime.combine(day, time.min, BANKS_ZONE)
+
+
+def _joined(periods: Iterable[AccountPeriod]) -> list[AccountPeriod]:
+    """Return the periods by account and time, with those that overlap or touch joined into one."""
+    joined: list[AccountPeriod] = []
+    for period in sorted(periods):
+        if joined and joined[-1].iban == period.iban and period.start <= joined[-1].end + SECOND:
+            joined[-1] = joined[-1]._replace(end=max(joined[-1].end, period.end))
+        else:
+            joined.append(period)
+    return joined
+
+
+def _stored_periods(fee_settings: FeeSettings) -> list[AccountPeriod]:
+    """Return the times that saved statements cover."""
+    periods = [AccountPeriod(*row) for row in StatementPeriod.objects.values_list("iban", "start", "end")]
+    if periods or fee_settings.statement_until is None:
+        return periods
+    # Version 1.2.0 stored only the last day.
+    return [AccountPeriod(fee_settings.iban, _midnight(EARLIEST_DAY), _midnight(fee_settings.statement_until + DAY))]
+
+
+def store_periods(new: Sequence[AccountPeriod]) -> None:
+    """Note that statements now cover these times too. The caller must hold the ledger's lock."""
+    fee_settings = FeeSettings.objects.get()
+    periods = _joined([*_stored_periods(fee_settings), *new])
+    StatementPeriod.objects.all().delete()
+    StatementPeriod.objects.bulk_create(StatementPeriod(**period._asdict()) for period in periods)
+    if ends := [period.end for period in periods if period.iban == fee_settings.iban]:
+        FeeSettings.objects.update(statement_until=timezone.localdate(max(ends), BANKS_ZONE) - DAY)
+
+
+def gap_warnings(fee_settings: FeeSettings, new: Sequence[AccountPeriod] = ()) -> list[str]:
+    """Return a warning of each gap between the saved statements, which the `new` periods may close or add to."""
+    message = _(
+        "No statement covers the time from %(first)s to %(last)s. Upload one for it too, so that no payment is missed."
+    )
+    warnings = []
+    for earlier, later in pairwise(_joined([*_stored_periods(fee_settings), *new])):
+        if earlier.iban != later.iban:
+            continue
+        first = earlier.end.astimezone(BANKS_ZONE)
+        last = later.start.astimezone(BANKS_ZONE) - SECOND
+        if first.time() == time.min and last.time() >= END_OF_DAY:
+            warning = message % {"first": short_date(first.date()), "last": short_date(last.date())}
+        else:
+            warning = message % {"first": short_date(first), "last": short_date(last)}
+        if later.iban != fee_settings.iban:
+            warning = f"{in_groups_of_four(later.iban)}: {warning}"
+        warnings.append(warning)
+    return warnings

@@ -1,0 +1,309 @@
+"""Stories at the desk in which a guess would lose, double or misplace money."""
+
+from dataclasses import replace
+from datetime import UTC, date, datetime, timedelta
+from decimal import Decimal
+from importlib import import_module
+from io import BytesIO
+from zipfile import ZIP_DEFLATED, ZipFile
+
+import pytest
+from django.apps import apps
+from django.db.models import Sum
+from lxml import html
+from openpyxl import load_workbook
+
+from members.fees.statements.example import ExampleEntry
+from members.models import BankEntry, Payment
+from tests import factories
+from tests.forms import filled_in
+from tests.members.fees.factories import fee, fee_settings, notice, payment
+from tests.members.fees.statements import by_hand as camt
+from tests.members.fees.statements.reviewing import URL, choice, form_of, offered, save, ticked, upload, upload_file
+
+DAY = date(2024, 3, 1)
+OF_ALFA = ExampleEntry(DAY, Decimal(600), "MP-2024-001", "UAB Alfa", camt.PAYER, "110053842", reference="1")
+UNNUMBERED = replace(OF_ALFA, purpose="Nario mokestis")
+# These words are in the answer by which a credit replaces a payment by hand of 600 euros.
+SAME = "was recorded by hand (€600"
+
+
+@pytest.fixture
+def desk(client, coordinator):
+    fee_settings()
+    coordinator.language = "en"
+    coordinator.save()
+    client.force_login(coordinator)
+    client.cookies.load({"django_language": "en"})
+    return client
+
+
+def overdue(member, year=2024):
+    created = fee(member, year=year)
+    notice(created, due_in=-1)
+    return created
+
+
+@pytest.fixture
+def alfa(desk):
+    return overdue(factories.member("Alfa", company_code="110053842", contact_email="alfa@example.org"))
+
+
+@pytest.fixture
+def beta(alfa):
+    return overdue(factories.member("Beta", company_code="121215434", contact_email="beta@example.org"))
+
+
+def held(*fees):
+    """Return the money that the books hold for each fee's member."""
+    payments = [Payment.objects.filter(fee__member=one.member) for one in fees]
+    return [rows.aggregate(sum=Sum("amount", default=0))["sum"] for rows in payments]
+
+
+def typed(paid_fee, day, typed_on):
+    return payment(paid_fee, day=day, recorded_at=datetime(*typed_on.timetuple()[:3], 12, tzinfo=UTC))
+
+
+def undo(desk, *answers, paid=None, **fields):
+    """Submit the step that undoes a payment, by default the latest one from a statement."""
+    paid = paid or Payment.objects.filter(bank_entry__isnull=False, reverses=None).latest("pk")
+    url = f"/admin/fees/payments/{paid.pk}/undo/"
+    page = desk.get(url)
+    for words in answers:
+        fields |= choice(page, words)
+    return desk.post(url, filled_in(page, "cause") | fields)
+
+
+def reminders(desk, year=2024):
+    return desk.get(f"/admin/fees/{year}/remind/")
+
+
+@pytest.mark.parametrize("is_typed", [False, True])
+def test_a_payer_that_types_another_members_number_is_a_question(desk, alfa, beta, is_typed):
+    if is_typed:
+        typed(alfa, DAY, DAY)
+    page = upload(desk, replace(OF_ALFA, purpose="MP-2024-002"))
+    assert ticked(page) == []
+    save(desk, page, SAME if is_typed else "A new payment: Alfa")
+    assert held(alfa, beta) == [600, 0]
+
+
+def test_last_years_number_with_a_new_year_is_a_question(desk, beta):
+    overdue(beta.member, 2025)
+    gama = overdue(factories.member("Gama"), 2025)
+    page = upload(desk, ExampleEntry(date(2025, 3, 1), Decimal(600), "MP-2025-002", "Beta, UAB"))
+    assert ticked(page) == []
+    save(desk, page, "Beta – Membership fee for 2025")
+    assert held(beta, gama) == [600, 0]
+
+
+def test_next_years_fee_does_not_replace_what_was_marked_as_paid(desk, alfa):
+    url = "/admin/fees/2024/mark-paid/"
+    desk.post(url, filled_in(desk.get(url), "day") | {"fees": alfa.pk, "day": DAY})
+    overdue(alfa.member, 2025)
+    page = upload(desk, replace(OF_ALFA, purpose="Nario mokestis už 2025 m."))
+    assert ticked(page) == []
+    assert offered(page) == [
+        "The same money as was recorded by hand (€600, 1 March 2024): Alfa – Membership fee for 2024",
+        "A new payment: Alfa – Membership fee for 2025",
+        "Not a fee",
+        "Decide later",
+    ]
+    save(desk, page, "A new payment")
+    assert held(alfa) == [1200]
+
+
+def test_a_payment_that_was_typed_late_is_not_replaced_by_a_later_credit(desk, alfa):
+    typed(alfa, date(2024, 6, 10), date(2024, 12, 27))
+    page = upload(desk, replace(OF_ALFA, day=date(2024, 12, 15)))
+    assert ticked(page) == []
+    save(desk, page, "A new payment")
+    assert held(alfa) == [1200]
+
+
+def test_money_for_training_does_not_replace_a_payment_by_hand(desk, alfa):
+    september = date(2024, 9, 5)
+    typed(alfa, september, september)
+    training = replace(OF_ALFA, purpose="Už mokymus")
+    page = upload(desk, training)
+    assert ticked(page) == []
+    save(desk, page, "Not a fee")
+    save(desk, upload(desk, training, replace(OF_ALFA, day=september, reference="2")), SAME)
+    assert held(alfa) == [600]
+
+
+@pytest.mark.parametrize(("answer", "total"), [("Yes, it was separate", 1200), ("No, it was the same", 600)])
+def test_moving_a_credit_asks_about_the_cash_that_it_replaced(desk, alfa, answer, total):
+    typed(alfa, DAY, DAY)
+    save(desk, upload(desk, OF_ALFA), SAME)
+    move = {"cause": "moved", "other_fee": overdue(alfa.member, 2025).pk}
+    assert "Choose whether it is the same money" in undo(desk, **move).text
+    assert undo(desk, answer, **move).status_code == 302
+    assert held(alfa) == [total]
+
+
+@pytest.mark.parametrize("refund", [0, 100])
+@pytest.mark.parametrize("is_moved", [False, True])
+def test_a_wrong_answer_that_is_undone_leaves_no_trace_in_the_books(desk, alfa, beta, refund, is_moved):
+    cash = typed(alfa, DAY - timedelta(2), DAY)
+    if refund:
+        undo(desk, paid=cash, cause="returned", amount=refund)
+    save(desk, upload(desk, OF_ALFA), SAME)
+    assert held(alfa) == [600 - refund]
+    if is_moved:
+        undo(desk, "Yes", cause="moved", other_fee=beta.pk)
+    else:
+        undo(desk, "Yes", cause="mistake")
+        desk.post(URL, form_of(upload(desk, OF_ALFA)) | {"fee-0": beta.pk})
+    assert held(alfa, beta) == [600 - refund, 600]
+    assert alfa.payments.filter(bank_entry=None, reverses=None).latest("pk").day == cash.day
+    assert BankEntry.objects.get().payer_name == "UAB Alfa"
+
+    assert undo(desk, cause="mistake").status_code == 302
+    assert held(alfa, beta) == [600 - refund, 0]
+
+
+def test_a_refund_brings_no_payment_by_hand_back(desk, alfa):
+    typed(alfa, DAY, DAY)
+    save(desk, upload(desk, OF_ALFA), SAME)
+    assert "A refund brings nothing back" in undo(desk, "Yes", cause="returned").text
+    undo(desk, cause="returned")
+    assert held(alfa) == [0]
+
+
+@pytest.mark.parametrize(("answer", "total"), [("Yes, it is the same", 300), ("No, it is separate", 600)])
+def test_a_credit_that_moves_to_a_member_with_a_payment_by_hand_is_asked_about(desk, alfa, beta, answer, total):
+    payment(beta, "300")
+    save(desk, upload(desk, replace(OF_ALFA, amount=Decimal(300))))
+    page = undo(desk, cause="moved", other_fee=beta.pk)
+    assert held(alfa, beta) == [300, 300]
+    undo(desk, cause="moved", other_fee=beta.pk, **choice(page, answer))
+    assert held(alfa, beta) == [0, total]
+
+
+def test_the_upgrade_finds_the_credit_that_replaced_each_payment(desk, alfa):
+    later = DAY + timedelta(40)
+    typed(alfa, later, later)
+    page = upload(desk, OF_ALFA, replace(OF_ALFA, day=later, reference="2"))
+    desk.post(URL, form_of(page) | choice(page, "A new payment", "answer-0") | choice(page, SAME, "answer-1"))
+    links = apps.get_model("members.ReplacedPayment").objects
+    [expected] = links.values_list("payment", "bank_entry", "amount")
+    links.all().delete()
+    import_module("members.migrations.0024_statement_answers").link_replaced_payments(apps, None)
+    assert list(links.values_list("payment", "bank_entry", "amount")) == [expected]
+
+
+def test_a_transfer_that_the_bank_sends_back_is_a_reversal(desk, alfa):
+    save(desk, upload(desk, OF_ALFA))
+    details = camt.part(purpose="MP-2024-001", name="UAB Alfa", more=camt.tags("RtrInf/Rsn/Cd", "FOCR"))
+    code = camt.tags("BkTxCd/Domn/Fmly/SubFmlyCd", "RRTN")
+    returned = camt.entry("600", details, "2", "2024-03-04", way="DBIT", more=code)
+    page = upload_file(desk, camt.document(camt.section(returned)))
+    assert "The bank has reversed" in page.text
+    save(desk, page)
+    assert held(alfa) == [0]
+
+
+@pytest.mark.parametrize(("days", "amount"), [(1, 600), (12, 300)])
+def test_one_transfer_with_two_days_is_a_question_once(desk, alfa, days, amount):
+    reported = replace(OF_ALFA, amount=Decimal(amount))
+    booked = replace(reported, day=DAY + timedelta(days))
+    save(desk, upload(desk, reported, kind="052"))
+    page = upload(desk, booked)
+    assert ticked(page) == []
+    save(desk, page, "It is already recorded")
+    assert offered(upload(desk, booked)) == []
+    assert held(alfa) == [amount]
+
+    undo(desk, cause="mistake")
+    assert "Dismissed earlier" not in upload(desk, booked).text
+
+
+@pytest.mark.parametrize("debtor", [("Nm", "UAB Alfa"), ("Pty/Id/OrgId/Othr/Id", "110053842")])
+def test_the_member_for_which_a_parent_company_pays_is_suggested(desk, alfa, debtor):
+    parties = camt.tags("Dbtr/Nm", "AB Grupė") + camt.tags("UltmtDbtr", camt.tags(*debtor))
+    page = upload_file(desk, camt.document(camt.section(camt.entry("600", camt.tags("TxDtls/RltdPties", parties)))))
+    assert "Is this €600 the fee of Alfa?" in page.text
+    assert ticked(page) == []
+
+
+def test_the_rest_of_a_day_is_a_gap_until_a_statement_covers_it(desk, alfa):
+    morning = camt.section("", start="2024-02-01T00:00:00", end="2024-03-01T09:00:00")
+    save(desk, upload_file(desk, camt.document(morning, tag="Rpt")))
+    page = upload(desk, period=(date(2024, 3, 2), date(2024, 3, 31)))
+    assert "No statement covers" in page.text
+    assert "09:00" in page.text
+    save(desk, page)
+    assert "No statement covers" in desk.get(URL).text
+    assert "No statement covers" in reminders(desk).text
+    save(desk, upload(desk, period=(DAY, DAY)))
+    assert "No statement covers" not in desk.get(URL).text
+
+
+@pytest.mark.parametrize(("name", "reason"), [("a.xml", "Unpack it first"), ("[Content_Types].xml", "ISO 20022 XML")])
+def test_a_zipped_statement_is_refused_with_its_cause_and_is_no_workbook(desk, name, reason):
+    content = BytesIO()
+    with ZipFile(content, "w", ZIP_DEFLATED) as archive:
+        archive.writestr(name, camt.document(camt.section("")))
+    assert reason in upload_file(desk, content.getvalue()).context["form"].errors["file"][0]
+
+
+def test_an_unanswered_question_saves_nothing_and_holds_the_reminder_back(desk, alfa, beta):
+    save(desk, upload(desk, UNNUMBERED))
+    page = reminders(desk)
+    assert ticked(page) == ["Beta"]
+    assert "May have paid" in page.text
+    assert not BankEntry.objects.exists()
+
+    save(desk, upload(desk, UNNUMBERED), "Not a fee")
+    assert ticked(reminders(desk)) == ["Alfa", "Beta"]
+
+
+def test_a_question_is_listed_until_it_is_dismissed_and_that_can_be_taken_back(desk, alfa, beta):
+    mistyped = replace(OF_ALFA, purpose="MP-2024-002")
+    for _upload in range(2):
+        save(desk, upload(desk, mistyped))
+    [url] = html.fromstring(desk.get(URL).text).xpath("//a[contains(., 'Dismiss')]/@href")
+    data = filled_in(desk.get(url))
+    assert [desk.post(url, data).url for _press in range(2)] == [URL, URL]
+    assert ticked(reminders(desk)) == ["Alfa", "Beta"]
+
+    page = upload(desk, mistyped)
+    assert offered(page) == []
+    save(desk, desk.post(URL, form_of(page) | {"open": "0"}), "A new payment: Alfa")
+    assert held(alfa, beta) == [600, 0]
+
+
+def test_a_reminder_is_held_back_until_the_member_has_paid_and_again_if_that_is_undone(desk, alfa):
+    save(desk, upload(desk, replace(UNNUMBERED, amount=Decimal(300))))
+    save(desk, upload(desk, replace(OF_ALFA, amount=Decimal(300), day=DAY + timedelta(40))))
+    assert ticked(reminders(desk)) == []
+    save(desk, upload(desk, replace(OF_ALFA, amount=Decimal(300), day=DAY + timedelta(80))))
+    overdue(alfa.member, 2025)
+    assert ticked(reminders(desk, 2025)) == ["Alfa"]
+    undo(desk, cause="mistake")
+    assert ticked(reminders(desk, 2025)) == []
+
+
+def test_a_credit_that_is_typed_instead_of_answered_frees_the_reminder_of_the_rest(desk, alfa):
+    save(desk, upload(desk, replace(UNNUMBERED, amount=Decimal(200))))
+    payment(alfa, "200")
+    assert ticked(reminders(desk)) == ["Alfa"]
+
+
+def test_a_refund_has_its_own_day(desk, alfa):
+    save(desk, upload(desk, OF_ALFA))
+    undo(desk, cause="returned", amount="100", day="2024-12-07")
+    workbook = load_workbook(BytesIO(desk.get("/admin/fees/2024/workbook/").getvalue()))
+    day, amount, *_rest = list(workbook["Payments"].values)[-1]
+    assert (day.date(), amount) == (date(2024, 12, 7), -100)
+    for impossible in ("", "2024-02-29", "2999-01-01"):
+        assert list(undo(desk, cause="returned", day=impossible).context["step"].errors) == ["day"]
+
+
+def test_undoing_a_whole_credit_as_a_mistake_erases_its_payer(desk, alfa):
+    save(desk, upload(desk, OF_ALFA))
+    undo(desk, cause="mistake", amount="100")
+    assert BankEntry.objects.get().payer_name == "UAB Alfa"
+    undo(desk, cause="mistake")
+    assert BankEntry.objects.values_list("payer_name", "payer_iban", "purpose").get() == ("", "", "")
