@@ -1,14 +1,16 @@
 """Undoing a payment as a mistake or moving it to another fee, with the payments by hand that this concerns."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from decimal import Decimal
 
 from django.db import transaction
 from django.db.models import Sum
 
 from cluster_portal.base.money import ZERO
+from cluster_portal.base.required import required
 from members.fees import ledger
 from members.fees.payers import erase_payers
+from members.fees.statements.credits import YEAR
 from members.models import BankEntry, Fee, Payment, ReplacedPayment, User
 
 
@@ -20,10 +22,14 @@ def replaced_by(payment: Payment) -> list[ReplacedPayment]:
     return list(replaced.select_related("payment__fee__member"))
 
 
-def payments_by_hand(member_pk: int) -> list[Payment]:
-    """Return the member's payments by hand that still count, which no statement has therefore confirmed."""
-    payments = Payment.objects.filter(fee__member=member_pk, bank_entry=None, reverses=None)
-    return [one for one in payments.select_related("fee__member").prefetch_related("reversals") if one.remaining]
+def possible_doubles(payment: Payment, member_pk: int) -> list[Payment]:
+    """Return the member's payments that may be the same money: by hand for a credit, and credits for one by hand."""
+    others = Payment.objects.filter(fee__member=member_pk, reverses=None)
+    if payment.bank_entry_id:
+        others = others.filter(bank_entry=None)
+    else:
+        others = others.filter(bank_entry__isnull=False, day__range=(payment.day - YEAR, payment.day + YEAR))
+    return [one for one in others.select_related("fee__member").prefetch_related("reversals") if one.remaining]
 
 
 @transaction.atomic
@@ -32,39 +38,65 @@ def undo_mistake(
     amount: Decimal,
     *,
     by: User,
-    separate: Sequence[ReplacedPayment] = (),
+    not_replaced: Mapping[ReplacedPayment, Payment | None],
     move_to: Fee | None = None,
-    same_money: Payment | None = None,
+    same_money: Sequence[Payment] = (),
 ) -> None:
     """Reverse this amount of a payment as a mistake, and record it for the fee `move_to` if that is given.
 
-    The `separate` payments by hand, which the credit should not have replaced, are recorded again. A credit that is
-    moved replaces the payment by hand `same_money`. The caller must hold the ledger's lock.
+    `not_replaced` has the payments by hand that the credit should not have replaced. Each is recorded again, unless it
+    is given with the other credit that it really is. `same_money` has those `possible_doubles` at the new fee that are
+    the moved money. The caller must hold the ledger's lock.
     """
     entry = payment.bank_entry
-    # A mistake is cancelled on its own day, so that no period shows money that never came.
-    rows = [ledger.reversal_of(payment, Payment.Cause.MISTAKE, day=payment.day, by=by, amount=amount)]
-    for replaced in separate:
-        if replaced.amount:
+    rows = [_mistake(payment, amount, by)]
+    for replaced, other_credit in not_replaced.items():
+        link = ReplacedPayment.objects.filter(pk=replaced.pk)
+        if other_credit:
+            refunded = min(replaced.refunded, other_credit.remaining)
+            link.update(bank_entry=other_credit.bank_entry, refunded=refunded)
+            rows.append(_mistake(other_credit, refunded, by))
+        else:
+            link.delete()
             by_hand = replaced.payment
             rows.append(Payment(fee=by_hand.fee, amount=replaced.amount, day=by_hand.day, recorded_by=by))
-    ReplacedPayment.objects.filter(pk__in=[replaced.pk for replaced in separate]).delete()
 
     # The credit was recorded without the refunds of those payments. That part of it goes where the rest of it goes.
-    unrecorded = sum((replaced.refunded for replaced in separate), ZERO)
+    unrecorded = sum((replaced.refunded for replaced in not_replaced), ZERO)
     if amount == payment.remaining:
         amount += unrecorded
-    elif unrecorded:
+    else:
         rows.append(Payment(fee=payment.fee, amount=unrecorded, day=payment.day, bank_entry=entry, recorded_by=by))
 
+    links = []
     if move_to:
-        rows.append(Payment(fee=move_to, amount=amount, day=payment.day, bank_entry=entry, recorded_by=by))
-    if entry and same_money:
-        part = min(amount, same_money.remaining)
-        rows.append(ledger.reversal_of(same_money, Payment.Cause.REPLACED, day=same_money.day, by=by, amount=part))
-        ReplacedPayment.objects.create(payment=same_money, bank_entry=entry, amount=part)
-    ledger.record(rows)
+        moved = Payment(fee=move_to, amount=amount, day=payment.day, bank_entry=entry, recorded_by=by)
+        rows.append(moved)
+        links = _link_same_money(moved, same_money)
+    for new_link in links:
+        by_hand = new_link.payment
+        rows.append(ledger.reversal_of(by_hand, Payment.Cause.REPLACED, day=by_hand.day, by=by, amount=new_link.amount))
+    ledger.record([row for row in rows if row.amount])
+    ReplacedPayment.objects.bulk_create(links)
 
     if entry and not entry.payments.aggregate(assigned=Sum("amount"))["assigned"]:
         # The credit pays no fee now, so the cluster has no reason to keep who paid it.
         erase_payers(BankEntry.objects.filter(pk=entry.pk))
+
+
+def _mistake(payment: Payment, amount: Decimal, by: User) -> Payment:
+    """Return an unsaved reversal on the payment's own day, so that no period shows money that never came."""
+    return ledger.reversal_of(payment, Payment.Cause.MISTAKE, day=payment.day, by=by, amount=amount)
+
+
+def _link_same_money(moved: Payment, others: Sequence[Payment]) -> list[ReplacedPayment]:
+    """Return the unsaved links between a moved payment and these, for no more than its amount in all."""
+    links = []
+    rest = moved.amount
+    for other in others:
+        if part := min(rest, other.remaining):
+            by_hand = other if moved.bank_entry else moved
+            entry = required(moved.bank_entry or other.bank_entry)
+            links.append(ReplacedPayment(payment=by_hand, bank_entry=entry, amount=part))
+            rest -= part
+    return links

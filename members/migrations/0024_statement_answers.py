@@ -50,7 +50,10 @@ class Migration(migrations.Migration):
             fields=[
                 ('id', models.BigAutoField(auto_created=True, primary_key=True, serialize=False, verbose_name='ID')),
                 ('key', models.CharField(max_length=64, unique=True)),
+                ('day', models.DateField(validators=[cluster_portal.base.dates.day_until_now])),
+                ('amount', models.DecimalField(decimal_places=2, max_digits=9)),
                 ('duplicate_of', models.CharField(blank=True, max_length=64)),
+                ('is_answered', models.BooleanField(default=True)),
             ],
         ),
         migrations.CreateModel(

@@ -89,9 +89,9 @@ class Payment(models.Model):
 
 
 class ReplacedPayment(models.Model):
-    """The coordinator's answer that a payment by hand and a bank's credit are the same money.
+    """A link from a payment by hand to the bank's credit that has replaced it as the same money.
 
-    The row is deleted if she takes the answer back, so it is kept apart from the sealed payments.
+    The row is deleted if the two turn out to be separate, so it is kept apart from the sealed payments.
     """
 
     payment = models.ForeignKey(Payment, models.PROTECT, related_name="replacements")

@@ -27,9 +27,10 @@ class StatementPeriod(models.Model):
 
 
 class UnansweredEntryQuerySet(models.QuerySet["UnansweredEntry"]):
-    def of_real_members(self) -> Self:
-        """Leave out the rows of records that were entered by mistake."""
-        return self.exclude(member__status=Member.Status.MISTAKE)
+    def listed(self) -> Self:
+        """Leave out the rows of records that were entered by mistake, and those that a merge has doubled."""
+        real = self.exclude(member__status=Member.Status.MISTAKE)
+        return real.order_by("day", "key", "member_id", "pk").distinct("day", "key", "member_id")
 
 
 class UnansweredEntry(models.Model):
@@ -56,11 +57,16 @@ class UnansweredEntry(models.Model):
 
 
 class DismissedEntry(models.Model):
-    """The key of an entry that is not to be recorded, because it is no fee or is in the books already."""
+    """An entry that is not to be recorded, because it is no fee or is in the books already."""
 
     key = models.CharField(max_length=64, unique=True)
+    # By these two, its reversal is not taken for that of a fee.
+    day = models.DateField(validators=[day_until_now])
+    amount = EuroField()
     # This is the key of the entry, or the primary key of the refund, that a duplicate repeats.
     duplicate_of = models.CharField(max_length=64, blank=True)
+    # A question that was closed without its statement is asked again if a statement shows the entry.
+    is_answered = models.BooleanField(default=True)
 
     def __str__(self) -> str:
         """Return the key."""

@@ -1,18 +1,28 @@
 """Form fields for choosing among unpaid fees."""
 
+from collections import Counter
+from collections.abc import Collection
+from functools import cached_property
+
 from django import forms
+from django.db.models import F, Sum
 
 from cluster_portal.base.money import euros
-from members.models import Fee
+from members.models import Fee, Member, Payment
 from members.models.fees import FeeQuerySet
 
 
 class UnpaidFeeField(forms.ModelChoiceField):
     """A choice of one fee, labelled with what is left to pay."""
 
+    @cached_property
+    def _names(self) -> dict[int, str]:
+        """Return the members' names by their primary keys."""
+        return distinct_names(Member.objects.unmerged().only("name", "company_code", "number"))
+
     def label_from_instance(self, obj: Fee) -> str:
         """Return the member, what the fee is for, and what is left of it."""
-        return f"{obj} – {euros(obj.left)}"
+        return f"{self._names[obj.member_id]} – {obj.title} – {euros(obj.left)}"
 
 
 class UnpaidFeesField(forms.ModelMultipleChoiceField, UnpaidFeeField):
@@ -24,3 +34,19 @@ class UnpaidFeesField(forms.ModelMultipleChoiceField, UnpaidFeeField):
 def unpaid_fees() -> FeeQuerySet:
     """Return the fees of which something is left to pay, in the order of their members' names."""
     return Fee.objects.unpaid().select_related("member").order_by("member__sort_key", "year", "pk")
+
+
+def fees_to_move_to() -> FeeQuerySet:
+    """Return the unpaid fees, and those with a payment by hand, which a moved credit may turn out to be."""
+    by_hand = Payment.objects.filter(bank_entry=None, reverses=None).alias(undone=Sum("reversals__amount", default=0))
+    return unpaid_fees() | Fee.objects.filter(pk__in=by_hand.filter(amount__gt=-F("undone")).values("fee"))
+
+
+def distinct_names(members: Collection[Member]) -> dict[int, str]:
+    """Return the members' names by primary key. Equal names get the company code or the number in the register."""
+    counts = Counter(member.name.casefold() for member in members)
+    names = {member.pk: member.name for member in members}
+    for member in members:
+        if counts[member.name.casefold()] > 1:
+            names[member.pk] = f"{member.name} ({member.company_code or member.number})"
+    return names

@@ -26,7 +26,7 @@ class DismissQuestion(Step[FeeSettings]):
         if request.method == "POST":
             lock_ledger()
         fee_settings = get_object_or_404(FeeSettings)
-        entry = UnansweredEntry.objects.of_real_members().filter(pk=pk).first()
+        entry = UnansweredEntry.objects.listed().filter(pk=pk).first()
         if entry is None:
             return redirect("admin:fees-statement")
         return fee_admin.run_step(request, cls(submitted_data(request), record=fee_settings, entry=entry))
@@ -42,13 +42,14 @@ class DismissQuestion(Step[FeeSettings]):
         return Preview(
             [
                 _("No money is recorded. Do this only if the entry is not a fee, or is already recorded."),
-                _("To change your answer later, upload its statement again."),
+                _("If a statement shows the entry again, you are asked again."),
             ]
         )
 
     def take(self, by: User) -> str:
         """Remember the entry's key, and forget the question."""
-        DismissedEntry.objects.get_or_create(key=self.entry.key)
+        facts = {"day": self.entry.day, "amount": self.entry.amount, "is_answered": False}
+        DismissedEntry.objects.get_or_create(key=self.entry.key, defaults=facts)
         self.rows.delete()
         return _(DISMISSED)
 
@@ -58,4 +59,4 @@ class DismissQuestion(Step[FeeSettings]):
 
     def extra_context(self) -> dict[str, list[str]]:
         """Give the template the entry and its members, to show below the title."""
-        return {"also": [str(self.entry), *self.rows.of_real_members().values_list("member__name", flat=True)]}
+        return {"also": [str(self.entry), *self.rows.listed().values_list("member__name", flat=True)]}

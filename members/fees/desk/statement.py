@@ -92,7 +92,7 @@ def statement_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         form=form,
         fee_settings=fee_settings,
         gaps=gap_warnings(fee_settings),
-        unanswered=UnansweredEntry.objects.of_real_members().select_related("member"),
+        unanswered=UnansweredEntry.objects.listed().select_related("member"),
         has_sample=has_sample(),
         back=reverse("admin:fees"),
     )

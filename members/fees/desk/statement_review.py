@@ -5,7 +5,7 @@ something is ticked in it, and `fee-N` only if it shows the list of fees. N is t
 A group of questions sends `together-N`, whose value is an answer followed by the positions of the group's entries.
 """
 
-from collections import Counter
+from collections import Counter, defaultdict
 from dataclasses import dataclass
 from functools import cached_property
 from hashlib import sha256
@@ -23,6 +23,7 @@ from members.fees.statements.questions import store_questions
 from members.fees.statements.reading import Statement
 from members.models import Fee, User
 
+# The form of version 1.2.0 left an entry out with this value too.
 LATER = "no"
 # Besides the dismissals, a group of questions can get these two answers.
 SAME_MONEY = "same"
@@ -133,6 +134,7 @@ class StatementReview:
         is_outdated = data.get("seen") != self.matching.books.state
         self._read_group_answers(is_outdated)
         self._refuse_double_claims()
+        self._refuse_too_many_duplicates()
         has_errors = any(answer.error for answer in self.answers)
         # After a double press nothing is left to choose, and saving nothing does no harm.
         if is_outdated and (self.choices or has_errors):
@@ -180,7 +182,7 @@ class StatementReview:
             answer.error = _("The fee that you chose no longer exists. Choose another.")
         elif answer.needs_no_tick:
             answer.choose_only_booking()
-            if value in list(Dismissal):
+            if value in (LATER, *Dismissal):
                 answer.error = _("You have also chosen a fee. Clear that choice if this is not to be recorded.")
         elif value in (LATER, *answer.dismissals, *answer.bookings):
             answer.value = value
@@ -214,3 +216,15 @@ class StatementReview:
             booking = answer.booking
             if booking and booking.replaces_equal_amount and any(claims[payment] > 1 for payment in booking.replaces):
                 answer.error = _("You have chosen the same payment by hand for another credit too. Change one answer.")
+
+    def _refuse_too_many_duplicates(self) -> None:
+        """Mark the entries that are called duplicates of the same money, if together they are more than that."""
+        claims = defaultdict(list)
+        for answer in self.answers:
+            if answer.value == Dismissal.DUPLICATE:
+                claims[frozenset(original.identity for original in answer.finding.lookalikes)].append(answer)
+        for answers in claims.values():
+            recorded = sum(abs(original.amount) for original in answers[0].finding.lookalikes)
+            if len(answers) > 1 and sum(abs(answer.finding.amount) for answer in answers) > recorded:
+                for answer in answers:
+                    answer.error = _("The statement has more such entries than are recorded. Change one answer.")

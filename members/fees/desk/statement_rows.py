@@ -179,8 +179,10 @@ class ReviewPage:
 def _sort_of(answer: RowAnswer) -> Hashable:
     """Return what questions must share to be answered together: the doubt, the answers, and how well they fit."""
     finding = answer.finding
+    # Such a question has no answer that would also fit another.
     if finding.doubt is Doubt.SEVERAL_MEMBERS:
         return finding
+    # A credit of exactly what is open is more likely new money than one for a member that owes nothing.
     pays_an_open_fee = any(not booking.replaces and not booking.left for booking in finding.bookings)
     return finding.doubt, tuple(answer.group_answers), finding.clues.ground is Ground.NOTICE, pays_an_open_fee
 

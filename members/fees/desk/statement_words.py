@@ -1,6 +1,5 @@
 """The questions, reasons and answers on the review of a bank statement."""
 
-from collections import Counter
 from collections.abc import Iterable
 from functools import cache
 
@@ -9,6 +8,7 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import euros
+from members.fees.desk.choices import distinct_names
 from members.fees.desk.statement_review import NEW_MONEY, SAME_MONEY, StatementReview
 from members.fees.statements.books import Books
 from members.fees.statements.findings import Booking, Dismissal, Doubt, EntryFinding, Ground, Receipt
@@ -35,6 +35,7 @@ REASONS = {
     Doubt.UNKNOWN_PAYER: gettext_lazy("The notice is this member’s, but the payer is not known as this member."),
     Doubt.SHARED_ACCOUNT: gettext_lazy("Another member’s fee has been paid from this account too."),
     Doubt.MORE_THAN_OPEN: gettext_lazy("The notice is paid already, or less than this is left to pay."),
+    Doubt.LEFT_OUT_BEFORE: gettext_lazy("An earlier statement showed this, and you did not record it."),
 }
 GROUP_ANSWERS = {
     SAME_MONEY: gettext_lazy("Each is the same money as its equal payment recorded by hand"),
@@ -52,22 +53,15 @@ class ReviewWords:
         self._books = books
         self.day = cache(day_in_words)
         self.fee = cache(self._fee_in_words)
-        self._name_counts = Counter(member.name.casefold() for member in books.members.values())
-
-    def member(self, member_pk: int) -> str:
-        """Return the member's name, with its company code or legal name if another member has the same name."""
-        member = self._books.members[member_pk]
-        if self._name_counts[member.name.casefold()] > 1:
-            return f"{member.name} ({member.company_code or member.legal_name})"
-        return member.name
+        self._names = distinct_names(books.members.values())
 
     def _fee_in_words(self, fee: Fee) -> str:
         """Return the fee's member and what the fee is for."""
-        return f"{self.member(fee.member_id)} – {fee.title}"
+        return f"{self._names[fee.member_id]} – {fee.title}"
 
     def question(self, finding: EntryFinding) -> str:
         """Return what the coordinator is asked about the entry."""
-        names = ", ".join(map(self.member, finding.members))
+        names = ", ".join(self._names[pk] for pk in finding.members)
         values = {"amount": euros(abs(finding.amount)), "member": names}
         if finding.is_reversal:
             return _("The bank has reversed %(amount)s. Was that a fee?") % values
@@ -119,6 +113,8 @@ class ReviewWords:
         payments = []
         for payment in booking.replaces:
             facts = [euros(payment.received), self.day(payment.day)]
+            if payment.returned:
+                facts.append(_("%(amount)s of it went back") % {"amount": euros(payment.returned)})
             if payment.standing.keys() != dict(booking.shares).keys():
                 facts.append(self._fees(payment.standing))
             payments.append(", ".join(facts))
@@ -151,7 +147,7 @@ class ReviewWords:
             return self.fee(first)
         if all(fee.member_id == first.member_id for fee, _amount in booking.shares):
             titles = ", ".join(f"{fee.title} ({euros(amount)})" for fee, amount in booking.shares)
-            return f"{self.member(first.member_id)} – {titles}"
+            return f"{self._names[first.member_id]} – {titles}"
         return "; ".join(f"{self.fee(fee)} ({euros(amount)})" for fee, amount in booking.shares)
 
     def _fees(self, fees: Iterable[Fee]) -> str:

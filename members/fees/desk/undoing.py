@@ -16,7 +16,7 @@ from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step
 from members.fees import ledger, undoing
-from members.fees.desk.choices import UnpaidFeeField, unpaid_fees
+from members.fees.desk.choices import UnpaidFeeField, fees_to_move_to
 from members.fees.desk.payments import day_field
 from members.models import Fee, Payment, ReplacedPayment, User
 
@@ -65,53 +65,66 @@ class UndoPayment(Step[Payment]):
         return fee_admin.run_step(request, cls(submitted_data(request), record=payment))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Prefill the amount with all that remains of the payment, and list the unpaid fees that it can move to."""
+        """Prefill the amount, list the fees that the payment can move to, and ask about money that it may be."""
         super().__init__(*args, **kwargs)
         self.initial["amount"] = self.record.remaining
-        cast(UnpaidFeeField, self.fields["other_fee"]).queryset = unpaid_fees().exclude(pk=self.record.fee_id)
+        cast(UnpaidFeeField, self.fields["other_fee"]).queryset = fees_to_move_to().exclude(pk=self.record.fee_id)
         self.replaced = {f"replaced_{one.pk}": one for one in undoing.replaced_by(self.record)}
+        # These are the payments that any answer can name, by their values in the form.
+        self.named: dict[str, Payment] = {}
         for name, replaced in self.replaced.items():
             self._ask_about_replaced(name, replaced)
-        self.by_hand = {str(payment.pk): payment for payment in self._payments_by_hand_at_target()}
-        if self.by_hand:
-            self._ask_about_payments_at_target()
+        if doubles := self._doubles_at_target():
+            self.fields["same_money"] = forms.MultipleChoiceField(
+                label=_("Is this money already recorded for that member?"),
+                choices=[*self._same_money_choices(doubles), (self.SEPARATE, _("It is separate money"))],
+                widget=forms.CheckboxSelectMultiple,
+                error_messages=dict.fromkeys(["required", "invalid_choice"], ANSWER_NEEDED),
+            )
 
     def _ask_about_replaced(self, name: str, replaced: ReplacedPayment) -> None:
         """Add the question whether a payment by hand, which the credit has replaced, was separate money."""
+        credits = undoing.possible_doubles(replaced.payment, replaced.payment.fee.member_id)
         label = _("This credit replaced a payment recorded by hand (%(payment)s). Was that separate money?")
         self.fields[name] = forms.ChoiceField(
             label=label % {"payment": _describe(replaced.payment, replaced.amount + replaced.refunded)},
             help_text=_("You need not answer if the money went back to the payer."),
             choices=[
-                (self.SEPARATE, _("Yes, it was separate money: record it again")),
-                (self.SAME, _("No, it was the same money")),
+                (self.SEPARATE, _("It was separate money, such as cash: record it again")),
+                (self.SAME, _("It was the same money as this credit")),
+                *self._same_money_choices([one for one in credits if one.bank_entry_id != replaced.bank_entry_id]),
             ],
             widget=forms.RadioSelect,
             required=False,
         )
 
-    def _payments_by_hand_at_target(self) -> list[Payment]:
-        """Return the payments by hand of the other member to which the submitted form moves a credit."""
-        if not self.record.bank_entry or self.data.get("cause") != self.MOVED:
+    def _same_money_choices(self, payments: list[Payment]) -> list[tuple[str, str]]:
+        """Return an answer that names each of these payments, and note them in `named`."""
+        self.named |= {str(payment.pk): payment for payment in payments}
+        label = _("It is the same money as another payment: %(payment)s")
+        return [(str(payment.pk), label % {"payment": _describe(payment, payment.remaining)}) for payment in payments]
+
+    def _doubles_at_target(self) -> list[Payment]:
+        """Return the payments that may be this money, at the fee or the other member to which the form moves it."""
+        if self.data.get("cause") != self.MOVED:
             return []
         try:
             target = self.fields["other_fee"].clean(self.data.get("other_fee"))
         except forms.ValidationError:
             return []
-        if target is None or target.member_id == self.record.fee.member_id:
+        if target is None:
             return []
-        return undoing.payments_by_hand(target.member_id)
+        doubles = undoing.possible_doubles(self.record, target.member_id)
+        if target.member_id == self.record.fee.member_id:
+            return [payment for payment in doubles if payment.fee == target]
+        return doubles
 
-    def _ask_about_payments_at_target(self) -> None:
-        """Add the question that the statement's review would have asked, had the credit gone to that member."""
-        same = _("Yes, it is the same money as this: %(payment)s")
-        choices = [(pk, same % {"payment": _describe(one, one.remaining)}) for pk, one in self.by_hand.items()]
-        self.fields["same_money"] = forms.ChoiceField(
-            label=_("Has it already been recorded by hand for that member?"),
-            choices=[*choices, (self.SEPARATE, _("No, it is separate money"))],
-            widget=forms.RadioSelect,
-            error_messages=dict.fromkeys(["required", "invalid_choice"], ANSWER_NEEDED),
-        )
+    def clean_same_money(self) -> list[Payment]:
+        """Return the payments that are the moved money. Raise ValidationError if it is called separate too."""
+        chosen = set(self.cleaned_data["same_money"])
+        if self.SEPARATE in chosen and len(chosen) > 1:
+            raise forms.ValidationError(ANSWER_NEEDED)
+        return [payment for value, payment in self.named.items() if value in chosen]
 
     @classmethod
     def obstacle(cls, payment: Payment) -> str:
@@ -141,15 +154,15 @@ class UndoPayment(Step[Payment]):
         elif cleaned.get("cause") and not is_moved and cleaned.get("other_fee"):
             self.add_error("cause", _("You have chosen a fee. Either move the payment to it, or clear that choice."))
         if cleaned.get("cause") == Payment.Cause.RETURNED:
-            self._check_refund()
+            self._check_day_of_refund()
         elif cleaned.get("cause"):
             for name in self.replaced:
                 if cleaned.get(name) == "":
                     self.add_error(name, ANSWER_NEEDED)
         return cleaned
 
-    def _check_refund(self) -> None:
-        """Require a possible day, and refuse to bring back a payment by hand."""
+    def _check_day_of_refund(self) -> None:
+        """Require a day on which the money can have gone back."""
         # The form of version 1.2.0 had no day, and meant today.
         if "day" not in self.data:
             self.cleaned_data["day"] = timezone.localdate()
@@ -157,11 +170,6 @@ class UndoPayment(Step[Payment]):
         if "day" not in self.errors and (day is None or day < self.record.day):
             message = _("Enter the day on which the money went back. It was received on %(when)s.")
             self.add_error("day", message % {"when": short_date(self.record.day)})
-        for name in self.replaced:
-            if self.cleaned_data.get(name) == self.SEPARATE:
-                self.add_error(
-                    name, _("A refund brings nothing back. Choose “No”, and record separate money yourself.")
-                )
 
     def preview(self) -> Preview:
         """Say what undoing does to the fee and to later statements."""
@@ -181,20 +189,29 @@ class UndoPayment(Step[Payment]):
         payment = self.record
         amount = self.cleaned_data["amount"]
         other_fee = self.cleaned_data["other_fee"]
-        separate = [one for name, one in self.replaced.items() if self.cleaned_data[name] == self.SEPARATE]
+        answers = {replaced: self.cleaned_data[name] for name, replaced in self.replaced.items()}
+        separate = sum(replaced.amount for replaced, answer in answers.items() if answer == self.SEPARATE)
         if self.cleaned_data["cause"] == Payment.Cause.RETURNED:
             day = self.cleaned_data["day"]
             ledger.record([ledger.reversal_of(payment, Payment.Cause.RETURNED, day=day, by=by, amount=amount)])
+            about_separate = _("A refund does not restore a payment by hand. Record the separate %(amount)s yourself.")
         else:
-            same_money = self.by_hand.get(self.cleaned_data.get("same_money", ""))
-            undoing.undo_mistake(payment, amount, by=by, separate=separate, move_to=other_fee, same_money=same_money)
+            undoing.undo_mistake(
+                payment,
+                amount,
+                by=by,
+                not_replaced={one: self.named.get(answer) for one, answer in answers.items() if answer != self.SAME},
+                move_to=other_fee,
+                same_money=self.cleaned_data.get("same_money", ()),
+            )
+            about_separate = _("Recorded by hand again: %(amount)s.")
 
         message = _("A payment of %(amount)s is undone.")
         if other_fee:
             message = _("A payment of %(amount)s is moved: %(fee)s.")
         sentences = [message % {"amount": euros(amount), "fee": other_fee}]
-        if restored := sum(replaced.amount for replaced in separate):
-            sentences.append(_("Recorded by hand again: %(amount)s.") % {"amount": euros(restored)})
+        if separate:
+            sentences.append(about_separate % {"amount": euros(separate)})
         return " ".join(sentences)
 
     def back_url(self) -> str:
@@ -210,5 +227,5 @@ class UndoPayment(Step[Payment]):
 
 
 def _describe(payment: Payment, amount: Decimal) -> str:
-    """Return this amount of a payment by hand with its day, its member and its fee."""
+    """Return this amount of a payment with its day, its member and its fee."""
     return f"{euros(amount)}, {short_date(payment.day)}, {payment.fee}"

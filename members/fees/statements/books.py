@@ -20,7 +20,7 @@ from members.models import (
 )
 
 _FEE_COLUMNS = ("member", "year", "kind", "amount", "paid", "invoice_number")
-_MEMBER_COLUMNS = ("name", "legal_name", "company_code")
+_MEMBER_COLUMNS = ("name", "legal_name", "company_code", "number")
 
 
 class Books:
@@ -45,7 +45,7 @@ class Books:
             if fee_pk in self.fees
         }
         self.unanswered = list(UnansweredEntry.objects.all())
-        self.dismissed = dict(DismissedEntry.objects.values_list("key", "duplicate_of"))
+        self.dismissed = {entry.key: entry for entry in DismissedEntry.objects.all()}
 
         # These three are by the key of a stored entry.
         self.assigned: dict[str, Decimal] = defaultdict(lambda: ZERO)
@@ -89,7 +89,7 @@ class Books:
             receipt.returned -= payment.amount
             receipt.returned_on = max(receipt.returned_on, payment.day)
             if entry:
-                receipt.is_reversed_by_bank = True
+                receipt.is_reversed_by_bank |= -entry.amount >= receipt.amount
             else:
                 self.refunds[fee.member_id].append(Lookalike(str(payment.pk), payment.day, payment.amount, [fee]))
 

@@ -67,6 +67,7 @@ class CamtSection(TypedDict):
     account: str
     name: str
     is_notification: bool
+    currency: str
     page: str
     has_next_page: bool
     created: str
@@ -116,6 +117,7 @@ def extract(content: bytes, ibans: Collection[str]) -> CamtFile:
                     account=account,
                     name=_text(section, "Id"),
                     is_notification=section.tag == "Ntfctn",
+                    currency=_text(section, "Acct/Ccy")[:3].upper(),
                     page=(_text(section, "StmtPgntn/PgNb", "RptPgntn/PgNb") or header["MsgPgntn/PgNb"])[:5],
                     has_next_page=is_last_page.lower() in ("false", "0"),
                     created=(_text(section, "CreDtTm") or header["CreDtTm"])[:40],
@@ -234,20 +236,25 @@ def _returns_in_batch(entry: Element, returned: list[Element], number: int, acco
     """Return an entry for each returned transfer in a batch of debits. The batch's other parts may be wages."""
     reference = _text(entry, "AcctSvcrRef")[:140]
     booked = _booked(entry)[:50]
-    parts = [_part(details, account, is_reversal=True) for details in returned]
-    return [
-        CamtEntry(
-            number=number,
-            reference=reference,
-            booked=booked,
-            amount=part["amount"],
-            is_reversal=True,
-            is_batch=False,
-            remark="",
-            parts=[part],
+    total = _text(entry, "Amt")[:50]
+    returns = []
+    for details in returned:
+        part = _part(details, account, is_reversal=True)
+        amount = part["amount"] or _text(details, "AmtDtls/InstdAmt/Amt[@Ccy='EUR']")
+        returns.append(
+            CamtEntry(
+                number=number,
+                reference=reference,
+                booked=booked,
+                # A return without an amount is shown as the batch's sum, about which the review always asks.
+                amount=amount or total,
+                is_reversal=True,
+                is_batch=not amount,
+                remark="",
+                parts=[part],
+            )
         )
-        for part in parts
-    ]
+    return returns
 
 
 def _part(details: Element, account: str, is_reversal: bool) -> CamtPart:

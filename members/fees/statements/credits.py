@@ -7,7 +7,7 @@ from itertools import combinations
 
 from cluster_portal.base.money import ZERO
 from members.fees.statements.books import Books
-from members.fees.statements.findings import MONTH, Booking, EntryFinding, Receipt
+from members.fees.statements.findings import WEEK, Booking, EntryFinding, Receipt
 from members.models import Fee
 
 YEAR = timedelta(days=366)
@@ -33,12 +33,12 @@ def offer_bookings(findings: Sequence[EntryFinding], books: Books) -> None:
 
 
 def unconfirmed_payments(credit: EntryFinding, member_pks: Iterable[int], books: Books) -> list[Receipt]:
-    """Return the members' payments by hand that no statement has confirmed, unless they were refunded long before."""
+    """Return the members' payments by hand that no statement has confirmed, unless they were refunded well before."""
     return [
         payment
         for member_pk in member_pks
         for payment in books.by_hand.get(member_pk, ())
-        if payment.remaining or (payment.returned and credit.entry.day - payment.returned_on <= MONTH)
+        if payment.remaining or (payment.returned and credit.entry.day - payment.returned_on <= WEEK)
     ]
 
 
@@ -121,7 +121,9 @@ def _fees_when_replacing(credit: EntryFinding, payments: HandPayments, left: dic
         return [credit.assigned]
     theirs = list(dict.fromkeys(fee for payment in payments for fee in payment.standing))
     members = {fee.member_id for fee in theirs}
+    # A named fee that other money has paid is probably a wrong number.
     named = [fee for fee in credit.clues.fees if left[fee] or fee in theirs]
+    # Another member that the purpose names can only get what exceeds the payments.
     if credit.assigned or credit.amount <= sum(payment.received for payment in payments):
         named = [fee for fee in named if fee.member_id in members]
     if members <= {fee.member_id for fee in named}:

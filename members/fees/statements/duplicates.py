@@ -33,7 +33,7 @@ def unrecorded(entries: Sequence[StatementEntry], books: Books) -> list[EntryFin
                 key = next_key(key)
             used_keys.add(key)
             finding = EntryFinding(replace(entry, key=key), position, entry.amount)
-            _flag(finding, books.entries[entry.key], books)
+            _flag(finding, [entry.key], books)
             findings.append(finding)
     return findings
 
@@ -89,6 +89,7 @@ def flag_possible_duplicates(findings: Sequence[EntryFinding], absent: Sequence[
                 by_look[look].append(stored)
     by_key = {stored.key: stored for of_day in by_day.values() for stored in of_day}
 
+    proposed: set[str] = set()
     for finding in findings:
         entry = finding.entry
         alike = []
@@ -100,13 +101,16 @@ def flag_possible_duplicates(findings: Sequence[EntryFinding], absent: Sequence[
             alike += sorted(near, key=lambda stored: abs(stored.day - entry.day))
         alike += [stored for stored in by_day.get(entry.day, ()) if _may_share_a_batch(finding, stored, books)]
         if alike and not finding.lookalike:
-            _flag(finding, alike[0], books)
+            # Two equal entries are shown with different originals, if there are two.
+            keys = sorted(dict.fromkeys(stored.key for stored in alike), key=lambda key: key in proposed)
+            proposed.add(keys[0])
+            _flag(finding, keys, books)
 
 
-def _flag(finding: EntryFinding, stored: BankEntry, books: Books) -> None:
-    """Note that the finding may repeat this stored entry."""
+def _flag(finding: EntryFinding, keys: Sequence[str], books: Books) -> None:
+    """Note that the finding may repeat one of the stored entries with these keys."""
     finding.doubt = Doubt.LOOKS_RECORDED
-    finding.lookalike = books.lookalike(stored.key)
+    finding.lookalikes = list(filter(None, map(books.lookalike, keys)))
 
 
 def _looks(entry: BankEntry | StatementEntry, member_pks: Sequence[int]) -> list[Hashable]:

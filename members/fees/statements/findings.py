@@ -46,6 +46,7 @@ class Doubt(Enum):
     UNKNOWN_PAYER = auto()
     SHARED_ACCOUNT = auto()
     MORE_THAN_OPEN = auto()
+    LEFT_OUT_BEFORE = auto()
 
 
 class Dismissal(StrEnum):
@@ -90,7 +91,15 @@ class Receipt:
     recorded_on: date = date.min
     returned: Decimal = ZERO
     returned_on: date = date.min
+    # The bank has taken all of it back.
     is_reversed_by_bank: bool = False
+
+    @property
+    def amount(self) -> Decimal:
+        """Return the credit's whole amount, or what a payment by hand has received."""
+        if self.entry:
+            return self.entry.amount
+        return self.received
 
     @property
     def remaining(self) -> Decimal:
@@ -155,7 +164,8 @@ class EntryFinding:
     # The coordinator has chosen this fee from the list of all fees.
     assigned: Fee | None = None
     doubt: Doubt | None = None
-    lookalike: Lookalike | None = None
+    # The likeliest comes first.
+    lookalikes: Sequence[Lookalike] = ()
     # The coordinator gave this answer when an earlier statement showed the entry.
     dismissal: Dismissal | None = None
     # The bank reverses this credit in the same file. The two are recorded together or not at all.
@@ -167,6 +177,16 @@ class EntryFinding:
     def is_reversal(self) -> bool:
         """Return whether the entry is the bank's reversal of a credit."""
         return self.amount < 0
+
+    @property
+    def entries(self) -> list[StatementEntry]:
+        """Return the entry, and the reversal that has joined it if there is one."""
+        return [entry for entry in (self.entry, self.reversal) if entry]
+
+    @property
+    def lookalike(self) -> Lookalike | None:
+        """Return the money in the books that the entry most likely repeats, if it may repeat any."""
+        return self.lookalikes[0] if self.lookalikes else None
 
     @property
     def is_sure(self) -> bool:

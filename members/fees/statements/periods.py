@@ -20,6 +20,8 @@ DAY = timedelta(days=1)
 END_OF_DAY = time(23, 59)
 # One statement may end at 08:59:59 and the next start at 09:00:00.
 SECOND = timedelta(seconds=1)
+# An account in several currencies states none, or the code for no currency.
+EUROS = ("EUR", "", "XXX")
 # The reader accepts no earlier day.
 EARLIEST_DAY = date(2000, 1, 1)
 
@@ -34,7 +36,7 @@ class AccountPeriod(NamedTuple):
 
 def periods_of(sections: Sequence[CamtSection]) -> list[AccountPeriod]:
     """Return the times for which a file lists every entry. A notification (camt.054) promises that for no time."""
-    statements = [section for section in sections if not section["is_notification"]]
+    statements = [section for section in sections if not section["is_notification"] and section["currency"] in EUROS]
     pages = {page_number(section) for section in statements}
     has_last_page = any(not section["has_next_page"] for section in statements)
     has_all_pages = has_last_page and len(pages) >= max(pages)
@@ -61,13 +63,11 @@ def _period_of(section: CamtSection, has_all_pages: bool) -> AccountPeriod | Non
         start = start or _midnight(min(days))
         end = end or _midnight(max(days) + DAY)
     if not has_all_pages:
-        # Each page states the whole period. A day that two pages share counts with the later one.
+        # Each page states the whole period, and may share its first and last days with other pages.
         if not days:
             return None
-        if page_number(section) > 1:
-            start = _midnight(min(days))
-        if section["has_next_page"]:
-            end = _midnight(max(days))
+        start = _midnight(min(days) + DAY)
+        end = _midnight(max(days))
     if start is None or end is None:
         return None
 

@@ -2,17 +2,18 @@
 
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence, Set
+from itertools import product
 
-from cluster_portal.base.money import ZERO
 from members.fees.statements.books import Books
 from members.fees.statements.findings import Dismissal, Doubt, EntryFinding
 from members.fees.statements.keys import next_key
-from members.models import DismissedEntry, Fee, Payment, UnansweredEntry
+from members.models import DismissedEntry, Fee, UnansweredEntry
 
 
 def recall_dismissals(findings: Sequence[EntryFinding], keys: Set[str], books: Books) -> None:
     """Give each finding the dismissal that is stored for it, if that still holds. `keys` are all those of the file."""
-    if not books.dismissed:
+    answered = {key: row for key, row in books.dismissed.items() if row.is_answered}
+    if not answered:
         return
     # Equal payments without a reference get their keys by their order, which another file may change. While one of
     # them is undecided, the dismissal of another could hide it.
@@ -20,54 +21,59 @@ def recall_dismissals(findings: Sequence[EntryFinding], keys: Set[str], books: B
     undecided = {
         (finding.entry.day, finding.entry.amount, finding.entry.payer_iban)
         for finding in findings
-        if finding.entry.key not in books.dismissed
+        if finding.entry.key not in answered
     }
     for finding in findings:
         entry = finding.entry
-        if entry.key not in books.dismissed or entry.is_ambiguous:
+        if entry.key not in answered or entry.is_ambiguous:
             continue
         if entry.key in ordered and (entry.day, entry.amount, entry.payer_iban) in undecided:
             continue
-        duplicate_of = books.dismissed[entry.key]
+        duplicate_of = answered[entry.key].duplicate_of
         if not duplicate_of:
             finding.dismissal = Dismissal.NOT_A_FEE
         # A file that shows both proves that they are two. The original may also have been undone since.
         elif duplicate_of not in keys and (original := books.lookalike(duplicate_of)):
             finding.dismissal = Dismissal.DUPLICATE
             finding.doubt = Doubt.LOOKS_RECORDED
-            finding.lookalike = original
+            finding.lookalikes = [original]
 
 
 def store_questions(
     findings: Sequence[EntryFinding], recorded: Set[EntryFinding], dismissed: Mapping[EntryFinding, Dismissal]
 ) -> None:
     """Store what has become of each finding of a review. The caller must hold the ledger's lock."""
-    keys = {key for finding in findings for key in _keys_of(finding)}
+    keys = {entry.key for finding in findings for entry in finding.entries}
     DismissedEntry.objects.filter(key__in=keys).delete()
     DismissedEntry.objects.bulk_create(
-        DismissedEntry(key=key, duplicate_of=_duplicate_of(finding, dismissal))
+        DismissedEntry(
+            key=entry.key, day=entry.day, amount=entry.amount, duplicate_of=_duplicate_of(finding, dismissal)
+        )
         for finding, dismissal in dismissed.items()
-        for key in _keys_of(finding)
+        for entry in finding.entries
         # In a statement of the whole day, this key may be that of another payment.
         if not (finding.entry.is_ambiguous and finding.lookalike)
     )
 
-    unanswered = {
-        (finding.entry.key, member_pk): finding
-        for finding in findings
-        if finding not in recorded and finding not in dismissed
-        for member_pk in finding.members
-    }
-    # A question that is left open again keeps its row, because payments count from the first time that it was asked.
-    outdated = []
-    for row in UnansweredEntry.objects.filter(key__in=keys):
-        if not unanswered.pop((row.key, row.member_id), None):
-            outdated.append(row.pk)
-    UnansweredEntry.objects.filter(pk__in=outdated).delete()
-    UnansweredEntry.objects.bulk_create(
-        UnansweredEntry(key=key, member_id=member_pk, day=finding.entry.day, amount=finding.amount)
-        for (key, member_pk), finding in unanswered.items()
-    )
+    unanswered = {}
+    recorded_with = defaultdict(list)
+    for finding in findings:
+        if finding in recorded:
+            recorded_with[finding.amount].append(finding.entry)
+        elif finding not in dismissed:
+            for entry, member_pk in product(finding.entries, finding.members):
+                amount = finding.amount if entry is finding.entry else entry.amount
+                row = UnansweredEntry(key=entry.key, member_id=member_pk, day=entry.day, amount=amount)
+                unanswered[entry.key, member_pk] = row
+    closed = []
+    for row in UnansweredEntry.objects.all():
+        # A question that is left open again keeps its row, because payments count from when it was first asked.
+        if unanswered.pop((row.key, row.member_id), None):
+            continue
+        if row.key in keys or any(entry.is_booked_as(row.key, row.day) for entry in recorded_with[row.amount]):
+            closed.append(row.pk)
+    UnansweredEntry.objects.filter(pk__in=closed).delete()
+    UnansweredEntry.objects.bulk_create(unanswered.values())
 
 
 def _duplicate_of(finding: EntryFinding, dismissal: Dismissal) -> str:
@@ -77,17 +83,12 @@ def _duplicate_of(finding: EntryFinding, dismissal: Dismissal) -> str:
     return ""
 
 
-def _keys_of(finding: EntryFinding) -> list[str]:
-    """Return the key of the finding's entry, and that of the reversal which has joined it."""
-    return [entry.key for entry in (finding.entry, finding.reversal) if entry]
-
-
 def credits_in_question(member_pks: Collection[int]) -> dict[int, list[UnansweredEntry]]:
     """Return the unanswered credits of those of these members that have not paid since, by their primary keys."""
-    credits = list(UnansweredEntry.objects.filter(member__in=member_pks, amount__gt=0))
+    credits = list(UnansweredEntry.objects.listed().filter(member__in=member_pks, amount__gt=0))
     fees_of = defaultdict(list)
     fees = Fee.objects.filter(member__in={credit.member_id for credit in credits})
-    for fee in fees.prefetch_related("notices", "payments__reversals"):
+    for fee in fees.prefetch_related("notices", "payments"):
         fees_of[fee.member_id].append(fee)
     in_question = defaultdict(list)
     for credit in credits:
@@ -101,15 +102,11 @@ def _has_paid_since(credit: UnansweredEntry, fees: Sequence[Fee]) -> bool:
 
     Another instalment from the bank is not enough, because the credit in question may be the rest.
     """
-    payments: list[Payment] = [
-        payment
-        for fee in fees
-        for payment in fee.payments.all()
-        if payment.recorded_at > credit.asked_at and payment.remaining > 0
-    ]
-    if not payments:
+    # Reversals count too, so that a payment which was only moved or replaced is no new money.
+    rows = [row for fee in fees for row in fee.payments.all() if row.recorded_at > credit.asked_at]
+    if sum(row.amount for row in rows) <= 0:
         return False
-    if sum((payment.remaining for payment in payments if not payment.bank_entry_id), ZERO) >= credit.amount:
+    if sum(row.amount for row in rows if row.reverses_id or not row.bank_entry_id) >= credit.amount:
         return True
-    paid_at = min(payment.recorded_at for payment in payments)
+    paid_at = min(row.recorded_at for row in rows)
     return not any(fee.left and notice.issued_at <= paid_at for fee in fees for notice in fee.notices.all())

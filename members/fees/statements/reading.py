@@ -72,11 +72,15 @@ class StatementEntry:
     # The key is made of these three too, which `keys.first_key` explains.
     account: str = ""
     reference: str = ""
-    position: int = 0
+    batch_position: int = 0
 
     def key_on(self, day: date) -> str:
         """Return the key that this payment has in a statement that books it on another day."""
-        return first_key(self.account, self.reference, day, self.amount, self.payer_iban, self.position)
+        return first_key(self.account, self.reference, day, self.amount, self.payer_iban, self.batch_position)
+
+    def is_booked_as(self, key: str, day: date) -> bool:
+        """Return whether an entry with this key and day is this payment, which another file may book some days off."""
+        return key == self.key or (bool(self.reference) and abs((day - self.day).days) <= 7 and key == self.key_on(day))
 
 
 @dataclass(frozen=True)
@@ -169,7 +173,7 @@ def _entries_of(section: camt.CamtSection, equal_payments: EqualPayments, today:
                 debtor_code=line_of(transfer.debtor_code, CODE_LENGTH),
                 account=section["account"],
                 reference=transfer.reference,
-                position=transfer.position,
+                batch_position=transfer.position,
             )
 
 

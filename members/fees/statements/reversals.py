@@ -43,6 +43,8 @@ def pair_reversals(findings: Sequence[EntryFinding], recogniser: Recogniser) -> 
     # These members have a credit of this amount whose payer is unknown, because it is unanswered or was undone.
     unknown = {(row.member_id, row.amount) for row in books.unanswered if row.key not in in_file}
     unknown |= {(pk, entry.amount) for credit, entry in credits if not credit.received for pk in credit.members}
+    # A dismissed credit could be anybody's.
+    dismissed = {row.amount for row in books.dismissed.values() if not row.duplicate_of and row.key not in in_file}
     earlier: ClueIndex[Receipt] = ClueIndex()
     joined = set()
     for reversal in reversals:
@@ -53,12 +55,12 @@ def pair_reversals(findings: Sequence[EntryFinding], recogniser: Recogniser) -> 
         # A credit may have been recorded for another member than it points to.
         members = [*reversal.clues.members, *(pk for credit in candidates for pk in _members_of(credit, in_file))]
         reversal.clues = replace(reversal.clues, members=list(dict.fromkeys(members)))
-        if not reversal.doubt and (refund := _refund_by_hand(reversal, books)):
+        if not reversal.dismissal and (refunds := _refunds_by_hand(reversal, books)):
             reversal.doubt = Doubt.LOOKS_RECORDED
-            reversal.lookalike = refund
+            reversal.lookalikes = [*reversal.lookalikes, *refunds]
         if reversal.doubt or reversal.assigned or any((pk, -reversal.amount) in unknown for pk in members):
             continue
-        if not _is_sure(reversal, candidates, in_file, recogniser):
+        if -reversal.amount in dismissed or not _is_sure(reversal, candidates, in_file, recogniser):
             continue
         credit = candidates[0]
         earlier.remove(credit)
@@ -93,9 +95,7 @@ def offer_reversals(findings: Sequence[EntryFinding], books: Books) -> None:
             if (receipt.day <= reversal.entry.day or not receipt.entry) and receipt.reversible
         ]
         possible.sort(key=lambda one: (one.reversible != -reversal.amount, abs(one.day - reversal.entry.day)))
-        large_enough = [
-            one for one in possible if (one.entry.amount if one.entry else one.received) >= -reversal.amount
-        ]
+        large_enough = [one for one in possible if one.amount >= -reversal.amount]
         reversal.bookings = [_book_reversal(reversal, receipt) for receipt in (large_enough or possible)[:COMPARED]]
 
 
@@ -120,13 +120,15 @@ def _members_of(credit: Receipt, in_file: dict[str, EntryFinding]) -> list[int]:
     return sorted({fee.member_id for fee, amount in credit.standing.items() if amount or credit.returned})
 
 
-def _refund_by_hand(reversal: EntryFinding, books: Books) -> Lookalike | None:
-    """Return a refund that was recorded by hand and may be this reversal. Its day may be that of its typing."""
-    for member_pk in reversal.members:
-        for refund in books.refunds.get(member_pk, ()):
-            if refund.amount >= reversal.amount and reversal.entry.day - refund.day <= MONTH:
-                return refund
-    return None
+def _refunds_by_hand(reversal: EntryFinding, books: Books) -> list[Lookalike]:
+    """Return the refunds by hand that may be this reversal or a part of it. Their days may be those of their typing."""
+    refunds = [
+        refund
+        for member_pk in reversal.members
+        for refund in books.refunds.get(member_pk, ())
+        if refund.amount >= reversal.amount and reversal.entry.day - refund.day <= MONTH
+    ]
+    return sorted(refunds, key=lambda refund: (refund.amount, abs(refund.day - reversal.entry.day)))
 
 
 def _clues(entry: BankEntry | StatementEntry, recogniser: Recogniser) -> list[Hashable]:
@@ -151,6 +153,7 @@ def _is_sure(
     if not reversal.members:
         # The credit and its reversal point to no member, so the pair is only listed.
         return any(squeezed(entry.purpose) == squeezed(reversal.entry.purpose) for entry in new)
+    # Other words, such as „Pavedimas“, may also be those of a credit that was no fee and was never stored.
     if reversal.clues.ground is not Ground.NOTICE:
         return False
     for credit in candidates:

@@ -17,12 +17,19 @@ DaysByAmount = dict[tuple[int, Decimal], dict[str, date]]
 def tick_sure_credits(findings: Sequence[EntryFinding], books: Books) -> None:
     """Preselect each credit that meets the rule, and give every other credit of a member its `doubt`."""
     days = _days_by_amount(findings, books)
+    left_out: dict[Decimal, dict[str, date]] = defaultdict(dict)
+    for rows in (books.unanswered, books.dismissed.values()):
+        for row in rows:
+            left_out[row.amount][row.key] = row.day
     left = {fee: fee.left for fee in books.fees.values()}
     credits = [finding for finding in findings if finding.members and not finding.is_reversal and not finding.doubt]
     # A payment for several fees comes last, so that it is split by what the other credits leave to pay.
     for credit in sorted(credits, key=lambda credit: len(credit.clues.fees)):
         credit.doubt = _first_doubt(credit, books, days, left)
         if credit.doubt or credit.assigned or credit.dismissal:
+            continue
+        if any(credit.entry.is_booked_as(key, day) for key, day in left_out[credit.amount].items()):
+            credit.doubt = Doubt.LEFT_OUT_BEFORE
             continue
         credit.preselected = book_credit(credit, credit.clues.fees, left)
         credit.bookings = [credit.preselected]
@@ -67,7 +74,7 @@ def _days_by_amount(findings: Sequence[EntryFinding], books: Books) -> DaysByAmo
     for key, credit in books.credits.items():
         for member_pk in credit.members:
             days[member_pk, books.entries[key].amount][key] = credit.day
-    in_file = {finding.entry.key for finding in findings}
+    in_file = {entry.key for finding in findings for entry in finding.entries}
     for unanswered in books.unanswered:
         if unanswered.key not in in_file:
             days[unanswered.member_id, unanswered.amount][unanswered.key] = unanswered.day

@@ -132,7 +132,7 @@ def test_money_for_training_does_not_replace_a_payment_by_hand(desk, alfa):
     assert held(alfa) == [600]
 
 
-@pytest.mark.parametrize(("answer", "total"), [("Yes, it was separate", 1200), ("No, it was the same", 600)])
+@pytest.mark.parametrize(("answer", "total"), [("It was separate", 1200), ("It was the same", 600)])
 def test_moving_a_credit_asks_about_the_cash_that_it_replaced(desk, alfa, answer, total):
     typed(alfa, DAY, DAY)
     save(desk, upload(desk, OF_ALFA), SAME)
@@ -151,9 +151,9 @@ def test_a_wrong_answer_that_is_undone_leaves_no_trace_in_the_books(desk, alfa, 
     save(desk, upload(desk, OF_ALFA), SAME)
     assert held(alfa) == [600 - refund]
     if is_moved:
-        undo(desk, "Yes", cause="moved", other_fee=beta.pk)
+        undo(desk, "It was separate", cause="moved", other_fee=beta.pk)
     else:
-        undo(desk, "Yes", cause="mistake")
+        undo(desk, "It was separate", cause="mistake")
         desk.post(URL, form_of(upload(desk, OF_ALFA)) | {"fee-0": beta.pk})
     assert held(alfa, beta) == [600 - refund, 600]
     assert alfa.payments.filter(bank_entry=None, reverses=None).latest("pk").day == cash.day
@@ -166,19 +166,39 @@ def test_a_wrong_answer_that_is_undone_leaves_no_trace_in_the_books(desk, alfa, 
 def test_a_refund_brings_no_payment_by_hand_back(desk, alfa):
     typed(alfa, DAY, DAY)
     save(desk, upload(desk, OF_ALFA), SAME)
-    assert "A refund brings nothing back" in undo(desk, "Yes", cause="returned").text
-    undo(desk, cause="returned")
+    assert "Record the separate €600 yourself" in desk.get(undo(desk, "It was separate", cause="returned").url).text
     assert held(alfa) == [0]
 
 
-@pytest.mark.parametrize(("answer", "total"), [("Yes, it is the same", 300), ("No, it is separate", 600)])
-def test_a_credit_that_moves_to_a_member_with_a_payment_by_hand_is_asked_about(desk, alfa, beta, answer, total):
-    payment(beta, "300")
+@pytest.mark.parametrize("is_same", [True, False])
+def test_a_credit_that_moves_to_a_fee_that_was_paid_by_hand_is_asked_about(desk, alfa, beta, is_same):
+    parts = [payment(beta, amount).pk for amount in ("200", "400")]
+    save(desk, upload(desk, OF_ALFA))
+    for unclear in ([], [*parts, "separate"]):
+        assert "Choose whether" in undo(desk, cause="moved", other_fee=beta.pk, same_money=unclear).text
+    undo(desk, cause="moved", other_fee=beta.pk, same_money=parts if is_same else "separate")
+    assert held(alfa, beta) == [0, 600 if is_same else 1200]
+
+
+def test_a_payment_by_hand_that_moves_to_a_member_with_a_credit_is_asked_about(desk, alfa, beta):
+    move = {"paid": payment(beta, "300", day=DAY), "cause": "moved", "other_fee": alfa.pk}
     save(desk, upload(desk, replace(OF_ALFA, amount=Decimal(300))))
-    page = undo(desk, cause="moved", other_fee=beta.pk)
-    assert held(alfa, beta) == [300, 300]
-    undo(desk, cause="moved", other_fee=beta.pk, **choice(page, answer))
-    assert held(alfa, beta) == [0, total]
+    undo(desk, **move, **choice(undo(desk, **move), "It is the same money"))
+    assert held(alfa, beta) == [300, 0]
+
+
+@pytest.mark.parametrize("refund", [0, 100])
+def test_a_payment_by_hand_that_the_wrong_credit_replaced_can_pass_to_the_right_one(desk, alfa, refund):
+    by_hand = typed(alfa, DAY, DAY)
+    if refund:
+        undo(desk, paid=by_hand, cause="returned", amount=refund)
+    save(desk, upload(desk, replace(OF_ALFA, purpose="Už mokymus")), SAME)
+    training = Payment.objects.get(bank_entry__isnull=False)
+    real = replace(OF_ALFA, day=DAY + timedelta(60))
+    save(desk, upload(desk, real), "A new payment")
+    undo(desk, "as another payment", paid=training, cause="mistake")
+    assert held(alfa) == [600 - refund]
+    assert offered(upload(desk, real)) == []
 
 
 def test_the_upgrade_finds_the_credit_that_replaced_each_payment(desk, alfa):
@@ -268,6 +288,7 @@ def test_a_question_is_listed_until_it_is_dismissed_and_that_can_be_taken_back(d
     assert [desk.post(url, data).url for _press in range(2)] == [URL, URL]
     assert ticked(reminders(desk)) == ["Alfa", "Beta"]
 
+    save(desk, upload(desk, mistyped), "Not a fee")
     page = upload(desk, mistyped)
     assert offered(page) == []
     save(desk, desk.post(URL, form_of(page) | {"open": "0"}), "A new payment: Alfa")
@@ -307,3 +328,62 @@ def test_undoing_a_whole_credit_as_a_mistake_erases_its_payer(desk, alfa):
     assert BankEntry.objects.get().payer_name == "UAB Alfa"
     undo(desk, cause="mistake")
     assert BankEntry.objects.values_list("payer_name", "payer_iban", "purpose").get() == ("", "", "")
+
+
+def returned(amount, days):
+    return replace(OF_ALFA, amount=Decimal(-amount), day=DAY + timedelta(days), reference="back", is_reversal=True)
+
+
+def test_the_return_of_a_dismissed_credit_is_not_ticked_against_the_fee(desk, alfa):
+    save(desk, upload(desk, OF_ALFA, replace(OF_ALFA, day=DAY + timedelta(10), reference="2")), "Not a fee")
+    save(desk, upload(desk, returned(600, 12)))
+    assert held(alfa) == [600]
+
+
+@pytest.mark.parametrize("answer", ["Not a fee", "Decide later"])
+@pytest.mark.parametrize("days", [0, 1])
+def test_a_match_that_was_left_out_is_not_ticked_again_on_any_day(desk, alfa, answer, days):
+    save(desk, desk.post(URL, form_of(upload(desk, OF_ALFA)) | {"open": "0"}), answer)
+    assert ticked(upload(desk, replace(OF_ALFA, day=DAY + timedelta(days)))) == []
+
+
+def test_the_reversal_of_a_credit_that_was_unticked_is_not_forgotten(desk, alfa):
+    desk.post(URL, form_of(upload(desk, OF_ALFA, returned(600, 2))) | {"answer-0": ""})
+    assert "has since taken an equal amount back" in upload(desk, OF_ALFA).text
+
+
+def test_a_question_closes_when_its_transfer_is_recorded_with_another_day(desk, alfa):
+    half = replace(UNNUMBERED, amount=Decimal(300))
+    save(desk, upload(desk, half))
+    save(desk, upload(desk, replace(half, day=DAY + timedelta(1))), "A new payment")
+    assert ticked(reminders(desk)) == ["Alfa"]
+
+
+def test_moving_an_old_payment_frees_no_reminder(desk, alfa):
+    cash = typed(alfa, DAY, DAY)
+    later = overdue(alfa.member, 2025)
+    save(desk, upload(desk, UNNUMBERED))
+    assert undo(desk, paid=cash, cause="moved", other_fee=later.pk).status_code == 302
+    assert ticked(reminders(desk)) == []
+
+
+def test_two_entries_cannot_both_repeat_one_credit(desk, alfa):
+    save(desk, upload(desk, OF_ALFA))
+    page = upload(desk, replace(OF_ALFA, reference="2"), replace(OF_ALFA, reference="3"))
+    assert "more such entries" in desk.post(URL, form_of(page, "Each is already recorded")).text
+
+
+def test_the_undone_rest_of_a_partly_returned_credit_can_be_recorded_again(desk, alfa):
+    save(desk, upload(desk, OF_ALFA, returned(100, 2)), "Deduct it")
+    undo(desk, cause="mistake")
+    save(desk, upload(desk, OF_ALFA), "A new payment")
+    assert held(alfa) == [500]
+
+
+def test_members_of_one_name_are_told_apart(desk, alfa):
+    namesake = overdue(factories.member("Alfa", slug="kita-alfa", company_code=""))
+    page = upload(desk, OF_ALFA)
+    label = f"Alfa ({namesake.member.number})"
+    assert label in offered(page)[1]
+    save(desk, page, "Alfa (110053842)")
+    assert label in undo(desk).text

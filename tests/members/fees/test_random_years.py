@@ -123,7 +123,8 @@ class Coordinator:
         transfer = self.random.choice(recorded)
         if payment := self.history.payment_of(transfer):
             last = Payment.objects.latest("pk")
-            undoing.undo_mistake(payment, payment.remaining, by=self.history.by, separate=undoing.replaced_by(payment))
+            separate = dict.fromkeys(undoing.replaced_by(payment))
+            undoing.undo_mistake(payment, payment.remaining, by=self.history.by, not_replaced=separate)
             transfer.by_hand = list(Payment.objects.filter(pk__gt=last.pk, reverses=None).order_by("pk"))
             transfer.key = ""
 

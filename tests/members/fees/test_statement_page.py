@@ -153,8 +153,9 @@ def test_two_credits_cannot_both_be_the_whole_of_one_payment_by_hand(desk, fees)
     assert owed(fees) == [-600, 300, 450]
 
 
-def test_not_a_fee_together_with_a_fee_saves_nothing(desk, fees):
-    page = desk.post(URL, form_of(upload(desk, SUGGESTION), "Not a fee") | {"fee-0": fees[2].pk})
+@pytest.mark.parametrize("answer", ["Not a fee", "Decide later"])
+def test_leaving_a_credit_out_and_choosing_its_fee_saves_nothing(desk, fees, answer):
+    page = desk.post(URL, form_of(upload(desk, SUGGESTION), answer) | {"fee-0": fees[2].pk})
     assert "You have also chosen a fee" in page.text
     assert not Payment.objects.exists()
 

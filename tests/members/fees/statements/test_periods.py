@@ -14,7 +14,11 @@ MARCH = {"start": "2025-03-01T00:00:01", "end": "2025-03-31T23:59:59"}
 
 
 def page(number, is_last):
-    return section(entry(), **MARCH, more=tags("StmtPgntn", tags("PgNb", number) + tags("LastPgInd", is_last)))
+    return section(
+        entry() + entry(day="2025-03-09"),
+        **MARCH,
+        more=tags("StmtPgntn", tags("PgNb", number) + tags("LastPgInd", is_last)),
+    )
 
 
 @pytest.mark.parametrize(
@@ -27,10 +31,11 @@ def page(number, is_last):
         ([section(entry(), start="2025-03-01", end="2025-03-04T00:00:00")], ["03-01 00 03-05 00"]),
         ([section("", **MARCH, more=tags("CreDtTm", "2025-03-20T10:00:00"))], ["03-01 00 03-20 10"]),
         ([section(entry()), section(entry(day="2025-03-09"))], ["03-04 00 03-05 00", "03-09 00 03-10 00"]),
-        ([page("1", "false")], ["03-01 00 03-04 00"]),
-        ([page("2", "true")], ["03-04 00 04-01 00"]),
+        ([page("1", "false")], ["03-05 00 03-09 00"]),
+        ([page("2", "true")], ["03-05 00 03-09 00"]),
         ([page("1", "false"), page("2", "true")], ["03-01 00 04-01 00"]),
         ([section("")], []),
+        ([section("", **MARCH).replace("</Acct>", "<Ccy>USD</Ccy></Acct>")], []),
     ],
 )
 def test_a_file_covers_only_the_time_that_it_can_know_of(sections, expected):

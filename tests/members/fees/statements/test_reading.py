@@ -73,9 +73,11 @@ def test_a_returned_transfer_is_read_by_either_mark_and_without_the_wages_of_its
         entry("2", way="DBIT", more=tags("BkTxCd/Domn/Fmly/SubFmlyCd", "RRTN")),
         entry("3", returned, way="DBIT"),
         entry("10", returned + part("7", purpose="Atlyginimas"), way="DBIT"),
+        entry("11", part(more="<RtrInf/>") + part(purpose="Atlyginimas"), way="DBIT"),
     ]
     content = document(section("".join(debits)))
-    assert [each.amount for each in read(content).entries] == [-2, -3, -3]
+    assert [each.amount for each in read(content).entries] == [-2, -3, -3, -11]
+    assert read(content).entries[-1].is_lump
     assert "Atlyginimas" not in str(camt.extract(content.encode(), [IBAN]))
 
 
