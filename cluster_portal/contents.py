@@ -69,6 +69,7 @@ import members.fees.mail_kinds
 import members.fees.permissions
 import members.fees.privacy
 import members.fees.reports
+import members.fees.upgrading
 import members.figures.desk
 import members.figures.log
 import members.figures.mail_kinds
@@ -321,7 +322,7 @@ def register_member_hooks() -> None:
     members.desk.mistakes.OBSTACLES += [applications.member_facts.why_no_mistake]
     members.desk.mistakes.EFFECTS += [news.mistakes.effects]
     members.desk.mistakes.DETACHERS += [news.mistakes.detach]
-    members.organisation.views.AFTER_STAYING += [members.fees.leaving.resume_notices]
+    members.organisation.views.AFTER_STAYING += [members.fees.leaving.update_notices]
 
 
 def register_reports() -> None:
@@ -483,6 +484,7 @@ def register_operations() -> None:
     }
     cluster_file.NAMED_FILES["vocabulary"] = members.vocabulary.loading.load_for_cluster
     post_migrate.connect(members.vocabulary.loading.extend_after_migrating, apps.get_app_config("members"))
+    post_migrate.connect(members.fees.upgrading.settle_after_migrating, apps.get_app_config("members"))
     checks.OF_DATABASE += [applications.tasks.ballots, members.checks.founders_voters, members.checks.demo_accounts]
     checks.WATCHED += [applications.tasks.ballots]
     metrics.FIGURES += [applications.tasks.OVERDUE]

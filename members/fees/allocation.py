@@ -1,7 +1,8 @@
 """Works out which of a member's fees its payments cover. Nothing here changes the books.
 
 A payment covers the fee for which it was recorded, then the notices that had been sent by its day, and then the debts
-that had been entered. The rest is an overpayment, which covers any other fee. In each group the oldest fee comes first.
+that had been entered. The rest is an overpayment, which covers any other fee. In each group the oldest fee comes first,
+but a fee that is entered later takes no overpayment from one that was there before.
 """
 
 from collections import defaultdict
@@ -42,42 +43,62 @@ class Cover:
 
 @dataclass
 class MemberBooks:
-    """One member's fees and receipts, each with the oldest first. The keys are the fees' primary keys."""
+    """One member's fees and payments, each with the oldest first. The dictionaries are keyed by `Fee.pk`."""
 
     fees: dict[int, Fee] = field(default_factory=dict)
     first_notice_at: dict[int, datetime | None] = field(default_factory=dict)
-    receipts: list[NetPayment] = field(default_factory=list)
+    payments: list[NetPayment] = field(default_factory=list)
 
     def allocate_payments(self) -> dict[int, Cover]:
         """Return what covers each fee, by its primary key."""
         covers = {pk: Cover() for pk in self.fees}
-        surpluses = []
-        for receipt in self.receipts:
-            cover = covers[receipt.fee_pk]
-            part = min(receipt.amount, self.fees[receipt.fee_pk].amount - cover.total)
-            cover.paid_for_it += part
-            if part < receipt.amount:
-                surpluses.append((receipt, receipt.amount - part))
-
-        short = [fee for fee in self.fees.values() if covers[fee.pk].total < fee.amount]
-        for receipt, surplus in surpluses:
-            rest = surplus
-            sent = [fee for fee in short if self._was_sent_before(fee, receipt)]
-            debts = [fee for fee in short if fee.kind == Fee.Reason.DEBT and fee.created_at <= receipt.recorded_at]
-            for fee in [*sent, *debts]:
-                part = min(rest, fee.amount - covers[fee.pk].total)
-                covers[fee.pk].paid_for_it += part
-                rest -= part
-            for fee in short:
-                part = min(rest, fee.amount - covers[fee.pk].total)
-                covers[fee.pk].from_overpayment += part
-                rest -= part
+        for payment in self.payments:
+            self._allocate(payment, covers)
         return covers
 
-    def _was_sent_before(self, fee: Fee, receipt: NetPayment) -> bool:
+    def _allocate(self, payment: NetPayment, covers: dict[int, Cover]) -> None:
+        """Add one payment to the covers, which hold the earlier payments."""
+        own_fee = self.fees[payment.fee_pk]
+        own_cover = covers[own_fee.pk]
+        part = min(payment.amount, own_fee.amount - own_cover.paid_for_it)
+        own_cover.paid_for_it += part
+        rest = payment.amount - part
+        # The fee may no longer need an earlier overpayment.
+        freed = max(own_cover.total - own_fee.amount, ZERO)
+        own_cover.from_overpayment -= freed
+        if not rest and not freed:
+            return
+
+        intended = self._intended_fees(payment)
+        for fee in intended:
+            part = min(rest, fee.amount - covers[fee.pk].total)
+            covers[fee.pk].paid_for_it += part
+            rest -= part
+
+        overpaid = rest + freed
+        # The fees that existed when the payment was recorded keep their order. The others follow as they were entered.
+        in_turn = sorted(self.fees.values(), key=lambda fee: max(fee.created_at, payment.recorded_at))
+        for fee in [*intended, *in_turn]:
+            part = min(overpaid, fee.amount - covers[fee.pk].total)
+            covers[fee.pk].from_overpayment += part
+            overpaid -= part
+
+    def _intended_fees(self, payment: NetPayment) -> list[Fee]:
+        """Return the fees that the payment pays after its own, in that order. A fee can be listed twice."""
+        own_fee = self.fees[payment.fee_pk]
+        fees = self.fees.values()
+        # A merge waives one of two fees for the same thing. Its payments count for the other.
+        successors = [
+            fee for fee in fees if not own_fee.amount and (fee.kind, fee.year) == (own_fee.kind, own_fee.year)
+        ]
+        sent = [fee for fee in fees if self._was_sent_before(fee, payment)]
+        debts = [fee for fee in fees if fee.kind == Fee.Reason.DEBT and fee.created_at <= payment.recorded_at]
+        return [*successors, *sent, *debts]
+
+    def _was_sent_before(self, fee: Fee, payment: NetPayment) -> bool:
         """Return whether the fee had a notice by the payment's day. One sent after its recording never counts."""
         sent_at = self.first_notice_at[fee.pk]
-        return sent_at is not None and sent_at <= receipt.recorded_at and timezone.localdate(sent_at) <= receipt.day
+        return sent_at is not None and sent_at <= payment.recorded_at and timezone.localdate(sent_at) <= payment.day
 
 
 def load_books(member_pks: Collection[int]) -> defaultdict[int, MemberBooks]:
@@ -91,11 +112,11 @@ def load_books(member_pks: Collection[int]) -> defaultdict[int, MemberBooks]:
     # The reversals come last, because one can be dated before its payment.
     payments = Payment.objects.filter(fee__member__in=member_pks).order_by("cause", "day", "pk")
     rows = payments.values_list("pk", "reverses", "fee__member", "fee", "amount", "day", "recorded_at")
-    receipts: dict[int, NetPayment] = {}
+    net_payments: dict[int, NetPayment] = {}
     for pk, reversed_pk, member_pk, fee_pk, amount, day, recorded_at in rows:
         if reversed_pk:
-            receipts[reversed_pk].amount += amount
+            net_payments[reversed_pk].amount += amount
         else:
-            receipts[pk] = NetPayment(fee_pk, amount, day, recorded_at)
-            books[member_pk].receipts.append(receipts[pk])
+            net_payments[pk] = NetPayment(fee_pk, amount, day, recorded_at)
+            books[member_pk].payments.append(net_payments[pk])
     return books

@@ -18,7 +18,7 @@ class OnLeaving(TextChoices):
 
 
 def fees_to_ask_for() -> FeeQuerySet:
-    """Return the unpaid fees, except those that are on hold."""
+    """Return the unpaid fees, except those that a confirmed departure has put on hold."""
     return Fee.objects.unpaid().filter(~_is_lowered_by_departure())
 
 
@@ -33,7 +33,10 @@ def sent_fees_and_debts() -> FeeQuerySet:
 
 
 def _is_lowered_by_departure() -> Exists:
-    """Return a condition on fees that foresees `leaving.carry_out_decision`. It is SQL so that pages can count fees."""
+    """Return a filter for the fees that `leaving.carry_out_decision` will lower.
+
+    It repeats that function's rules in SQL, so that pages can count fees without loading them.
+    """
     fee_key = Cast(OuterRef("pk"), TextField())
     seen_amount = Func(
         "about_fees", Value("amounts"), fee_key, function="jsonb_extract_path_text", output_field=TextField()

@@ -1,4 +1,4 @@
-"""Numbers payment notices, and keeps those that wait in the outbox true.
+"""Numbers payment notices, and keeps those that wait in the outbox up to date.
 
 The caller of a function that saves or queues anything must hold the ledger's lock.
 """
@@ -15,10 +15,7 @@ from cluster_portal.base.required import required
 from cluster_portal.identity.current import read_once
 from members.fees.asking import fees_to_ask_for
 from members.fees.emails import email_notices
-from members.fees.recalling import (
-    find_undelivered_fees,
-    unsent_notices,
-)
+from members.fees.recalling import find_undelivered_fees, recall_failed_copies, unsent_notices
 from members.fees.recipients import Payer, payers
 from members.models import Fee, FeeSettings, PaymentNotice, User
 
@@ -92,7 +89,7 @@ def update_waiting_notices(member_pks: Collection[int], by: User | None = None) 
 
     A notice is cancelled if its fee is paid or on hold, and replaced if another amount is left. If the cause of a
     cancellation is undone before the last day to pay, the notice is queued again. Without `by`, a replacement is issued
-    in the name of whoever issued the old notice.
+    in the name of whoever issued the old notice. An email that failed for only some recipients is not replaced.
     """
     waiting_pks, cancelled_pks = find_undelivered_fees(member_pks)
     if not waiting_pks and not cancelled_pks:
@@ -108,5 +105,6 @@ def update_waiting_notices(member_pks: Collection[int], by: User | None = None) 
     with read_once():
         for member_pk, payer in payers(wrong_fees.keys()).items():
             fees = wrong_fees[member_pk]
+            asked_pks -= recall_failed_copies(member_pk, {fee.pk for fee in fees})
             issuer = by or required(fees[0].notice).issued_by
             queue_notices(payer, [renew_notice(fee.pk, issuer) for fee in fees if fee.pk in asked_pks], issuer)

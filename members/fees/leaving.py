@@ -7,6 +7,7 @@ from decimal import Decimal
 from django.db.models import QuerySet
 
 from cluster_portal.base.money import ZERO
+from cluster_portal.base.required import required
 from members.fees import ledger, notices
 from members.fees.asking import OnLeaving, fees_on_hold, fees_to_ask_for, sent_fees_and_debts
 from members.fees.emails import email_remaining_debt
@@ -139,8 +140,12 @@ def _find_old_amounts(ending: MembershipStep) -> dict[Fee, Decimal]:
 def amounts_to_restore(member: Member) -> dict[Fee, Decimal]:
     """Return the amounts that undoing the member's last ending gives back. A fee that was entered again is left out."""
     amounts = {}
-    for fee, amount in _find_old_amounts(_endings_of(member.pk)[0]).items():
+    ending = _endings_of(member.pk)[0]
+    for fee, amount in _find_old_amounts(ending).items():
         same = Fee.objects.filter(member=member, year=fee.year, kind=fee.kind, amount__gt=0)
+        if fee.kind == Fee.Reason.DEBT:
+            # A member can have several debts for one year.
+            same = same.filter(created_at__gt=ending.made_at)
         if fee.amount or not same.exists():
             amounts[fee] = amount
     return amounts
@@ -160,9 +165,16 @@ def decide_ahead(departure: Departure, fees: Sequence[Fee], choice: str) -> None
     Departure.objects.filter(pk=departure.pk).update(about_fees=decision)
 
 
-def resume_notices(member: Member) -> None:
-    """Queue the notices that a withdrawn departure had cancelled. The caller must hold the ledger's lock."""
-    update_waiting_notices([member.pk])
+def update_notices(member: Member, by: User | None = None) -> None:
+    """Cancel or resume the member's notices after its departure was confirmed, withdrawn or carried out.
+
+    A sent fee whose amount changed while it was on hold gets its new notice now. Without `by`, that is issued in the
+    name of whoever issued the old one. The caller must hold the ledger's lock.
+    """
+    fees = fees_to_ask_for().filter(member=member).prefetch_related("notices")
+    if changed := [fee for fee in fees if fee.notice and fee.notice.amount != fee.amount]:
+        notices.announce_amounts(member, changed, by or required(changed[0].notice).issued_by)
+    update_waiting_notices([member.pk], by)
 
 
 def carry_out_decision(departure: Departure, leaves_on: date, by: User | None) -> None:

@@ -51,7 +51,11 @@ def unsent_notices(member_pk: int) -> list[tuple[OutgoingMailQuerySet, set[int]]
 
 
 def find_undelivered_fees(member_pks: Collection[int]) -> tuple[set[int], set[int]]:
-    """Return the keys of these members' fees whose notice can still go, and of those whose last email was cancelled."""
+    """Return two sets with primary keys of these members' fees.
+
+    The first has the fees whose notice can still be sent or resent. The second has those whose last email with a notice
+    was recalled before it reached anybody.
+    """
     waiting_pks = set()
     last_occasions = {}
     not_cancelled = set()
@@ -64,6 +68,23 @@ def find_undelivered_fees(member_pks: Collection[int]) -> tuple[set[int], set[in
         if not is_recalled and status not in (OutgoingMail.Status.SENT, OutgoingMail.Status.DISCARDED):
             waiting_pks.update(fee_pks)
     return waiting_pks, {pk for pk, occasion in last_occasions.items() if occasion not in not_cancelled}
+
+
+def recall_failed_copies(member_pk: int, fee_pks: set[int]) -> set[int]:
+    """Recall the failed copies of emails with these fees' notices, if the email has reached its other recipients.
+
+    Return the primary keys of all the fees in those emails.
+    """
+    delivered_pks: set[int] = set()
+    for copies, carried_pks in unsent_notices(member_pk):
+        if not carried_pks & fee_pks or copies.filter(status=OutgoingMail.Status.QUEUED).exists():
+            continue
+        if OutgoingMail.objects.filter(
+            occasion__in=copies.values("occasion"), status=OutgoingMail.Status.SENT
+        ).exists():
+            copies.recall()
+            delivered_pks |= carried_pks
+    return delivered_pks
 
 
 def _read_fee_pks(occasion: str) -> set[int]:

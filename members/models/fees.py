@@ -94,7 +94,6 @@ class Fee(models.Model):
     class Meta:
         verbose_name = _("fee")
         verbose_name_plural = _("fees")
-        # This is also the order in which an overpayment covers a member's other fees.
         ordering = ["year", "pk"]
         constraints = [
             CheckConstraint(condition=Q(kind__in=["yearly", "entry", "debt"]), name="fee_kind_known"),

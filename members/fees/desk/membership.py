@@ -18,7 +18,6 @@ from cluster_portal.desk.steps import Preview, Step
 from members.fees import leaving, ledger
 from members.fees.asking import OnLeaving, fees_on_hold
 from members.fees.desk.base import YEARS
-from members.fees.issuing import update_waiting_notices
 from members.fees.joining import FirstFees
 from members.fees.permissions import sees_fees
 from members.fees.recalling import recall_reminders
@@ -178,7 +177,7 @@ class AsksAboutFees(DatedStep):
                 leaving.decide_ahead(self.announced, self.open_fees, choice)
             elif self.shows_fees and not self.open_fees:
                 leaving.decide_ahead(self.announced, [], OnLeaving.KEEP)
-            update_waiting_notices([self.record.pk], by)
+            leaving.update_notices(self.record, by)
             if fees_on_hold().filter(member=self.record).exists():
                 recall_reminders([self.record.pk])
             if choice and self._changes(choice):
@@ -188,7 +187,7 @@ class AsksAboutFees(DatedStep):
             leaving.close_fees(self.record, self.open_fees, choice, day, by)
         elif self.announced:
             leaving.carry_out_decision(self.announced, day, by)
-        update_waiting_notices([self.record.pk], by)
+        leaving.update_notices(self.record, by)
         if self.cleaned_data.get("tells", True):
             leaving.tell_of_remaining_debt(self.record)
         if not self.open_fees:

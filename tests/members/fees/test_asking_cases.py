@@ -5,10 +5,11 @@ from decimal import Decimal
 from itertools import count
 
 import pytest
+from django.core.management.sql import emit_post_migrate_signal
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
-from django.utils import timezone
+from django.utils import timezone, translation
 
 from applications.form.forms import OrganisationForm
 from applications.models import Application
@@ -16,6 +17,7 @@ from applications.workflow.admission import admit
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import resend
+from members.desk.merging import merge
 from members.desk.steps import end_confirmed
 from members.fees import ledger, notices
 from members.fees.account import account_of
@@ -320,6 +322,113 @@ def test_readmitting_again_after_undoing_gives_the_books_of_readmitting_once(des
     end(desk, member, date(2024, 10, 15), "months")
     readmit(desk, member, date(2024, 11, 15))
     assert ledger.balance(member) == 77 + 100
+
+
+def test_undoing_an_ending_restores_a_debt_beside_a_paid_one_of_the_same_year(desk, member):
+    fees.payment(fees.fee(member, "100", year=2023, kind="debt"))
+    fees.fee(member, "500", year=2023, kind="debt")
+    end(desk, member, APRIL, "waive")
+    readmit(desk, member, APRIL)
+    assert ledger.balance(member) == 500
+
+
+@pytest.mark.parametrize("kind", ["debt", "yearly"])
+def test_adding_an_older_fee_does_not_reopen_a_paid_notice(member, kind):
+    fees.payment(fees.fee(member, year=2023), "800")
+    fee = fees.fee(member, year=2024)
+    fees.payment(fee, fees.notice(fee, -1).to_pay)
+    fees.fee(member, "500", year=2022, kind=kind)
+    assert books(member) == [(500, 0), (600, 600), (600, 600)]
+
+
+def test_paying_two_notices_under_one_number_pays_both_after_an_overpayment(member):
+    fees.payment(fees.fee(member, year=2023), "800")
+    first, _proposal, second = (
+        fees.fee(member, year=2024),
+        fees.fee(member, year=2024, kind="entry"),
+        fees.fee(member, year=2025),
+    )
+    fees.payment(first, fees.notice(first).to_pay + fees.notice(second).to_pay)
+    assert books(member) == [(600, 600), (600, 600), (600, 0), (600, 600)]
+
+
+def test_waiving_two_fees_in_turn_consumes_no_overpayment(desk, member):
+    fees.payment(fees.fee(member, year=2023), "800")
+    first, second = fees.fee(member, year=2024), fees.fee(member, year=2025)
+    send(first, second)
+    fees.payment(first, "100")
+    press(desk, "fee-waive", first.pk)
+    press(desk, "fee-waive", second.pk)
+    assert ledger.balance(member) == -200
+
+
+def test_what_a_merged_duplicate_has_paid_for_the_year_stays_paid(desk, member, coordinator):
+    duplicate = factories.member()
+    fee = fees.fee(member, year=2024)
+    fees.payment(fee, "300")
+    fees.payment(fees.fee(duplicate, year=2024), "200")
+    merge(member, duplicate, {}, coordinator)
+    press(desk, "fee-waive", fee.pk)
+    assert ledger.balance(member) == 0
+
+
+@pytest.mark.parametrize("is_withdrawn", [False, True])
+def test_an_amount_that_changed_on_hold_gets_its_notice_when_the_hold_ends(desk, member, travel, is_withdrawn):
+    owner = add_owner(member)
+    fee = fees.fee(member, year=2025)
+    fees.notice(fee)
+    confirm_departure(desk, member)
+    press(desk, "fee-amount", fee.pk, amount="400")
+    if is_withdrawn:
+        desk.force_login(owner)
+        desk.post(reverse("stay-in-cluster", args=[member.slug]))
+    else:
+        end(desk, member, NEW_YEAR, "all")
+    assert ["Mokėtina suma: 400 €" in text for text in waiting()] == [True]
+
+
+def test_a_part_payment_does_not_repeat_a_delivered_notice_of_which_one_copy_failed(member):
+    reached, _unreached = add_owner(member), add_owner(member)
+    fee = fees.fee(member)
+    send(fee)
+    OutgoingMail.objects.update(status="failed")
+    OutgoingMail.objects.filter(to=reached.email).update(status="sent", sent_at=timezone.now())
+    fees.payment(fee, "200")
+    assert resend(OutgoingMail.objects.filter(kind="notice")) == 0
+    assert PaymentNotice.objects.count() == 1
+
+
+def upgrade():
+    with translation.override(None):
+        emit_post_migrate_signal(verbosity=0, interactive=False, db="default")
+
+
+@pytest.mark.parametrize("status", ["queued", "failed"])
+def test_the_upgrade_cancels_the_waiting_notice_of_a_paid_fee(member, coordinator, status):
+    fee = fees.fee(member)
+    send(fee, fees.fee(member, "150", kind="entry"))
+    OutgoingMail.objects.update(status=status)
+    # Version 1.2.0 recorded a payment without looking at the notices in the outbox.
+    Payment.objects.create(fee=fee, amount=600, day=APRIL, recorded_by=coordinator)
+    ledger.settle([member.pk])
+    upgrade()
+    upgrade()
+    resend(OutgoingMail.objects.all())
+    assert ["Mokėtina suma: 150 €" in text for text in waiting()] == [True]
+
+
+def test_waiving_after_the_upgrade_invents_no_overpayment(desk, member):
+    debt = fees.fee(member, "500", year=2023, kind="debt")
+    yearly, entry = fees.fee(member, year=2024), fees.fee(member, "150", year=2024, kind="entry")
+    send(yearly, entry)
+    fees.payment(yearly, "750")
+    # Version 1.2.0 covered the oldest fee first.
+    Fee.objects.filter(pk=debt.pk).update(paid=150)
+    Fee.objects.filter(pk=entry.pk).update(paid=0)
+    upgrade()
+    assert ledger.balance(member) == 500
+    end(desk, member, APRIL, "waive")
+    assert ledger.balance(member) == 0
 
 
 def charge_by_size():
