@@ -10,6 +10,7 @@ from decimal import Decimal
 from django.db.models import F, Q, QuerySet, Sum
 
 from cluster_portal.base.money import ZERO
+from members.fees.asking import fees_on_hold, is_lowered_by_departure
 from members.models import Fee, Member, Payment
 from members.models.fees import FeeQuerySet
 
@@ -29,16 +30,18 @@ class MemberAccount:
 
     fees: list[Fee]
     movements: list[Movement]
+    # A confirmed departure will drop or lower these fees, so the member is not asked for them.
+    on_hold: set[Fee]
 
     @property
     def unpaid(self) -> list[Fee]:
-        """Return the fees of which something is left to pay, the oldest first."""
-        return [fee for fee in reversed(self.fees) if fee.left]
+        """Return the fees that the member is asked to pay, the oldest first."""
+        return [fee for fee in reversed(self.fees) if fee.left and fee not in self.on_hold]
 
     @property
     def to_pay(self) -> Decimal:
-        """Return what is left to pay of all the fees."""
-        return sum((fee.left for fee in self.fees), ZERO)
+        """Return what is left to pay of those fees."""
+        return sum((fee.left for fee in self.unpaid), ZERO)
 
     @property
     def overpaid(self) -> Decimal:
@@ -68,6 +71,11 @@ def fees_shown_to_members() -> FeeQuerySet:
     return fees.filter(is_asked_for | Q(received__gt=0) | Q(amount__gt=0, paid=F("amount")))
 
 
+def payable_fees() -> FeeQuerySet:
+    """Return the unpaid fees that members see, except those on hold."""
+    return fees_shown_to_members().unpaid().filter(~is_lowered_by_departure())
+
+
 def visible_fees(member: Member) -> QuerySet[Fee]:
     """Return the fees that the member may see."""
     return fees_shown_to_members().filter(member=member)
@@ -84,4 +92,4 @@ def account_of(member: Member) -> MemberAccount:
         .order_by("-day", "-pk")
     )
     movements = [Movement(payment.day, payment.corrected, payment.fee) for payment in payments if payment.corrected]
-    return MemberAccount(list(fees), movements)
+    return MemberAccount(list(fees), movements, set(fees_on_hold().filter(member=member)))

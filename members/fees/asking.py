@@ -19,12 +19,12 @@ class OnLeaving(TextChoices):
 
 def fees_to_ask_for() -> FeeQuerySet:
     """Return the unpaid fees, except those that a confirmed departure has put on hold."""
-    return Fee.objects.unpaid().filter(~_is_lowered_by_departure())
+    return Fee.objects.unpaid().filter(~is_lowered_by_departure())
 
 
 def fees_on_hold() -> FeeQuerySet:
     """Return the unpaid fees that a confirmed departure will drop, waive or cut on its day."""
-    return Fee.objects.unpaid().filter(_is_lowered_by_departure())
+    return Fee.objects.unpaid().filter(is_lowered_by_departure())
 
 
 def sent_fees_and_debts() -> FeeQuerySet:
@@ -32,7 +32,7 @@ def sent_fees_and_debts() -> FeeQuerySet:
     return fees_to_ask_for().filter(Q(due_on__isnull=False) | Q(kind=Fee.Reason.DEBT))
 
 
-def _is_lowered_by_departure() -> Exists:
+def is_lowered_by_departure() -> Exists:
     """Return a filter for the fees that `leaving.carry_out_decision` will lower.
 
     It repeats that function's rules in SQL, so that pages can count fees without loading them.

@@ -5,7 +5,7 @@ from decimal import Decimal
 from django import template
 
 from cluster_portal.base.money import ZERO
-from members.fees.account import visible_fees
+from members.fees.account import payable_fees
 from members.models import FeeSettings, Member, User
 from members.permissions import roles_of
 
@@ -20,5 +20,5 @@ def sees_fees_of(user: User, member: Member) -> bool:
 
 @register.filter
 def left_to_pay(member: Member) -> Decimal:
-    """Return what is left to pay of the fees that the member sees."""
-    return sum((fee.left for fee in visible_fees(member)), ZERO)
+    """Return what is left to pay of the fees that the member is asked for."""
+    return sum((fee.left for fee in payable_fees().filter(member=member)), ZERO)

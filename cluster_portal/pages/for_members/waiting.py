@@ -16,7 +16,7 @@ from applications.ballot.waiting import waiting_for_vote_of
 from applications.models import Ballot
 from cluster_portal.base.money import ZERO, euros
 from cluster_portal.pages.for_members.proposals import proposals_of
-from members.fees.account import fees_shown_to_members
+from members.fees.account import payable_fees
 from members.figures.answering import answer_url
 from members.figures.years import foremost_figures
 from members.models import Fee, FeeSettings, Member, MemberAccessRequest, User
@@ -56,7 +56,7 @@ def unpaid_fees(user: User) -> list[WaitingItem]:
     if not owned:
         return []
     fees_by_member: dict[int, list[Fee]] = {}
-    for fee in fees_shown_to_members().unpaid().filter(member__in=owned).order_by("year", "pk"):
+    for fee in payable_fees().filter(member__in=owned).order_by("year", "pk"):
         fees_by_member.setdefault(fee.member_id, []).append(fee)
     # Without the settings there is no account to pay to, and no page that says how to pay.
     if not fees_by_member or not FeeSettings.objects.exists():

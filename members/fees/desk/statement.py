@@ -16,6 +16,7 @@ from django.core.files.uploadedfile import UploadedFile
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
+from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -30,7 +31,7 @@ from members.fees.desk.statement_words import result_in_words
 from members.fees.ledger import lock_ledger
 from members.fees.statements import camt, reading
 from members.fees.statements.matching import own_ibans
-from members.fees.statements.periods import AccountPeriod, gap_warnings
+from members.fees.statements.periods import AccountPeriod, find_gaps, gap_warnings
 from members.fees.statements.reading import Statement, StatementEntry
 from members.models import FeeSettings, UnansweredEntry, User
 from members.permissions import signed_in
@@ -85,6 +86,9 @@ def statement_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
             messages.error(request, _("This page was out of date, so nothing was saved. Upload the statement again."))
             return redirect("admin:fees-statement")
         return _answer_review(fee_admin, request, statement)
+    unanswered = list(UnansweredEntry.objects.listed().select_related("member"))
+    gap_days = [timezone.localdate(gap.start) for gap in find_gaps(fee_settings)]
+    needed_days = [fee_settings.statement_until, *gap_days, *(entry.day for entry in unanswered)]
     return fee_admin.show(
         request,
         "admin/members/fee/statement.html",
@@ -92,7 +96,8 @@ def statement_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         form=form,
         fee_settings=fee_settings,
         gaps=gap_warnings(fee_settings),
-        unanswered=UnansweredEntry.objects.listed().select_related("member"),
+        unanswered=unanswered,
+        first_day=min(filter(None, needed_days), default=None),
         has_sample=has_sample(),
         back=reverse("admin:fees"),
     )

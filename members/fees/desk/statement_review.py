@@ -2,6 +2,7 @@
 
 This is not a Django form, because a year's statement would need thousands of fields. A row sends `answer-N` only if
 something is ticked in it, and `fee-N` only if it shows the list of fees. N is the entry's position in the statement.
+`asked-N` is the chosen fee for which the row has offered its answers.
 A group of questions sends `together-N`, whose value is an answer followed by the positions of the group's entries.
 """
 
@@ -41,6 +42,8 @@ class RowAnswer:
     value: str = ""
     # This says what the coordinator must look at in this row before anything is saved.
     error: str = ""
+    # This is the answer of the entry's group, if the value comes from there.
+    group_answer: str = ""
 
     @cached_property
     def bookings(self) -> dict[str, Booking]:
@@ -88,7 +91,7 @@ class RowAnswer:
     @cached_property
     def group_answers(self) -> dict[str, str]:
         """Return the answers to a whole group that mean exactly one thing for this entry, each with its value here."""
-        if self.finding.is_reversal or self.finding.assigned:
+        if self.finding.is_reversal or self.finding.assigned or self.finding.is_sure:
             return {}
         values = {
             SAME_MONEY: [value for value, booking in self.bookings.items() if booking.replaces_equal_amount],
@@ -178,13 +181,14 @@ class StatementReview:
         """Fill in what the submitted form says in the entry's own row."""
         finding = answer.finding
         value = self.data.get(f"answer-{finding.position}", "")
+        is_newly_assigned = finding.assigned and self.data.get(f"asked-{finding.position}") != str(finding.assigned.pk)
         if self.data.get(f"fee-{finding.position}") and not finding.assigned:
             answer.error = _("The fee that you chose no longer exists. Choose another.")
         elif answer.needs_no_tick:
             answer.choose_only_booking()
             if value in (LATER, *Dismissal):
                 answer.error = _("You have also chosen a fee. Clear that choice if this is not to be recorded.")
-        elif value in (LATER, *answer.dismissals, *answer.bookings):
+        elif value in answer.bookings or (value in (LATER, *answer.dismissals) and not is_newly_assigned):
             answer.value = value
         elif finding.assigned and not finding.bookings:
             answer.error = _("This member has no payment that could be reversed. Choose another, or none.")
@@ -208,6 +212,8 @@ class StatementReview:
                 if not answer.value or (is_outdated and group_answer == NEW_MONEY and may_be_recorded):
                     answer.value = ""
                     answer.error = _("This has changed since you chose. Check it again.")
+                else:
+                    answer.group_answer = group_answer
 
     def _refuse_double_claims(self) -> None:
         """Mark the answers that cannot all be true, since two entries would each be the whole of one payment."""

@@ -161,10 +161,11 @@ class ReviewPage:
             if not answer.needs_no_tick:
                 row.options = self._options(answer)
             group.rows.append(row)
-        if sum(1 for answer in answers if not answer.value) > 1:
+        chosen = answers[0].group_answer
+        if chosen or sum(1 for answer in answers if not answer.value) > 1:
             positions = " ".join(row.position for row in group.rows)
             for name in answers[0].group_answers:
-                group.options.append(RowOption(f"{name} {positions}", str(GROUP_ANSWERS[name]), is_chosen=False))
+                group.options.append(RowOption(f"{name} {positions}", str(GROUP_ANSWERS[name]), name == chosen))
         return group
 
     def _options(self, answer: RowAnswer) -> list[RowOption]:
@@ -173,7 +174,8 @@ class ReviewPage:
         labels = {value: self._words.booking_label(finding, booking) for value, booking in answer.bookings.items()}
         labels |= {dismissal.value: self._words.dismissal_label(finding, dismissal) for dismissal in answer.dismissals}
         labels[LATER] = _("Decide later")
-        return [RowOption(value, label, value == (answer.value or answer.dismissal)) for value, label in labels.items()]
+        chosen = "" if answer.group_answer else answer.value
+        return [RowOption(value, label, value == chosen) for value, label in labels.items()]
 
 
 def _sort_of(answer: RowAnswer) -> Hashable:
@@ -184,7 +186,8 @@ def _sort_of(answer: RowAnswer) -> Hashable:
         return finding
     # A credit of exactly what is open is more likely new money than one for a member that owes nothing.
     pays_an_open_fee = any(not booking.replaces and not booking.left for booking in finding.bookings)
-    return finding.doubt, tuple(answer.group_answers), finding.clues.ground is Ground.NOTICE, pays_an_open_fee
+    names_a_notice = finding.clues.ground is Ground.NOTICE
+    return finding.doubt, tuple(answer.group_answers), answer.group_answer, names_a_notice, pays_an_open_fee
 
 
 def _net(finding: EntryFinding) -> Decimal:

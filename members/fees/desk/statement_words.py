@@ -19,9 +19,9 @@ REASONS = {
     Ground.LIKE_A_NOTICE: gettext_lazy("The purpose has something like the number of a notice."),
     Ground.INVOICE: gettext_lazy("The purpose has the number of the accountant’s invoice."),
     Ground.ON_BEHALF: gettext_lazy("The payer says that it pays on behalf of this member."),
-    Ground.CODE: gettext_lazy("The company code is this member’s, but the purpose names no notice."),
+    Ground.CODE: gettext_lazy("The company code is this member’s, but the purpose names no known notice."),
     Ground.IBAN: gettext_lazy("This member’s fee has been paid from this account before."),
-    Ground.NAME: gettext_lazy("The payer has this member’s name, but the purpose names no notice."),
+    Ground.NAME: gettext_lazy("The payer has this member’s name, but the purpose names no known notice."),
     Doubt.LOOKS_RECORDED: gettext_lazy("One just like it is already recorded. Record this only if there were two."),
     Doubt.UNDONE: gettext_lazy("This was recorded before, and undone as a mistake."),
     Doubt.LUMP: gettext_lazy("The bank may have added up several payments here."),
@@ -38,7 +38,7 @@ REASONS = {
     Doubt.LEFT_OUT_BEFORE: gettext_lazy("An earlier statement showed this, and you did not record it."),
 }
 GROUP_ANSWERS = {
-    SAME_MONEY: gettext_lazy("Each is the same money as its equal payment recorded by hand"),
+    SAME_MONEY: gettext_lazy("Each is the same money as was recorded by hand"),
     NEW_MONEY: gettext_lazy("Each is a new payment of the fee that is named below"),
     Dismissal.DUPLICATE: gettext_lazy("Each is already recorded"),
     Dismissal.NOT_A_FEE: gettext_lazy("None of them is a fee"),
@@ -67,7 +67,7 @@ class ReviewWords:
             return _("The bank has reversed %(amount)s. Was that a fee?") % values
         if len(finding.members) != 1:
             return _("Whose fee is this %(amount)s?") % values
-        if finding.lookalike:
+        if finding.lookalike and finding.lookalike.amount == finding.entry.amount:
             return _("Has %(member)s paid %(amount)s once more?") % values
         if finding.doubt is Doubt.PAID_BY_HAND:
             return _("Has this %(amount)s of %(member)s already been recorded by hand?") % values
@@ -77,8 +77,12 @@ class ReviewWords:
         """Return why the entry is not a match, and what is special about it."""
         notes = []
         reason = finding.clues.ground if finding.doubt is Doubt.NO_NOTICE else finding.doubt
-        if reason:
+        if finding.lookalike and finding.lookalike.amount != finding.entry.amount:
+            notes.append(_("Another amount is recorded that may include this one, or be a part of it."))
+        elif reason:
             notes.append(str(REASONS[reason]))
+        if len(finding.members) > 1 and finding.clues.fees:
+            notes.append(_("The number in the purpose is that of: %(fee)s.") % {"fee": self._fees(finding.clues.fees)})
         if finding.reversal:
             message = _("The bank reversed it on %(day)s, so it pays nothing.")
             notes.append(message % {"day": self.day(finding.reversal.day)})

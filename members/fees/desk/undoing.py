@@ -20,7 +20,7 @@ from members.fees.desk.choices import UnpaidFeeField, fees_to_move_to
 from members.fees.desk.payments import day_field
 from members.models import Fee, Payment, ReplacedPayment, User
 
-ANSWER_NEEDED = gettext_lazy("Choose whether it is the same money.")
+ANSWER_NEEDED = gettext_lazy("Choose whether it is the same money or separate money.")
 
 
 class UndoPayment(Step[Payment]):
@@ -175,7 +175,7 @@ class UndoPayment(Step[Payment]):
         """Say what undoing does to the fee and to later statements."""
         sentences = [
             _("The amount no longer counts for this fee. The payment and its reversal both stay in the history."),
-            _("No email is sent."),
+            _("No email is sent about this, but a notice that has not left yet is brought up to date."),
         ]
         if self.record.bank_entry:
             sentences.append(

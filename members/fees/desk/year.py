@@ -23,7 +23,8 @@ from members.fees.desk.rows import FeeRow, rows_of
 from members.fees.notices import to_send
 from members.fees.proposals import to_propose
 from members.fees.reminders import not_reminded_lately
-from members.models import Fee, FeeSettings, Member
+from members.fees.statements.periods import find_gaps
+from members.models import Fee, FeeSettings, Member, UnansweredEntry
 
 Standing = Fee.Standing
 # Each value of the query parameter `show` has a title, and the states of the fees that it lists.
@@ -128,6 +129,7 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         earlier_rows=_rows(earlier),
         overpayments=_overpayments(),
         statement_until=fee_settings.statement_until,
+        may_lack_payments=UnansweredEntry.objects.listed().exists() or bool(find_gaps(fee_settings)),
         awaits_money=any(fee.left for fee in states),
         can_remind=can_remind,
         **counts,

@@ -19,7 +19,7 @@ from members.models import (
     UnansweredEntry,
 )
 
-_FEE_COLUMNS = ("member", "year", "kind", "amount", "paid", "invoice_number")
+_FEE_COLUMNS = ("member", "year", "kind", "amount", "paid", "due_on", "invoice_number")
 _MEMBER_COLUMNS = ("name", "legal_name", "company_code", "number")
 
 

@@ -75,13 +75,19 @@ def _targets(credit: EntryFinding, books: Books, left: dict[Fee, Decimal]) -> li
         targets.append(named)
     for member_pk in credit.members:
         its_named = [fee for fee in named if fee.member_id == member_pk]
-        if not its_named:
+        others = [fee for fee in books.fees_of.get(member_pk, ()) if left[fee] and fee not in its_named]
+        # A reminder asks for one payment of several fees, and a debt among them may have no number.
+        asked_for = its_named + [fee for fee in others if fee.due_on or fee.kind == Fee.Reason.DEBT]
+        still_open = [fee for fee in asked_for if left[fee]]
+        if asked_for != its_named and len(still_open) > 1 and credit.amount == sum(left[fee] for fee in still_open):
+            targets.append(still_open)
+        elif not its_named:
             targets += [[fee] for fee in books.open_fees(member_pk)]
-            continue
-        targets.append(its_named)
-        if credit.amount > sum(left[fee] for fee in its_named):
+        elif credit.amount <= sum(left[fee] for fee in its_named):
+            targets.append(its_named)
+        else:
             # The payer may have copied the number from last year's transfer.
-            targets += [[fee] for fee in books.fees_of[member_pk] if left[fee] and fee not in its_named]
+            targets += [its_named, *([fee] for fee in others)]
     return targets
 
 

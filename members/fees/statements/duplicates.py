@@ -129,5 +129,5 @@ def _may_share_a_batch(finding: EntryFinding, stored: BankEntry, books: Books) -
         return 0 < stored.amount <= finding.amount
     if not stored.amount > finding.amount > 0:
         return False
-    # A sum has no payer's account, and may have been recorded for only one of its members.
-    return not stored.payer_iban or any(fee.member_id in finding.members for fee in books.fees_with(stored.key))
+    # A sum may have been recorded for only one of its members. Version 1.2.0 did not mark sums.
+    return stored.is_lump or any(fee.member_id in finding.members for fee in books.fees_with(stored.key))

@@ -128,22 +128,26 @@ def store_periods(new: Sequence[AccountPeriod]) -> None:
         FeeSettings.objects.update(statement_until=timezone.localdate(max(ends), BANKS_ZONE) - DAY)
 
 
+def find_gaps(fee_settings: FeeSettings, new: Sequence[AccountPeriod] = ()) -> list[AccountPeriod]:
+    """Return the gaps between the saved statements, which the `new` periods may close or add to."""
+    pairs = pairwise(_joined([*_stored_periods(fee_settings), *new]))
+    return [AccountPeriod(one.iban, one.end, later.start) for one, later in pairs if one.iban == later.iban]
+
+
 def gap_warnings(fee_settings: FeeSettings, new: Sequence[AccountPeriod] = ()) -> list[str]:
-    """Return a warning of each gap between the saved statements, which the `new` periods may close or add to."""
+    """Return a warning of each gap that `find_gaps` finds."""
     message = _(
         "No statement covers the time from %(first)s to %(last)s. Upload one for it too, so that no payment is missed."
     )
     warnings = []
-    for earlier, later in pairwise(_joined([*_stored_periods(fee_settings), *new])):
-        if earlier.iban != later.iban:
-            continue
-        first = earlier.end.astimezone(BANKS_ZONE)
-        last = later.start.astimezone(BANKS_ZONE) - SECOND
+    for gap in find_gaps(fee_settings, new):
+        first = gap.start.astimezone(BANKS_ZONE)
+        last = gap.end.astimezone(BANKS_ZONE) - SECOND
         if first.time() == time.min and last.time() >= END_OF_DAY:
             warning = message % {"first": short_date(first.date()), "last": short_date(last.date())}
         else:
             warning = message % {"first": short_date(first), "last": short_date(last)}
-        if later.iban != fee_settings.iban:
-            warning = f"{in_groups_of_four(later.iban)}: {warning}"
+        if gap.iban != fee_settings.iban:
+            warning = f"{in_groups_of_four(gap.iban)}: {warning}"
         warnings.append(warning)
     return warnings

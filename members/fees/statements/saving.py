@@ -65,7 +65,7 @@ def _store(entries: Sequence[StatementEntry]) -> dict[str, BankEntry]:
     for entry in entries:
         payer = {name: getattr(entry, name) for name in ERASED}
         if entry.key not in stored:
-            new.append(BankEntry(key=entry.key, day=entry.day, amount=entry.amount, **payer))
+            new.append(BankEntry(key=entry.key, day=entry.day, amount=entry.amount, is_lump=entry.is_lump, **payer))
         elif not stored[entry.key].assigned:
             # The payer's details were erased when the credit was undone.
             BankEntry.objects.filter(key=entry.key).update(**payer)

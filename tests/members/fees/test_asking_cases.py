@@ -130,6 +130,17 @@ def test_exactly_the_fees_that_a_departure_leaves_alone_are_sent(desk, member, t
     assert to_send == list(member.fees.filter(amount=600))
 
 
+def test_the_members_own_pages_do_not_ask_for_a_fee_that_will_be_dropped(desk, member, travel):
+    send(fees.fee(member, "111", year=2024), fees.fee(member, "666", year=2025))
+    confirm_departure(desk, member)
+    desk.force_login(add_owner(member))
+    own_page = desk.get(reverse("organisation-fees", args=[member.slug])).text
+    assert "kol kas jo nemokėkite" in own_page
+    for page in (own_page, desk.get("/nariams/").text):
+        assert "111\xa0€" in page
+        assert "777\xa0€" not in page
+
+
 def test_a_departure_holds_back_notices_and_reminders_until_it_is_withdrawn(desk, member, travel):
     owner = add_owner(member)
     fees.notice(fees.fee(member, year=2026), -1)

@@ -137,7 +137,7 @@ def test_moving_a_credit_asks_about_the_cash_that_it_replaced(desk, alfa, answer
     typed(alfa, DAY, DAY)
     save(desk, upload(desk, OF_ALFA), SAME)
     move = {"cause": "moved", "other_fee": overdue(alfa.member, 2025).pk}
-    assert "Choose whether it is the same money" in undo(desk, **move).text
+    assert "Choose whether it is" in undo(desk, **move).text
     assert undo(desk, answer, **move).status_code == 302
     assert held(alfa) == [total]
 
@@ -255,9 +255,12 @@ def test_the_rest_of_a_day_is_a_gap_until_a_statement_covers_it(desk, alfa):
     assert "09:00" in page.text
     save(desk, page)
     assert "No statement covers" in desk.get(URL).text
+    assert desk.get(URL).context["first_day"] == DAY
+    assert "These sums may change" in desk.get("/admin/fees/").text
     assert "No statement covers" in reminders(desk).text
     save(desk, upload(desk, period=(DAY, DAY)))
     assert "No statement covers" not in desk.get(URL).text
+    assert "These sums may change" not in desk.get("/admin/fees/").text
 
 
 @pytest.mark.parametrize(("name", "reason"), [("a.xml", "Unpack it first"), ("[Content_Types].xml", "ISO 20022 XML")])

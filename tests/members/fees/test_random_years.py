@@ -69,6 +69,8 @@ class Coordinator:
         transfer = self.shown[finding.position]
         value = self.true_answer(answer, transfer)
         data[f"answer-{finding.position}"] = value or ""
+        if finding.assigned:
+            data[f"asked-{finding.position}"] = finding.assigned.pk
         if value is None:
             data[f"fee-{finding.position}"] = transfer.fee.pk
         elif value in answer.bookings:

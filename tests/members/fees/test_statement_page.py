@@ -143,6 +143,20 @@ def test_an_answer_to_a_group_is_void_for_a_member_that_was_marked_as_paid_meanw
     assert owed(fees) == [0, 0, 0]
 
 
+def test_the_answer_to_a_group_can_still_be_changed_when_the_page_is_shown_again(desk, fees):
+    page = upload(desk, *[ExampleEntry(DAY, one.amount, "Mokestis", one.member.name) for one in fees])
+    page = desk.post(URL, form_of(page, "None of them") | {"open": "0"})
+    assert ticked(page) == ["None of them is a fee"]
+    desk.post(URL, form_of(page, "Each is a new payment"))
+    assert owed(fees) == [0, 0, 0]
+
+
+def test_a_dismissal_does_not_hide_the_question_that_a_chosen_fee_raises(desk, fees):
+    payment(fees[2], day=DAY)
+    page = desk.post(URL, form_of(upload(desk, SUGGESTION), "Not a fee") | {"fee-0": fees[2].pk})
+    assert "Check which payment this is" in page.text
+
+
 def test_two_credits_cannot_both_be_the_whole_of_one_payment_by_hand(desk, fees):
     payment(fees[0], day=DAY)
     page = upload(desk, MATCH, replace(MATCH, reference="9"))
