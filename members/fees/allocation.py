@@ -26,6 +26,8 @@ class NetPayment:
     amount: Decimal
     day: date
     recorded_at: datetime
+    # The money may have been in the books before, as a payment by hand.
+    known_since: datetime
 
 
 @dataclass
@@ -76,8 +78,8 @@ class MemberBooks:
             rest -= part
 
         overpaid = rest + freed
-        # The fees that existed when the payment was recorded keep their order. The others follow as they were entered.
-        in_turn = sorted(self.fees.values(), key=lambda fee: max(fee.created_at, payment.recorded_at))
+        # The fees that existed when the money became known keep their order. The others follow as they were entered.
+        in_turn = sorted(self.fees.values(), key=lambda fee: max(fee.created_at, payment.known_since))
         for fee in [*intended, *in_turn]:
             part = min(overpaid, fee.amount - covers[fee.pk].total)
             covers[fee.pk].from_overpayment += part
@@ -92,7 +94,7 @@ class MemberBooks:
             fee for fee in fees if not own_fee.amount and (fee.kind, fee.year) == (own_fee.kind, own_fee.year)
         ]
         sent = [fee for fee in fees if self._was_sent_before(fee, payment)]
-        debts = [fee for fee in fees if fee.kind == Fee.Reason.DEBT and fee.created_at <= payment.recorded_at]
+        debts = [fee for fee in fees if fee.kind == Fee.Reason.DEBT and fee.created_at <= payment.known_since]
         return [*successors, *sent, *debts]
 
     def _was_sent_before(self, fee: Fee, payment: NetPayment) -> bool:
@@ -111,12 +113,19 @@ def load_books(member_pks: Collection[int]) -> defaultdict[int, MemberBooks]:
 
     # The reversals come last, because one can be dated before its payment.
     payments = Payment.objects.filter(fee__member__in=member_pks).order_by("cause", "day", "pk")
-    rows = payments.values_list("pk", "reverses", "fee__member", "fee", "amount", "day", "recorded_at")
+    typed = payments.annotate(typed_at=Min("bank_entry__replacements__payment__recorded_at"))
+    columns = ("pk", "reverses_id", "cause", "fee__member", "fee_id", "amount", "day", "recorded_at", "typed_at")
     net_payments: dict[int, NetPayment] = {}
-    for pk, reversed_pk, member_pk, fee_pk, amount, day, recorded_at in rows:
+    for pk, reversed_pk, cause, member_pk, fee_pk, amount, day, recorded_at, typed_at in typed.values_list(*columns):
         if reversed_pk:
             net_payments[reversed_pk].amount += amount
         else:
-            net_payments[pk] = NetPayment(fee_pk, amount, day, recorded_at)
+            known_since = min(recorded_at, typed_at or recorded_at)
+            net_payments[pk] = NetPayment(fee_pk, amount, day, recorded_at, known_since)
             books[member_pk].payments.append(net_payments[pk])
+        if cause == Payment.Cause.REPLACED:
+            # If the replacement was undone, the payment has been recorded again with its fee and its day.
+            for again in books[member_pk].payments:
+                if (again.fee_pk, again.day) == (fee_pk, day):
+                    again.known_since = min(again.known_since, net_payments[reversed_pk].known_since)
     return books

@@ -23,7 +23,7 @@ from cluster_portal.desk.steps import StepRefused
 from members.fees.allocation import load_books
 from members.fees.issuing import update_waiting_notices
 from members.fees.recalling import recall_reminders
-from members.models import BankEntry, Fee, Member, Payment, User
+from members.models import BankEntry, Fee, Member, Payment, ReplacedPayment, User
 
 
 def lock_ledger() -> None:
@@ -68,8 +68,8 @@ def change_amount(fee: Fee, amount: Decimal) -> None:
 
 
 @transaction.atomic
-def record(payments: Sequence[Payment]) -> None:
-    """Save new payments and reversals. Build a reversal with `reversal_of`.
+def record(payments: Sequence[Payment], replacements: Sequence[ReplacedPayment] = ()) -> None:
+    """Save new payments, reversals and links to replaced payments. Build a reversal with `reversal_of`.
 
     Raise StepRefused, and save nothing, if more would be reversed than was paid, or if more of a bank's entry would be
     assigned than it holds.
@@ -78,6 +78,7 @@ def record(payments: Sequence[Payment]) -> None:
     # A reversal needs the primary key of its payment, which may be new too.
     Payment.objects.bulk_create(payment for payment in payments if not payment.cause)
     Payment.objects.bulk_create(payment for payment in payments if payment.cause)
+    ReplacedPayment.objects.bulk_create(replacements)
     _refuse_reversing_too_much({payment.reverses_id for payment in payments if payment.reverses_id})
     _refuse_assigning_too_much({payment.bank_entry_id for payment in payments if payment.bank_entry_id})
     fees = Fee._base_manager.filter(pk__in={payment.fee_id for payment in payments})

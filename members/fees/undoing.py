@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from decimal import Decimal
 
 from django.db import transaction
-from django.db.models import Sum
+from django.db.models import QuerySet, Sum
 
 from cluster_portal.base.money import ZERO
 from cluster_portal.base.required import required
@@ -22,14 +22,31 @@ def replaced_by(payment: Payment) -> list[ReplacedPayment]:
     return list(replaced.select_related("payment__fee__member"))
 
 
-def possible_doubles(payment: Payment, member_pk: int) -> list[Payment]:
-    """Return the member's payments that may be the same money: by hand for a credit, and credits for one by hand."""
-    others = Payment.objects.filter(fee__member=member_pk, reverses=None)
+def counterparts_of(payment: Payment) -> QuerySet[Payment]:
+    """Return the payments that may be the same money: those by hand for a credit, and credits for one by hand."""
+    others = Payment.objects.filter(reverses=None)
     if payment.bank_entry_id:
-        others = others.filter(bank_entry=None)
-    else:
-        others = others.filter(bank_entry__isnull=False, day__range=(payment.day - YEAR, payment.day + YEAR))
-    return [one for one in others.select_related("fee__member").prefetch_related("reversals") if one.remaining]
+        return others.filter(bank_entry=None)
+    return others.filter(bank_entry__isnull=False, day__range=(payment.day - YEAR, payment.day + YEAR))
+
+
+def possible_doubles(payment: Payment, member_pk: int) -> list[Payment]:
+    """Return the payment's counterparts of this member, except those that were undone or replaced."""
+    others = counterparts_of(payment).filter(fee__member=member_pk).select_related("fee__member")
+    return [other for other in others.prefetch_related("reversals", "replacements") if amount_received(other)]
+
+
+def amount_received(payment: Payment) -> Decimal:
+    """Return what remains of the payment, together with its refunds that no credit has taken over."""
+    refunds = sum(row.amount for row in payment.reversals.all() if row.cause == Payment.Cause.RETURNED)
+    return payment.remaining - refunds - sum(link.refunded for link in payment.replacements.all())
+
+
+def amount_to_restore(replaced: ReplacedPayment, other_credit: Payment | None) -> Decimal:
+    """Return how much of a wrongly replaced payment is recorded again, given the credit that it really is, if any."""
+    if other_credit is None:
+        return replaced.amount
+    return max(replaced.amount - amount_received(other_credit), ZERO)
 
 
 @transaction.atomic
@@ -52,14 +69,15 @@ def undo_mistake(
     rows = [_mistake(payment, amount, by)]
     for replaced, other_credit in not_replaced.items():
         link = ReplacedPayment.objects.filter(pk=replaced.pk)
+        by_hand = replaced.payment
+        restored = amount_to_restore(replaced, other_credit)
+        rows.append(Payment(fee=by_hand.fee, amount=restored, day=by_hand.day, recorded_by=by))
         if other_credit:
-            refunded = min(replaced.refunded, other_credit.remaining)
-            link.update(bank_entry=other_credit.bank_entry, refunded=refunded)
+            refunded = min(replaced.refunded, max(other_credit.remaining - replaced.amount, ZERO))
+            link.update(bank_entry=other_credit.bank_entry, amount=replaced.amount - restored, refunded=refunded)
             rows.append(_mistake(other_credit, refunded, by))
         else:
             link.delete()
-            by_hand = replaced.payment
-            rows.append(Payment(fee=by_hand.fee, amount=replaced.amount, day=by_hand.day, recorded_by=by))
 
     # The credit was recorded without the refunds of those payments. That part of it goes where the rest of it goes.
     unrecorded = sum((replaced.refunded for replaced in not_replaced), ZERO)
@@ -73,11 +91,11 @@ def undo_mistake(
         moved = Payment(fee=move_to, amount=amount, day=payment.day, bank_entry=entry, recorded_by=by)
         rows.append(moved)
         links = _link_same_money(moved, same_money)
+        moved.amount -= sum(new_link.refunded for new_link in links)
     for new_link in links:
         by_hand = new_link.payment
         rows.append(ledger.reversal_of(by_hand, Payment.Cause.REPLACED, day=by_hand.day, by=by, amount=new_link.amount))
-    ledger.record([row for row in rows if row.amount])
-    ReplacedPayment.objects.bulk_create(links)
+    ledger.record([row for row in rows if row.amount], links)
 
     if entry and not entry.payments.aggregate(assigned=Sum("amount"))["assigned"]:
         # The credit pays no fee now, so the cluster has no reason to keep who paid it.
@@ -94,9 +112,13 @@ def _link_same_money(moved: Payment, others: Sequence[Payment]) -> list[Replaced
     links = []
     rest = moved.amount
     for other in others:
-        if part := min(rest, other.remaining):
-            by_hand = other if moved.bank_entry else moved
-            entry = required(moved.bank_entry or other.bank_entry)
-            links.append(ReplacedPayment(payment=by_hand, bank_entry=entry, amount=part))
-            rest -= part
+        part = min(rest, amount_received(other))
+        rest -= part
+        if part and moved.bank_entry:
+            amount = min(part, other.remaining)
+            links.append(
+                ReplacedPayment(payment=other, bank_entry=moved.bank_entry, amount=amount, refunded=part - amount)
+            )
+        elif part:
+            links.append(ReplacedPayment(payment=moved, bank_entry=required(other.bank_entry), amount=part))
     return links

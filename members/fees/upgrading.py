@@ -3,8 +3,12 @@
 from django.db import connection, transaction
 from django.db.migrations.executor import MigrationExecutor
 
+from cluster_portal.base.required import required
+from cluster_portal.mail.models import OutgoingMail
 from members.fees import ledger
+from members.fees.asking import fees_to_ask_for
 from members.fees.issuing import update_waiting_notices
+from members.fees.recalling import emails_about, unsent_notices
 from members.models import Fee
 
 
@@ -22,4 +26,21 @@ def settle_after_migrating(**details: object) -> None:
         ledger.lock_ledger()
         member_pks = set(Fee.objects.values_list("member", flat=True))
         ledger.settle(member_pks)
-        update_waiting_notices(member_pks)
+        _update_outbox(member_pks)
+
+
+def _update_outbox(member_pks: set[int]) -> None:
+    """Cancel or replace the notices that ask for too much, without reviving old emails that have failed."""
+    latest = emails_about(member_pks).order_by("pk").last()
+    if latest is None:
+        return
+    for member_pk in member_pks:
+        for copies, fee_pks in unsent_notices(member_pk):
+            to_pay = {
+                fee.pk for fee in fees_to_ask_for().filter(pk__in=fee_pks) if fee.left == required(fee.notice).to_pay
+            }
+            if to_pay != fee_pks:
+                copies.exclude(status=OutgoingMail.Status.QUEUED).recall()
+    update_waiting_notices(member_pks)
+    # After a restore, the operator may discard the backup's emails. Their replacements must count among them.
+    emails_about(member_pks).filter(pk__gt=latest.pk).update(created_at=latest.created_at)

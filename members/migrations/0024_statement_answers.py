@@ -48,7 +48,7 @@ class Migration(migrations.Migration):
         migrations.AddField(
             model_name='bankentry',
             name='is_lump',
-            field=models.BooleanField(db_default=False, default=False),
+            field=models.BooleanField(blank=True, null=True),
         ),
         migrations.CreateModel(
             name='DismissedEntry',

@@ -5,9 +5,9 @@ from collections.abc import Collection
 from functools import cached_property
 
 from django import forms
-from django.db.models import F, Sum
 
 from cluster_portal.base.money import euros
+from members.fees.undoing import counterparts_of
 from members.models import Fee, Member, Payment
 from members.models.fees import FeeQuerySet
 
@@ -36,10 +36,9 @@ def unpaid_fees() -> FeeQuerySet:
     return Fee.objects.unpaid().select_related("member").order_by("member__sort_key", "year", "pk")
 
 
-def fees_to_move_to() -> FeeQuerySet:
-    """Return the unpaid fees, and those with a payment by hand, which a moved credit may turn out to be."""
-    by_hand = Payment.objects.filter(bank_entry=None, reverses=None).alias(undone=Sum("reversals__amount", default=0))
-    return unpaid_fees() | Fee.objects.filter(pk__in=by_hand.filter(amount__gt=-F("undone")).values("fee"))
+def fees_to_move_to(payment: Payment) -> FeeQuerySet:
+    """Return the unpaid fees, and those paid with money that the payment may turn out to be."""
+    return unpaid_fees() | Fee.objects.filter(pk__in=counterparts_of(payment).values("fee"))
 
 
 def distinct_names(members: Collection[Member]) -> dict[int, str]:

@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.dates import short_date
-from cluster_portal.base.money import CENT, AmountField, euros
+from cluster_portal.base.money import CENT, ZERO, AmountField, euros
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step
@@ -68,7 +68,9 @@ class UndoPayment(Step[Payment]):
         """Prefill the amount, list the fees that the payment can move to, and ask about money that it may be."""
         super().__init__(*args, **kwargs)
         self.initial["amount"] = self.record.remaining
-        cast(UnpaidFeeField, self.fields["other_fee"]).queryset = fees_to_move_to().exclude(pk=self.record.fee_id)
+        cast(UnpaidFeeField, self.fields["other_fee"]).queryset = fees_to_move_to(self.record).exclude(
+            pk=self.record.fee_id
+        )
         self.replaced = {f"replaced_{one.pk}": one for one in undoing.replaced_by(self.record)}
         # These are the payments that any answer can name, by their values in the form.
         self.named: dict[str, Payment] = {}
@@ -77,7 +79,7 @@ class UndoPayment(Step[Payment]):
         if doubles := self._doubles_at_target():
             self.fields["same_money"] = forms.MultipleChoiceField(
                 label=_("Is this money already recorded for that member?"),
-                choices=[*self._same_money_choices(doubles), (self.SEPARATE, _("It is separate money"))],
+                choices=[*self._same_money_choices(doubles, ZERO), (self.SEPARATE, _("It is separate money"))],
                 widget=forms.CheckboxSelectMultiple,
                 error_messages=dict.fromkeys(["required", "invalid_choice"], ANSWER_NEEDED),
             )
@@ -85,6 +87,7 @@ class UndoPayment(Step[Payment]):
     def _ask_about_replaced(self, name: str, replaced: ReplacedPayment) -> None:
         """Add the question whether a payment by hand, which the credit has replaced, was separate money."""
         credits = undoing.possible_doubles(replaced.payment, replaced.payment.fee.member_id)
+        others = [credit for credit in credits if credit.bank_entry_id != replaced.bank_entry_id]
         label = _("This credit replaced a payment recorded by hand (%(payment)s). Was that separate money?")
         self.fields[name] = forms.ChoiceField(
             label=label % {"payment": _describe(replaced.payment, replaced.amount + replaced.refunded)},
@@ -92,17 +95,23 @@ class UndoPayment(Step[Payment]):
             choices=[
                 (self.SEPARATE, _("It was separate money, such as cash: record it again")),
                 (self.SAME, _("It was the same money as this credit")),
-                *self._same_money_choices([one for one in credits if one.bank_entry_id != replaced.bank_entry_id]),
+                *self._same_money_choices(others, replaced.amount),
             ],
             widget=forms.RadioSelect,
             required=False,
         )
 
-    def _same_money_choices(self, payments: list[Payment]) -> list[tuple[str, str]]:
-        """Return an answer that names each of these payments, and note them in `named`."""
-        self.named |= {str(payment.pk): payment for payment in payments}
-        label = _("It is the same money as another payment: %(payment)s")
-        return [(str(payment.pk), label % {"payment": _describe(payment, payment.remaining)}) for payment in payments]
+    def _same_money_choices(self, payments: list[Payment], replaced: Decimal) -> list[tuple[str, str]]:
+        """Return an answer for each payment, and note it in `named`. One below the `replaced` amount is only a part."""
+        choices = []
+        for payment in payments:
+            self.named[str(payment.pk)] = payment
+            amount = undoing.amount_received(payment)
+            label = _("It is the same money as another payment: %(payment)s")
+            if amount < replaced:
+                label = _("Another payment (%(payment)s) is a part of it: record the rest again")
+            choices.append((str(payment.pk), label % {"payment": _describe(payment, amount)}))
+        return choices
 
     def _doubles_at_target(self) -> list[Payment]:
         """Return the payments that may be this money, at the fee or the other member to which the form moves it."""
@@ -190,7 +199,8 @@ class UndoPayment(Step[Payment]):
         amount = self.cleaned_data["amount"]
         other_fee = self.cleaned_data["other_fee"]
         answers = {replaced: self.cleaned_data[name] for name, replaced in self.replaced.items()}
-        separate = sum(replaced.amount for replaced, answer in answers.items() if answer == self.SEPARATE)
+        not_replaced = {one: self.named.get(answer) for one, answer in answers.items() if answer not in ("", self.SAME)}
+        separate = sum(undoing.amount_to_restore(one, credit) for one, credit in not_replaced.items())
         if self.cleaned_data["cause"] == Payment.Cause.RETURNED:
             day = self.cleaned_data["day"]
             ledger.record([ledger.reversal_of(payment, Payment.Cause.RETURNED, day=day, by=by, amount=amount)])
@@ -200,7 +210,7 @@ class UndoPayment(Step[Payment]):
                 payment,
                 amount,
                 by=by,
-                not_replaced={one: self.named.get(answer) for one, answer in answers.items() if answer != self.SAME},
+                not_replaced=not_replaced,
                 move_to=other_fee,
                 same_money=self.cleaned_data.get("same_money", ()),
             )

@@ -1,6 +1,7 @@
 """The ledger as matching needs it, read in a fixed number of queries."""
 
 from collections import defaultdict
+from datetime import date
 from decimal import Decimal
 from hashlib import sha256
 
@@ -8,6 +9,7 @@ from django.utils import timezone
 
 from cluster_portal.base.money import ZERO
 from members.fees.statements.findings import Lookalike, Receipt
+from members.fees.statements.reading import StatementEntry
 from members.models import (
     BankEntry,
     DismissedEntry,
@@ -46,6 +48,10 @@ class Books:
         }
         self.unanswered = list(UnansweredEntry.objects.all())
         self.dismissed = {entry.key: entry for entry in DismissedEntry.objects.all()}
+        self._left_out: dict[Decimal, dict[str, date]] = defaultdict(dict)
+        for rows in (self.unanswered, self.dismissed.values()):
+            for row in rows:
+                self._left_out[row.amount][row.key] = row.day
 
         # These three are by the key of a stored entry.
         self.assigned: dict[str, Decimal] = defaultdict(lambda: ZERO)
@@ -109,6 +115,10 @@ class Books:
     def fees_with(self, key: str) -> list[Fee]:
         """Return the fees for which a stored entry is recorded, without those from which it was moved or undone."""
         return [fee for fee, amount in self.assigned_to[key].items() if amount]
+
+    def was_left_out(self, entry: StatementEntry) -> bool:
+        """Return whether an earlier review has dismissed the entry, or left it unanswered."""
+        return any(entry.is_booked_as(key, day) for key, day in self._left_out[entry.amount].items())
 
     def lookalike(self, identity: str) -> Lookalike | None:
         """Return the stored entry or the refund with this `Lookalike.identity`, unless it has been undone."""

@@ -129,5 +129,6 @@ def _may_share_a_batch(finding: EntryFinding, stored: BankEntry, books: Books) -
         return 0 < stored.amount <= finding.amount
     if not stored.amount > finding.amount > 0:
         return False
-    # A sum may have been recorded for only one of its members. Version 1.2.0 did not mark sums.
-    return stored.is_lump or any(fee.member_id in finding.members for fee in books.fees_with(stored.key))
+    # A sum may have been recorded for only one of its members. An unmarked one is known by having no account.
+    is_lump = stored.is_lump or (stored.is_lump is None and not stored.payer_iban)
+    return is_lump or any(fee.member_id in finding.members for fee in books.fees_with(stored.key))

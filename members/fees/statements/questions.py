@@ -56,11 +56,11 @@ def store_questions(
     )
 
     unanswered = {}
-    recorded_with = defaultdict(list)
+    answered_with = defaultdict(list)
     for finding in findings:
-        if finding in recorded:
-            recorded_with[finding.amount].append(finding.entry)
-        elif finding not in dismissed:
+        if finding in recorded or finding in dismissed:
+            answered_with[finding.amount].append(finding.entry)
+        else:
             for entry, member_pk in product(finding.entries, finding.members):
                 amount = finding.amount if entry is finding.entry else entry.amount
                 row = UnansweredEntry(key=entry.key, member_id=member_pk, day=entry.day, amount=amount)
@@ -70,7 +70,7 @@ def store_questions(
         # A question that is left open again keeps its row, because payments count from when it was first asked.
         if unanswered.pop((row.key, row.member_id), None):
             continue
-        if row.key in keys or any(entry.is_booked_as(row.key, row.day) for entry in recorded_with[row.amount]):
+        if row.key in keys or any(entry.is_booked_as(row.key, row.day) for entry in answered_with[row.amount]):
             closed.append(row.pk)
     UnansweredEntry.objects.filter(pk__in=closed).delete()
     UnansweredEntry.objects.bulk_create(unanswered.values())
@@ -84,7 +84,7 @@ def _duplicate_of(finding: EntryFinding, dismissal: Dismissal) -> str:
 
 
 def credits_in_question(member_pks: Collection[int]) -> dict[int, list[UnansweredEntry]]:
-    """Return the unanswered credits of those of these members that have not paid since, by their primary keys."""
+    """Return each member's unanswered credits by its primary key, leaving out those after which it has paid."""
     credits = list(UnansweredEntry.objects.listed().filter(member__in=member_pks, amount__gt=0))
     fees_of = defaultdict(list)
     fees = Fee.objects.filter(member__in={credit.member_id for credit in credits})

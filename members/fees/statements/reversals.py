@@ -63,11 +63,14 @@ def pair_reversals(findings: Sequence[EntryFinding], recogniser: Recogniser) -> 
         if -reversal.amount in dismissed or not _is_sure(reversal, candidates, in_file, recogniser):
             continue
         credit = candidates[0]
+        if isinstance(credit.entry, BankEntry) and books.was_left_out(reversal.entry):
+            reversal.doubt = Doubt.LEFT_OUT_BEFORE
+            continue
         earlier.remove(credit)
         if isinstance(credit.entry, StatementEntry):
             in_file[credit.entry.key].reversal = reversal.entry
             joined.add(reversal)
-        elif not reversal.dismissal:
+        else:
             reversal.preselected = _book_reversal(reversal, credit)
             reversal.bookings = [reversal.preselected]
     return joined

@@ -53,8 +53,7 @@ def save(choices: Sequence[Choice], *, by: User) -> None:
     for entry, reversals in by_bank.items():
         for reversal in reversals:
             reversal.bank_entry = stored[entry.key]
-    ledger.record(rows.payments)
-    ReplacedPayment.objects.bulk_create(rows.replacements)
+    ledger.record(rows.payments, rows.replacements)
 
 
 def _store(entries: Sequence[StatementEntry]) -> dict[str, BankEntry]:

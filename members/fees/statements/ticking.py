@@ -17,10 +17,6 @@ DaysByAmount = dict[tuple[int, Decimal], dict[str, date]]
 def tick_sure_credits(findings: Sequence[EntryFinding], books: Books) -> None:
     """Preselect each credit that meets the rule, and give every other credit of a member its `doubt`."""
     days = _days_by_amount(findings, books)
-    left_out: dict[Decimal, dict[str, date]] = defaultdict(dict)
-    for rows in (books.unanswered, books.dismissed.values()):
-        for row in rows:
-            left_out[row.amount][row.key] = row.day
     left = {fee: fee.left for fee in books.fees.values()}
     credits = [finding for finding in findings if finding.members and not finding.is_reversal and not finding.doubt]
     # A payment for several fees comes last, so that it is split by what the other credits leave to pay.
@@ -28,7 +24,7 @@ def tick_sure_credits(findings: Sequence[EntryFinding], books: Books) -> None:
         credit.doubt = _first_doubt(credit, books, days, left)
         if credit.doubt or credit.assigned or credit.dismissal:
             continue
-        if any(credit.entry.is_booked_as(key, day) for key, day in left_out[credit.amount].items()):
+        if books.was_left_out(credit.entry):
             credit.doubt = Doubt.LEFT_OUT_BEFORE
             continue
         credit.preselected = book_credit(credit, credit.clues.fees, left)

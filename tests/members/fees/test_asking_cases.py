@@ -486,3 +486,16 @@ def test_the_clusters_own_sentence_does_not_hide_the_entry_fee(desk, applicant, 
     text = desk.get(path).text
     assert "Pagal susitarimą" in text
     assert "77\N{NO-BREAK SPACE}€" in text
+
+
+@pytest.mark.parametrize("status", ["queued", "failed", "uncertain"])
+def test_the_upgrade_replaces_only_a_notice_that_still_waits_and_keeps_its_age(member, travel, status):
+    part_paid = fees.fee(member)
+    send(part_paid)
+    old = OutgoingMail.objects.get()
+    OutgoingMail.objects.update(status=status)
+    Payment.objects.create(fee=part_paid, amount=200, day=APRIL, recorded_by=fees.staff_member())
+    travel(date(2025, 6, 1))
+    emit_post_migrate_signal(0, False, "default")
+    replacements = OutgoingMail.objects.filter(recalled=False).values_list("created_at", flat=True)
+    assert list(replacements) == ([old.created_at] if status == "queued" else [])

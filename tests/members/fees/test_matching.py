@@ -345,11 +345,11 @@ def test_neither_a_batch_nor_a_part_of_a_stored_one_is_sure(first):
     assert only(entry()).doubt is Doubt.LOOKS_RECORDED
 
 
-@pytest.mark.parametrize("is_lump", [False, True])
+@pytest.mark.parametrize("is_lump", [False, True, None])
 def test_another_members_credit_of_that_day_raises_a_doubt_only_if_it_was_a_batch(first, is_lump):
     asked()
     confirm(entry("900", "MP-2024-002", payer_name="", payer_iban="", is_lump=is_lump))
-    assert only(entry()).is_sure is not is_lump
+    assert only(entry()).is_sure == (is_lump is False)
 
 
 def test_the_sum_of_a_reminder_is_offered_for_its_notice_and_its_debt(first):

@@ -181,10 +181,10 @@ def test_a_credit_that_moves_to_a_fee_that_was_paid_by_hand_is_asked_about(desk,
 
 
 def test_a_payment_by_hand_that_moves_to_a_member_with_a_credit_is_asked_about(desk, alfa, beta):
-    move = {"paid": payment(beta, "300", day=DAY), "cause": "moved", "other_fee": alfa.pk}
-    save(desk, upload(desk, replace(OF_ALFA, amount=Decimal(300))))
+    move = {"paid": payment(beta, day=DAY), "cause": "moved", "other_fee": alfa.pk}
+    save(desk, upload(desk, OF_ALFA))
     undo(desk, **move, **choice(undo(desk, **move), "It is the same money"))
-    assert held(alfa, beta) == [300, 0]
+    assert held(alfa, beta) == [600, 0]
 
 
 @pytest.mark.parametrize("refund", [0, 100])
@@ -355,10 +355,11 @@ def test_the_reversal_of_a_credit_that_was_unticked_is_not_forgotten(desk, alfa)
     assert "has since taken an equal amount back" in upload(desk, OF_ALFA).text
 
 
-def test_a_question_closes_when_its_transfer_is_recorded_with_another_day(desk, alfa):
+@pytest.mark.parametrize("answer", ["A new payment", "Not a fee"])
+def test_a_question_closes_when_its_transfer_is_answered_with_another_day(desk, alfa, answer):
     half = replace(UNNUMBERED, amount=Decimal(300))
     save(desk, upload(desk, half))
-    save(desk, upload(desk, replace(half, day=DAY + timedelta(1))), "A new payment")
+    save(desk, upload(desk, replace(half, day=DAY + timedelta(1))), answer)
     assert ticked(reminders(desk)) == ["Alfa"]
 
 
@@ -390,3 +391,38 @@ def test_members_of_one_name_are_told_apart(desk, alfa):
     assert label in offered(page)[1]
     save(desk, page, "Alfa (110053842)")
     assert label in undo(desk).text
+
+
+@pytest.mark.parametrize("refund", [200, 600])
+def test_a_moved_credit_keeps_the_refund_of_the_payment_that_it_replaces(desk, alfa, beta, refund):
+    by_hand = typed(beta, DAY, DAY)
+    undo(desk, paid=by_hand, cause="returned", amount=refund)
+    save(desk, upload(desk, OF_ALFA))
+    undo(desk, cause="moved", other_fee=beta.pk, same_money=by_hand.pk)
+    assert held(alfa, beta) == [0, 600 - refund]
+    assert offered(upload(desk, OF_ALFA)) == []
+
+
+def test_the_rest_of_a_payment_by_hand_comes_back_if_a_smaller_credit_is_its_part(desk, alfa):
+    save(desk, upload(desk, replace(OF_ALFA, amount=Decimal(200))))
+    typed(alfa, DAY, DAY)
+    save(desk, upload(desk, OF_ALFA), SAME)
+    undo(desk, "is a part of it", cause="mistake")
+    assert held(alfa) == [600]
+
+
+def test_a_reversal_that_was_unticked_is_not_ticked_again(desk, alfa):
+    save(desk, upload(desk, OF_ALFA))
+    desk.post(URL, form_of(upload(desk, returned(600, 2))) | {"answer-0": ""})
+    assert ticked(upload(desk, returned(600, 2))) == []
+
+
+def test_confirming_a_payment_by_hand_and_undoing_that_reopens_no_notice(desk, alfa):
+    payment(alfa, "800", day=DAY)
+    payment(overdue(alfa.member, 2025), "400")
+    fee(alfa.member, "500", year=2022, kind="debt")
+    covered = alfa.member.fees.values_list("paid", flat=True)
+    save(desk, upload(desk, replace(OF_ALFA, amount=Decimal(800))), "The same money")
+    assert list(covered.all()) == [0, 600, 600]
+    undo(desk, "It was separate", cause="mistake")
+    assert list(covered.all()) == [0, 600, 600]
