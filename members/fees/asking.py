@@ -1,5 +1,7 @@
 """Which fees a member may be asked to pay, in a notice or a reminder."""
 
+from functools import cache
+
 from django.db.models import DateField, Exists, Func, OuterRef, Q, TextChoices, TextField, Value
 from django.db.models.functions import Cast
 from django.db.models.lookups import Exact
@@ -32,10 +34,12 @@ def sent_fees_and_debts() -> FeeQuerySet:
     return fees_to_ask_for().filter(Q(due_on__isnull=False) | Q(kind=Fee.Reason.DEBT))
 
 
+@cache
 def is_lowered_by_departure() -> Exists:
     """Return a filter for the fees that `leaving.carry_out_decision` will lower.
 
-    It repeats that function's rules in SQL, so that pages can count fees without loading them.
+    It repeats that function's rules in SQL, so that pages can count fees without loading them. It is cached,
+    because it is slow to build and never changes.
     """
     fee_key = Cast(OuterRef("pk"), TextField())
     seen_amount = Func(

@@ -77,6 +77,8 @@ class RowAnswer:
     @property
     def booking(self) -> Booking | None:
         """Return how the entry is recorded, if it is."""
+        if not self.value:
+            return None
         return self.bookings.get(self.value)
 
     @property

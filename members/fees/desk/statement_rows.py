@@ -84,7 +84,10 @@ class ReviewPage:
             else:
                 self.unmatched.rows.append(self._payer_row(answer))
         # Single questions come first, so that none is taken for a part of the group above it.
-        self.questions = sorted(map(self._group, questions.values()), key=lambda group: bool(group.options))
+        groups = [self._group(answers) for answers in questions.values()]
+        self.questions = [group for group in groups if group.options]
+        if single := [row for group in groups if not group.options for row in group.rows]:
+            self.questions.insert(0, EntryRows(single))
         for part in (self.matches, self.unmatched):
             part.is_open = any(row.error or row.shows_fees for row in part.rows)
         self.matches.is_open |= len(self.matches.rows) <= MATCHES_SHOWN

@@ -118,7 +118,7 @@ class Books:
 
     def was_left_out(self, entry: StatementEntry) -> bool:
         """Return whether an earlier review has dismissed the entry, or left it unanswered."""
-        return any(entry.is_booked_as(key, day) for key, day in self._left_out[entry.amount].items())
+        return any(entry.is_booked_as(key, day) for key, day in self._left_out.get(entry.amount, {}).items())
 
     def lookalike(self, identity: str) -> Lookalike | None:
         """Return the stored entry or the refund with this `Lookalike.identity`, unless it has been undone."""

@@ -6,6 +6,7 @@ Usage: `camt.py IBAN… < statement.xml`
 entries of other accounts never leave that process. The values are copied as texts, and `reading.py` interprets them.
 """
 
+import gc
 import json
 import re
 import sys
@@ -338,4 +339,6 @@ def _booked(entry: Element) -> str:
 
 
 if __name__ == "__main__":
+    # The tree lives until the process ends, so searching it for garbage would only take time.
+    gc.disable()
     print(json.dumps(extract(sys.stdin.buffer.read(), sys.argv[1:])))

@@ -58,7 +58,8 @@ class Recogniser:
     def __init__(self, books: Books) -> None:
         """Index the books, so that no entry needs a search through them."""
         self.books = books
-        # A payer occurs in many entries, and taking the legal form out of a name is slow.
+        # Payers and purposes recur in a long statement, and parsing them is slow.
+        self.numbers_in = cache(self._find_numbers)
         self.words_of = cache(name_words)
         self.invoices: dict[str, list[Fee]] = defaultdict(list)
         # These three lead to the primary keys of members.
@@ -112,7 +113,7 @@ class Recogniser:
         code = self.books.members[member_pk].company_code
         return bool(code and _COMPANY_CODE.fullmatch(payer_code)) and code != payer_code
 
-    def numbers_in(self, purpose: str) -> tuple[list[Fee], list[Fee]]:
+    def _find_numbers(self, purpose: str) -> tuple[list[Fee], list[Fee]]:
         """Return the fees whose notices a `plain` purpose surely names, and those that it may mean besides."""
         named: list[Fee] = []
         similar: list[Fee] = []

@@ -49,7 +49,7 @@ def _first_doubt(credit: EntryFinding, books: Books, days: DaysByAmount, left: d
             return Doubt.PAID_BY_HAND
     if credit.assigned:
         return None
-    if not credit.reversal and any(day >= entry.day for day in days[member_pk, -entry.amount].values()):
+    if not credit.reversal and any(day >= entry.day for day in days.get((member_pk, -entry.amount), {}).values()):
         return Doubt.MAY_BE_REVERSED
     if clues.ground is not Ground.NOTICE:
         return Doubt.NO_NOTICE

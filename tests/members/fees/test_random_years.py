@@ -73,6 +73,8 @@ class Coordinator:
             data[f"asked-{finding.position}"] = finding.assigned.pk
         if value is None:
             data[f"fee-{finding.position}"] = transfer.fee.pk
+        elif value == LATER:
+            data.pop(f"fee-{finding.position}", None)
         elif value in answer.bookings:
             self.keys[transfer] = finding.entry.key
         return value is not None
