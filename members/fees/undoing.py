@@ -42,11 +42,21 @@ def amount_received(payment: Payment) -> Decimal:
     return payment.remaining - refunds - sum(link.refunded for link in payment.replacements.all())
 
 
+def amount_of_credit(payment: Payment) -> Decimal:
+    """Return what the member has received with this payment's credit, which may be split over several fees."""
+    return sum(map(amount_received, _shares_of_credit(payment)), ZERO)
+
+
+def _shares_of_credit(payment: Payment) -> QuerySet[Payment]:
+    """Return the member's payments that come from the same credit as this one, which is among them."""
+    return required(payment.bank_entry).payments.filter(fee__member=payment.fee.member_id, reverses=None)
+
+
 def amount_to_restore(replaced: ReplacedPayment, other_credit: Payment | None) -> Decimal:
     """Return how much of a wrongly replaced payment is recorded again, given the credit that it really is, if any."""
     if other_credit is None:
         return replaced.amount
-    return max(replaced.amount - amount_received(other_credit), ZERO)
+    return max(replaced.amount - amount_of_credit(other_credit), ZERO)
 
 
 @transaction.atomic
@@ -73,9 +83,13 @@ def undo_mistake(
         restored = amount_to_restore(replaced, other_credit)
         rows.append(Payment(fee=by_hand.fee, amount=restored, day=by_hand.day, recorded_by=by))
         if other_credit:
-            refunded = min(replaced.refunded, max(other_credit.remaining - replaced.amount, ZERO))
+            to_deduct = min(replaced.refunded, max(amount_of_credit(other_credit) - replaced.amount, ZERO))
+            refunded = ZERO
+            for share in _shares_of_credit(other_credit):
+                part = min(to_deduct - refunded, share.remaining)
+                rows.append(_mistake(share, part, by))
+                refunded += part
             link.update(bank_entry=other_credit.bank_entry, amount=replaced.amount - restored, refunded=refunded)
-            rows.append(_mistake(other_credit, refunded, by))
         else:
             link.delete()
 

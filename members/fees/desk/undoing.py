@@ -76,7 +76,7 @@ class UndoPayment(Step[Payment]):
         self.named: dict[str, Payment] = {}
         for name, replaced in self.replaced.items():
             self._ask_about_replaced(name, replaced)
-        if doubles := self._doubles_at_target():
+        if doubles := {payment: undoing.amount_received(payment) for payment in self._doubles_at_target()}:
             self.fields["same_money"] = forms.MultipleChoiceField(
                 label=_("Is this money already recorded for that member?"),
                 choices=[*self._same_money_choices(doubles, ZERO), (self.SEPARATE, _("It is separate money"))],
@@ -87,7 +87,9 @@ class UndoPayment(Step[Payment]):
     def _ask_about_replaced(self, name: str, replaced: ReplacedPayment) -> None:
         """Add the question whether a payment by hand, which the credit has replaced, was separate money."""
         credits = undoing.possible_doubles(replaced.payment, replaced.payment.fee.member_id)
-        others = [credit for credit in credits if credit.bank_entry_id != replaced.bank_entry_id]
+        # A credit that is split over several fees is offered once.
+        by_entry = {credit.bank_entry_id: credit for credit in credits}
+        others = {one: undoing.amount_of_credit(one) for pk, one in by_entry.items() if pk != replaced.bank_entry_id}
         label = _("This credit replaced a payment recorded by hand (%(payment)s). Was that separate money?")
         self.fields[name] = forms.ChoiceField(
             label=label % {"payment": _describe(replaced.payment, replaced.amount + replaced.refunded)},
@@ -101,12 +103,11 @@ class UndoPayment(Step[Payment]):
             required=False,
         )
 
-    def _same_money_choices(self, payments: list[Payment], replaced: Decimal) -> list[tuple[str, str]]:
+    def _same_money_choices(self, amounts: dict[Payment, Decimal], replaced: Decimal) -> list[tuple[str, str]]:
         """Return an answer for each payment, and note it in `named`. One below the `replaced` amount is only a part."""
         choices = []
-        for payment in payments:
+        for payment, amount in amounts.items():
             self.named[str(payment.pk)] = payment
-            amount = undoing.amount_received(payment)
             label = _("It is the same money as another payment: %(payment)s")
             if amount < replaced:
                 label = _("Another payment (%(payment)s) is a part of it: record the rest again")

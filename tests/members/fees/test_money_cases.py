@@ -426,3 +426,14 @@ def test_confirming_a_payment_by_hand_and_undoing_that_reopens_no_notice(desk, a
     assert list(covered.all()) == [0, 600, 600]
     undo(desk, "It was separate", cause="mistake")
     assert list(covered.all()) == [0, 600, 600]
+
+
+def test_a_payment_by_hand_passes_to_the_whole_of_a_split_credit_and_both_keep_their_refunds(desk, alfa):
+    overdue(alfa.member, 2025)
+    both = replace(OF_ALFA, amount=Decimal(1200), purpose="MP-2024-001, MP-2025-001")
+    save(desk, upload(desk, both))
+    undo(desk, cause="returned", amount=100)
+    undo(desk, paid=payment(alfa, "1200", day=DAY), cause="returned", amount=200)
+    save(desk, upload(desk, both, replace(both, purpose="Už mokymus", reference="2")), "The same money")
+    undo(desk, "as another payment: €1,200", cause="mistake")
+    assert held(alfa) == [900]
