@@ -322,7 +322,13 @@ EXAMPLES = {
     "year": str(YEAR),
 }
 # The model of the record in a URL below /admin/fees/, by the word that follows. Without such a word it is a fee.
-FEE_RECORDS = {"notices": "paymentnotice", "payments": "payment", "members": "member", "questions": "unansweredentry"}
+FEE_RECORDS = {
+    "notices": "paymentnotice",
+    "payments": "payment",
+    "members": "member",
+    "questions": "unansweredentry",
+    "credits": "bankentry",
+}
 
 
 def addresses(resolver: URLResolver, names: tuple[str, ...] = (), before: str = "/") -> Iterator[Address]:

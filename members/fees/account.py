@@ -86,7 +86,8 @@ def account_of(member: Member) -> MemberAccount:
     fees = visible_fees(member).prefetch_related("notices").order_by("-year", "-pk")
     corrections = Q(reversals__cause__in=[Payment.Cause.MISTAKE, Payment.Cause.REPLACED])
     payments = (
-        Payment.objects.filter(fee__member=member, cause__in=["", Payment.Cause.RETURNED])
+        Payment.objects.without_cancelled_refunds()
+        .filter(fee__member=member, cause__in=["", Payment.Cause.RETURNED])
         .annotate(corrected=F("amount") + Sum("reversals__amount", filter=corrections, default=ZERO))
         .select_related("fee")
         .order_by("-day", "-pk")

@@ -7,7 +7,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.money import ZERO, euros
 from members.fees import ledger
-from members.fees.recalling import recall_emails
+from members.fees.recalling import recall_emails, recall_reminders
 from members.models import Billing, Fee, Member, MembershipStep, Payment
 
 
@@ -17,8 +17,8 @@ def why_no_mistake(member: Member) -> str:
     A payment that was itself undone as a mistake is no obstacle. Money that came and was returned is one, because the
     accountant's records must go on showing it.
     """
-    payments = Payment.objects.filter(fee__member=member).exclude(cause=Payment.Cause.RETURNED)
-    if payments.aggregate(received=Sum("amount"))["received"]:
+    payments = Payment.objects.without_cancelled_refunds().filter(fee__member=member)
+    if payments.exclude(cause=Payment.Cause.RETURNED).aggregate(received=Sum("amount"))["received"]:
         return _("It has made payments, so it is no mistake. If it has left, end its membership instead.")
     return ""
 
@@ -129,7 +129,8 @@ def merge_fees(kept: Member, other: Member) -> None:
         else:
             # The member is not told that nothing is left to pay, because it still owes the fee that stays.
             ledger.change_amount(double.gives_way, ZERO)
-    Fee.objects.filter(member=other).update(member=kept)
+    if Fee.objects.filter(member=other).update(member=kept):
+        recall_reminders([kept.pk])
     ledger.settle([kept.pk])
     _merge_billing(kept, other)
 

@@ -13,7 +13,7 @@ from cluster_portal.base.required import required
 from cluster_portal.mail.models import REMINDER
 from cluster_portal.mail.outbox import queue_mails
 from members.fees.notice_pdf import pdf_file, replacement_note
-from members.fees.recalling import NOTHING_LEFT, NOTICE, fee_topic, new_occasion
+from members.fees.recalling import NOTHING_LEFT, NOTICE, REMAINING_DEBT, fee_topic, new_occasion
 from members.fees.recipients import Payer
 from members.models import Fee, FeeSettings, PaymentNotice
 
@@ -41,8 +41,8 @@ def email_reminder(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put:
 
 
 def email_remaining_debt(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put: Put = queue_mails) -> None:
-    """Email a former member that it still owes these fees. Like a reminder, this is recalled if the balance changes."""
-    _queue("fee_remaining_debt", payer, fees, _describe_transfer(fees, account), kind=REMINDER, put=put)
+    """Email a former member that it still owes these fees."""
+    _queue("fee_remaining_debt", payer, fees, _describe_transfer(fees, account), kind=REMAINING_DEBT, put=put)
 
 
 def _describe_transfer(fees: Sequence[Fee], account: FeeSettings) -> dict[str, object]:

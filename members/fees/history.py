@@ -102,7 +102,9 @@ def describe_notice(notice: PaymentNotice, before: None) -> Words:
 
 def describe_payment(payment: Payment, before: None) -> Words:
     """Describe a payment with its amount, day and source, or a reversal with its cause."""
-    if payment.reverses_id:
+    if payment.cancels_id:
+        message = _("Return of money undone: %(amount)s, dated %(day)s")
+    elif payment.reverses_id:
         message = _("Payment undone: %(amount)s, %(cause)s")
     elif payment.bank_entry_id:
         message = _("Payment from a bank statement: %(amount)s, received on %(day)s")

@@ -1,23 +1,26 @@
-"""Numbers payment notices, and keeps those that wait in the outbox up to date.
+"""Numbers payment notices and queues their emails.
 
 The caller of a function that saves or queues anything must hold the ledger's lock.
 """
 
-from collections import defaultdict
 from collections.abc import Collection, Sequence
+from datetime import date, timedelta
 from itertools import count
 
-from django.db.models import Q
 from django.utils import timezone
 
 from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.base.required import required
-from cluster_portal.identity.current import read_once
 from members.fees.asking import fees_to_ask_for
 from members.fees.emails import email_notices
-from members.fees.recalling import find_undelivered_fees, recall_failed_copies, unsent_notices
-from members.fees.recipients import Payer, payers
+from members.fees.recalling import unsent_notices
+from members.fees.recipients import Payer
 from members.models import Fee, FeeSettings, PaymentNotice, User
+
+
+def last_day_to_pay() -> date:
+    """Return the last day to pay a notice that is issued today."""
+    return timezone.localdate() + timedelta(days=required(FeeSettings.current()).days_to_pay)
 
 
 def draft_notices(fees: Sequence[Fee]) -> list[PaymentNotice]:
@@ -46,7 +49,7 @@ def notice_as_of_today(fee: Fee) -> PaymentNotice:
     """Return the notice of an unpaid fee that was sent, or an unsaved replacement if its details are out of date."""
     notice = fee.notice
     [draft] = draft_notices([fee])
-    facts = ("amount", "to_pay", "payee", "iban", "member_name", "company_code")
+    facts = ("amount", "to_pay", "due_on", "payee", "iban", "member_name", "company_code")
     if notice and all(getattr(notice, fact) == getattr(draft, fact) for fact in facts):
         return notice
     return draft
@@ -74,6 +77,9 @@ def queue_notices(payer: Payer, notices: list[PaymentNotice], by: User) -> None:
     if recalled_pks:
         asked_for = fees_to_ask_for().filter(pk__in=fee_pks | recalled_pks)
         notices = [renew_notice(fee_pk, by) for fee_pk in asked_for.values_list("pk", flat=True)]
+        Fee.objects.filter(pk__in=recalled_pks).exclude(pk__in=asked_for).update(is_notice_cancelled=True)
+    if resumed_pks := [notice.fee_id for notice in notices if notice.fee.is_notice_cancelled]:
+        Fee.objects.filter(pk__in=resumed_pks).update(is_notice_cancelled=False)
     if notices:
         email_notices(payer, notices)
 
@@ -82,29 +88,3 @@ def _any_out_of_date(fee_pks: Collection[int]) -> bool:
     """Return whether the notice of any of these fees is out of date or needless. The fees must have been sent."""
     fees = fees_to_ask_for().filter(pk__in=fee_pks).select_related("member")
     return len(fees) < len(fee_pks) or any(notice_as_of_today(fee).pk is None for fee in fees)
-
-
-def update_waiting_notices(member_pks: Collection[int], by: User | None = None) -> None:
-    """Make these members' notices in the outbox ask for what is left to pay now. If none waits, this takes two queries.
-
-    A notice is cancelled if its fee is paid or on hold, and replaced if another amount is left. If the cause of a
-    cancellation is undone before the last day to pay, the notice is queued again. Without `by`, a replacement is issued
-    in the name of whoever issued the old notice. An email that failed for only some recipients is not replaced.
-    """
-    waiting_pks, cancelled_pks = find_undelivered_fees(member_pks)
-    if not waiting_pks and not cancelled_pks:
-        return
-    undelivered = Q(pk__in=waiting_pks) | Q(pk__in=cancelled_pks, due_on__gte=timezone.localdate())
-    asked_pks = set(fees_to_ask_for().filter(undelivered).values_list("pk", flat=True))
-    wrong_fees = defaultdict(list)
-    for fee in Fee.objects.filter(pk__in=waiting_pks | asked_pks).prefetch_related("notices"):
-        if fee.pk in cancelled_pks or fee.pk not in asked_pks or fee.left != required(fee.notice).to_pay:
-            wrong_fees[fee.member_id].append(fee)
-    if not wrong_fees:
-        return
-    with read_once():
-        for member_pk, payer in payers(wrong_fees.keys()).items():
-            fees = wrong_fees[member_pk]
-            asked_pks -= recall_failed_copies(member_pk, {fee.pk for fee in fees})
-            issuer = by or required(fees[0].notice).issued_by
-            queue_notices(payer, [renew_notice(fee.pk, issuer) for fee in fees if fee.pk in asked_pks], issuer)

@@ -11,10 +11,10 @@ from cluster_portal.base.required import required
 from members.fees import ledger, notices
 from members.fees.asking import OnLeaving, fees_on_hold, fees_to_ask_for, sent_fees_and_debts
 from members.fees.emails import email_remaining_debt
-from members.fees.issuing import update_waiting_notices
 from members.fees.proposals import MONTHS, months_left, share
 from members.fees.recalling import recall_reminders
 from members.fees.recipients import payer_of
+from members.fees.unsent import update_unsent_emails
 from members.models import Departure, Fee, FeeSettings, Member, MembershipStep, User
 
 
@@ -137,10 +137,10 @@ def _find_old_amounts(ending: MembershipStep) -> dict[Fee, Decimal]:
     return amounts
 
 
-def amounts_to_restore(member: Member) -> dict[Fee, Decimal]:
-    """Return the amounts that undoing the member's last ending gives back. A fee that was entered again is left out."""
+def amounts_to_restore(member: Member, left_on: date) -> dict[Fee, Decimal]:
+    """Return the amounts that undoing the ending of this day gives back. A fee that was entered again is left out."""
     amounts = {}
-    ending = _endings_of(member.pk)[0]
+    ending = _endings_of(member.pk).filter(day=left_on)[0]
     for fee, amount in _find_old_amounts(ending).items():
         same = Fee.objects.filter(member=member, year=fee.year, kind=fee.kind, amount__gt=0)
         if fee.kind == Fee.Reason.DEBT:
@@ -153,8 +153,8 @@ def amounts_to_restore(member: Member) -> dict[Fee, Decimal]:
 
 def restore_fees(member: Member, by: User) -> None:
     """Undo what the member's last ending did to its fees. The caller must hold the ledger's lock."""
-    _change_amounts(member, amounts_to_restore(member), by)
     ending = _endings_of(member.pk)[0]
+    _change_amounts(member, amounts_to_restore(member, ending.day), by)
     ending.lowered_fees = None
     ending.save(update_fields=["lowered_fees"])
 
@@ -174,7 +174,7 @@ def update_notices(member: Member, by: User | None = None) -> None:
     fees = fees_to_ask_for().filter(member=member).prefetch_related("notices")
     if changed := [fee for fee in fees if fee.notice and fee.notice.amount != fee.amount]:
         notices.announce_amounts(member, changed, by or required(changed[0].notice).issued_by)
-    update_waiting_notices([member.pk], by)
+    update_unsent_emails([member.pk], by)
 
 
 def carry_out_decision(departure: Departure, leaves_on: date, by: User | None) -> None:

@@ -21,8 +21,8 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.money import ZERO
 from cluster_portal.desk.steps import StepRefused
 from members.fees.allocation import load_books
-from members.fees.issuing import update_waiting_notices
 from members.fees.recalling import recall_reminders
+from members.fees.unsent import update_unsent_emails
 from members.models import BankEntry, Fee, Member, Payment, ReplacedPayment, User
 
 
@@ -43,7 +43,7 @@ def charge(fees: Sequence[Fee]) -> None:
     member_pks = {fee.member_id for fee in fees}
     covered = settle(member_pks)
     recall_reminders({fee.member_id for fee in fees if fee.kind == Fee.Reason.DEBT})
-    update_waiting_notices(member_pks)
+    update_unsent_emails(member_pks)
     for fee in fees:
         fee.paid = covered[fee.pk]
 
@@ -85,7 +85,7 @@ def record(payments: Sequence[Payment], replacements: Sequence[ReplacedPayment] 
     member_pks = set(fees.values_list("member", flat=True))
     settle(member_pks)
     if payments:
-        update_waiting_notices(member_pks, payments[0].recorded_by)
+        update_unsent_emails(member_pks, payments[0].recorded_by)
 
 
 def reversal_of(
@@ -107,6 +107,20 @@ def reversal_of(
         bank_entry = payment.bank_entry
     return Payment(
         fee=payment.fee, amount=-amount, day=day, reverses=payment, cause=cause, bank_entry=bank_entry, recorded_by=by
+    )
+
+
+def cancellation_of(refund: Payment, *, by: User) -> Payment:
+    """Return the unsaved row that cancels a refund or a bank's reversal. It has the same day, so no period shows it."""
+    return Payment(
+        fee=refund.fee,
+        amount=-refund.amount,
+        day=refund.day,
+        reverses=refund.reverses,
+        cancels=refund,
+        cause=Payment.Cause.RESTORED,
+        bank_entry=refund.bank_entry,
+        recorded_by=by,
     )
 
 

@@ -3,17 +3,14 @@
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from datetime import date, timedelta
 from decimal import Decimal
 
 from django.db import transaction
 from django.db.models import prefetch_related_objects
-from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from cluster_portal.base.money import euros
-from cluster_portal.base.required import required
 from cluster_portal.desk.steps import Preview
 from cluster_portal.identity.current import read_once
 from cluster_portal.mail.outbox import Letter, MailPreview
@@ -21,10 +18,11 @@ from members.fees import ledger
 from members.fees.account import account_of
 from members.fees.asking import fees_on_hold, fees_to_ask_for
 from members.fees.emails import email_nothing_left, email_notices
-from members.fees.issuing import draft_notices, queue_notices, renew_notice, update_waiting_notices
+from members.fees.issuing import draft_notices, last_day_to_pay, queue_notices, renew_notice
 from members.fees.recalling import NOTHING_LEFT, emails_about, fee_topic, recall_reminders
 from members.fees.recipients import Payer, payer_of, payers
-from members.models import Fee, FeeSettings, Member, PaymentNotice, User
+from members.fees.unsent import update_unsent_emails
+from members.models import Fee, Member, PaymentNotice, User
 from members.models.fees import FeeQuerySet
 
 # A message names at most this many members.
@@ -101,11 +99,6 @@ def by_member(fees: Iterable[Fee]) -> dict[int, list[Fee]]:
     return dict(grouped)
 
 
-def last_day_to_pay() -> date:
-    """Return the last day to pay a notice that is issued today."""
-    return timezone.localdate() + timedelta(days=required(FeeSettings.current()).days_to_pay)
-
-
 @transaction.atomic
 def send_notices(fees: Sequence[Fee], by: User) -> SentNotices:
     """Issue and email a new notice for each of the fees that is unpaid and not on hold, and set its `due_on`.
@@ -147,7 +140,7 @@ def announce_amounts(member: Member, fees: Sequence[Fee], by: User) -> SentNotic
     emails_about([member.pk]).filter(topic__in=[fee_topic(fee.pk) for fee in with_notice], kind=NOTHING_LEFT).recall()
     sent = send_notices([fee for fee in fees if fee in with_notice], by)
     # The change may also have moved an overpayment to or from the member's other fees.
-    update_waiting_notices([member.pk], by)
+    update_unsent_emails([member.pk], by)
     for fee in with_notice:
         if not fee.left:
             account = account_of(member)
@@ -157,24 +150,26 @@ def announce_amounts(member: Member, fees: Sequence[Fee], by: User) -> SentNotic
 
 
 def renew_unsent(member: Member, by: User) -> None:
-    """Replace the member's notices that have gone out of date while their email waits in the outbox.
+    """Replace the member's emails that have gone out of date in the outbox, also by its new name or code.
 
     The caller must hold the ledger's lock.
     """
     if emails_about([member.pk]).exists():
         queue_notices(payer_of(member.pk), [], by)
+        update_unsent_emails([member.pk], by)
 
 
 def account_changed(by: User) -> None:
     """Keep the emails that still wait in the outbox from naming the old payee or account.
 
-    Their notices are replaced, and reminders are recalled. The caller must hold the ledger's lock.
+    Reminders are recalled, and the other emails are replaced. The caller must hold the ledger's lock.
     """
-    member_pks = set(Fee.objects.unpaid().exclude(due_on=None).values_list("member", flat=True))
+    member_pks = set(Fee.objects.unpaid().values_list("member", flat=True))
     recall_reminders(member_pks)
     with read_once():
         for payer in payers(member_pks).values():
             queue_notices(payer, [], by)
+    update_unsent_emails(member_pks, by)
 
 
 def preview_of_change(fee: Fee, amount: Decimal) -> Preview:

@@ -5,7 +5,7 @@ The day, the amount and the key of an entry stay, so its payments still count an
 
 from datetime import timedelta
 
-from django.db.models import Q, QuerySet, Value
+from django.db.models import Q, QuerySet, Sum, Value
 from django.utils import timezone
 
 from cluster_portal.country.lt.search import bare
@@ -17,6 +17,12 @@ ERASED = {"payer_name": "", "payer_iban": "", "purpose": ""}
 def erase_payers(entries: QuerySet[BankEntry]) -> int:
     """Erase the payer's name, account and purpose from these entries, and return their number."""
     return entries.update(**ERASED)
+
+
+def erase_payer_if_unassigned(entry: BankEntry) -> None:
+    """Erase the entry's payer if nothing of it counts for a fee, since the cluster then has no reason to keep that."""
+    if not entry.payments.aggregate(assigned=Sum("amount"))["assigned"]:
+        erase_payers(BankEntry.objects.filter(pk=entry.pk))
 
 
 def with_payers() -> QuerySet[BankEntry]:

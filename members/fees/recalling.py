@@ -5,7 +5,10 @@ A recalled email is never sent, and the desk cannot resend it.
 
 import re
 from collections.abc import Collection, Iterable
+from datetime import datetime
 from uuid import uuid4
+
+from django.db.models import Q
 
 from cluster_portal.mail.models import REMINDER, OutgoingMail, OutgoingMailQuerySet
 from members.models import Fee
@@ -14,6 +17,8 @@ from members.models import Fee
 NOTICE = "notice"
 # This is the kind of the email which says that a notice need not be paid.
 NOTHING_LEFT = "nothing_left"
+# This is the kind of the email which tells a former member what it still owes.
+REMAINING_DEBT = "remaining_debt"
 GONE = [OutgoingMail.Status.SENDING, OutgoingMail.Status.SENT, OutgoingMail.Status.UNCERTAIN]
 
 
@@ -40,34 +45,45 @@ def recall_emails(fees: Iterable[Fee]) -> None:
     emails_about(member_pks).recall()
 
 
+def _unsent(emails: OutgoingMailQuerySet) -> OutgoingMailQuerySet:
+    """Return those of the emails that can still be sent or resent."""
+    return emails.filter(recalled=False).exclude(status__in=[OutgoingMail.Status.SENT, OutgoingMail.Status.DISCARDED])
+
+
 def unsent_notices(member_pk: int) -> list[tuple[OutgoingMailQuerySet, set[int]]]:
     """Return each unsent email with notices of the member: its copy for each recipient, and the keys of its fees."""
-    unsent = emails_about([member_pk]).filter(kind=NOTICE, recalled=False)
-    unsent = unsent.exclude(status__in=[OutgoingMail.Status.SENT, OutgoingMail.Status.DISCARDED])
+    unsent = _unsent(emails_about([member_pk]).filter(kind=NOTICE))
     return [
         (unsent.filter(occasion=occasion), _read_fee_pks(occasion))
         for occasion in set(unsent.values_list("occasion", flat=True))
     ]
 
 
-def find_undelivered_fees(member_pks: Collection[int]) -> tuple[set[int], set[int]]:
-    """Return two sets with primary keys of these members' fees.
+def find_waiting_fees(member_pks: Collection[int]) -> set[int]:
+    """Return the primary keys of these members' fees whose notices can still be sent or resent."""
+    occasions = _unsent(emails_about(member_pks).filter(kind=NOTICE)).values_list("occasion", flat=True)
+    return {fee_pk for occasion in occasions for fee_pk in _read_fee_pks(occasion)}
 
-    The first has the fees whose notice can still be sent or resent. The second has those whose last email with a notice
-    was recalled before it reached anybody.
+
+def has_notice_left_since(fee: Fee, moment: datetime) -> bool:
+    """Return whether an email with a notice of this fee was queued since the moment, and may have reached somebody."""
+    gone = emails_about([fee.member_id]).filter(kind=NOTICE, status__in=GONE, created_at__gte=moment)
+    return any(fee.pk in _read_fee_pks(occasion) for occasion in gone.values_list("occasion", flat=True))
+
+
+def fees_of_recalled_debt_email(member_pk: int, since: datetime) -> set[int]:
+    """Return the primary keys of the fees in the member's last email about its debt, if that needs a replacement.
+
+    It needs one if it was recalled before it reached anybody, and no reminder has taken its place.
     """
-    waiting_pks = set()
-    last_occasions = {}
-    not_cancelled = set()
-    emails = emails_about(member_pks).filter(kind=NOTICE).order_by("pk")
-    for occasion, status, is_recalled in emails.values_list("occasion", "status", "recalled"):
-        fee_pks = _read_fee_pks(occasion)
-        last_occasions.update(dict.fromkeys(fee_pks, occasion))
-        if not is_recalled or status in GONE:
-            not_cancelled.add(occasion)
-        if not is_recalled and status not in (OutgoingMail.Status.SENT, OutgoingMail.Status.DISCARDED):
-            waiting_pks.update(fee_pks)
-    return waiting_pks, {pk for pk, occasion in last_occasions.items() if occasion not in not_cancelled}
+    emails = emails_about([member_pk]).filter(kind__in=[REMAINING_DEBT, REMINDER], created_at__gte=since)
+    last = emails.filter(kind=REMAINING_DEBT).order_by("pk").last()
+    if last is None:
+        return set()
+    from_then_on = emails.filter(Q(occasion=last.occasion) | Q(pk__gt=last.pk))
+    if from_then_on.filter(Q(recalled=False) | Q(status__in=GONE)).exists():
+        return set()
+    return _read_fee_pks(last.occasion)
 
 
 def recall_failed_copies(member_pk: int, fee_pks: set[int]) -> set[int]:
@@ -93,11 +109,12 @@ def _read_fee_pks(occasion: str) -> set[int]:
 
 
 def recall_reminders(member_pks: Collection[int]) -> None:
-    """Recall the reminders of these members that have not been sent, because the balance in them has changed.
+    """Recall these members' unsent reminders and emails about a remaining debt, because their sums have changed.
 
-    A reminder that reached nobody no longer counts as the fee's last one.
+    A reminder that reached nobody no longer counts as the fee's last one. `update_unsent_emails` replaces an email
+    about a remaining debt.
     """
-    waiting = emails_about(member_pks).filter(kind=REMINDER, recalled=False)
+    waiting = emails_about(member_pks).filter(kind__in=[REMINDER, REMAINING_DEBT], recalled=False)
     topics = set(waiting.exclude(status=OutgoingMail.Status.SENT).values_list("topic", flat=True))
     if not topics:
         return

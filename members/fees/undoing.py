@@ -4,14 +4,14 @@ from collections.abc import Mapping, Sequence
 from decimal import Decimal
 
 from django.db import transaction
-from django.db.models import QuerySet, Sum
+from django.db.models import QuerySet
 
 from cluster_portal.base.money import ZERO
 from cluster_portal.base.required import required
 from members.fees import ledger
-from members.fees.payers import erase_payers
+from members.fees.payers import erase_payer_if_unassigned
 from members.fees.statements.credits import YEAR
-from members.models import BankEntry, Fee, Payment, ReplacedPayment, User
+from members.models import Fee, Payment, ReplacedPayment, User
 
 
 def replaced_by(payment: Payment) -> list[ReplacedPayment]:
@@ -38,7 +38,8 @@ def possible_doubles(payment: Payment, member_pk: int) -> list[Payment]:
 
 def amount_received(payment: Payment) -> Decimal:
     """Return what remains of the payment, together with its refunds that no credit has taken over."""
-    refunds = sum(row.amount for row in payment.reversals.all() if row.cause == Payment.Cause.RETURNED)
+    causes = (Payment.Cause.RETURNED, Payment.Cause.RESTORED)
+    refunds = sum(row.amount for row in payment.reversals.all() if row.cause in causes)
     return payment.remaining - refunds - sum(link.refunded for link in payment.replacements.all())
 
 
@@ -111,9 +112,8 @@ def undo_mistake(
         rows.append(ledger.reversal_of(by_hand, Payment.Cause.REPLACED, day=by_hand.day, by=by, amount=new_link.amount))
     ledger.record([row for row in rows if row.amount], links)
 
-    if entry and not entry.payments.aggregate(assigned=Sum("amount"))["assigned"]:
-        # The credit pays no fee now, so the cluster has no reason to keep who paid it.
-        erase_payers(BankEntry.objects.filter(pk=entry.pk))
+    if entry:
+        erase_payer_if_unassigned(entry)
 
 
 def _mistake(payment: Payment, amount: Decimal, by: User) -> Payment:

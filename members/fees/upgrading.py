@@ -7,8 +7,8 @@ from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail
 from members.fees import ledger
 from members.fees.asking import fees_to_ask_for
-from members.fees.issuing import update_waiting_notices
 from members.fees.recalling import emails_about, unsent_notices
+from members.fees.unsent import update_unsent_emails
 from members.models import Fee
 
 
@@ -30,7 +30,7 @@ def settle_after_migrating(**details: object) -> None:
 
 
 def _update_outbox(member_pks: set[int]) -> None:
-    """Cancel or replace the notices that ask for too much, without reviving old emails that have failed."""
+    """Cancel or replace the notices that ask for too much, without reviving the failed emails of overdue fees."""
     latest = emails_about(member_pks).order_by("pk").last()
     if latest is None:
         return
@@ -39,8 +39,9 @@ def _update_outbox(member_pks: set[int]) -> None:
             to_pay = {
                 fee.pk for fee in fees_to_ask_for().filter(pk__in=fee_pks) if fee.left == required(fee.notice).to_pay
             }
-            if to_pay != fee_pks:
-                copies.exclude(status=OutgoingMail.Status.QUEUED).recall()
-    update_waiting_notices(member_pks)
+            if to_pay != fee_pks and copies.exclude(status=OutgoingMail.Status.QUEUED).recall():
+                overdue = fees_to_ask_for().overdue()
+                Fee.objects.filter(pk__in=fee_pks).exclude(pk__in=overdue).update(is_notice_cancelled=True)
+    update_unsent_emails(member_pks)
     # After a restore, the operator may discard the backup's emails. Their replacements must count among them.
     emails_about(member_pks).filter(pk__gt=latest.pk).update(created_at=latest.created_at)

@@ -56,7 +56,7 @@ FeeManager = _OfRealMembers.from_queryset(FeeQuerySet)
 @pghistory.track(
     pghistory.InsertEvent(),
     pghistory.UpdateEvent(),
-    exclude=["paid"],
+    exclude=["paid", "is_notice_cancelled"],
     obj_field=pghistory.ObjForeignKey(related_name="events"),
 )
 class Fee(models.Model):
@@ -83,6 +83,8 @@ class Fee(models.Model):
     paid = EuroField(default=ZERO, editable=False)
     # The last day to pay, as the latest notice states it. It is null until a notice has been sent.
     due_on = models.DateField(_("last day to pay"), null=True, blank=True, validators=[day_or_moment_to_come])
+    # The notice was cancelled in the outbox because the fee was paid or put on hold. It goes if that is undone.
+    is_notice_cancelled = models.BooleanField(default=False, db_default=False, editable=False)
     reminded_at = models.DateTimeField(_("last reminder"), null=True, blank=True)
     invoice_number = LineField(_("number of the accountant’s invoice"), max_length=40, blank=True)
     created_at = models.DateTimeField(default=timezone.now, editable=False)

@@ -1,6 +1,7 @@
 """Money that members have paid, and the entries of bank statements that show it."""
 
 from decimal import Decimal
+from typing import Self
 
 import pgtrigger
 from django.conf import settings
@@ -41,11 +42,17 @@ class BankEntry(models.Model):
         return f"{short_date(self.day)}, {euros(self.amount)}"
 
 
+class PaymentQuerySet(models.QuerySet["Payment"]):
+    def without_cancelled_refunds(self) -> Self:
+        """Leave out the refunds that were recorded by mistake, and the rows that cancel them. No sum changes."""
+        return self.filter(cancels=None, cancellation=None)
+
+
 class Payment(models.Model):
     """Money that was received for a fee, or the reversal of such a payment. `members/fees/ledger.py` saves both.
 
-    A row never changes, so the table is its own history and is sealed. A reversal has a negative amount. The sum of a
-    member's rows is therefore what the member has paid.
+    A row never changes, so the table is its own history and is sealed. A reversal has a negative amount, unless it
+    cancels a refund. The sum of a member's rows is therefore what the member has paid.
     """
 
     class Cause(models.TextChoices):
@@ -53,6 +60,7 @@ class Payment(models.Model):
         RETURNED = "returned", _("returned to the payer")
         # A payment that was recorded by hand gives way to the bank's own record of the same money.
         REPLACED = "replaced", _("found in a bank statement")
+        RESTORED = "restored", _("the return was recorded by mistake")
 
     fee = models.ForeignKey(Fee, models.PROTECT, related_name="payments", verbose_name=_("fee"))
     amount = EuroField(_("amount"))
@@ -61,11 +69,15 @@ class Payment(models.Model):
     # the sum of an entry's rows is always the part of it that is assigned.
     bank_entry = models.ForeignKey(BankEntry, models.PROTECT, null=True, blank=True, related_name="payments")
     reverses = models.ForeignKey("self", models.PROTECT, null=True, blank=True, related_name="reversals")
+    # This is the refund or the bank's reversal that a RESTORED row cancels. Both have the same `reverses`.
+    cancels = models.OneToOneField("self", models.PROTECT, null=True, blank=True, related_name="cancellation")
     cause = models.CharField(_("reason"), max_length=10, choices=Cause, blank=True)
     recorded_at = models.DateTimeField(_("recorded"), default=timezone.now)
     recorded_by = models.ForeignKey(
         settings.AUTH_USER_MODEL, models.PROTECT, related_name="+", verbose_name=_("recorded by")
     )
+
+    objects = PaymentQuerySet.as_manager()
 
     class Meta:
         verbose_name = _("payment")
@@ -74,7 +86,8 @@ class Payment(models.Model):
         constraints = [
             CheckConstraint(
                 condition=Q(amount__gt=0, reverses=None, cause="")
-                | Q(amount__lt=0, reverses__isnull=False, cause__in=["mistake", "returned", "replaced"]),
+                | Q(amount__lt=0, reverses__isnull=False, cause__in=["mistake", "returned", "replaced"])
+                | Q(amount__gt=0, reverses__isnull=False, cause="restored", cancels__isnull=False),
                 name="payment_or_reversal",
             )
         ]

@@ -32,6 +32,10 @@ class MembershipStep(models.Model):
         END_FOUNDING = "end-founding", _("No longer a founder")
         COORDINATE = "coordinate", _("Became the coordinator")
         MISTAKE = "mistake", _("Entered by mistake")
+        # An ending and a readmission on one day undo each other. They get these kinds when a step is dated before them,
+        # so that no query counts them.
+        VOID_END = "void-end", _("Left the cluster, which was undone")
+        VOID_READMIT = "void-readmit", _("Returned, which was undone")
 
     # The kinds that change the member's status.
     OF_STATUS = (Kind.SUSPEND, Kind.RETURN, Kind.END, Kind.READMIT)
@@ -64,6 +68,8 @@ class MembershipStep(models.Model):
                         "end-founding",
                         "coordinate",
                         "mistake",
+                        "void-end",
+                        "void-readmit",
                     ]
                 ),
                 name="membership_step_known",

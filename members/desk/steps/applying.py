@@ -47,6 +47,9 @@ def apply_step(
         refusal = step_class.obstacle(locked) or date_error(locked, kind, day)
         if refusal:
             raise StepRefused(refusal)
+        if undone := _undone_steps_after(locked, kind, day):
+            locked.joined_on = undone[-1].joined_on
+            _make_void(undone)
         step = MembershipStep(member=locked, kind=kind, day=day, reason=reason, joined_on=locked.joined_on, by=by)
         departure = pending_departure(locked, kind)
         if departure and day > timezone.localdate():
@@ -94,10 +97,37 @@ def date_error(member: Member, kind: str, day: date) -> str:
         )
     elif day > today:
         return _("The date cannot be in the future.")
-    if member.joined_on and day < member.joined_on:
+    if undone := _undone_steps_after(member, kind, day):
+        joined_on = undone[-1].joined_on
+    else:
+        joined_on = member.joined_on
+    if joined_on and day < joined_on:
         message = _("The member joined on %(day)s: enter that date or a later one.")
-        return message % {"day": short_date(member.joined_on)}
-    last = member.steps.filter(kind__in=MembershipStep.OF_STATUS).first()
+        return message % {"day": short_date(joined_on)}
+    last = member.steps.filter(kind__in=MembershipStep.OF_STATUS).exclude(pk__in=[step.pk for step in undone]).first()
     if last and day < last.day:
         return _("The previous step is dated %(day)s: enter that date or a later one.") % {"day": short_date(last.day)}
     return ""
+
+
+def _undone_steps_after(member: Member, kind: str, day: date) -> list[MembershipStep]:
+    """Return the last endings and readmissions after `day` that undo each other on one day, the latest first.
+
+    Only another ending or readmission may be dated before them, so there are none for any other `kind`.
+    """
+    undone: list[MembershipStep] = []
+    if kind not in (Kind.END, Kind.READMIT):
+        return undone
+    later = list(member.steps.filter(kind__in=MembershipStep.OF_STATUS, day__gt=day))
+    for undoing, step in zip(later[::2], later[1::2], strict=False):
+        if undoing.day != step.day or {undoing.kind, step.kind} != {Kind.END, Kind.READMIT}:
+            break
+        undone += [undoing, step]
+    return undone
+
+
+def _make_void(steps: list[MembershipStep]) -> None:
+    """Keep these endings and readmissions in the history, but out of every count of members."""
+    stored = MembershipStep.objects.filter(pk__in=[step.pk for step in steps])
+    stored.filter(kind=Kind.END).update(kind=Kind.VOID_END, lowered_fees=None)
+    stored.filter(kind=Kind.READMIT).update(kind=Kind.VOID_READMIT)

@@ -12,6 +12,7 @@ from cluster_portal.base.money import AmountField, euros
 from cluster_portal.desk.steps import Preview
 from members.fees import ledger, notices
 from members.fees.desk.base import FeeStep
+from members.fees.issuing import last_day_to_pay
 from members.fees.leaving import is_to_be_dropped
 from members.fees.recipients import payer_of
 from members.models import Fee, User
@@ -69,7 +70,7 @@ class ChangeAmount(FeeStep):
             "A new notice replaces notice %(number)s. If nothing is left to pay, the member is told so instead."
         )
         sentences.append(message % {"number": fee.notice.number})
-        last_day = date_format(notices.last_day_to_pay(), "DATE_FORMAT")
+        last_day = date_format(last_day_to_pay(), "DATE_FORMAT")
         sentences.append(_("The new notice has a new last day to pay: %(day)s") % {"day": last_day})
         recipients = payer_of(fee.member_id).recipients
         if not recipients:

@@ -225,7 +225,7 @@ class ProposesFirstFees(DatedStep):
             sentences += first_fees.sentences()
             if self.record.steps.filter(lowered_fees__isnull=False).exclude(lowered_fees={}).exists():
                 sentences.append(_("If you give the day on which it left, its earlier fees are restored instead."))
-        elif amounts := leaving.amounts_to_restore(self.record):
+        elif amounts := leaving.amounts_to_restore(self.record, self.typed_day):
             message = _("%(fee)s: the amount is %(amount)s again.")
             sentences += [message % {"fee": fee.title, "amount": euros(amount)} for fee, amount in amounts.items()]
             if any(fee.due_on for fee in amounts):

@@ -10,12 +10,12 @@ from cluster_portal.base.money import ZERO
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.navigation import Link
 from cluster_portal.desk.timeline import Timeline
-from members.fees import ledger
+from members.fees import ledger, refunds
 from members.fees.desk.base import row_url
 from members.fees.desk.rows import rows_of
 from members.fees.history import fee_entries
 from members.fees.recipients import payer_of
-from members.models import Fee
+from members.models import Fee, ReplacedPayment
 
 
 def fee_overview(request: HttpRequest, fee_admin: DeskAdmin, fee: Fee) -> HttpResponse:
@@ -23,11 +23,14 @@ def fee_overview(request: HttpRequest, fee_admin: DeskAdmin, fee: Fee) -> HttpRe
     (row,) = rows_of(Fee.objects.filter(pk=fee.pk).select_related("member"))
     payments = list(fee.payments.select_related("bank_entry").prefetch_related("reversals").order_by("-pk"))
     received = sum((payment.amount for payment in payments), ZERO)
+    replacements = ReplacedPayment.objects.filter(payment__fee=fee)
     context = {
         "row": row,
         "fee": row.fee,
         "member": row.fee.member,
         "payments": payments,
+        "cancelled_pks": {payment.cancels_id for payment in payments},
+        "refunded_credits": refunds.refunded_credits().filter(pk__in=replacements.values("bank_entry")),
         "notices": list(reversed(row.notices)),
         "recipients": payer_of(fee.member_id).recipients,
         "from_overpayment": max(fee.paid - received, ZERO),

@@ -20,7 +20,7 @@ from cluster_portal.desk.steps import Preview
 from members.fees import notices
 from members.fees.asking import fees_on_hold
 from members.fees.desk.base import FeeStep, YearStep
-from members.fees.issuing import notice_as_of_today
+from members.fees.issuing import last_day_to_pay, notice_as_of_today
 from members.fees.notice_pdf import pdf_response
 from members.fees.recalling import emails_about
 from members.fees.recipients import Payer, payer_of, payers
@@ -45,7 +45,7 @@ class Dispatch:
 
 def _last_day_sentence() -> str:
     """Return the sentence that states the last day to pay a notice that is issued today."""
-    return _("Last day to pay: %(day)s") % {"day": date_format(notices.last_day_to_pay(), "DATE_FORMAT")}
+    return _("Last day to pay: %(day)s") % {"day": date_format(last_day_to_pay(), "DATE_FORMAT")}
 
 
 class SendNotices(YearStep):

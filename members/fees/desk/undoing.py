@@ -18,9 +18,21 @@ from cluster_portal.desk.steps import Preview, Step
 from members.fees import ledger, undoing
 from members.fees.desk.choices import UnpaidFeeField, fees_to_move_to
 from members.fees.desk.payments import day_field
+from members.fees.desk.refunds import UndoRefund
+from members.fees.unsent import member_has_notice
 from members.models import Fee, Payment, ReplacedPayment, User
 
 ANSWER_NEEDED = gettext_lazy("Choose whether it is the same money or separate money.")
+
+
+def undo_page(fee_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
+    """Show the page that undoes a payment or a refund, or lock the ledger and take that step."""
+    if request.method == "POST":
+        ledger.lock_ledger()
+    row = get_object_or_404(Payment, pk=pk, cause__in=["", Payment.Cause.RETURNED], fee__in=Fee.objects.all())
+    if row.cause:
+        return fee_admin.run_step(request, UndoRefund(submitted_data(request), record=row))
+    return fee_admin.run_step(request, UndoPayment(submitted_data(request), record=row))
 
 
 class UndoPayment(Step[Payment]):
@@ -55,14 +67,6 @@ class UndoPayment(Step[Payment]):
         least=CENT,
     )
     day = day_field(gettext_lazy("If the money went back, on which day"), required=False)
-
-    @classmethod
-    def serve(cls, fee_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
-        """Show the step's page, or lock the ledger and take the step."""
-        if request.method == "POST":
-            ledger.lock_ledger()
-        payment = get_object_or_404(Payment, pk=pk, reverses=None, fee__in=Fee.objects.all())
-        return fee_admin.run_step(request, cls(submitted_data(request), record=payment))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Prefill the amount, list the fees that the payment can move to, and ask about money that it may be."""
@@ -187,6 +191,9 @@ class UndoPayment(Step[Payment]):
             _("The amount no longer counts for this fee. The payment and its reversal both stay in the history."),
             _("No email is sent about this, but a notice that has not left yet is brought up to date."),
         ]
+        cancelled = Fee.objects.filter(member=self.record.fee.member_id, is_notice_cancelled=True, amount__gt=0)
+        message = _("%(fee)s: its notice never left. If the fee is unpaid again, a notice goes with a new last day.")
+        sentences += [message % {"fee": fee.title} for fee in cancelled if not member_has_notice(fee)]
         if self.record.bank_entry:
             sentences.append(
                 _("If it was recorded by mistake, you can assign it again by uploading its bank statement once more.")

@@ -17,6 +17,7 @@ from members.fees.desk import (
     invoice,
     payments,
     proposing,
+    refunds,
     reminding,
     sending,
     settings,
@@ -44,7 +45,8 @@ PAGES: list[tuple[str, str, Callable[..., HttpResponseBase]]] = [
     ("members/<int:pk>/billing/", "fees-billing", billing.ChangeBilling.serve),
     ("payments/<int:pk>/erase-payer/", "fees-erase-payer", erasing.ErasePayer.serve),
     ("<int:year>/workbook/", "fees-workbook", workbook.download),
-    ("payments/<int:pk>/undo/", "fees-undo", undoing.UndoPayment.serve),
+    ("payments/<int:pk>/undo/", "fees-undo", undoing.undo_page),
+    ("credits/<int:pk>/undo/", "fees-undo-credit", refunds.UndoRefundedCredit.serve),
 ]
 # These steps act on one fee. A step's URL name is "fee-" and its key.
 STEPS: dict[str, type[Step[Fee]]] = {

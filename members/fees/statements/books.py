@@ -62,13 +62,16 @@ class Books:
         self.refunds: dict[int, list[Lookalike]] = defaultdict(list)
         self._entries_by_pk: dict[int | None, BankEntry] = {entry.pk: entry for entry in self.entries.values()}
         self._receipts: dict[int, Receipt] = {}
+        cancelled_pks = {payment.cancels_id for payment in payments}
         for payment in payments:
-            self._add_payment(payment)
+            if not payment.cancels_id and payment.pk not in cancelled_pks:
+                self._add_payment(payment)
         for replacement in replacements:
             self._pass_on_refund(replacement)
 
         # Payments and notices are never changed or deleted, so their numbers tell whether there are new ones.
-        facts = [len(payments), len(self.notices), [(fee.pk, fee.member_id, fee.amount) for fee in self.fees.values()]]
+        amounts = [(fee.pk, fee.member_id, fee.amount) for fee in self.fees.values()]
+        facts = [len(payments), len(self.notices), [replacement.pk for replacement in replacements], amounts]
         self.state = sha256(repr(facts).encode()).hexdigest()
 
     def _add_payment(self, payment: Payment) -> None:

@@ -106,7 +106,9 @@ def _replacing_bookings(
         fees = _fees_when_replacing(credit, group, left)
         if len(group) == 1 and group[0].received > credit.amount:
             yield book_credit(credit, fees, left, group, is_part=True)
-        yield book_credit(credit, fees, left, group)
+        # If the bank's amount is all that came in, no more than that can have gone back.
+        if sum(payment.returned for payment in group) <= credit.amount:
+            yield book_credit(credit, fees, left, group)
 
 
 def _groups(payments: Sequence[Receipt], amount: Decimal) -> list[HandPayments]:

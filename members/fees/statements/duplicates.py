@@ -25,7 +25,9 @@ def unrecorded(entries: Sequence[StatementEntry], books: Books) -> list[EntryFin
         free = entry.amount - books.assigned[entry.key]
         # The books lack a credit that was only ever assigned to a record that has since been removed as a mistake.
         credit = books.credits.get(entry.key)
-        if free > 0 and not (credit and credit.is_reversed_by_bank):
+        is_undone_credit = free > 0 and not (credit and credit.is_reversed_by_bank)
+        is_undone_reversal = free == entry.amount < 0
+        if is_undone_credit or is_undone_reversal:
             findings.append(EntryFinding(entry, position, free, doubt=Doubt.UNDONE))
         elif entry.is_ambiguous:
             key = entry.key

@@ -4,10 +4,12 @@ from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence, Set
 from itertools import product
 
+from django.db.models import Prefetch
+
 from members.fees.statements.books import Books
 from members.fees.statements.findings import Dismissal, Doubt, EntryFinding
 from members.fees.statements.keys import next_key
-from members.models import DismissedEntry, Fee, UnansweredEntry
+from members.models import BankEntry, DismissedEntry, Fee, Payment, UnansweredEntry
 
 
 def recall_dismissals(findings: Sequence[EntryFinding], keys: Set[str], books: Books) -> None:
@@ -83,12 +85,20 @@ def _duplicate_of(finding: EntryFinding, dismissal: Dismissal) -> str:
     return ""
 
 
+def reopen_question(entry: BankEntry | DismissedEntry, member_pks: Collection[int]) -> None:
+    """List an entry as unanswered again, because its answer was undone. The caller must hold the ledger's lock."""
+    facts = {"key": entry.key, "day": entry.day, "amount": entry.amount}
+    DismissedEntry.objects.filter(key=entry.key).delete()
+    UnansweredEntry.objects.filter(key=entry.key).delete()
+    UnansweredEntry.objects.bulk_create(UnansweredEntry(member_id=member_pk, **facts) for member_pk in member_pks)
+
+
 def credits_in_question(member_pks: Collection[int]) -> dict[int, list[UnansweredEntry]]:
     """Return each member's unanswered credits by its primary key, leaving out those after which it has paid."""
     credits = list(UnansweredEntry.objects.listed().filter(member__in=member_pks, amount__gt=0))
     fees_of = defaultdict(list)
     fees = Fee.objects.filter(member__in={credit.member_id for credit in credits})
-    for fee in fees.prefetch_related("notices", "payments"):
+    for fee in fees.prefetch_related("notices", Prefetch("payments", Payment.objects.without_cancelled_refunds())):
         fees_of[fee.member_id].append(fee)
     in_question = defaultdict(list)
     for credit in credits:

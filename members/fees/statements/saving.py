@@ -66,7 +66,7 @@ def _store(entries: Sequence[StatementEntry]) -> dict[str, BankEntry]:
         if entry.key not in stored:
             new.append(BankEntry(key=entry.key, day=entry.day, amount=entry.amount, is_lump=entry.is_lump, **payer))
         elif not stored[entry.key].assigned:
-            # The payer's details were erased when the credit was undone.
+            # The payer's details were erased when the entry was undone.
             BankEntry.objects.filter(key=entry.key).update(**payer)
     return {row.key: row for row in [*stored.values(), *BankEntry.objects.bulk_create(new)]}
 

@@ -17,13 +17,6 @@ ADD = reverse("admin:fees-add", args=[2024])
 
 
 @pytest.fixture
-def desk(client, coordinator):
-    fees.fee_settings()
-    client.force_login(coordinator)
-    return client
-
-
-@pytest.fixture
 def fee(desk):
     return fees.fee(factories.member(contact_email="narys@example.org"))
 

@@ -16,12 +16,22 @@ from applications.models import Application
 from applications.workflow.admission import admit
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.mail.outbox import resend
+from cluster_portal.mail.outbox import discard, resend
 from members.desk.merging import merge
 from members.desk.steps import end_confirmed
 from members.fees import ledger, notices
 from members.fees.account import account_of
-from members.models import Departure, Fee, FeeClass, Payment, PaymentNotice, Representative, YearlyFigures
+from members.models import (
+    Departure,
+    Fee,
+    FeeClass,
+    FeeSettings,
+    Member,
+    Payment,
+    PaymentNotice,
+    Representative,
+    YearlyFigures,
+)
 from tests import factories
 from tests.forms import filled_in
 from tests.members.fees import factories as fees
@@ -29,6 +39,7 @@ from tests.members.fees import factories as fees
 pytestmark = pytest.mark.django_db
 NEW_YEAR = date(2025, 1, 1)
 APRIL = date(2024, 4, 1)
+JULY = date(2024, 7, 1)
 
 
 @pytest.fixture
@@ -191,9 +202,61 @@ def test_a_cancelled_notice_goes_once_if_the_payment_is_undone(member):
     for expected in (before, []):
         payment = fees.payment(fee)
         assert waiting() == []
-        ledger.record([ledger.reversal_of(payment, Payment.Cause.MISTAKE, day=payment.day, by=payment.recorded_by)])
+        undo(payment)
         assert waiting() == expected
-        OutgoingMail.objects.filter(status="queued").update(status="sent", sent_at=timezone.now())
+        deliver()
+
+
+def undo(payment):
+    ledger.record([ledger.reversal_of(payment, Payment.Cause.MISTAKE, day=payment.day, by=payment.recorded_by)])
+
+
+def deliver():
+    OutgoingMail.objects.filter(status="queued").update(status="sent", sent_at=timezone.now())
+
+
+@pytest.mark.parametrize("day", [date(2024, 12, 30), date(2025, 6, 1)])
+@pytest.mark.parametrize("cause", ["payment", "departure", "payment before the upgrade"])
+def test_a_cancelled_notice_that_goes_later_gives_the_whole_time_to_pay(desk, member, travel, cause, day):
+    owner = add_owner(member)
+    fee = fees.fee(member, year=2026)
+    send(fee)
+    if cause == "departure":
+        confirm_departure(desk, member, day=date(2025, 7, 1))
+    elif cause == "payment":
+        fees.payment(fee)
+    else:
+        OutgoingMail.objects.update(status="failed")
+        Payment.objects.create(fee=fee, amount=600, day=APRIL, recorded_by=fees.staff_member())
+        upgrade()
+    assert waiting() == []
+
+    travel(day)
+    if cause == "departure":
+        desk.force_login(owner)
+        desk.post(reverse("stay-in-cluster", args=[member.slug]))
+    else:
+        undo(Payment.objects.get())
+    fee.refresh_from_db()
+    assert fee.due_on == fee.notice.due_on == day + timedelta(30)
+    assert [f"{fee.notice.number} " in text for text in waiting()] == [True]
+
+
+@pytest.mark.parametrize("is_changed", [False, True])
+def test_a_notice_that_the_member_has_got_keeps_its_last_day_after_an_undo(desk, member, is_changed):
+    fee = fees.fee(member)
+    fees.notice(fee, -1)
+    press(desk, "fee-notice", fee.pk)
+    deliver()
+    if is_changed:
+        press(desk, "fee-amount", fee.pk, amount="700")
+    else:
+        press(desk, "fee-notice", fee.pk)
+    payment = fees.payment(fee, "700")
+    assert ("nebuvo išsiųstas" in desk.get(reverse("admin:fees-undo", args=[payment.pk])).text) == is_changed
+    undo(payment)
+    assert len(waiting()) == is_changed
+    assert Fee.objects.overdue().exists() != is_changed
 
 
 def test_recording_needs_no_query_for_each_member(desk, coordinator):
@@ -261,6 +324,65 @@ def test_a_former_member_is_told_of_the_debt_that_stays(desk, member, travel, la
     assert [line in text for text in waiting()] == [True]
 
 
+@pytest.fixture
+def debt(desk, member):
+    """Return the debt of a member that has just left, while the email about it waits."""
+    debt = fees.fee(member, "500", year=2023, kind="debt")
+    end(desk, member, APRIL, "keep")
+    return debt
+
+
+def sums_asked_for():
+    return [text.partition("Liko sumokėti: ")[2].partition(" €")[0] for text in waiting()]
+
+
+def test_the_waiting_email_about_a_debt_follows_the_books_until_it_has_left(desk, member, debt):
+    fees.payment(debt, "200")
+    assert sums_asked_for() == ["300"]
+    press(desk, "fee-amount", debt.pk, amount="450")
+    assert sums_asked_for() == ["250"]
+    rest = fees.payment(debt, "250")
+    assert sums_asked_for() == []
+    undo(rest)
+    assert sums_asked_for() == ["250"]
+    fees.fee(member, "40", year=2022, kind="debt")
+    fees.fee(member, year=2024)
+    assert sums_asked_for() == ["290"]
+    deliver()
+    fees.payment(debt, "1")
+    assert sums_asked_for() == []
+
+
+def test_the_waiting_email_about_a_debt_gets_the_new_account(debt, coordinator):
+    FeeSettings.objects.update(iban="LT601010012345678901")
+    notices.account_changed(coordinator)
+    assert ["LT60 1010" in text for text in waiting()] == [True]
+
+
+@pytest.mark.parametrize("cause", ["discarded", "readmitted", "ended again in silence", "merged into a member"])
+def test_an_email_about_a_debt_that_is_not_wanted_is_not_replaced(desk, member, debt, coordinator, cause):
+    if cause == "discarded":
+        discard(OutgoingMail.objects.all())
+    elif cause == "merged into a member":
+        merge(factories.member(contact_email="kitas@example.org"), member, {}, coordinator)
+    else:
+        readmit(desk, member, APRIL)
+    if cause == "ended again in silence":
+        add_owner(member)
+        end(desk, member, APRIL, "keep")
+    assert waiting() == []
+    fees.payment(debt, "200")
+    assert waiting() == []
+
+
+def test_a_reminder_takes_the_place_of_a_waiting_email_about_a_debt(desk, member, debt):
+    fees.notice(debt, -1)
+    desk.post("/admin/fees/2024/remind/", {"members": member.pk})
+    deliver()
+    fees.payment(debt, "200")
+    assert waiting() == []
+
+
 @pytest.mark.parametrize("overpaid", [200, 600])
 @pytest.mark.parametrize(("step", "amount"), [("fee-waive", 0), ("waive", 0), ("months", 150)])
 def test_waiving_or_cutting_consumes_no_overpayment(desk, member, overpaid, step, amount):
@@ -306,6 +428,39 @@ def test_ending_again_after_undoing_gives_the_books_of_ending_once(desk, member,
     end(desk, member, date(2024, 7, 1), second)
     assert [amount for amount, _paid in books(member)] == amounts
     assert fee.notice.to_pay == amounts[0] - 100
+
+
+def test_an_undone_ending_can_be_repeated_with_an_earlier_day(desk, member, travel):
+    fees.fee(member, year=2023)
+    end(desk, member, APRIL, "waive")
+    readmit(desk, member, APRIL)
+    end(desk, member, date(2023, 7, 1), "months")
+    assert books(member) == [(300, 0)]
+    assert list(Member.objects.left(date(2023, 1, 1), date(2023, 12, 31))) == [member]
+    assert list(Member.objects.left(date(2024, 1, 1), date(2024, 12, 31))) == []
+    assert member not in Member.objects.on(date(2023, 12, 31))
+
+    readmit(desk, member, date(2023, 7, 1))
+    assert books(member) == [(600, 0)]
+    assert member.steps.count() == 4
+
+
+@pytest.mark.parametrize(("day", "joined_on", "owed"), [(APRIL, date(2020, 1, 1), 600), (JULY, JULY, 150)])
+def test_an_undone_readmission_can_be_repeated_with_an_earlier_day(desk, member, day, joined_on, owed):
+    fees.fee(member, year=2024)
+    end(desk, member, APRIL, "months")
+    readmit(desk, member, date(2024, 8, 1))
+    end(desk, member, date(2024, 8, 1), "keep")
+    readmit(desk, member, day)
+    member.refresh_from_db()
+    assert (member.joined_on, ledger.balance(member)) == (joined_on, owed)
+
+
+def test_no_ending_is_dated_before_a_real_absence(desk, member):
+    end(desk, member, APRIL, "")
+    readmit(desk, member, JULY)
+    page = desk.post(reverse("admin:members_member_end", args=[member.pk]), {"day": "2024-03-01", "reason": "Išeina"})
+    assert list(page.context["step"].errors) == ["day"]
 
 
 def test_undoing_a_confirmed_departure_restores_only_what_nobody_has_changed_since(desk, member, travel):

@@ -13,11 +13,12 @@ from django.db.models import Sum
 from lxml import html
 from openpyxl import load_workbook
 
+from members.fees.account import account_of
 from members.fees.statements.example import ExampleEntry
 from members.models import BankEntry, Payment
 from tests import factories
 from tests.forms import filled_in
-from tests.members.fees.factories import fee, fee_settings, notice, payment
+from tests.members.fees.factories import fee, notice, payment
 from tests.members.fees.statements import by_hand as camt
 from tests.members.fees.statements.reviewing import URL, choice, form_of, offered, save, ticked, upload, upload_file
 
@@ -26,16 +27,7 @@ OF_ALFA = ExampleEntry(DAY, Decimal(600), "MP-2024-001", "UAB Alfa", camt.PAYER,
 UNNUMBERED = replace(OF_ALFA, purpose="Nario mokestis")
 # These words are in the answer by which a credit replaces a payment by hand of 600 euros.
 SAME = "was recorded by hand (€600"
-
-
-@pytest.fixture
-def desk(client, coordinator):
-    fee_settings()
-    coordinator.language = "en"
-    coordinator.save()
-    client.force_login(coordinator)
-    client.cookies.load({"django_language": "en"})
-    return client
+pytestmark = pytest.mark.usefixtures("in_english")
 
 
 def overdue(member, year=2024):
@@ -437,3 +429,125 @@ def test_a_payment_by_hand_passes_to_the_whole_of_a_split_credit_and_both_keep_t
     save(desk, upload(desk, both, replace(both, purpose="Už mokymus", reference="2")), "The same money")
     undo(desk, "as another payment: €1,200", cause="mistake")
     assert held(alfa) == [900]
+
+
+def last_refund():
+    return Payment.objects.filter(cause="returned").latest("pk")
+
+
+def press_undo(desk, on_fee, words):
+    """Press "Undo" in the row of the fee's page that has these words, confirm twice, and return the step's text."""
+    page = html.fromstring(desk.get(f"/admin/members/fee/{on_fee.pk}/").text)
+    [url] = page.xpath("//*[@id='payments']//li[contains(., $words)]//a[contains(., 'Undo')]/@href", words=words)
+    step = desk.get(url)
+    assert desk.post(url, filled_in(step)).status_code == 302
+    rows = Payment.objects.count()
+    desk.post(url, filled_in(step))
+    assert Payment.objects.count() == rows
+    return step.text
+
+
+def test_a_wrong_refund_that_is_undone_and_entered_again_counts_once(desk, alfa):
+    save(desk, upload(desk, OF_ALFA))
+    undo(desk, cause="returned", amount="600", day="2024-12-07")
+    assert "€600 counts as paid again" in press_undo(desk, alfa, "returned to the payer")
+    undo(desk, cause="returned", amount="60", day="2025-01-07")
+    assert held(alfa) == [540]
+    assert [(one.day, one.amount) for one in account_of(alfa.member).movements] == [(date(2025, 1, 7), -60), (DAY, 600)]
+    workbook = load_workbook(BytesIO(desk.get("/admin/fees/2024/workbook/").getvalue()))
+    assert sum(amount for day, amount, *_rest in list(workbook["Payments"].values)[1:] if day.year == 2024) == 600
+
+
+def test_a_reversal_that_was_deducted_from_the_wrong_member_can_pass_to_the_right_one(desk, alfa, beta):
+    payment(beta, day=DAY)
+    save(desk, upload(desk, OF_ALFA))
+    save(desk, upload(desk, returned(600, 2)))
+    press_undo(desk, alfa, "returned to the payer")
+    assert held(alfa, beta) == [600, 600]
+    assert BankEntry.objects.get(amount__lt=0).payer_name == ""
+    assert [entry.amount for entry in desk.get(URL).context["unanswered"]] == [-600]
+
+    page = upload(desk, OF_ALFA, returned(600, 2))
+    assert ticked(page) == []
+    desk.post(URL, form_of(page) | {"fee-1": beta.pk})
+    assert held(alfa, beta) == [600, 0]
+    assert desk.get(URL).context["unanswered"] == []
+    assert offered(upload(desk, returned(600, 2))) == []
+
+
+def test_a_reversal_of_a_split_credit_is_undone_whole(desk, alfa):
+    overdue(alfa.member, 2025)
+    both = replace(OF_ALFA, amount=Decimal(1200), purpose="MP-2024-001, MP-2025-001")
+    save(desk, upload(desk, both, replace(returned(1200, 2), purpose=both.purpose)))
+    assert "2025: €600 counts" in press_undo(desk, alfa, "returned to the payer")
+    assert list(alfa.member.fees.values_list("paid", flat=True)) == [600, 600]
+
+
+@pytest.mark.parametrize("refund", [100, 600])
+def test_undoing_the_refund_of_a_replaced_payment_gives_its_credit_the_whole_amount(desk, alfa, refund):
+    undo(desk, paid=typed(alfa, DAY, DAY), cause="returned", amount=refund)
+    save(desk, upload(desk, OF_ALFA), SAME)
+    press_undo(desk, alfa, "returned to the payer")
+    assert held(alfa) == [600]
+    assert offered(upload(desk, OF_ALFA)) == []
+    save(desk, upload(desk, returned(600, 2)))
+    assert held(alfa) == [0]
+
+
+def test_undoing_a_refund_does_not_revive_a_credit_that_was_no_fee(desk, alfa):
+    undo(desk, paid=typed(alfa, DAY, DAY), cause="returned", amount=100)
+    save(desk, upload(desk, OF_ALFA), SAME)
+    undo(desk, "It was the same", cause="mistake")
+    assert "No balance changes" in press_undo(desk, alfa, "returned to the payer")
+    assert held(alfa) == [0]
+
+
+def test_a_credit_that_was_taken_for_refunded_money_can_be_recorded_after_all(desk, alfa):
+    undo(desk, paid=typed(alfa, DAY, DAY), cause="returned")
+    save(desk, upload(desk, OF_ALFA), SAME)
+    press_undo(desk, alfa, "The same money")
+    assert ticked(reminders(desk)) == []
+    save(desk, upload(desk, OF_ALFA), "A new payment")
+    assert held(alfa) == [600]
+
+
+def test_a_credit_cannot_correct_a_payment_of_which_more_has_gone_back(desk, alfa):
+    undo(desk, paid=typed(alfa, DAY, DAY), cause="returned", amount=400)
+    answers = offered(upload(desk, replace(OF_ALFA, amount=Decimal(300))))
+    assert [answer.partition(" (")[0].partition(":")[0] for answer in answers] == [
+        "A part of what was recorded by hand",
+        "A new payment",
+        "Not a fee",
+        "Decide later",
+    ]
+
+
+def test_undoing_a_refund_reopens_the_reversal_that_was_taken_for_it(desk, alfa):
+    save(desk, upload(desk, OF_ALFA))
+    undo(desk, cause="returned", day=DAY)
+    save(desk, upload(desk, returned(600, 2)), "It is already recorded")
+    press_undo(desk, alfa, "returned to the payer")
+    assert [entry.amount for entry in desk.get(URL).context["unanswered"]] == [-600]
+    save(desk, upload(desk, returned(600, 2)), "Deduct it")
+    assert held(alfa) == [0]
+
+
+def test_a_refund_is_not_undone_while_a_reversal_has_made_room_for_it(desk, alfa):
+    save(desk, upload(desk, OF_ALFA))
+    undo(desk, cause="returned", amount=100, day=DAY)
+    url = f"/admin/fees/payments/{last_refund().pk}/undo/"
+    save(desk, upload(desk, returned(600, 2)), "Deduct it")
+    assert "Undo that reversal first" in desk.post(url).text
+    press_undo(desk, alfa, "3 March 2024")
+    assert desk.post(url).status_code == 302
+    save(desk, upload(desk, returned(600, 2)), "Deduct it")
+    assert held(alfa) == [0]
+
+
+def test_undoing_an_old_refund_frees_no_reminder_and_warns_of_an_overpayment(desk, alfa):
+    undo(desk, paid=payment(alfa, "300", day=DAY), cause="returned")
+    save(desk, upload(desk, replace(UNNUMBERED, amount=Decimal(300))))
+    assert "will have overpaid" not in press_undo(desk, alfa, "returned to the payer")
+    assert ticked(reminders(desk)) == []
+    undo(desk, paid=payment(alfa, "400", day=DAY), cause="returned")
+    assert "Alfa will have overpaid €100" in desk.get(f"/admin/fees/payments/{last_refund().pk}/undo/").text

@@ -11,16 +11,9 @@ from cluster_portal.mail.models import OutgoingMail
 from members.fees import ledger
 from members.models import BankEntry, Fee, Payment
 from tests.forms import filled_in
-from tests.members.fees.factories import fee, fee_settings, notice, payment
+from tests.members.fees.factories import fee, notice, payment
 
 DAY = date(2024, 3, 1)
-
-
-@pytest.fixture
-def desk(client, coordinator):
-    fee_settings()
-    client.force_login(coordinator)
-    return client
 
 
 def opened(desk, name, key):

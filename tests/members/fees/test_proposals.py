@@ -21,13 +21,6 @@ YEAR = 2024
 URL = reverse("admin:fees-propose", args=[YEAR])
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    fees.fee_settings("600")
-    client.force_login(coordinator)
-    return client
-
-
 def saved() -> dict[str, Decimal]:
     return dict(Fee.objects.filter(year=YEAR).values_list("member__name", "amount"))
 

@@ -4,13 +4,14 @@
 """
 
 from datetime import timedelta
+from decimal import Decimal
 
 import pytest
 from django.db.models import Sum
 from django.http import QueryDict
 from django.utils.http import urlencode
 
-from members.fees import undoing
+from members.fees import ledger, refunds, undoing
 from members.fees.desk.statement_review import LATER, StatementReview
 from members.fees.statements.example import statement_xml
 from members.fees.statements.findings import Dismissal
@@ -30,6 +31,7 @@ class Coordinator:
     def __init__(self, history):
         self.history = history
         self.random = history.random
+        self.wrong_refunds = []
 
     def upload_recent_days(self):
         """Upload a file that may overlap with the earlier ones or leave a gap, and put off some questions."""
@@ -132,6 +134,29 @@ class Coordinator:
             transfer.by_hand = list(Payment.objects.filter(pk__gt=last.pk, reverses=None).order_by("pk"))
             transfer.key = ""
 
+    def refund_by_a_slip(self):
+        """Record a refund that never happened. Statements may replace its payment before she notices."""
+        if payments := self.history.refundable():
+            payment = self.random.choice(payments)
+            amount = self.random.choice([Decimal(100), min(payment.remaining, Decimal(300))])
+            cause = Payment.Cause.RETURNED
+            refund = ledger.reversal_of(payment, cause, day=self.history.today, by=self.history.by, amount=amount)
+            ledger.record([refund])
+            self.wrong_refunds.append(refund)
+            self.history.keep_from_coming_back(payment)
+
+    def undo_wrong_refunds(self):
+        while self.wrong_refunds:
+            refunds.cancel_refund(Payment.objects.get(pk=self.wrong_refunds.pop().pk), by=self.history.by)
+
+    def undo_a_reversal(self):
+        """Undo a bank's reversal by a slip. A later statement shows it again."""
+        reversals = {transfer.key: transfer for transfer in self.history.transfers if transfer.reverses}
+        if rows := list(refunds.standing_refunds().filter(bank_entry__key__in=reversals)):
+            row = self.random.choice(rows)
+            refunds.cancel_refund(row, by=self.history.by)
+            reversals[row.bank_entry.key].key = ""
+
 
 @pytest.mark.parametrize("seed", range(4 * MORE))
 def test_each_members_books_equal_the_truth(seed):
@@ -152,11 +177,15 @@ def test_each_members_books_equal_the_truth(seed):
         history.refund: 1,
         coordinator.upload_recent_days: 5,
         coordinator.undo_a_credit: 1,
+        coordinator.refund_by_a_slip: 2,
+        coordinator.undo_wrong_refunds: 1,
+        coordinator.undo_a_reversal: 1,
     }
     for year in (FIRST_DAY.year, FIRST_DAY.year + 1):
         history.start_year(year)
         for event in history.random.choices(list(events), list(events.values()), k=STEPS_A_YEAR):
             event()
+    coordinator.undo_wrong_refunds()
     coordinator.upload(FIRST_DAY, "053")
 
     for member in history.members:

@@ -25,13 +25,6 @@ NOTICES = f"/admin/fees/{YEAR}/notices/"
 REMIND = f"/admin/fees/{YEAR}/remind/"
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    fees.fee_settings()
-    client.force_login(coordinator)
-    return client
-
-
 def unsent(name, member=None, year=YEAR, **fields):
     member = member or factories.member(name, contact_email=f"{name.lower()}@example.org")
     return fees.fee(member, year=year, **fields)

@@ -16,7 +16,7 @@ from members.fees.desk import statement_review
 from members.fees.statements.example import ExampleEntry
 from members.models import BankEntry, FeeSettings, Payment
 from tests import factories
-from tests.members.fees.factories import fee, fee_settings, notice, payment
+from tests.members.fees.factories import fee, notice, payment
 from tests.members.fees.statements.reviewing import URL, choice, form_of, ticked, upload
 from tests.statements import writing
 
@@ -24,16 +24,7 @@ DAY = date(2024, 3, 1)
 MATCH = ExampleEntry(DAY, Decimal(600), "MP-2024-001", "Lygi siūlė", reference="1")
 SUGGESTION = ExampleEntry(DAY, Decimal(300), "Mokestis", "UAB Vario gija", reference="2")
 UNMATCHED = ExampleEntry(DAY, Decimal(450), "<b>Nuoma</b>", "Jonas", reference="3")
-
-
-@pytest.fixture
-def desk(client, coordinator):
-    fee_settings()
-    coordinator.language = "en"
-    coordinator.save()
-    client.force_login(coordinator)
-    client.cookies.load({"django_language": "en"})
-    return client
+pytestmark = pytest.mark.usefixtures("in_english")
 
 
 @pytest.fixture
@@ -259,6 +250,6 @@ def test_a_long_statement_needs_no_more_fields_or_queries_and_every_row_can_be_c
     assert owed(fees) == [600 - 9 - 39, 300 - 6, 450]
 
 
-def test_a_cluster_without_fees_has_no_such_page(client, coordinator):
-    client.force_login(coordinator)
-    assert client.get(URL).status_code == 404
+def test_a_cluster_without_fees_has_no_such_page(desk):
+    FeeSettings.objects.all().delete()
+    assert desk.get(URL).status_code == 404

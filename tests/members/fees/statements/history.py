@@ -156,14 +156,21 @@ class History:
         amounts = self.random.choice([*4 * [[amount]], [900 - amount], [amount / 2, amount / 2]])
         transfer.by_hand = [self._type(transfer.fee, typed, transfer.entry.day) for typed in amounts]
 
-    def refund(self):
-        """Return a part of a payment by hand in cash."""
+    def refundable(self):
+        """Return the payments by hand of which nothing has been undone or sent back."""
         sent_back = [payment for transfer in self.transfers if transfer.is_reversed for payment in transfer.by_hand]
         typed = [payment for transfer in self.transfers for payment in transfer.by_hand if payment not in sent_back]
-        if untouched := [payment for payment in self.cash + typed if payment.remaining == payment.amount]:
-            payment = self.random.choice(untouched)
+        return [payment for payment in self.cash + typed if payment.remaining == payment.amount]
+
+    def keep_from_coming_back(self, payment):
+        for transfer in self.transfers:
+            transfer.is_reversed |= payment in transfer.by_hand
+
+    def refund(self):
+        """Return a part of a payment by hand in cash."""
+        if payments := self.refundable():
+            payment = self.random.choice(payments)
             cause = Payment.Cause.RETURNED
             ledger.record([ledger.reversal_of(payment, cause, day=self.today, by=self.by, amount=Decimal(100))])
             self.paid[payment.fee.member_id] -= 100
-            for transfer in self.transfers:
-                transfer.is_reversed |= payment in transfer.by_hand
+            self.keep_from_coming_back(payment)

@@ -1,0 +1,145 @@
+"""Undoing a refund or a bank's reversal, and a credit that was taken for money which had been refunded.
+
+The caller of a function that saves anything must hold the ledger's lock.
+"""
+
+from collections import defaultdict
+from dataclasses import dataclass
+from decimal import Decimal
+
+from django.db import transaction
+from django.db.models import F, Q, QuerySet, Sum
+
+from cluster_portal.base.money import ZERO
+from cluster_portal.base.required import required
+from members.fees import ledger
+from members.fees.payers import erase_payer_if_unassigned
+from members.fees.statements.questions import reopen_question
+from members.fees.undoing import amount_received
+from members.models import BankEntry, DismissedEntry, Fee, Payment, ReplacedPayment, User
+
+
+@dataclass(frozen=True)
+class _CreditPart:
+    """A part of a credit that went unrecorded, because the payment by hand that it replaced had been refunded."""
+
+    link: ReplacedPayment
+    amount: Decimal
+    # This is None if the credit has been undone as a mistake.
+    fee: Fee | None
+
+
+def standing_refunds() -> QuerySet[Payment]:
+    """Return the refunds and the bank's reversals that have not been cancelled."""
+    return Payment.objects.without_cancelled_refunds().filter(cause=Payment.Cause.RETURNED)
+
+
+def _rows_of(refund: Payment) -> list[Payment]:
+    """Return the rows that are cancelled together. A bank's reversal has one for each payment that it took back."""
+    if refund.bank_entry is None:
+        return [refund]
+    return list(standing_refunds().filter(bank_entry=refund.bank_entry))
+
+
+def _credit_parts(refund: Payment) -> list[_CreditPart]:
+    """Return what credits would also have recorded if this refund of a payment by hand had never been there."""
+    parts = []
+    rest = -refund.amount
+    for link in required(refund.reverses).replacements.all():
+        if amount := min(rest, link.refunded):
+            parts.append(_CreditPart(link, amount, _fee_of_credit(link)))
+            rest -= amount
+    return parts
+
+
+def _fee_of_credit(link: ReplacedPayment) -> Fee | None:
+    """Return the fee for which the link's credit counts, preferably one of the replaced payment's member."""
+    by_hand = link.payment
+    if refunded_credits().filter(pk=link.bank_entry_id).exists():
+        return by_hand.fee
+    shares = link.bank_entry.payments.filter(reverses=None).order_by("-pk")
+    fees = [share.fee for share in shares if amount_received(share)]
+    return min(fees, key=lambda fee: fee.member_id != by_hand.fee.member_id, default=None)
+
+
+def amounts_restored(refund: Payment) -> dict[Fee, Decimal]:
+    """Return what each fee gets back if the refund is cancelled."""
+    amounts: dict[Fee, Decimal] = defaultdict(Decimal)
+    for row in _rows_of(refund):
+        amounts[row.fee] -= row.amount
+        for part in _credit_parts(row):
+            amounts[row.fee] -= part.amount
+            if part.fee:
+                amounts[part.fee] += part.amount
+    return {fee: amount for fee, amount in amounts.items() if amount}
+
+
+def reversal_cut_short_by(refund: Payment) -> BankEntry | None:
+    """Return a later reversal of the same money that was deducted only in part, because this refund had taken some."""
+    is_same_money = Q()
+    for row in _rows_of(refund):
+        payment = required(row.reverses)
+        is_same_money |= Q(reverses=payment) | Q(reverses__bank_entry__replacements__payment=payment)
+        if payment.bank_entry:
+            is_same_money |= Q(reverses__bank_entry=payment.bank_entry)
+    later = standing_refunds().filter(is_same_money, pk__gt=refund.pk)
+    entries = BankEntry.objects.filter(pk__in=later.values("bank_entry")).exclude(payments=refund)
+    return entries.alias(deducted=Sum("payments__amount")).filter(deducted__gt=F("amount")).first()
+
+
+@transaction.atomic
+def cancel_refund(refund: Payment, *, by: User) -> None:
+    """Give the books back what a wrong refund or a wrongly deducted reversal has taken.
+
+    The bank's entry for it, if there is one, becomes an unanswered question again.
+    """
+    cancelled = _rows_of(refund)
+    rows = []
+    for row in cancelled:
+        rows.append(ledger.cancellation_of(row, by=by))
+        for part in _credit_parts(row):
+            rows += _pass_to_credit(part, by)
+    ledger.record(rows)
+
+    member_pks = {row.fee.member_id for row in cancelled}
+    if entry := refund.bank_entry:
+        erase_payer_if_unassigned(entry)
+        reopen_question(entry, member_pks)
+    for duplicate in DismissedEntry.objects.filter(duplicate_of=str(refund.pk)):
+        reopen_question(duplicate, member_pks)
+
+
+def _pass_to_credit(part: _CreditPart, by: User) -> list[Payment]:
+    """Update the link, and return the unsaved rows by which its credit replaces this much more of the payment."""
+    link = part.link
+    link.amount += part.amount
+    link.refunded -= part.amount
+    link.save()
+    rows = [ledger.reversal_of(link.payment, Payment.Cause.REPLACED, day=link.payment.day, by=by, amount=part.amount)]
+    if part.fee:
+        entry = link.bank_entry
+        rows.append(Payment(fee=part.fee, amount=part.amount, day=entry.day, bank_entry=entry, recorded_by=by))
+    return rows
+
+
+def refunded_credits() -> QuerySet[BankEntry]:
+    """Return the credits that have no payment of their own, because they are money that was typed and then refunded."""
+    return BankEntry.objects.alias(refunded=Sum("replacements__refunded", default=ZERO)).filter(
+        amount__gt=0, refunded__gte=F("amount")
+    )
+
+
+@transaction.atomic
+def separate_credit(credit: BankEntry, *, by: User) -> None:
+    """Undo the answer that made this one of the `refunded_credits`. It becomes an unanswered question again."""
+    links = list(credit.replacements.select_related("payment__fee"))
+    credit.replacements.all().delete()
+    ledger.record(
+        [
+            Payment(fee=link.payment.fee, amount=link.amount, day=link.payment.day, recorded_by=by)
+            for link in links
+            if link.amount
+        ]
+    )
+    erase_payer_if_unassigned(credit)
+    reopen_question(credit, {link.payment.fee.member_id for link in links})

@@ -1,0 +1,93 @@
+"""Keeps the emails about fees that have not left the outbox in step with the ledger."""
+
+from collections import defaultdict
+from collections.abc import Collection
+from itertools import takewhile
+
+from django.db.models import Max
+
+from cluster_portal.base.required import required
+from cluster_portal.identity.current import read_once
+from members.fees.asking import fees_to_ask_for, sent_fees_and_debts
+from members.fees.emails import email_remaining_debt
+from members.fees.issuing import last_day_to_pay, queue_notices, renew_notice
+from members.fees.recalling import (
+    fees_of_recalled_debt_email,
+    find_waiting_fees,
+    has_notice_left_since,
+    recall_failed_copies,
+)
+from members.fees.recipients import payer_of, payers
+from members.models import Fee, FeeSettings, Member, MembershipStep, User
+
+
+def update_unsent_emails(member_pks: Collection[int], by: User | None = None) -> None:
+    """Make these members' emails in the outbox ask for what is left to pay now. If none waits, this takes four queries.
+
+    Without `by`, a new notice is issued in the name of whoever issued the old one. The caller must hold the ledger's
+    lock.
+    """
+    _correct_waiting_notices(member_pks, by)
+    _resume_cancelled_notices(member_pks, by)
+    _resume_debt_emails(member_pks)
+
+
+def _correct_waiting_notices(member_pks: Collection[int], by: User | None) -> None:
+    """Cancel each waiting notice whose fee is paid or on hold, and replace it if another amount is left.
+
+    An email that failed for only some recipients is not replaced.
+    """
+    waiting_pks = find_waiting_fees(member_pks)
+    if not waiting_pks:
+        return
+    asked_pks = set(fees_to_ask_for().filter(pk__in=waiting_pks).values_list("pk", flat=True))
+    wrong_fees = defaultdict(list)
+    for fee in Fee.objects.filter(pk__in=waiting_pks).prefetch_related("notices"):
+        if fee.pk not in asked_pks or fee.left != required(fee.notice).to_pay:
+            wrong_fees[fee.member_id].append(fee)
+    if not wrong_fees:
+        return
+    with read_once():
+        for member_pk, payer in payers(wrong_fees.keys()).items():
+            fees = wrong_fees[member_pk]
+            asked_pks -= recall_failed_copies(member_pk, {fee.pk for fee in fees})
+            issuer = by or required(fees[0].notice).issued_by
+            queue_notices(payer, [renew_notice(fee.pk, issuer) for fee in fees if fee.pk in asked_pks], issuer)
+
+
+def _resume_cancelled_notices(member_pks: Collection[int], by: User | None) -> None:
+    """Send the cancelled notices of fees that are to be paid after all. The time to pay starts again today."""
+    reopened = fees_to_ask_for().filter(member__in=member_pks, is_notice_cancelled=True)
+    fees = list(reopened.prefetch_related("notices"))
+    if not fees:
+        return
+    reopened.update(is_notice_cancelled=False)
+    unasked = defaultdict(list)
+    for fee in fees:
+        if not member_has_notice(fee):
+            unasked[fee.member_id].append(fee)
+    for member_pk, payer in payers(unasked.keys()).items():
+        fee_pks = [fee.pk for fee in unasked[member_pk]]
+        Fee.objects.filter(pk__in=fee_pks).update(due_on=last_day_to_pay())
+        issuer = by or required(unasked[member_pk][0].notice).issued_by
+        queue_notices(payer, [renew_notice(fee_pk, issuer) for fee_pk in fee_pks], issuer)
+
+
+def member_has_notice(fee: Fee) -> bool:
+    """Return whether an email with the amount and the last day of the fee's latest notice has left the outbox."""
+    latest = required(fee.notice)
+    newest_first = sorted(fee.notices.all(), key=lambda notice: notice.pk, reverse=True)
+    alike = takewhile(lambda notice: (notice.amount, notice.due_on) == (latest.amount, latest.due_on), newest_first)
+    return has_notice_left_since(fee, min(notice.issued_at for notice in alike))
+
+
+def _resume_debt_emails(member_pks: Collection[int]) -> None:
+    """Tell former members what they owe now, if the email about their debt was recalled before it reached anybody."""
+    endings = MembershipStep.objects.filter(
+        member__in=member_pks, member__status=Member.Status.FORMER, kind=MembershipStep.Kind.END
+    )
+    for member_pk, ended_at in endings.order_by().values_list("member").annotate(Max("made_at")):
+        still_owed = fees_to_ask_for().filter(pk__in=fees_of_recalled_debt_email(member_pk, since=ended_at))
+        if still_owed.exists():
+            fees = (still_owed | sent_fees_and_debts().filter(member=member_pk)).prefetch_related("notices")
+            email_remaining_debt(payer_of(member_pk), list(fees), required(FeeSettings.current()))

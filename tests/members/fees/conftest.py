@@ -1,0 +1,20 @@
+"""The desk that most tests of fees use. A file that needs another one overrides it."""
+
+import pytest
+
+
+@pytest.fixture
+def desk(client, coordinator):
+    # pytest can load this file before Django is set up.
+    from tests.members.fees.factories import fee_settings
+
+    fee_settings()
+    client.force_login(coordinator)
+    return client
+
+
+@pytest.fixture
+def in_english(desk, coordinator):
+    coordinator.language = "en"
+    coordinator.save()
+    desk.cookies.load({"django_language": "en"})
