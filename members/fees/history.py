@@ -104,6 +104,10 @@ def describe_payment(payment: Payment, before: None) -> Words:
     """Describe a payment with its amount, day and source, or a reversal with its cause."""
     if payment.cancels_id:
         message = _("Return of money undone: %(amount)s, dated %(day)s")
+    elif payment.cause == Payment.Cause.RETURNED and payment.bank_entry_id:
+        message = _("Sent back by the bank: %(amount)s, dated %(day)s")
+    elif payment.cause == Payment.Cause.RETURNED:
+        message = _("Returned to the payer: %(amount)s, dated %(day)s")
     elif payment.reverses_id:
         message = _("Payment undone: %(amount)s, %(cause)s")
     elif payment.bank_entry_id:

@@ -1,7 +1,7 @@
 """What becomes of a member's open fees when its membership ends, and when that is undone."""
 
 from collections.abc import Sequence
-from datetime import date, timedelta
+from datetime import date, datetime, timedelta
 from decimal import Decimal
 
 from django.db.models import QuerySet
@@ -28,6 +28,19 @@ def is_for_later_year(fee: Fee, leaves_on: date) -> bool:
     return fee.kind == Fee.Reason.YEARLY and fee.year > last_day_of_membership(leaves_on).year
 
 
+def readmission_undone_by(member_pk: int, leaves_on: date) -> MembershipStep | None:
+    """Return the readmission that an ending on this day undoes, if the fees that it has proposed are known."""
+    return MembershipStep.objects.filter(
+        member=member_pk, kind=MembershipStep.Kind.READMIT, day=leaves_on, proposed_fees__isnull=False
+    ).first()
+
+
+def _is_for_undone_readmission(fee: Fee, leaves_on: date) -> bool:
+    """Return whether the fee was proposed by a readmission that an ending on this day undoes."""
+    readmission = readmission_undone_by(fee.member_id, leaves_on)
+    return readmission is not None and fee.pk in required(readmission.proposed_fees)
+
+
 def is_to_be_dropped(fee: Fee) -> bool:
     """Return whether a confirmed departure will drop this unpaid fee, whatever its amount is by then."""
     departure = Departure.waiting_of(fee.member)
@@ -37,7 +50,7 @@ def is_to_be_dropped(fee: Fee) -> bool:
 
 
 def open_fees(member: Member, leaves_on: date) -> list[Fee]:
-    """Return the member's unpaid fees, and its yearly fees for the years after it leaves even if they are paid.
+    """Return the member's unpaid fees, and those that its leaving drops even if they are paid.
 
     A fee of its last year also counts as unpaid if it takes an overpayment to cover it.
     """
@@ -45,7 +58,8 @@ def open_fees(member: Member, leaves_on: date) -> list[Fee]:
     fees = []
     for fee in Fee.objects.filter(member=member, amount__gt=0).select_related("member"):
         uses_overpayment = fee.year == last_year and ledger.paid_without_overpayment(fee) < fee.paid
-        if fee.left or uses_overpayment or is_for_later_year(fee, leaves_on):
+        is_dropped = is_for_later_year(fee, leaves_on) or _is_for_undone_readmission(fee, leaves_on)
+        if fee.left or uses_overpayment or is_dropped:
             fees.append(fee)
     return fees
 
@@ -53,9 +67,11 @@ def open_fees(member: Member, leaves_on: date) -> list[Fee]:
 def amount_on_leaving(fee: Fee, choice: str, leaves_on: date) -> Decimal:
     """Return the amount that an open fee gets from the coordinator's choice.
 
-    A fee for a year after the membership is dropped, and what was paid for it becomes an overpayment. No other fee
-    falls below what was paid for it, because statutes differ on refunds.
+    A fee for a year after the membership, or for a readmission that is undone, is dropped. What was paid for it becomes
+    an overpayment. No other fee falls below what was paid for it, because statutes differ on refunds.
     """
+    if _is_for_undone_readmission(fee, leaves_on):
+        return ZERO
     if choice == OnLeaving.KEEP_ALL:
         return fee.amount
     if is_for_later_year(fee, leaves_on):
@@ -67,6 +83,10 @@ def amount_on_leaving(fee: Fee, choice: str, leaves_on: date) -> Decimal:
         return paid
     last_day = last_day_of_membership(leaves_on)
     if fee.kind != Fee.Reason.YEARLY or fee.year < last_day.year or _is_cut_already(fee):
+        return fee.amount
+    readmission = readmission_undone_by(fee.member_id, leaves_on)
+    if readmission and fee.created_at < readmission.made_at:
+        # The fee is for the earlier membership.
         return fee.amount
     # The fee of a member that joined during the year is already for fewer months.
     months_charged = months_left(fee.member.joined_on, fee.year)
@@ -137,26 +157,56 @@ def _find_old_amounts(ending: MembershipStep) -> dict[Fee, Decimal]:
     return amounts
 
 
-def amounts_to_restore(member: Member, left_on: date) -> dict[Fee, Decimal]:
-    """Return the amounts that undoing the ending of this day gives back. A fee that was entered again is left out."""
-    amounts = {}
-    ending = _endings_of(member.pk).filter(day=left_on)[0]
-    for fee, amount in _find_old_amounts(ending).items():
-        same = Fee.objects.filter(member=member, year=fee.year, kind=fee.kind, amount__gt=0)
-        if fee.kind == Fee.Reason.DEBT:
-            # A member can have several debts for one year.
-            same = same.filter(created_at__gt=ending.made_at)
-        if fee.amount or not same.exists():
-            amounts[fee] = amount
-    return amounts
+def amounts_on_readmission(member: Member, day: date) -> dict[Fee, Decimal]:
+    """Return the fees that a readmission from this day changes, with their new amounts and the dropped ones first.
+
+    It takes back what the ending of that day and the undone steps after it did, except where somebody has changed a
+    fee or entered it again since.
+    """
+    steps = [*MembershipStep.undone_after(member, day), *_endings_of(member.pk).filter(day=day)[:1]]
+    fees = Fee.objects.filter(member=member)
+    amounts = {fee: fee.amount for fee in fees}
+    for step in steps:
+        for fee in fees:
+            if fee.pk in (step.proposed_fees or ()):
+                amounts[fee] = ZERO
+            elif change := (step.lowered_fees or {}).get(str(fee.pk)):
+                old_amount, new_amount = map(Decimal, change)
+                if amounts[fee] == new_amount:
+                    amounts[fee] = old_amount
+
+    staying = [fee for fee in fees if fee.amount and amounts[fee]]
+    changed = [
+        fee
+        for fee in fees
+        if amounts[fee] != fee.amount and (fee.amount or not _is_entered_again(fee, staying, steps[-1].made_at))
+    ]
+    return {fee: amounts[fee] for fee in sorted(changed, key=lambda fee: bool(amounts[fee]))}
 
 
-def restore_fees(member: Member, by: User) -> None:
-    """Undo what the member's last ending did to its fees. The caller must hold the ledger's lock."""
-    ending = _endings_of(member.pk)[0]
-    _change_amounts(member, amounts_to_restore(member, ending.day), by)
-    ending.lowered_fees = None
-    ending.save(update_fields=["lowered_fees"])
+def _is_entered_again(waived: Fee, others: Sequence[Fee], ended_at: datetime) -> bool:
+    """Return whether one of the other fees has taken the place of a fee that an ending has waived."""
+    same = [fee for fee in others if (fee.year, fee.kind) == (waived.year, waived.kind)]
+    if waived.kind == Fee.Reason.DEBT:
+        # A member can have several debts for one year.
+        return any(fee.created_at > ended_at for fee in same)
+    return bool(same)
+
+
+def restore_fees(member: Member, day: date, amounts: dict[Fee, Decimal], by: User) -> None:
+    """Give the fees of a member that has just been readmitted the `amounts_on_readmission` from before that step.
+
+    The caller must hold the ledger's lock.
+    """
+    _change_amounts(member, amounts, by)
+    _endings_of(member.pk).filter(day=day).update(lowered_fees=None)
+
+
+def note_proposed_fees(member: Member, fees: Sequence[Fee]) -> None:
+    """Store the fees with the readmission that has just proposed them."""
+    readmission = member.steps.filter(kind=MembershipStep.Kind.READMIT)[0]
+    readmission.proposed_fees = [fee.pk for fee in fees]
+    readmission.save(update_fields=["proposed_fees"])
 
 
 def decide_ahead(departure: Departure, fees: Sequence[Fee], choice: str) -> None:

@@ -74,6 +74,11 @@ def amounts_restored(refund: Payment) -> dict[Fee, Decimal]:
     return {fee: amount for fee, amount in amounts.items() if amount}
 
 
+def reversals_taken_for(refund: Payment) -> QuerySet[DismissedEntry]:
+    """Return the bank's reversals that were dismissed because this refund had recorded them already."""
+    return DismissedEntry.objects.filter(duplicate_of=str(refund.pk))
+
+
 def reversal_cut_short_by(refund: Payment) -> BankEntry | None:
     """Return a later reversal of the same money that was deducted only in part, because this refund had taken some."""
     is_same_money = Q()
@@ -94,32 +99,43 @@ def cancel_refund(refund: Payment, *, by: User) -> None:
     The bank's entry for it, if there is one, becomes an unanswered question again.
     """
     cancelled = _rows_of(refund)
-    rows = []
+    rows = [ledger.cancellation_of(row, by=by) for row in cancelled]
+    unrecorded: dict[tuple[BankEntry, Fee], Decimal] = defaultdict(Decimal)
     for row in cancelled:
-        rows.append(ledger.cancellation_of(row, by=by))
         for part in _credit_parts(row):
-            rows += _pass_to_credit(part, by)
+            rows.append(_replace_more(part, by))
+            if part.fee:
+                unrecorded[part.link.bank_entry, part.fee] += part.amount
+    for (credit, fee), amount in unrecorded.items():
+        rows += _record_more(credit, fee, amount, by)
     ledger.record(rows)
 
     member_pks = {row.fee.member_id for row in cancelled}
     if entry := refund.bank_entry:
         erase_payer_if_unassigned(entry)
         reopen_question(entry, member_pks)
-    for duplicate in DismissedEntry.objects.filter(duplicate_of=str(refund.pk)):
+    for duplicate in reversals_taken_for(refund):
         reopen_question(duplicate, member_pks)
 
 
-def _pass_to_credit(part: _CreditPart, by: User) -> list[Payment]:
-    """Update the link, and return the unsaved rows by which its credit replaces this much more of the payment."""
+def _replace_more(part: _CreditPart, by: User) -> Payment:
+    """Update the link, and return the unsaved row by which its credit replaces this much more of the payment."""
     link = part.link
     link.amount += part.amount
     link.refunded -= part.amount
     link.save()
-    rows = [ledger.reversal_of(link.payment, Payment.Cause.REPLACED, day=link.payment.day, by=by, amount=part.amount)]
-    if part.fee:
-        entry = link.bank_entry
-        rows.append(Payment(fee=part.fee, amount=part.amount, day=entry.day, bank_entry=entry, recorded_by=by))
-    return rows
+    return ledger.reversal_of(link.payment, Payment.Cause.REPLACED, day=link.payment.day, by=by, amount=part.amount)
+
+
+def _record_more(credit: BankEntry, fee: Fee, amount: Decimal, by: User) -> list[Payment]:
+    """Return the unsaved rows that record this much more of a credit for a fee.
+
+    Its earlier payment is taken into the new one, so that one transfer is shown and undone as one payment.
+    """
+    untouched = credit.payments.filter(fee=fee, reverses=None, reversals=None)
+    rows = [ledger.reversal_of(share, Payment.Cause.MISTAKE, day=share.day, by=by) for share in untouched]
+    total = amount + sum(share.amount for share in untouched)
+    return [*rows, Payment(fee=fee, amount=total, day=credit.day, bank_entry=credit, recorded_by=by)]
 
 
 def refunded_credits() -> QuerySet[BankEntry]:

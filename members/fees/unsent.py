@@ -5,6 +5,7 @@ from collections.abc import Collection
 from itertools import takewhile
 
 from django.db.models import Max
+from django.utils.translation import gettext as _
 
 from cluster_portal.base.required import required
 from cluster_portal.identity.current import read_once
@@ -64,7 +65,7 @@ def _resume_cancelled_notices(member_pks: Collection[int], by: User | None) -> N
     reopened.update(is_notice_cancelled=False)
     unasked = defaultdict(list)
     for fee in fees:
-        if not member_has_notice(fee):
+        if not _member_has_notice(fee):
             unasked[fee.member_id].append(fee)
     for member_pk, payer in payers(unasked.keys()).items():
         fee_pks = [fee.pk for fee in unasked[member_pk]]
@@ -73,7 +74,7 @@ def _resume_cancelled_notices(member_pks: Collection[int], by: User | None) -> N
         queue_notices(payer, [renew_notice(fee_pk, issuer) for fee_pk in fee_pks], issuer)
 
 
-def member_has_notice(fee: Fee) -> bool:
+def _member_has_notice(fee: Fee) -> bool:
     """Return whether an email with the amount and the last day of the fee's latest notice has left the outbox."""
     latest = required(fee.notice)
     newest_first = sorted(fee.notices.all(), key=lambda notice: notice.pk, reverse=True)
@@ -81,13 +82,32 @@ def member_has_notice(fee: Fee) -> bool:
     return has_notice_left_since(fee, min(notice.issued_at for notice in alike))
 
 
-def _resume_debt_emails(member_pks: Collection[int]) -> None:
-    """Tell former members what they owe now, if the email about their debt was recalled before it reached anybody."""
+def _recalled_debt_emails(member_pks: Collection[int]) -> dict[int, set[int]]:
+    """Return the former members whose email about their debt needs a replacement, each with its fees' primary keys."""
     endings = MembershipStep.objects.filter(
         member__in=member_pks, member__status=Member.Status.FORMER, kind=MembershipStep.Kind.END
     )
+    recalled = {}
     for member_pk, ended_at in endings.order_by().values_list("member").annotate(Max("made_at")):
-        still_owed = fees_to_ask_for().filter(pk__in=fees_of_recalled_debt_email(member_pk, since=ended_at))
+        if fee_pks := fees_of_recalled_debt_email(member_pk, since=ended_at):
+            recalled[member_pk] = fee_pks
+    return recalled
+
+
+def _resume_debt_emails(member_pks: Collection[int]) -> None:
+    """Tell former members what they owe now, if the email about their debt was recalled before it reached anybody."""
+    for member_pk, fee_pks in _recalled_debt_emails(member_pks).items():
+        still_owed = fees_to_ask_for().filter(pk__in=fee_pks)
         if still_owed.exists():
             fees = (still_owed | sent_fees_and_debts().filter(member=member_pk)).prefetch_related("notices")
             email_remaining_debt(payer_of(member_pk), list(fees), required(FeeSettings.current()))
+
+
+def describe_cancelled_emails(member_pk: int) -> list[str]:
+    """Return sentences for a preview on the member's emails that go after all if the step reopens their fees."""
+    cancelled = Fee.objects.filter(member=member_pk, is_notice_cancelled=True, amount__gt=0)
+    message = _("%(fee)s: its notice never left. If the fee is unpaid again, a notice goes with a new last day.")
+    sentences = [message % {"fee": fee.title} for fee in cancelled if not _member_has_notice(fee)]
+    if _recalled_debt_emails([member_pk]):
+        sentences.append(_("The email about the former member’s debt never left. If it owes again, that email goes."))
+    return sentences

@@ -1,5 +1,7 @@
 """The steps of each membership, and every slug that a member has had."""
 
+from datetime import date
+
 from django.conf import settings
 from django.db import models
 from django.db.models import CheckConstraint, F, Q
@@ -51,6 +53,8 @@ class MembershipStep(models.Model):
     made_at = models.DateTimeField(default=timezone.now)
     # The fees that an ending has lowered, as {primary key: [old amount, new amount]}. Undoing the ending clears it.
     lowered_fees = models.JSONField(null=True, editable=False)
+    # The primary keys of the fees that a readmission has proposed. Undoing the readmission drops these fees.
+    proposed_fees = models.JSONField(null=True, editable=False)
 
     class Meta:
         verbose_name_plural = _("steps of the membership")
@@ -87,6 +91,23 @@ class MembershipStep(models.Model):
     def __str__(self) -> str:
         """Return the kind of event, such as "Suspended", and its date."""
         return f"{self.get_kind_display()} ({short_date(self.day)})"
+
+    @classmethod
+    def undone_after(cls, member: Member, day: date) -> list["MembershipStep"]:
+        """Return the last endings and readmissions after `day` that undo each other on one day, the latest first."""
+        undone = []
+        later = list(member.steps.filter(kind__in=cls.OF_STATUS, day__gt=day))
+        for undoing, step in zip(later[::2], later[1::2], strict=False):
+            if undoing.day != step.day or {undoing.kind, step.kind} != {cls.Kind.END, cls.Kind.READMIT}:
+                break
+            undone += [undoing, step]
+        return undone
+
+    @classmethod
+    def last_standing(cls, member: Member) -> "MembershipStep | None":
+        """Return the member's last change of status that has not been undone."""
+        undone_pks = [step.pk for step in cls.undone_after(member, date.min)]
+        return member.steps.filter(kind__in=cls.OF_STATUS).exclude(pk__in=undone_pks).first()
 
 
 class MemberAddress(models.Model):

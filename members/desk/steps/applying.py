@@ -47,7 +47,7 @@ def apply_step(
         refusal = step_class.obstacle(locked) or date_error(locked, kind, day)
         if refusal:
             raise StepRefused(refusal)
-        if undone := _undone_steps_after(locked, kind, day):
+        if undone := _steps_to_void(locked, kind, day):
             locked.joined_on = undone[-1].joined_on
             _make_void(undone)
         step = MembershipStep(member=locked, kind=kind, day=day, reason=reason, joined_on=locked.joined_on, by=by)
@@ -97,7 +97,7 @@ def date_error(member: Member, kind: str, day: date) -> str:
         )
     elif day > today:
         return _("The date cannot be in the future.")
-    if undone := _undone_steps_after(member, kind, day):
+    if undone := _steps_to_void(member, kind, day):
         joined_on = undone[-1].joined_on
     else:
         joined_on = member.joined_on
@@ -110,24 +110,15 @@ def date_error(member: Member, kind: str, day: date) -> str:
     return ""
 
 
-def _undone_steps_after(member: Member, kind: str, day: date) -> list[MembershipStep]:
-    """Return the last endings and readmissions after `day` that undo each other on one day, the latest first.
-
-    Only another ending or readmission may be dated before them, so there are none for any other `kind`.
-    """
-    undone: list[MembershipStep] = []
-    if kind not in (Kind.END, Kind.READMIT):
-        return undone
-    later = list(member.steps.filter(kind__in=MembershipStep.OF_STATUS, day__gt=day))
-    for undoing, step in zip(later[::2], later[1::2], strict=False):
-        if undoing.day != step.day or {undoing.kind, step.kind} != {Kind.END, Kind.READMIT}:
-            break
-        undone += [undoing, step]
-    return undone
+def _steps_to_void(member: Member, kind: str, day: date) -> list[MembershipStep]:
+    """Return the undone steps that a new step on this day goes before. Only an ending or a readmission can."""
+    if kind in (Kind.END, Kind.READMIT):
+        return MembershipStep.undone_after(member, day)
+    return []
 
 
 def _make_void(steps: list[MembershipStep]) -> None:
     """Keep these endings and readmissions in the history, but out of every count of members."""
     stored = MembershipStep.objects.filter(pk__in=[step.pk for step in steps])
-    stored.filter(kind=Kind.END).update(kind=Kind.VOID_END, lowered_fees=None)
+    stored.filter(kind=Kind.END).update(kind=Kind.VOID_END)
     stored.filter(kind=Kind.READMIT).update(kind=Kind.VOID_READMIT)

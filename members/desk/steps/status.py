@@ -1,7 +1,7 @@
 """The steps that suspend, end and restore a membership."""
 
 from datetime import date
-from typing import ClassVar
+from typing import Any, ClassVar
 
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -61,14 +61,6 @@ class StatusStep(MemberStep):
             sentences.append(_("Its representatives get the cluster’s announcements again."))
         else:
             sentences.append(_("Its representatives may edit the page and get the cluster’s announcements again."))
-        if member.status == Status.FORMER:
-            ending = member.steps.filter(kind=Kind.END).first()
-            if ending:
-                message = _(
-                    "It joins again on the day that you give. If its membership was ended by mistake, give the day of"
-                    " that, %(day)s: then its day of joining stays as it was."
-                )
-                sentences.append(message % {"day": short_date(ending.day)})
         if member.is_founder:
             sentences.append(_("As a founder it votes on every application that is put to the vote from now on."))
         return sentences
@@ -130,6 +122,14 @@ class EndOfMembership(AsksAboutFees, StatusStep):
     title = gettext_lazy("End the membership")
     done = gettext_lazy("The membership has ended.")
 
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Create the form. Below the day, say how to undo the member's readmission if that was its last step."""
+        super().__init__(*args, **kwargs)
+        last = MembershipStep.last_standing(self.record)
+        if last and last.kind == Kind.READMIT:
+            message = _("To undo a readmission that was a mistake or had a wrong date, enter its date (%(day)s).")
+            self["day"].help_text = message % {"day": short_date(last.day)}
+
 
 class Readmission(ProposesFirstFees, StatusStep):
     kind = Kind.READMIT
@@ -137,3 +137,14 @@ class Readmission(ProposesFirstFees, StatusStep):
     status = Status.ACTIVE
     title = gettext_lazy("Readmit the member")
     done = gettext_lazy("The organisation is a member again.")
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Create the form. Below the day, say which day undoes the ending."""
+        super().__init__(*args, **kwargs)
+        ending = MembershipStep.last_standing(self.record)
+        if ending and ending.kind == Kind.END:
+            message = _(
+                "It joins again on the day that you give. If its membership was ended by mistake, give the day of"
+                " that, %(day)s: then its day of joining stays as it was."
+            )
+            self["day"].help_text = message % {"day": short_date(ending.day)}

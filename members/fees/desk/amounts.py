@@ -15,6 +15,7 @@ from members.fees.desk.base import FeeStep
 from members.fees.issuing import last_day_to_pay
 from members.fees.leaving import is_to_be_dropped
 from members.fees.recipients import payer_of
+from members.fees.unsent import describe_cancelled_emails
 from members.models import Fee, User
 
 CHANGED_MEANWHILE = gettext_lazy("The fee has just been paid, sent or changed, so nothing was done. Check it again.")
@@ -64,8 +65,9 @@ class ChangeAmount(FeeStep):
             sentences.append(message % {"paid": euros(fee.paid)})
         if is_to_be_dropped(fee):
             return Preview([*sentences, notices.explain_hold(fee)])
+        cancelled = describe_cancelled_emails(fee.member_id)
         if fee.notice is None:
-            return Preview([*sentences, *notices.preview_of_change(fee, fee.amount).sentences])
+            return Preview([*sentences, *(cancelled or notices.preview_of_change(fee, fee.amount).sentences)])
         message = _(
             "A new notice replaces notice %(number)s. If nothing is left to pay, the member is told so instead."
         )
@@ -75,7 +77,7 @@ class ChangeAmount(FeeStep):
         recipients = payer_of(fee.member_id).recipients
         if not recipients:
             sentences.append(_("No email address is known for this member, so you have to tell it yourself."))
-        return Preview(sentences, recipients=recipients)
+        return Preview([*sentences, *cancelled], recipients=recipients)
 
     def take(self, by: User) -> str:
         """Give the fee the amount that was typed, and tell the member if it has had a notice."""

@@ -124,6 +124,9 @@ class AsksAboutFees(DatedStep):
         """
         message = _("These amounts hold if it leaves from %(day)s. A month that has begun counts in full.")
         sentences = [message % {"day": short_date(self.typed_day)}]
+        readmission = leaving.readmission_undone_by(self.record.pk, self.typed_day)
+        if readmission and readmission.proposed_fees:
+            sentences.append(_("This undoes its readmission, so all choices drop the fees that were proposed then."))
         if self._has_later_years():
             sentences.append(_("All choices but the last drop the fees for the years after it leaves."))
         if any(fee.due_on for fee in self.open_fees):
@@ -220,27 +223,35 @@ class ProposesFirstFees(DatedStep):
         preview = super().preview()
         if not self.shows_fees:
             return preview
-        sentences = list(preview.sentences)
+        amounts = leaving.amounts_on_readmission(self.record, self.typed_day)
+        sentences = [*preview.sentences, *(_restoring_in_words(fee, amount) for fee, amount in amounts.items())]
+        if any(fee.due_on for fee in amounts):
+            sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
         if first_fees := self._first_fees(self.typed_day):
             sentences += first_fees.sentences()
-            if self.record.steps.filter(lowered_fees__isnull=False).exclude(lowered_fees={}).exists():
+            endings = self.record.steps.filter(kind=MembershipStep.Kind.END, lowered_fees__isnull=False)
+            if endings.exclude(lowered_fees={}).exists():
                 sentences.append(_("If you give the day on which it left, its earlier fees are restored instead."))
-        elif amounts := leaving.amounts_to_restore(self.record, self.typed_day):
-            message = _("%(fee)s: the amount is %(amount)s again.")
-            sentences += [message % {"fee": fee.title, "amount": euros(amount)} for fee, amount in amounts.items()]
-            if any(fee.due_on for fee in amounts):
-                sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
-        elif self.record.fees.exists():
+        elif not amounts and self.record.fees.exists():
             sentences.append(_("Its fees stay as they are. If you lowered one when it left, change it under “Fees”."))
         return replace(preview, sentences=sentences)
 
     def take(self, by: User) -> "StrOrPromise":
         """Readmit the member, and propose or restore its fees."""
+        day = self.cleaned_data["day"]
+        # These are worked out first, because the step makes the undone steps void.
+        amounts = leaving.amounts_on_readmission(self.record, day)
         message = super().take(by)
-        if first_fees := self._first_fees(self.cleaned_data["day"]):
-            first_fees.charge()
-        else:
-            leaving.restore_fees(self.record, by)
+        leaving.restore_fees(self.record, day, amounts, by)
+        if first_fees := self._first_fees(day):
+            leaving.note_proposed_fees(self.record, first_fees.charge())
         # An email about its debt would still say that the membership has ended.
         recall_reminders([self.record.pk])
         return message
+
+
+def _restoring_in_words(fee: Fee, amount: Decimal) -> str:
+    """Return the sentence that says which amount a readmission gives this fee."""
+    if not amount:
+        return _("%(fee)s: dropped with the readmission that was undone.") % {"fee": fee.title}
+    return _("%(fee)s: the amount is %(amount)s again.") % {"fee": fee.title, "amount": euros(amount)}

@@ -15,13 +15,14 @@ from members.fees.desk.base import row_url
 from members.fees.desk.rows import rows_of
 from members.fees.history import fee_entries
 from members.fees.recipients import payer_of
-from members.models import Fee, ReplacedPayment
+from members.models import Fee, Payment, ReplacedPayment
 
 
 def fee_overview(request: HttpRequest, fee_admin: DeskAdmin, fee: Fee) -> HttpResponse:
     """Show the fee's overview."""
     (row,) = rows_of(Fee.objects.filter(pk=fee.pk).select_related("member"))
-    payments = list(fee.payments.select_related("bank_entry").prefetch_related("reversals").order_by("-pk"))
+    standing = Payment.objects.without_cancelled_refunds().filter(fee=fee)
+    payments = list(standing.select_related("bank_entry").prefetch_related("reversals").order_by("-pk"))
     received = sum((payment.amount for payment in payments), ZERO)
     replacements = ReplacedPayment.objects.filter(payment__fee=fee)
     context = {
@@ -29,7 +30,6 @@ def fee_overview(request: HttpRequest, fee_admin: DeskAdmin, fee: Fee) -> HttpRe
         "fee": row.fee,
         "member": row.fee.member,
         "payments": payments,
-        "cancelled_pks": {payment.cancels_id for payment in payments},
         "refunded_credits": refunds.refunded_credits().filter(pk__in=replacements.values("bank_entry")),
         "notices": list(reversed(row.notices)),
         "recipients": payer_of(fee.member_id).recipients,

@@ -67,7 +67,7 @@ class RecordPayment(FeeStep):
             if payment.remaining:
                 facts = {"amount": euros(payment.remaining), "when": short_date(payment.day)}
                 sentences.append(_("Already recorded: %(amount)s, received on %(when)s.") % facts)
-        sentences.append(_("No email is sent about this, but a notice that has not left yet is brought up to date."))
+        sentences.append(_("No email is sent about this, but one that has not left yet is brought up to date."))
         sentences.append(_("If a bank statement shows this payment later, you are asked whether it is the same money."))
         return Preview(sentences)
 

@@ -9,7 +9,9 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
+from cluster_portal.base.dates import short_date
 from cluster_portal.base.money import euros
+from cluster_portal.base.required import required
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step
@@ -46,13 +48,20 @@ class UndoRefund(Step[Payment]):
             sentences.append(_("No balance changes, because the payment itself has been undone as a mistake."))
         for member, amount in by_member.items():
             if (overpaid := amount - ledger.balance(member)) > 0:
-                message = _("%(member)s will have overpaid %(amount)s. Check that no payment is recorded twice.")
+                message = _("%(member)s will have overpaid %(amount)s.")
                 sentences.append(message % {"member": member, "amount": euros(overpaid)})
-        if self.record.bank_entry:
+        if by_member and required(self.record.reverses).reversals.filter(cause=Payment.Cause.MISTAKE).exists():
+            sentences.append(
+                _("Another part of the payment was undone or moved. Check whether this one should be too.")
+            )
+        message = _("A bank statement shows that this money went back: %(amount)s, %(day)s.")
+        confirming = refunds.reversals_taken_for(self.record)
+        sentences += [message % {"amount": euros(-one.amount), "day": short_date(one.day)} for one in confirming]
+        if self.record.bank_entry or confirming:
             sentences.append(str(ASKED_AGAIN))
         else:
-            sentences.append(_("If only its amount or day was wrong, record it again afterwards at the payment."))
-        sentences.append(_("No email is sent about this, but a notice that has not left yet is brought up to date."))
+            sentences.append(_("If only its amount or day was wrong, enter it again with “Undo” beside the payment."))
+        sentences.append(_("No email is sent about this, but one that has not left yet is brought up to date."))
         return Preview(sentences)
 
     def take(self, by: User) -> str:

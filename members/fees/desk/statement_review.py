@@ -70,7 +70,10 @@ class RowAnswer:
     @property
     def dismissals(self) -> list[Dismissal]:
         """Return the answers that record nothing and close the question."""
-        if self.finding.lookalike:
+        finding = self.finding
+        # Smaller refunds can only be a part of a reversal, whose rest must still be deducted.
+        is_only_part = finding.is_reversal and sum(one.amount for one in finding.lookalikes) > finding.amount
+        if finding.lookalike and not is_only_part:
             return [Dismissal.DUPLICATE, Dismissal.NOT_A_FEE]
         return [Dismissal.NOT_A_FEE]
 

@@ -22,7 +22,7 @@ REASONS = {
     Ground.CODE: gettext_lazy("The company code is this member’s, but the purpose names no known notice."),
     Ground.IBAN: gettext_lazy("This member’s fee has been paid from this account before."),
     Ground.NAME: gettext_lazy("The payer has this member’s name, but the purpose names no known notice."),
-    Doubt.LOOKS_RECORDED: gettext_lazy("One just like it is already recorded. Record this only if there were two."),
+    Doubt.LOOKS_RECORDED: gettext_lazy("A similar one is already recorded. Record this only if there were two."),
     Doubt.UNDONE: gettext_lazy("This was recorded before, and undone as a mistake."),
     Doubt.LUMP: gettext_lazy("The bank may have added up several payments here."),
     Doubt.SEVERAL_MEMBERS: gettext_lazy("The payer and the purpose point to more than one member."),

@@ -19,7 +19,7 @@ from members.fees import ledger, undoing
 from members.fees.desk.choices import UnpaidFeeField, fees_to_move_to
 from members.fees.desk.payments import day_field
 from members.fees.desk.refunds import UndoRefund
-from members.fees.unsent import member_has_notice
+from members.fees.unsent import describe_cancelled_emails
 from members.models import Fee, Payment, ReplacedPayment, User
 
 ANSWER_NEEDED = gettext_lazy("Choose whether it is the same money or separate money.")
@@ -188,12 +188,12 @@ class UndoPayment(Step[Payment]):
     def preview(self) -> Preview:
         """Say what undoing does to the fee and to later statements."""
         sentences = [
-            _("The amount no longer counts for this fee. The payment and its reversal both stay in the history."),
-            _("No email is sent about this, but a notice that has not left yet is brought up to date."),
+            _("The amount no longer counts for this fee. The payment and its reversal both stay in the history.")
         ]
-        cancelled = Fee.objects.filter(member=self.record.fee.member_id, is_notice_cancelled=True, amount__gt=0)
-        message = _("%(fee)s: its notice never left. If the fee is unpaid again, a notice goes with a new last day.")
-        sentences += [message % {"fee": fee.title} for fee in cancelled if not member_has_notice(fee)]
+        if cancelled := describe_cancelled_emails(self.record.fee.member_id):
+            sentences += cancelled
+        else:
+            sentences.append(_("No email is sent about this, but one that has not left yet is brought up to date."))
         if self.record.bank_entry:
             sentences.append(
                 _("If it was recorded by mistake, you can assign it again by uploading its bank statement once more.")

@@ -8,6 +8,7 @@ from decimal import Decimal
 from members.fees.statements.books import Books
 from members.fees.statements.findings import (
     MONTH,
+    WEEK,
     Booking,
     ClueIndex,
     Dismissal,
@@ -55,7 +56,7 @@ def pair_reversals(findings: Sequence[EntryFinding], recogniser: Recogniser) -> 
         # A credit may have been recorded for another member than it points to.
         members = [*reversal.clues.members, *(pk for credit in candidates for pk in _members_of(credit, in_file))]
         reversal.clues = replace(reversal.clues, members=list(dict.fromkeys(members)))
-        if not reversal.dismissal and (refunds := _refunds_by_hand(reversal, books)):
+        if not reversal.dismissal and (refunds := _refunds_by_hand(reversal, candidates, books)):
             reversal.doubt = Doubt.LOOKS_RECORDED
             reversal.lookalikes = [*reversal.lookalikes, *refunds]
         if reversal.doubt or reversal.assigned or any((pk, -reversal.amount) in unknown for pk in members):
@@ -123,13 +124,17 @@ def _members_of(credit: Receipt, in_file: dict[str, EntryFinding]) -> list[int]:
     return sorted({fee.member_id for fee, amount in credit.standing.items() if amount or credit.returned})
 
 
-def _refunds_by_hand(reversal: EntryFinding, books: Books) -> list[Lookalike]:
-    """Return the refunds by hand that may be this reversal or a part of it. Their days may be those of their typing."""
+def _refunds_by_hand(reversal: EntryFinding, credits: Sequence[Receipt], books: Books) -> list[Lookalike]:
+    """Return the refunds by hand that may be this reversal or a part of it.
+
+    Their days may be those of their typing, or that of one of the `credits` which the reversal may take back.
+    """
+    since = min([reversal.entry.day - MONTH, *(credit.day - WEEK for credit in credits)])
     refunds = [
         refund
         for member_pk in reversal.members
         for refund in books.refunds.get(member_pk, ())
-        if refund.amount >= reversal.amount and reversal.entry.day - refund.day <= MONTH
+        if refund.amount >= reversal.amount and refund.day >= since
     ]
     return sorted(refunds, key=lambda refund: (refund.amount, abs(refund.day - reversal.entry.day)))
 

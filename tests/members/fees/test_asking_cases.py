@@ -343,6 +343,8 @@ def test_the_waiting_email_about_a_debt_follows_the_books_until_it_has_left(desk
     assert sums_asked_for() == ["250"]
     rest = fees.payment(debt, "250")
     assert sums_asked_for() == []
+    assert "laiškas apie skolą" in desk.get(reverse("admin:fees-undo", args=[rest.pk])).text
+    assert "laiškas apie skolą" in desk.get(reverse("admin:fee-amount", args=[debt.pk])).text
     undo(rest)
     assert sums_asked_for() == ["250"]
     fees.fee(member, "40", year=2022, kind="debt")
@@ -445,15 +447,27 @@ def test_an_undone_ending_can_be_repeated_with_an_earlier_day(desk, member, trav
     assert member.steps.count() == 4
 
 
-@pytest.mark.parametrize(("day", "joined_on", "owed"), [(APRIL, date(2020, 1, 1), 600), (JULY, JULY, 150)])
-def test_an_undone_readmission_can_be_repeated_with_an_earlier_day(desk, member, day, joined_on, owed):
-    fees.fee(member, year=2024)
-    end(desk, member, APRIL, "months")
-    readmit(desk, member, date(2024, 8, 1))
-    end(desk, member, date(2024, 8, 1), "keep")
-    readmit(desk, member, day)
-    member.refresh_from_db()
-    assert (member.joined_on, ledger.balance(member)) == (joined_on, owed)
+@pytest.mark.parametrize("first", ["keep", "months", "waive"])
+@pytest.mark.parametrize("undoing", ["keep", "months", "waive", ""])
+@pytest.mark.parametrize("day", [APRIL, date(2024, 10, 1)])
+def test_an_undone_readmission_can_be_repeated_with_an_earlier_day(desk, member, travel, first, undoing, day):
+    careful = factories.member(joined_on=member.joined_on)
+    for one in (member, careful):
+        fees.fee(one, year=2024)
+        end(desk, one, APRIL, first)
+    before = ledger.balance(member)
+    readmit(desk, member, date(2024, 11, 20))
+    assert "sugrįžimo datą (2024-11-20)" in desk.get(reverse("admin:members_member_end", args=[member.pk])).text
+    end(desk, member, date(2024, 11, 20), undoing)
+    if undoing in ("keep", "months"):
+        assert ledger.balance(member) == before
+    page = desk.get(reverse("admin:members_member_step", args=[member.pk, "readmit"]))
+    assert "2024-04-01" in page.text
+
+    for one in (member, careful):
+        readmit(desk, one, day)
+        one.refresh_from_db()
+    assert (member.joined_on, ledger.balance(member)) == (careful.joined_on, ledger.balance(careful))
 
 
 def test_no_ending_is_dated_before_a_real_absence(desk, member):

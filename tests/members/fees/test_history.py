@@ -49,7 +49,7 @@ def test_everything_that_happens_to_a_fee_is_told_with_its_amount_and_without_th
         assert "Amount changed from €600 to €500" in text
         assert "Payment from a bank statement: €200" in text
         assert text.count("Payment recorded by hand: €70") == 2
-        assert "Payment undone: €70, returned to the payer" in text
+        assert "Returned to the payer: €70, dated 4 March" in text
         assert "Waived: it was €500" in text
         assert not any(private in text for private in (entry.payer_name, entry.payer_iban, entry.purpose))
 

@@ -450,7 +450,7 @@ def press_undo(desk, on_fee, words):
 def test_a_wrong_refund_that_is_undone_and_entered_again_counts_once(desk, alfa):
     save(desk, upload(desk, OF_ALFA))
     undo(desk, cause="returned", amount="600", day="2024-12-07")
-    assert "€600 counts as paid again" in press_undo(desk, alfa, "returned to the payer")
+    assert "€600 counts as paid again" in press_undo(desk, alfa, "Returned to the payer")
     undo(desk, cause="returned", amount="60", day="2025-01-07")
     assert held(alfa) == [540]
     assert [(one.day, one.amount) for one in account_of(alfa.member).movements] == [(date(2025, 1, 7), -60), (DAY, 600)]
@@ -462,7 +462,7 @@ def test_a_reversal_that_was_deducted_from_the_wrong_member_can_pass_to_the_righ
     payment(beta, day=DAY)
     save(desk, upload(desk, OF_ALFA))
     save(desk, upload(desk, returned(600, 2)))
-    press_undo(desk, alfa, "returned to the payer")
+    press_undo(desk, alfa, "Sent back by the bank")
     assert held(alfa, beta) == [600, 600]
     assert BankEntry.objects.get(amount__lt=0).payer_name == ""
     assert [entry.amount for entry in desk.get(URL).context["unanswered"]] == [-600]
@@ -479,7 +479,7 @@ def test_a_reversal_of_a_split_credit_is_undone_whole(desk, alfa):
     overdue(alfa.member, 2025)
     both = replace(OF_ALFA, amount=Decimal(1200), purpose="MP-2024-001, MP-2025-001")
     save(desk, upload(desk, both, replace(returned(1200, 2), purpose=both.purpose)))
-    assert "2025: €600 counts" in press_undo(desk, alfa, "returned to the payer")
+    assert "2025: €600 counts" in press_undo(desk, alfa, "Sent back by the bank")
     assert list(alfa.member.fees.values_list("paid", flat=True)) == [600, 600]
 
 
@@ -487,8 +487,8 @@ def test_a_reversal_of_a_split_credit_is_undone_whole(desk, alfa):
 def test_undoing_the_refund_of_a_replaced_payment_gives_its_credit_the_whole_amount(desk, alfa, refund):
     undo(desk, paid=typed(alfa, DAY, DAY), cause="returned", amount=refund)
     save(desk, upload(desk, OF_ALFA), SAME)
-    press_undo(desk, alfa, "returned to the payer")
-    assert held(alfa) == [600]
+    press_undo(desk, alfa, "Returned to the payer")
+    assert [one.amount for one in account_of(alfa.member).movements] == [600]
     assert offered(upload(desk, OF_ALFA)) == []
     save(desk, upload(desk, returned(600, 2)))
     assert held(alfa) == [0]
@@ -498,7 +498,7 @@ def test_undoing_a_refund_does_not_revive_a_credit_that_was_no_fee(desk, alfa):
     undo(desk, paid=typed(alfa, DAY, DAY), cause="returned", amount=100)
     save(desk, upload(desk, OF_ALFA), SAME)
     undo(desk, "It was the same", cause="mistake")
-    assert "No balance changes" in press_undo(desk, alfa, "returned to the payer")
+    assert "No balance changes" in press_undo(desk, alfa, "Returned to the payer")
     assert held(alfa) == [0]
 
 
@@ -522,14 +522,27 @@ def test_a_credit_cannot_correct_a_payment_of_which_more_has_gone_back(desk, alf
     ]
 
 
-def test_undoing_a_refund_reopens_the_reversal_that_was_taken_for_it(desk, alfa):
-    save(desk, upload(desk, OF_ALFA))
-    undo(desk, cause="returned", day=DAY)
-    save(desk, upload(desk, returned(600, 2)), "It is already recorded")
-    press_undo(desk, alfa, "returned to the payer")
+@pytest.mark.parametrize("days", [2, 40])
+def test_undoing_a_refund_reopens_the_reversal_that_was_taken_for_it(desk, alfa, days):
+    undo(desk, paid=typed(alfa, DAY, DAY), cause="returned", day=DAY)
+    save(desk, upload(desk, OF_ALFA, returned(600, days)), SAME, "It is already recorded")
+    assert "shows that this money went back: €600" in press_undo(desk, alfa, "Returned to the payer")
     assert [entry.amount for entry in desk.get(URL).context["unanswered"]] == [-600]
-    save(desk, upload(desk, returned(600, 2)), "Deduct it")
+    save(desk, upload(desk, returned(600, days)), "Deduct it")
     assert held(alfa) == [0]
+
+
+def test_a_reversal_cannot_be_dismissed_as_a_smaller_refund(desk, alfa):
+    save(desk, upload(desk, OF_ALFA))
+    undo(desk, cause="returned", amount=50, day=DAY)
+    assert offered(upload(desk, returned(600, 2)))[1:] == ["Not a fee", "Decide later"]
+
+
+def test_undoing_a_refund_warns_if_the_rest_of_its_payment_was_a_mistake(desk, alfa):
+    cash = payment(alfa, day=DAY)
+    undo(desk, paid=cash, cause="returned", amount=100)
+    undo(desk, paid=cash, cause="mistake")
+    assert "Another part of the payment was undone" in press_undo(desk, alfa, "Returned to the payer")
 
 
 def test_a_refund_is_not_undone_while_a_reversal_has_made_room_for_it(desk, alfa):
@@ -538,7 +551,7 @@ def test_a_refund_is_not_undone_while_a_reversal_has_made_room_for_it(desk, alfa
     url = f"/admin/fees/payments/{last_refund().pk}/undo/"
     save(desk, upload(desk, returned(600, 2)), "Deduct it")
     assert "Undo that reversal first" in desk.post(url).text
-    press_undo(desk, alfa, "3 March 2024")
+    press_undo(desk, alfa, "Sent back by the bank")
     assert desk.post(url).status_code == 302
     save(desk, upload(desk, returned(600, 2)), "Deduct it")
     assert held(alfa) == [0]
@@ -547,7 +560,7 @@ def test_a_refund_is_not_undone_while_a_reversal_has_made_room_for_it(desk, alfa
 def test_undoing_an_old_refund_frees_no_reminder_and_warns_of_an_overpayment(desk, alfa):
     undo(desk, paid=payment(alfa, "300", day=DAY), cause="returned")
     save(desk, upload(desk, replace(UNNUMBERED, amount=Decimal(300))))
-    assert "will have overpaid" not in press_undo(desk, alfa, "returned to the payer")
+    assert "will have overpaid" not in press_undo(desk, alfa, "Returned to the payer")
     assert ticked(reminders(desk)) == []
     undo(desk, paid=payment(alfa, "400", day=DAY), cause="returned")
     assert "Alfa will have overpaid €100" in desk.get(f"/admin/fees/payments/{last_refund().pk}/undo/").text

@@ -100,7 +100,7 @@ def test_a_credit_assigned_by_hand_is_first_offered_as_the_payment_recorded_by_h
 def test_a_credit_assigned_by_hand_is_asked_about_if_the_member_has_one_like_it(desk, fees):
     desk.post(URL, form_of(upload(desk, MATCH)))
     page = desk.post(URL, form_of(upload(desk, ExampleEntry(DAY, MATCH.amount))) | {"fee-0": fees[0].pk})
-    assert "One just like it is already recorded" in page.text
+    assert "A similar one is already recorded" in page.text
     desk.post(URL, form_of(page) | {"answer-0": "no"})
     assert owed(fees) == [0, 300, 450]
 
