@@ -72,12 +72,10 @@ class FirstFees:
             sentences.append(message % {"fee": fee.title, "amount": euros(fee.amount)})
         return sentences
 
-    def charge(self) -> list[Fee]:
-        """Save the fees as unsent proposals, and return them. The member must be saved, and the ledger locked."""
-        fees = self.fees
-        if fees:
+    def charge(self) -> None:
+        """Save the fees as proposals that have not been sent. The member must be saved, and the ledger locked."""
+        if fees := self.fees:
             ledger.charge(fees)
-        return fees
 
 
 def _years_to_charge(joined_on: date) -> list[int]:

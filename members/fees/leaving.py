@@ -1,7 +1,7 @@
 """What becomes of a member's open fees when its membership ends, and when that is undone."""
 
 from collections.abc import Sequence
-from datetime import date, datetime, timedelta
+from datetime import date, timedelta
 from decimal import Decimal
 
 from django.db.models import QuerySet
@@ -29,16 +29,17 @@ def is_for_later_year(fee: Fee, leaves_on: date) -> bool:
 
 
 def readmission_undone_by(member_pk: int, leaves_on: date) -> MembershipStep | None:
-    """Return the readmission that an ending on this day undoes, if the fees that it has proposed are known."""
-    return MembershipStep.objects.filter(
-        member=member_pk, kind=MembershipStep.Kind.READMIT, day=leaves_on, proposed_fees__isnull=False
-    ).first()
+    """Return the readmission that an ending on this day undoes. One that itself undid an ending does not count."""
+    kinds = [MembershipStep.Kind.END, MembershipStep.Kind.READMIT]
+    first = MembershipStep.objects.filter(member=member_pk, kind__in=kinds, day=leaves_on).order_by("pk").first()
+    if first and first.kind == MembershipStep.Kind.READMIT:
+        return first
+    return None
 
 
-def _is_for_undone_readmission(fee: Fee, leaves_on: date) -> bool:
-    """Return whether the fee was proposed by a readmission that an ending on this day undoes."""
-    readmission = readmission_undone_by(fee.member_id, leaves_on)
-    return readmission is not None and fee.pk in required(readmission.proposed_fees)
+def is_charged_after(fee: Fee, readmission: MembershipStep) -> bool:
+    """Return whether this is an entry fee or a yearly fee of the membership that began with the readmission."""
+    return fee.kind != Fee.Reason.DEBT and fee.year >= readmission.day.year and fee.created_at >= readmission.made_at
 
 
 def is_to_be_dropped(fee: Fee) -> bool:
@@ -50,16 +51,17 @@ def is_to_be_dropped(fee: Fee) -> bool:
 
 
 def open_fees(member: Member, leaves_on: date) -> list[Fee]:
-    """Return the member's unpaid fees, and those that its leaving drops even if they are paid.
+    """Return the member's unpaid fees, and those that its leaving may drop even if they are paid.
 
     A fee of its last year also counts as unpaid if it takes an overpayment to cover it.
     """
     last_year = last_day_of_membership(leaves_on).year
+    readmission = readmission_undone_by(member.pk, leaves_on)
     fees = []
     for fee in Fee.objects.filter(member=member, amount__gt=0).select_related("member"):
         uses_overpayment = fee.year == last_year and ledger.paid_without_overpayment(fee) < fee.paid
-        is_dropped = is_for_later_year(fee, leaves_on) or _is_for_undone_readmission(fee, leaves_on)
-        if fee.left or uses_overpayment or is_dropped:
+        may_be_dropped = is_for_later_year(fee, leaves_on) or (readmission and is_charged_after(fee, readmission))
+        if fee.left or uses_overpayment or may_be_dropped:
             fees.append(fee)
     return fees
 
@@ -70,8 +72,12 @@ def amount_on_leaving(fee: Fee, choice: str, leaves_on: date) -> Decimal:
     A fee for a year after the membership, or for a readmission that is undone, is dropped. What was paid for it becomes
     an overpayment. No other fee falls below what was paid for it, because statutes differ on refunds.
     """
-    if _is_for_undone_readmission(fee, leaves_on):
-        return ZERO
+    if readmission := readmission_undone_by(fee.member_id, leaves_on):
+        if is_charged_after(fee, readmission):
+            return ZERO
+        if choice != OnLeaving.WAIVE:
+            # The earlier ending has settled this fee.
+            return fee.amount
     if choice == OnLeaving.KEEP_ALL:
         return fee.amount
     if is_for_later_year(fee, leaves_on):
@@ -83,10 +89,6 @@ def amount_on_leaving(fee: Fee, choice: str, leaves_on: date) -> Decimal:
         return paid
     last_day = last_day_of_membership(leaves_on)
     if fee.kind != Fee.Reason.YEARLY or fee.year < last_day.year or _is_cut_already(fee):
-        return fee.amount
-    readmission = readmission_undone_by(fee.member_id, leaves_on)
-    if readmission and fee.created_at < readmission.made_at:
-        # The fee is for the earlier membership.
         return fee.amount
     # The fee of a member that joined during the year is already for fewer months.
     months_charged = months_left(fee.member.joined_on, fee.year)
@@ -130,12 +132,12 @@ def _change_amounts(member: Member, amounts: dict[Fee, Decimal], by: User) -> No
 def tell_of_remaining_debt(member: Member) -> None:
     """Email a member whose membership has just ended what it still owes, unless new notices have just said all of it.
 
-    Fees without a notice count only if staff who see fees have decided about this ending. The caller must hold the
-    ledger's lock.
+    Fees without a notice count only if staff who see fees have decided about this ending, and it undoes no
+    readmission. The caller must hold the ledger's lock.
     """
     ending = _endings_of(member.pk)[0]
     owed = fees_to_ask_for()
-    if ending.lowered_fees is None:
+    if ending.lowered_fees is None or readmission_undone_by(member.pk, ending.day):
         owed = sent_fees_and_debts()
     fees = list(owed.filter(member=member).prefetch_related("notices"))
     lowered = _find_old_amounts(ending)
@@ -157,56 +159,26 @@ def _find_old_amounts(ending: MembershipStep) -> dict[Fee, Decimal]:
     return amounts
 
 
-def amounts_on_readmission(member: Member, day: date) -> dict[Fee, Decimal]:
-    """Return the fees that a readmission from this day changes, with their new amounts and the dropped ones first.
-
-    It takes back what the ending of that day and the undone steps after it did, except where somebody has changed a
-    fee or entered it again since.
-    """
-    steps = [*MembershipStep.undone_after(member, day), *_endings_of(member.pk).filter(day=day)[:1]]
-    fees = Fee.objects.filter(member=member)
-    amounts = {fee: fee.amount for fee in fees}
-    for step in steps:
-        for fee in fees:
-            if fee.pk in (step.proposed_fees or ()):
-                amounts[fee] = ZERO
-            elif change := (step.lowered_fees or {}).get(str(fee.pk)):
-                old_amount, new_amount = map(Decimal, change)
-                if amounts[fee] == new_amount:
-                    amounts[fee] = old_amount
-
-    staying = [fee for fee in fees if fee.amount and amounts[fee]]
-    changed = [
-        fee
-        for fee in fees
-        if amounts[fee] != fee.amount and (fee.amount or not _is_entered_again(fee, staying, steps[-1].made_at))
-    ]
-    return {fee: amounts[fee] for fee in sorted(changed, key=lambda fee: bool(amounts[fee]))}
+def amounts_to_restore(member: Member, left_on: date) -> dict[Fee, Decimal]:
+    """Return the amounts that undoing the ending of this day gives back. A fee that was entered again is left out."""
+    amounts = {}
+    ending = _endings_of(member.pk).filter(day=left_on)[0]
+    for fee, amount in _find_old_amounts(ending).items():
+        same = Fee.objects.filter(member=member, year=fee.year, kind=fee.kind, amount__gt=0)
+        if fee.kind == Fee.Reason.DEBT:
+            # A member can have several debts for one year.
+            same = same.filter(created_at__gt=ending.made_at)
+        if fee.amount or not same.exists():
+            amounts[fee] = amount
+    return amounts
 
 
-def _is_entered_again(waived: Fee, others: Sequence[Fee], ended_at: datetime) -> bool:
-    """Return whether one of the other fees has taken the place of a fee that an ending has waived."""
-    same = [fee for fee in others if (fee.year, fee.kind) == (waived.year, waived.kind)]
-    if waived.kind == Fee.Reason.DEBT:
-        # A member can have several debts for one year.
-        return any(fee.created_at > ended_at for fee in same)
-    return bool(same)
-
-
-def restore_fees(member: Member, day: date, amounts: dict[Fee, Decimal], by: User) -> None:
-    """Give the fees of a member that has just been readmitted the `amounts_on_readmission` from before that step.
-
-    The caller must hold the ledger's lock.
-    """
-    _change_amounts(member, amounts, by)
-    _endings_of(member.pk).filter(day=day).update(lowered_fees=None)
-
-
-def note_proposed_fees(member: Member, fees: Sequence[Fee]) -> None:
-    """Store the fees with the readmission that has just proposed them."""
-    readmission = member.steps.filter(kind=MembershipStep.Kind.READMIT)[0]
-    readmission.proposed_fees = [fee.pk for fee in fees]
-    readmission.save(update_fields=["proposed_fees"])
+def restore_fees(member: Member, by: User) -> None:
+    """Undo what the member's last ending did to its fees. The caller must hold the ledger's lock."""
+    ending = _endings_of(member.pk)[0]
+    _change_amounts(member, amounts_to_restore(member, ending.day), by)
+    ending.lowered_fees = None
+    ending.save(update_fields=["lowered_fees"])
 
 
 def decide_ahead(departure: Departure, fees: Sequence[Fee], choice: str) -> None:

@@ -99,7 +99,7 @@ def reversal_of(
 ) -> Payment:
     """Return the unsaved reversal of `amount`, by default of all that remains of the payment.
 
-    `bank_entry` is the bank's own reversal, if a statement shows one.
+    `bank_entry` is the bank's own reversal if a statement shows one, or the credit of which less is to be assigned.
     """
     if amount is None:
         amount = payment.remaining

@@ -74,9 +74,17 @@ def amounts_restored(refund: Payment) -> dict[Fee, Decimal]:
     return {fee: amount for fee, amount in amounts.items() if amount}
 
 
-def reversals_taken_for(refund: Payment) -> QuerySet[DismissedEntry]:
-    """Return the bank's reversals that were dismissed because this refund had recorded them already."""
-    return DismissedEntry.objects.filter(duplicate_of=str(refund.pk))
+def reversals_taken_for(refund: Payment) -> list[DismissedEntry]:
+    """Return the bank's reversals that were dismissed because this refund had recorded them, or a part of them."""
+    of_member = standing_refunds().filter(fee__member=refund.fee.member_id, bank_entry=None)
+    amounts = {str(pk): amount for pk, amount in of_member.values_list("pk", "amount")}
+    # A dismissal names only the largest of its refunds. If that is less than the reversal, it counted on others too.
+    return [
+        reversal
+        for reversal in DismissedEntry.objects.filter(duplicate_of__in=amounts)
+        if reversal.duplicate_of == str(refund.pk)
+        or (str(refund.pk) in amounts and amounts[reversal.duplicate_of] > reversal.amount)
+    ]
 
 
 def reversal_cut_short_by(refund: Payment) -> BankEntry | None:
@@ -99,6 +107,7 @@ def cancel_refund(refund: Payment, *, by: User) -> None:
     The bank's entry for it, if there is one, becomes an unanswered question again.
     """
     cancelled = _rows_of(refund)
+    duplicates = reversals_taken_for(refund)
     rows = [ledger.cancellation_of(row, by=by) for row in cancelled]
     unrecorded: dict[tuple[BankEntry, Fee], Decimal] = defaultdict(Decimal)
     for row in cancelled:
@@ -114,7 +123,7 @@ def cancel_refund(refund: Payment, *, by: User) -> None:
     if entry := refund.bank_entry:
         erase_payer_if_unassigned(entry)
         reopen_question(entry, member_pks)
-    for duplicate in reversals_taken_for(refund):
+    for duplicate in duplicates:
         reopen_question(duplicate, member_pks)
 
 
@@ -133,7 +142,10 @@ def _record_more(credit: BankEntry, fee: Fee, amount: Decimal, by: User) -> list
     Its earlier payment is taken into the new one, so that one transfer is shown and undone as one payment.
     """
     untouched = credit.payments.filter(fee=fee, reverses=None, reversals=None)
-    rows = [ledger.reversal_of(share, Payment.Cause.MISTAKE, day=share.day, by=by) for share in untouched]
+    rows = [
+        ledger.reversal_of(share, Payment.Cause.REPLACED, day=share.day, by=by, bank_entry=credit)
+        for share in untouched
+    ]
     total = amount + sum(share.amount for share in untouched)
     return [*rows, Payment(fee=fee, amount=total, day=credit.day, bank_entry=credit, recorded_by=by)]
 

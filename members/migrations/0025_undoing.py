@@ -26,11 +26,6 @@ class Migration(migrations.Migration):
             field=models.BooleanField(db_default=False, default=False, editable=False),
         ),
         migrations.AddField(
-            model_name='membershipstep',
-            name='proposed_fees',
-            field=models.JSONField(editable=False, null=True),
-        ),
-        migrations.AddField(
             model_name='payment',
             name='cancels',
             field=models.OneToOneField(blank=True, null=True, on_delete=django.db.models.deletion.PROTECT, related_name='cancellation', to='members.payment'),

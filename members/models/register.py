@@ -53,8 +53,6 @@ class MembershipStep(models.Model):
     made_at = models.DateTimeField(default=timezone.now)
     # The fees that an ending has lowered, as {primary key: [old amount, new amount]}. Undoing the ending clears it.
     lowered_fees = models.JSONField(null=True, editable=False)
-    # The primary keys of the fees that a readmission has proposed. Undoing the readmission drops these fees.
-    proposed_fees = models.JSONField(null=True, editable=False)
 
     class Meta:
         verbose_name_plural = _("steps of the membership")

@@ -7,6 +7,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Any
 
 from django import forms
+from django.db import transaction
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -82,7 +83,9 @@ class AsksAboutFees(DatedStep):
         self.order_fields(["day", "reason", "open_fees"])
 
     def _has_later_years(self) -> bool:
-        """Return whether an open fee is for a year after the membership."""
+        """Return whether an open fee is for a year after the membership, and the answer decides about that."""
+        if leaving.readmission_undone_by(self.record.pk, self.typed_day):
+            return False
         return any(leaving.is_for_later_year(fee, self.typed_day) for fee in self.open_fees)
 
     def _changes(self, choice: str) -> dict[Fee, Decimal]:
@@ -124,9 +127,6 @@ class AsksAboutFees(DatedStep):
         """
         message = _("These amounts hold if it leaves from %(day)s. A month that has begun counts in full.")
         sentences = [message % {"day": short_date(self.typed_day)}]
-        readmission = leaving.readmission_undone_by(self.record.pk, self.typed_day)
-        if readmission and readmission.proposed_fees:
-            sentences.append(_("This undoes its readmission, so all choices drop the fees that were proposed then."))
         if self._has_later_years():
             sentences.append(_("All choices but the last drop the fees for the years after it leaves."))
         if any(fee.due_on for fee in self.open_fees):
@@ -165,6 +165,12 @@ class AsksAboutFees(DatedStep):
             if fee.paid:
                 message = _("%(fee)s: %(amount)s, of which %(paid)s is paid.")
             sentences.append(message % {"fee": fee.title, "amount": euros(fee.amount), "paid": euros(fee.paid)})
+        last = MembershipStep.last_standing(self.record)
+        if self.shows_fees and last and leaving.readmission_undone_by(self.record.pk, last.day):
+            fees = self.record.fees.filter(amount__gt=0)
+            if titles := [fee.title for fee in fees if leaving.is_charged_after(fee, last)]:
+                message = _("If you undo the readmission, these fees are dropped even if they are paid: %(fees)s.")
+                sentences.append(message % {"fees": ", ".join(titles)})
         return replace(preview, sentences=sentences)
 
     def take(self, by: User) -> "StrOrPromise":
@@ -188,6 +194,8 @@ class AsksAboutFees(DatedStep):
             return message
         if choice:
             leaving.close_fees(self.record, self.open_fees, choice, day, by)
+        elif leaving.readmission_undone_by(self.record.pk, day):
+            leaving.close_fees(self.record, leaving.open_fees(self.record, day), OnLeaving.KEEP, day, by)
         elif self.announced:
             leaving.carry_out_decision(self.announced, day, by)
         leaving.update_notices(self.record, by)
@@ -223,35 +231,28 @@ class ProposesFirstFees(DatedStep):
         preview = super().preview()
         if not self.shows_fees:
             return preview
-        amounts = leaving.amounts_on_readmission(self.record, self.typed_day)
-        sentences = [*preview.sentences, *(_restoring_in_words(fee, amount) for fee, amount in amounts.items())]
-        if any(fee.due_on for fee in amounts):
-            sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
+        sentences = list(preview.sentences)
         if first_fees := self._first_fees(self.typed_day):
             sentences += first_fees.sentences()
-            endings = self.record.steps.filter(kind=MembershipStep.Kind.END, lowered_fees__isnull=False)
-            if endings.exclude(lowered_fees={}).exists():
+            if self.record.steps.filter(lowered_fees__isnull=False).exclude(lowered_fees={}).exists():
                 sentences.append(_("If you give the day on which it left, its earlier fees are restored instead."))
-        elif not amounts and self.record.fees.exists():
+        elif amounts := leaving.amounts_to_restore(self.record, self.typed_day):
+            message = _("%(fee)s: the amount is %(amount)s again.")
+            sentences += [message % {"fee": fee.title, "amount": euros(amount)} for fee, amount in amounts.items()]
+            if any(fee.due_on for fee in amounts):
+                sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
+        elif self.record.fees.exists():
             sentences.append(_("Its fees stay as they are. If you lowered one when it left, change it under “Fees”."))
         return replace(preview, sentences=sentences)
 
+    @transaction.atomic
     def take(self, by: User) -> "StrOrPromise":
         """Readmit the member, and propose or restore its fees."""
-        day = self.cleaned_data["day"]
-        # These are worked out first, because the step makes the undone steps void.
-        amounts = leaving.amounts_on_readmission(self.record, day)
         message = super().take(by)
-        leaving.restore_fees(self.record, day, amounts, by)
-        if first_fees := self._first_fees(day):
-            leaving.note_proposed_fees(self.record, first_fees.charge())
+        if first_fees := self._first_fees(self.cleaned_data["day"]):
+            first_fees.charge()
+        else:
+            leaving.restore_fees(self.record, by)
         # An email about its debt would still say that the membership has ended.
         recall_reminders([self.record.pk])
         return message
-
-
-def _restoring_in_words(fee: Fee, amount: Decimal) -> str:
-    """Return the sentence that says which amount a readmission gives this fee."""
-    if not amount:
-        return _("%(fee)s: dropped with the readmission that was undone.") % {"fee": fee.title}
-    return _("%(fee)s: the amount is %(amount)s again.") % {"fee": fee.title, "amount": euros(amount)}

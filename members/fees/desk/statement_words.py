@@ -138,10 +138,13 @@ class ReviewWords:
         lookalike = finding.lookalike
         if dismissal is Dismissal.NOT_A_FEE or lookalike is None:
             return _("Not a fee")
-        payment = f"{euros(lookalike.amount)}, {self.day(lookalike.day)}"
+        recorded = [lookalike]
+        if finding.is_reversal and lookalike.amount > finding.amount:
+            # It takes several refunds to make up this reversal.
+            recorded = list(finding.lookalikes)
         return _("It is already recorded (%(payment)s): %(fee)s") % {
-            "payment": payment,
-            "fee": self._fees(lookalike.fees),
+            "payment": "; ".join(f"{euros(one.amount)}, {self.day(one.day)}" for one in recorded),
+            "fee": self._fees(dict.fromkeys(fee for one in recorded for fee in one.fees)),
         }
 
     def shares(self, booking: Booking) -> str:

@@ -8,7 +8,7 @@ from hashlib import sha256
 from django.utils import timezone
 
 from cluster_portal.base.money import ZERO
-from members.fees.statements.findings import Lookalike, Receipt
+from members.fees.statements.findings import WEEK, Lookalike, Receipt
 from members.fees.statements.reading import StatementEntry
 from members.models import (
     BankEntry,
@@ -122,6 +122,12 @@ class Books:
     def was_left_out(self, entry: StatementEntry) -> bool:
         """Return whether an earlier review has dismissed the entry, or left it unanswered."""
         return any(entry.is_booked_as(key, day) for key, day in self._left_out.get(entry.amount, {}).items())
+
+    def is_another_reversal(self, refund: Lookalike, entry: StatementEntry) -> bool:
+        """Return whether a review has taken the refund for a reversal that this entry cannot repeat."""
+        taken_for = [row for row in self.dismissed.values() if row.duplicate_of == refund.identity]
+        may_be_same = (abs(row.day - entry.day) <= WEEK or entry.is_booked_as(row.key, row.day) for row in taken_for)
+        return bool(taken_for) and not any(may_be_same)
 
     def lookalike(self, identity: str) -> Lookalike | None:
         """Return the stored entry or the refund with this `Lookalike.identity`, unless it has been undone."""

@@ -134,7 +134,9 @@ def _refunds_by_hand(reversal: EntryFinding, credits: Sequence[Receipt], books: 
         refund
         for member_pk in reversal.members
         for refund in books.refunds.get(member_pk, ())
-        if refund.amount >= reversal.amount and refund.day >= since
+        if refund.amount >= reversal.amount
+        and refund.day >= since
+        and not books.is_another_reversal(refund, reversal.entry)
     ]
     return sorted(refunds, key=lambda refund: (refund.amount, abs(refund.day - reversal.entry.day)))
 

@@ -447,20 +447,20 @@ def test_an_undone_ending_can_be_repeated_with_an_earlier_day(desk, member, trav
     assert member.steps.count() == 4
 
 
-@pytest.mark.parametrize("first", ["keep", "months", "waive"])
-@pytest.mark.parametrize("undoing", ["keep", "months", "waive", ""])
+@pytest.mark.parametrize("first", ["all", "months", "waive"])
+@pytest.mark.parametrize("undoing", ["keep", "months", ""])
 @pytest.mark.parametrize("day", [APRIL, date(2024, 10, 1)])
 def test_an_undone_readmission_can_be_repeated_with_an_earlier_day(desk, member, travel, first, undoing, day):
     careful = factories.member(joined_on=member.joined_on)
     for one in (member, careful):
         fees.fee(one, year=2024)
+        fees.fee(one, year=2025)
         end(desk, one, APRIL, first)
     before = ledger.balance(member)
     readmit(desk, member, date(2024, 11, 20))
     assert "sugrįžimo datą (2024-11-20)" in desk.get(reverse("admin:members_member_end", args=[member.pk])).text
     end(desk, member, date(2024, 11, 20), undoing)
-    if undoing in ("keep", "months"):
-        assert ledger.balance(member) == before
+    assert ledger.balance(member) == before
     page = desk.get(reverse("admin:members_member_step", args=[member.pk, "readmit"]))
     assert "2024-04-01" in page.text
 
@@ -468,6 +468,21 @@ def test_an_undone_readmission_can_be_repeated_with_an_earlier_day(desk, member,
         readmit(desk, one, day)
         one.refresh_from_db()
     assert (member.joined_on, ledger.balance(member)) == (careful.joined_on, ledger.balance(careful))
+
+
+@pytest.mark.parametrize("areas", [["members"], ["members", "fees"]])
+def test_undoing_a_readmission_drops_its_fees_even_if_they_are_paid_and_nobody_is_asked(desk, member, travel, areas):
+    end(desk, member, APRIL, "")
+    readmit(desk, member, JULY)
+    fees.payment(fees.fee(member, "300", year=2024))
+    desk.force_login(factories.person(is_staff=True, desk_areas=areas))
+    url = reverse("admin:members_member_end", args=[member.pk])
+    page = desk.get(url)
+    assert ("2024 m. nario mokestis" in page.text) == ("fees" in areas)
+    desk.post(url, filled_in(page, "day") | {"day": JULY, "reason": "Klaida"})
+    assert ledger.balance(member) == -300
+    readmit(desk, member, JULY)
+    assert books(member) == [(300, 300)]
 
 
 def test_no_ending_is_dated_before_a_real_absence(desk, member):

@@ -532,6 +532,24 @@ def test_undoing_a_refund_reopens_the_reversal_that_was_taken_for_it(desk, alfa,
     assert held(alfa) == [0]
 
 
+def test_undoing_either_of_two_refunds_reopens_the_reversal_that_was_taken_for_both(desk, alfa):
+    save(desk, upload(desk, OF_ALFA))
+    for amount in (400, 200):
+        undo(desk, cause="returned", amount=amount, day=DAY)
+    save(desk, upload(desk, returned(600, 2)), "€400, 1 March 2024; ")
+    press_undo(desk, alfa, "€200")
+    assert [entry.amount for entry in desk.get(URL).context["unanswered"]] == [-600]
+
+
+def test_one_refund_stands_for_only_one_reversal(desk, alfa):
+    save(desk, upload(desk, OF_ALFA))
+    undo(desk, cause="returned", day=DAY + timedelta(20))
+    save(desk, upload(desk, replace(OF_ALFA, day=DAY + timedelta(10), reference="2")))
+    save(desk, upload(desk, returned(600, 20)), "It is already recorded")
+    assert "It is already recorded" in upload(desk, replace(returned(600, 21), reference="052")).text
+    assert "It is already recorded" not in upload(desk, replace(returned(600, 80), reference="later")).text
+
+
 def test_a_reversal_cannot_be_dismissed_as_a_smaller_refund(desk, alfa):
     save(desk, upload(desk, OF_ALFA))
     undo(desk, cause="returned", amount=50, day=DAY)
