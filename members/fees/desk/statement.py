@@ -31,7 +31,7 @@ from members.fees.desk.statement_words import result_in_words
 from members.fees.ledger import lock_ledger
 from members.fees.statements import camt, reading
 from members.fees.statements.matching import own_ibans
-from members.fees.statements.periods import AccountPeriod, find_gaps, gap_warnings
+from members.fees.statements.periods import AccountPeriod, days_of_oldest_unpaid_notices, find_gaps, gap_warnings
 from members.fees.statements.reading import Statement, StatementEntry
 from members.models import FeeSettings, UnansweredEntry, User
 from members.permissions import signed_in
@@ -88,7 +88,8 @@ def statement_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         return _answer_review(fee_admin, request, statement)
     unanswered = list(UnansweredEntry.objects.listed().select_related("member"))
     gap_days = [timezone.localdate(gap.start) for gap in find_gaps(fee_settings)]
-    needed_days = [fee_settings.statement_until, *gap_days, *(entry.day for entry in unanswered)]
+    unread_from = fee_settings.statement_until or days_of_oldest_unpaid_notices().get(fee_settings.iban)
+    needed_days = [unread_from, *gap_days, *(entry.day for entry in unanswered)]
     return fee_admin.show(
         request,
         "admin/members/fee/statement.html",

@@ -5,6 +5,7 @@ from datetime import date, datetime, time, timedelta
 from itertools import pairwise
 from typing import NamedTuple
 
+from django.db.models import Min
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -12,7 +13,7 @@ from cluster_portal.base.dates import short_date
 from members.fees.statements.camt import CamtSection
 from members.fees.statements.keys import START_OF_DAY
 from members.fees.statements.values import BANKS_ZONE, day_in, has_time, moment_in
-from members.models import FeeSettings, StatementPeriod
+from members.models import Fee, FeeSettings, PaymentNotice, StatementPeriod
 from members.models.tariff import in_groups_of_four
 
 DAY = timedelta(days=1)
@@ -128,10 +129,27 @@ def store_periods(new: Sequence[AccountPeriod]) -> None:
         FeeSettings.objects.update(statement_until=timezone.localdate(max(ends), BANKS_ZONE) - DAY)
 
 
+def days_of_oldest_unpaid_notices() -> dict[str, date]:
+    """Return the day from which payments are expected on each account, by its IBAN."""
+    notices = PaymentNotice.objects.filter(fee__in=Fee.objects.unpaid()).order_by()
+    oldest = notices.values_list("iban").annotate(Min("issued_at"))
+    return {iban: timezone.localdate(issued_at, BANKS_ZONE) for iban, issued_at in oldest}
+
+
 def find_gaps(fee_settings: FeeSettings, new: Sequence[AccountPeriod] = ()) -> list[AccountPeriod]:
-    """Return the gaps between the saved statements, which the `new` periods may close or add to."""
-    pairs = pairwise(_joined([*_stored_periods(fee_settings), *new]))
-    return [AccountPeriod(one.iban, one.end, later.start) for one, later in pairs if one.iban == later.iban]
+    """Return the gaps between the saved statements, and between an unpaid notice and its account's first statement.
+
+    The `new` periods may close gaps or add to them.
+    """
+    periods = _joined([*_stored_periods(fee_settings), *new])
+    if not periods:
+        return []
+    gaps = [AccountPeriod(one.iban, one.end, later.start) for one, later in pairwise(periods) if one.iban == later.iban]
+    for iban, day in days_of_oldest_unpaid_notices().items():
+        first = next((period for period in periods if period.iban == iban), None)
+        if first and _midnight(day) < first.start:
+            gaps.append(AccountPeriod(iban, _midnight(day), first.start))
+    return sorted(gaps)
 
 
 def gap_warnings(fee_settings: FeeSettings, new: Sequence[AccountPeriod] = ()) -> list[str]:

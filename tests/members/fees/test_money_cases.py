@@ -255,6 +255,20 @@ def test_the_rest_of_a_day_is_a_gap_until_a_statement_covers_it(desk, alfa):
     assert "These sums may change" not in desk.get("/admin/fees/").text
 
 
+@pytest.mark.parametrize("is_paid", [False, True])
+def test_the_time_from_a_notice_to_the_first_statement_is_a_gap_until_it_is_covered_or_paid(desk, is_paid):
+    sent = fee(year=2024)
+    notice(sent, due_in=-1, issued_at=datetime(2024, 1, 10, 12, tzinfo=UTC))
+    assert desk.get(URL).context["first_day"] == date(2024, 1, 10)
+    save(desk, upload(desk, period=(DAY, date(2024, 3, 31))))
+    assert "No statement covers the time from 10 January 2024 to 29 February 2024." in reminders(desk).text
+    if is_paid:
+        payment(sent)
+    else:
+        save(desk, upload(desk, period=(date(2024, 1, 10), date(2024, 2, 29))))
+    assert "No statement covers" not in desk.get(URL).text
+
+
 @pytest.mark.parametrize(("name", "reason"), [("a.xml", "Unpack it first"), ("[Content_Types].xml", "ISO 20022 XML")])
 def test_a_zipped_statement_is_refused_with_its_cause_and_is_no_workbook(desk, name, reason):
     content = BytesIO()
