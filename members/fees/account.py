@@ -32,6 +32,8 @@ class MemberAccount:
     movements: list[Movement]
     # A confirmed departure will drop or lower these fees, so the member is not asked for them.
     on_hold: set[Fee]
+    # This much covers debts that the member does not see here, because they have had no notice.
+    paid_for_other_debts: Decimal
 
     @property
     def unpaid(self) -> list[Fee]:
@@ -45,9 +47,15 @@ class MemberAccount:
 
     @property
     def overpaid(self) -> Decimal:
-        """Return the money that covers none of these fees. It may already be set against a proposal."""
+        """Return the money that covers none of these fees and no debt. It may already be set against a proposal."""
         received = sum((movement.amount for movement in self.movements), ZERO)
-        return received - sum((fee.paid for fee in self.fees), ZERO)
+        return received - sum((fee.paid for fee in self.fees), ZERO) - self.paid_for_other_debts
+
+    @property
+    def balance(self) -> Decimal:
+        """Return what is left to pay, or else the overpayment as a negative amount."""
+        # An overpayment beside an unpaid fee has gone to a proposal, so it does not lessen what notices ask for.
+        return self.to_pay or -self.overpaid
 
     @property
     def rows(self) -> list[tuple[Fee, Decimal]]:
@@ -93,4 +101,8 @@ def account_of(member: Member) -> MemberAccount:
         .order_by("-day", "-pk")
     )
     movements = [Movement(payment.day, payment.corrected, payment.fee) for payment in payments if payment.corrected]
-    return MemberAccount(list(fees), movements, set(fees_on_hold().filter(member=member)))
+    other_debts = Fee.objects.filter(member=member).exclude(pk__in=[fee.pk for fee in fees])
+    # Whatever a former member still owes is a debt.
+    other_debts = other_debts.filter(Q(kind=Fee.Reason.DEBT) | Q(member__status=Member.Status.FORMER))
+    on_hold = set(fees_on_hold().filter(member=member))
+    return MemberAccount(list(fees), movements, on_hold, sum((debt.paid for debt in other_debts), ZERO))

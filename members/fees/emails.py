@@ -59,16 +59,23 @@ def _describe_transfer(fees: Sequence[Fee], account: FeeSettings) -> dict[str, o
 def email_nothing_left(payer: Payer, fee: Fee, balance: Decimal, put: Put = queue_mails) -> None:
     """Email a member that a fee's notice need not be paid, because the fee was waived or lowered to what is paid."""
     context = {"number": required(fee.notice).number, "fee": partial(_describe_settled, fee), "balance": balance}
-    _queue("fee_nothing_left", payer, [fee], context, kind=NOTHING_LEFT, put=put)
+    _queue("fee_nothing_left", payer, [fee], context, kind=NOTHING_LEFT, put=put, balance=balance)
 
 
 def _queue(
-    name: str, payer: Payer, fees: Sequence[Fee], context: dict[str, object], *, put: Put, **options: object
+    name: str,
+    payer: Payer,
+    fees: Sequence[Fee],
+    context: dict[str, object],
+    *,
+    put: Put,
+    balance: Decimal | None = None,
+    **options: object,
 ) -> None:
     """Queue the email `members/emails/<name>` about these fees of one member."""
     context = {"member": payer.member, "may_open_page": payer.may_open_page, **context}
     put(
-        key=new_occasion(fees),
+        key=new_occasion(fees, balance),
         recipients=payer.recipients,
         template=f"members/emails/{name}",
         context=context,

@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.money import euros
 from members.fees import ledger
 from members.fees.proposals import FeeProposal, proposals_for
-from members.models import Fee, FeeSettings, Member
+from members.models import Fee, FeeSettings, Member, MembershipStep
 
 # A member that is entered later than this after joining is an old one, whose entry fee was settled outside the portal.
 RECENTLY = timedelta(days=90)
@@ -20,8 +20,12 @@ class FirstFees:
     There are none if the cluster charges no fees, or if that day is not recent.
     """
 
-    def __init__(self, member: Member, stated_size: int | None = None) -> None:
-        """Work out the fees, without saving them. `stated_size` is the number of employees in its application."""
+    def __init__(self, member: Member, stated_size: int | None = None, entered_on: date | None = None) -> None:
+        """Work out the fees, without saving them.
+
+        `stated_size` is the number of employees in the member's application. The day of joining must have been recent
+        on `entered_on`, which is today by default.
+        """
         self.member = member
         self.entry_fee: Fee | None = None
         self.fee_proposals: list[FeeProposal] = []
@@ -29,7 +33,8 @@ class FirstFees:
         self.existing: list[Fee] = []
         fee_settings = FeeSettings.current()
         joined_on = member.joined_on
-        if fee_settings is None or joined_on is None or joined_on < timezone.localdate() - RECENTLY:
+        entered_on = entered_on or timezone.localdate()
+        if fee_settings is None or joined_on is None or joined_on < entered_on - RECENTLY:
             return
 
         charged = Fee.objects.none()
@@ -76,6 +81,14 @@ class FirstFees:
         """Save the fees as proposals that have not been sent. The member must be saved, and the ledger locked."""
         if fees := self.fees:
             ledger.charge(fees)
+
+
+def day_of_first_attempt(member: Member) -> date:
+    """Return the day on which a former member's readmission is first entered: today, unless one has been undone."""
+    attempts = member.steps.filter(kind__in=[MembershipStep.Kind.READMIT, MembershipStep.Kind.VOID_READMIT])
+    if ending := MembershipStep.last_standing(member):
+        attempts = attempts.filter(pk__gt=ending.pk).exclude(day=ending.day)
+    return timezone.localdate(min([timezone.now(), *attempts.values_list("made_at", flat=True)]))
 
 
 def _years_to_charge(joined_on: date) -> list[int]:

@@ -12,7 +12,7 @@ from members.fees import ledger, notices
 from members.fees.asking import OnLeaving, fees_on_hold, fees_to_ask_for, sent_fees_and_debts
 from members.fees.emails import email_remaining_debt
 from members.fees.proposals import MONTHS, months_left, share
-from members.fees.recalling import recall_reminders
+from members.fees.recalling import fees_of_recalled_debt_email, recall_reminders
 from members.fees.recipients import payer_of
 from members.fees.unsent import update_unsent_emails
 from members.models import Departure, Fee, FeeSettings, Member, MembershipStep, User
@@ -132,12 +132,16 @@ def _change_amounts(member: Member, amounts: dict[Fee, Decimal], by: User) -> No
 def tell_of_remaining_debt(member: Member) -> None:
     """Email a member whose membership has just ended what it still owes, unless new notices have just said all of it.
 
-    Fees without a notice count only if staff who see fees have decided about this ending, and it undoes no
-    readmission. The caller must hold the ledger's lock.
+    Fees without a notice count only if staff who see fees have decided about this ending. If it undoes a readmission,
+    they count only if that has recalled the email about them. The caller must hold the ledger's lock.
     """
     ending = _endings_of(member.pk)[0]
     owed = fees_to_ask_for()
-    if ending.lowered_fees is None or readmission_undone_by(member.pk, ending.day):
+    if readmission_undone_by(member.pk, ending.day):
+        first_ending = MembershipStep.last_standing(member) or ending
+        untold_pks = fees_of_recalled_debt_email(member.pk, since=first_ending.made_at)
+        owed = sent_fees_and_debts() | owed.filter(pk__in=untold_pks)
+    elif ending.lowered_fees is None:
         owed = sent_fees_and_debts()
     fees = list(owed.filter(member=member).prefetch_related("notices"))
     lowered = _find_old_amounts(ending)

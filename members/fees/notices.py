@@ -143,9 +143,7 @@ def announce_amounts(member: Member, fees: Sequence[Fee], by: User) -> SentNotic
     update_unsent_emails([member.pk], by)
     for fee in with_notice:
         if not fee.left:
-            account = account_of(member)
-            # An overpayment beside an unpaid fee has gone to a proposal, so it does not lessen what notices ask for.
-            email_nothing_left(payer_of(member.pk), fee, account.to_pay or -account.overpaid)
+            email_nothing_left(payer_of(member.pk), fee, account_of(member).balance)
     return sent
 
 

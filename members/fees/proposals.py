@@ -5,14 +5,15 @@ from dataclasses import dataclass
 from datetime import date
 from decimal import ROUND_HALF_UP, Decimal
 
-from django.db.models import Exists, OuterRef, QuerySet
+from django.db.models import Exists, Func, OuterRef, QuerySet, TextField, Value
+from django.db.models.functions import Cast
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from cluster_portal.base.dates import short_date
-from cluster_portal.base.money import CENT, euros
+from cluster_portal.base.money import CENT, ZERO, EuroField, euros
 from members.fees.classes import class_for, depends_on_size
-from members.models import Billing, Departure, Fee, FeeClass, Member, YearlyFigures
+from members.models import Billing, Departure, Fee, FeeClass, Member, MembershipStep, YearlyFigures
 
 MONTHS = 12
 
@@ -95,13 +96,23 @@ class FeeProposal:
 
 
 def to_propose(year: int) -> QuerySet[Member]:
-    """Return the active members that have no yearly fee for the year. A waived fee counts as one.
+    """Return the active members that have no yearly fee for the year.
 
-    Those that joined after the year, or whose confirmed departure comes before it, owe nothing and are left out.
+    A waived fee counts as one, unless the end of an earlier membership dropped it. Members that joined after the year,
+    or whose confirmed departure comes before it, owe nothing and are left out.
     """
-    has_fee = Fee.objects.filter(member=OuterRef("pk"), year=year, kind=Fee.Reason.YEARLY)
+    yearly = Fee.objects.filter(member=OuterRef("pk"), year=year, kind=Fee.Reason.YEARLY)
+    has_fee = yearly.exclude(_was_dropped_by_ending(), amount=ZERO)
     is_gone = Departure.objects.waiting().filter(member=OuterRef("pk"), confirmed_day__lte=date(year, 1, 1))
     return Member.objects.public().exclude(joined_on__year__gt=year).filter(~Exists(has_fee), ~Exists(is_gone))
+
+
+def _was_dropped_by_ending() -> Exists:
+    """Return a filter for the fees whose new amount is zero in the `lowered_fees` of an ending."""
+    fee_key = Cast(OuterRef("pk"), TextField())
+    text = Func("lowered_fees", fee_key, Value("1"), function="jsonb_extract_path_text", output_field=TextField())
+    steps = MembershipStep.objects.filter(member=OuterRef("member"))
+    return Exists(steps.alias(new_amount=Cast(text, EuroField())).filter(new_amount=ZERO))
 
 
 def proposals_for(members: Sequence[Member], year: int, stated_size: int | None = None) -> list[FeeProposal]:

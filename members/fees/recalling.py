@@ -6,11 +6,13 @@ A recalled email is never sent, and the desk cannot resend it.
 import re
 from collections.abc import Collection, Iterable
 from datetime import datetime
+from decimal import Decimal
 from uuid import uuid4
 
 from django.db.models import Q
 
 from cluster_portal.mail.models import REMINDER, OutgoingMail, OutgoingMailQuerySet
+from members.fees.account import account_of
 from members.models import Fee
 
 # This is the `OutgoingMail.kind` of an email that has notices.
@@ -27,9 +29,12 @@ def fee_topic(fee_pk: int) -> str:
     return f"fee:{fee_pk}"
 
 
-def new_occasion(fees: Iterable[Fee]) -> str:
-    """Return the key of a new email about these fees. It lists their topics, for `unsent_notices` to read."""
-    return " ".join([*(fee_topic(fee.pk) for fee in fees), str(uuid4())])
+def new_occasion(fees: Iterable[Fee], balance: Decimal | None = None) -> str:
+    """Return the key of a new email. It lists its fees and the balance that it states, for this module to read."""
+    facts = [fee_topic(fee.pk) for fee in fees]
+    if balance is not None:
+        facts.append(f"balance:{balance}")
+    return " ".join([*facts, str(uuid4())])
 
 
 def emails_about(member_pks: Collection[int]) -> OutgoingMailQuerySet:
@@ -101,6 +106,26 @@ def recall_failed_copies(member_pk: int, fee_pks: set[int]) -> set[int]:
             copies.recall()
             delivered_pks |= carried_pks
     return delivered_pks
+
+
+def recall_wrong_nothing_left(member_pks: Collection[int]) -> list[Fee]:
+    """Recall the unsent emails which say that nothing is left to pay, if that or their balance is no longer true.
+
+    Return the fees of those that need a replacement.
+    """
+    emails = emails_about(member_pks).filter(kind=NOTHING_LEFT)
+    fees = []
+    for occasion in set(_unsent(emails).values_list("occasion", flat=True)):
+        fee = Fee._base_manager.get(pk__in=_read_fee_pks(occasion))
+        # Version 1.2.0 did not note the balance.
+        stated = re.search(r"balance:(\S+)", occasion)
+        if fee.left or (stated and Decimal(stated[1]) != account_of(fee.member).balance):
+            copies = emails.filter(occasion=occasion)
+            statuses = set(copies.values_list("status", flat=True))
+            if fee.left or OutgoingMail.Status.QUEUED in statuses or statuses.isdisjoint(GONE):
+                fees.append(fee)
+            copies.recall()
+    return fees
 
 
 def _read_fee_pks(occasion: str) -> set[int]:

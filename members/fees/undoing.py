@@ -60,6 +60,16 @@ def amount_to_restore(replaced: ReplacedPayment, other_credit: Payment | None) -
     return max(replaced.amount - amount_of_credit(other_credit), ZERO)
 
 
+def excess_by_hand(payment: Payment, amount: Decimal, same_money: Sequence[Payment]) -> Decimal:
+    """Return how much more was recorded by hand than the bank shows, if this amount of the payment is `same_money`."""
+    if not same_money:
+        return ZERO
+    others = sum(map(amount_received, same_money), ZERO)
+    if payment.bank_entry_id:
+        return max(others - amount, ZERO)
+    return max(amount - others, ZERO)
+
+
 @transaction.atomic
 def undo_mistake(
     payment: Payment,
@@ -69,12 +79,14 @@ def undo_mistake(
     not_replaced: Mapping[ReplacedPayment, Payment | None],
     move_to: Fee | None = None,
     same_money: Sequence[Payment] = (),
+    corrects_amount: bool = False,
 ) -> None:
     """Reverse this amount of a payment as a mistake, and record it for the fee `move_to` if that is given.
 
     `not_replaced` has the payments by hand that the credit should not have replaced. Each is recorded again, unless it
     is given with the other credit that it really is. `same_money` has those `possible_doubles` at the new fee that are
-    the moved money. The caller must hold the ledger's lock.
+    the moved money. With `corrects_amount`, their `excess_by_hand` is reversed too. The caller must hold the ledger's
+    lock.
     """
     entry = payment.bank_entry
     rows = [_mistake(payment, amount, by)]
@@ -105,7 +117,10 @@ def undo_mistake(
     if move_to:
         moved = Payment(fee=move_to, amount=amount, day=payment.day, bank_entry=entry, recorded_by=by)
         rows.append(moved)
-        links = _link_same_money(moved, same_money)
+        if entry:
+            links = _link_moved_credit(moved, same_money, corrects_amount)
+        else:
+            links = _link_moved_payment_by_hand(moved, same_money, corrects_amount)
         moved.amount -= sum(new_link.refunded for new_link in links)
     for new_link in links:
         by_hand = new_link.payment
@@ -121,18 +136,33 @@ def _mistake(payment: Payment, amount: Decimal, by: User) -> Payment:
     return ledger.reversal_of(payment, Payment.Cause.MISTAKE, day=payment.day, by=by, amount=amount)
 
 
-def _link_same_money(moved: Payment, others: Sequence[Payment]) -> list[ReplacedPayment]:
-    """Return the unsaved links between a moved payment and these, for no more than its amount in all."""
+def _link_moved_credit(moved: Payment, by_hand: Sequence[Payment], corrects_amount: bool) -> list[ReplacedPayment]:
+    """Return the unsaved links by which a moved credit replaces these payments: whole, or else up to its amount."""
+    entry = required(moved.bank_entry)
     links = []
     rest = moved.amount
-    for other in others:
-        part = min(rest, amount_received(other))
-        rest -= part
-        if part and moved.bank_entry:
-            amount = min(part, other.remaining)
-            links.append(
-                ReplacedPayment(payment=other, bank_entry=moved.bank_entry, amount=amount, refunded=part - amount)
-            )
-        elif part:
-            links.append(ReplacedPayment(payment=moved, bank_entry=required(other.bank_entry), amount=part))
+    for payment in by_hand:
+        amount = payment.remaining
+        if not corrects_amount:
+            amount = min(amount, rest)
+            rest -= amount
+        refunded = min(amount_received(payment) - payment.remaining, rest)
+        rest -= refunded
+        if amount or refunded:
+            links.append(ReplacedPayment(payment=payment, bank_entry=entry, amount=amount, refunded=refunded))
+    return links
+
+
+def _link_moved_payment_by_hand(
+    moved: Payment, credits: Sequence[Payment], corrects_amount: bool
+) -> list[ReplacedPayment]:
+    """Return the unsaved links by which these credits replace a moved payment: whole, or else up to their amounts."""
+    links = []
+    rest = moved.amount
+    for credit in credits:
+        if amount := min(rest, amount_received(credit)):
+            links.append(ReplacedPayment(payment=moved, bank_entry=required(credit.bank_entry), amount=amount))
+            rest -= amount
+    if corrects_amount:
+        links[-1].amount += rest
     return links

@@ -9,26 +9,29 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.required import required
 from cluster_portal.identity.current import read_once
+from members.fees.account import account_of
 from members.fees.asking import fees_to_ask_for, sent_fees_and_debts
-from members.fees.emails import email_remaining_debt
+from members.fees.emails import email_nothing_left, email_remaining_debt
 from members.fees.issuing import last_day_to_pay, queue_notices, renew_notice
 from members.fees.recalling import (
     fees_of_recalled_debt_email,
     find_waiting_fees,
     has_notice_left_since,
     recall_failed_copies,
+    recall_wrong_nothing_left,
 )
 from members.fees.recipients import payer_of, payers
 from members.models import Fee, FeeSettings, Member, MembershipStep, User
 
 
 def update_unsent_emails(member_pks: Collection[int], by: User | None = None) -> None:
-    """Make these members' emails in the outbox ask for what is left to pay now. If none waits, this takes four queries.
+    """Make these members' emails in the outbox ask for what is left to pay now. If none waits, this takes six queries.
 
     Without `by`, a new notice is issued in the name of whoever issued the old one. The caller must hold the ledger's
     lock.
     """
     _correct_waiting_notices(member_pks, by)
+    _correct_nothing_left_emails(member_pks)
     _resume_cancelled_notices(member_pks, by)
     _resume_debt_emails(member_pks)
 
@@ -56,6 +59,15 @@ def _correct_waiting_notices(member_pks: Collection[int], by: User | None) -> No
             queue_notices(payer, [renew_notice(fee.pk, issuer) for fee in fees if fee.pk in asked_pks], issuer)
 
 
+def _correct_nothing_left_emails(member_pks: Collection[int]) -> None:
+    """Replace each wrong email which says that nothing is left to pay. A fee that is unpaid again needs a notice."""
+    for fee in recall_wrong_nothing_left(member_pks):
+        if fee.left:
+            Fee.objects.filter(pk=fee.pk).update(is_notice_cancelled=True)
+        else:
+            email_nothing_left(payer_of(fee.member_id), fee, account_of(fee.member).balance)
+
+
 def _resume_cancelled_notices(member_pks: Collection[int], by: User | None) -> None:
     """Send the cancelled notices of fees that are to be paid after all. The time to pay starts again today."""
     reopened = fees_to_ask_for().filter(member__in=member_pks, is_notice_cancelled=True)
@@ -75,8 +87,10 @@ def _resume_cancelled_notices(member_pks: Collection[int], by: User | None) -> N
 
 
 def _member_has_notice(fee: Fee) -> bool:
-    """Return whether an email with the amount and the last day of the fee's latest notice has left the outbox."""
+    """Return whether an email with the fee's amount and the last day of its latest notice has left the outbox."""
     latest = required(fee.notice)
+    if latest.amount != fee.amount:
+        return False
     newest_first = sorted(fee.notices.all(), key=lambda notice: notice.pk, reverse=True)
     alike = takewhile(lambda notice: (notice.amount, notice.due_on) == (latest.amount, latest.due_on), newest_first)
     return has_notice_left_since(fee, min(notice.issued_at for notice in alike))

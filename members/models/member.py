@@ -60,6 +60,13 @@ class OffersInGroups(_Offers):
     function = "offers_in_groups"
 
 
+def _is_undone_readmission(day_field: str) -> Exists:
+    """Return a filter for the members that were readmitted from the day in this field, but were no members on it."""
+    was_member = Member.objects.on(OuterRef("day")).filter(pk=OuterRef("member"))
+    readmissions = apps.get_model("members", "MembershipStep").objects.filter(kind="readmit")
+    return Exists(readmissions.filter(~Exists(was_member), member=OuterRef("pk"), day=OuterRef(day_field)))
+
+
 class MemberQuerySet(SearchQuerySet):
     corrections = "member_words"
     title_field = "search_name"
@@ -119,21 +126,27 @@ class MemberQuerySet(SearchQuerySet):
         """Return the members whose membership began between `first` and `last`, even if it has ended since.
 
         Merging duplicate records can leave an organisation with overlapping memberships. An ended membership is
-        therefore ignored if the organisation was already a member on the day before it began.
+        therefore ignored if the organisation was already a member on the day before it began. So is a readmission
+        that was undone.
         """
         day_before = OuterRef("steps__joined_on") - timedelta(days=1)
         ended = Q(steps__kind="end", steps__joined_on__range=(first, last))
-        began = ended & ~Exists(Member.objects.on(day_before).filter(pk=OuterRef("pk")))
-        return self.unmerged().filter(Q(joined_on__range=(first, last)) | began).distinct()
+        was_member = Exists(Member.objects.on(day_before).filter(pk=OuterRef("pk")))
+        began = Q(ended, ~was_member, ~_is_undone_readmission("steps__joined_on"))
+        latest_began = Q(joined_on__range=(first, last)) & ~_is_undone_readmission("joined_on")
+        return self.unmerged().filter(latest_began | began).distinct()
 
     def left(self, first: date, last: date) -> Self:
         """Return the members whose membership ended between `first` and `last`.
 
-        An ending that was undone does not count, because the organisation was still a member on that day.
+        An ending that was undone does not count, because the organisation was still a member on that day. Nor
+        does one that undid a readmission.
         """
         still_member = Member.objects.on(OuterRef("steps__day")).filter(pk=OuterRef("pk"))
         ended = Q(steps__kind="end", steps__day__range=(first, last))
-        return self.unmerged().filter(ended, ~Exists(still_member)).distinct()
+        return (
+            self.unmerged().filter(ended, ~Exists(still_member), ~_is_undone_readmission("steps__joined_on")).distinct()
+        )
 
     def lacking(self, what: str) -> Self:
         """Return the members that lack `what`, which is a key of LACKS.

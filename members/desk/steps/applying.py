@@ -120,5 +120,5 @@ def _steps_to_void(member: Member, kind: str, day: date) -> list[MembershipStep]
 def _make_void(steps: list[MembershipStep]) -> None:
     """Keep these endings and readmissions in the history, but out of every count of members."""
     stored = MembershipStep.objects.filter(pk__in=[step.pk for step in steps])
-    stored.filter(kind=Kind.END).update(kind=Kind.VOID_END, lowered_fees=None)
+    stored.filter(kind=Kind.END).update(kind=Kind.VOID_END)
     stored.filter(kind=Kind.READMIT).update(kind=Kind.VOID_READMIT)

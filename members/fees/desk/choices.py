@@ -5,6 +5,7 @@ from collections.abc import Collection
 from functools import cached_property
 
 from django import forms
+from django.db.models import Q
 
 from cluster_portal.base.money import euros
 from members.fees.undoing import counterparts_of
@@ -37,8 +38,15 @@ def unpaid_fees() -> FeeQuerySet:
 
 
 def fees_to_move_to(payment: Payment) -> FeeQuerySet:
-    """Return the unpaid fees, and those paid with money that the payment may turn out to be."""
-    return unpaid_fees() | Fee.objects.filter(pk__in=counterparts_of(payment).values("fee"))
+    """Return the unpaid fees, and those paid fees to which the payment may belong.
+
+    These are each member's latest fee, the fees from which it may have been moved, and those paid with money that it
+    may turn out to be.
+    """
+    latest = Fee.objects.order_by("member_id", "-year", "-amount").distinct("member_id")
+    undone = Payment.objects.filter(cause=Payment.Cause.MISTAKE, day=payment.day, bank_entry=payment.bank_entry)
+    related = undone | counterparts_of(payment)
+    return unpaid_fees() | Fee.objects.filter(Q(pk__in=latest.values("pk")) | Q(pk__in=related.values("fee")))
 
 
 def distinct_names(members: Collection[Member]) -> dict[int, str]:

@@ -19,7 +19,7 @@ from cluster_portal.desk.steps import Preview, Step
 from members.fees import leaving, ledger
 from members.fees.asking import OnLeaving, fees_on_hold
 from members.fees.desk.base import YEARS
-from members.fees.joining import FirstFees
+from members.fees.joining import FirstFees, day_of_first_attempt
 from members.fees.permissions import sees_fees
 from members.fees.recalling import recall_reminders
 from members.models import Departure, Fee, Member, MembershipStep, User
@@ -62,8 +62,11 @@ class AsksAboutFees(DatedStep):
     def adapt_to(self, user: Account) -> None:
         """Add the question about open fees to the form, if the user may see fees and the member has an open one."""
         super().adapt_to(user)
-        if self.shows_fees:
-            self.open_fees = tuple(leaving.open_fees(self.record, self.typed_day))
+        if not self.shows_fees:
+            return
+        self.open_fees = tuple(leaving.open_fees(self.record, self.typed_day))
+        self.fields["seen_fees"] = SeenField(label="", required=False)
+        self.initial["seen_fees"] = " ".join(self._fingerprint(choice) for choice in OnLeaving)
         if not self.open_fees:
             return
         initial = OnLeaving.KEEP
@@ -78,8 +81,6 @@ class AsksAboutFees(DatedStep):
             widget=forms.RadioSelect,
             error_messages={"invalid_choice": _("Choose what happens to the open fees.")},
         )
-        self.fields["seen_fees"] = SeenField(label="", required=False)
-        self.initial["seen_fees"] = " ".join(self._fingerprint(choice) for choice in OnLeaving)
         self.order_fields(["day", "reason", "open_fees"])
 
     def _has_later_years(self) -> bool:
@@ -148,6 +149,10 @@ class AsksAboutFees(DatedStep):
             self.add_error("day", _("Choose the day."))
         if not self.open_fees:
             return cleaned
+        # The page had no question if all was paid, but an earlier day can make a paid fee one of a later year.
+        is_unanswered = "seen_fees" in self.data and "open_fees" not in self.data
+        if is_unanswered and not leaving.readmission_undone_by(self.record.pk, self.typed_day):
+            self.add_error("open_fees", _("Choose what happens to the open fees."))
         current = self.initial["seen_fees"]
         seen = self.data.get("seen_fees") or current
         self.data = {**dict(self.data.items()), "seen_fees": current}
@@ -218,13 +223,13 @@ def _balance_in_words(balance: Decimal) -> str:
 class ProposesFirstFees(DatedStep):
     """The fees of a readmitted member. Undoing an ending on its own day proposes none, but restores the old ones."""
 
-    def _first_fees(self, day: date) -> FirstFees | None:
+    def _first_fees(self, day: date, entered_on: date) -> FirstFees | None:
         """Return the fees of a membership that begins on this day, or None if the earlier one only continues."""
         if self.record.steps.filter(kind=MembershipStep.Kind.END, day=day).exists():
             return None
         returning = copy(self.record)
         returning.joined_on = day
-        return FirstFees(returning)
+        return FirstFees(returning, entered_on=entered_on)
 
     def preview(self) -> Preview:
         """Add the fees that readmission would propose or restore to the step's preview, if the user may see fees."""
@@ -232,9 +237,10 @@ class ProposesFirstFees(DatedStep):
         if not self.shows_fees:
             return preview
         sentences = list(preview.sentences)
-        if first_fees := self._first_fees(self.typed_day):
+        if first_fees := self._first_fees(self.typed_day, day_of_first_attempt(self.record)):
             sentences += first_fees.sentences()
-            if self.record.steps.filter(lowered_fees__isnull=False).exclude(lowered_fees={}).exists():
+            endings = self.record.steps.filter(kind=MembershipStep.Kind.END)
+            if any(endings.values_list("lowered_fees", flat=True)):
                 sentences.append(_("If you give the day on which it left, its earlier fees are restored instead."))
         elif amounts := leaving.amounts_to_restore(self.record, self.typed_day):
             message = _("%(fee)s: the amount is %(amount)s again.")
@@ -248,8 +254,10 @@ class ProposesFirstFees(DatedStep):
     @transaction.atomic
     def take(self, by: User) -> "StrOrPromise":
         """Readmit the member, and propose or restore its fees."""
+        # Correcting the day months later must not lose the fees that the first attempt was charged.
+        entered_on = day_of_first_attempt(self.record)
         message = super().take(by)
-        if first_fees := self._first_fees(self.cleaned_data["day"]):
+        if first_fees := self._first_fees(self.cleaned_data["day"], entered_on):
             first_fees.charge()
         else:
             leaving.restore_fees(self.record, by)

@@ -1,5 +1,6 @@
 """The step that undoes a payment."""
 
+from collections.abc import Collection
 from decimal import Decimal
 from typing import Any, cast
 
@@ -41,6 +42,7 @@ class UndoPayment(Step[Payment]):
     MOVED = "moved"
     SEPARATE = "separate"
     SAME = "same"
+    MISTYPED = "mistyped"
 
     title = gettext_lazy("Undo the payment")
     stale = gettext_lazy("The payment has just been changed, so nothing was done. Check what remains of it.")
@@ -86,6 +88,26 @@ class UndoPayment(Step[Payment]):
                 choices=[*self._same_money_choices(doubles, ZERO), (self.SEPARATE, _("It is separate money"))],
                 widget=forms.CheckboxSelectMultiple,
                 error_messages=dict.fromkeys(["required", "invalid_choice"], ANSWER_NEEDED),
+            )
+            self._ask_about_excess(doubles)
+
+    def _ask_about_excess(self, doubles: Collection[Payment]) -> None:
+        """Add a question if the form calls a credit and a larger payment by hand the same money."""
+        try:
+            amount = self.fields["amount"].clean(self["amount"].data)
+        except forms.ValidationError:
+            return
+        chosen = [payment for payment in doubles if str(payment.pk) in self["same_money"].data]
+        if excess := undoing.excess_by_hand(self.record, amount, chosen):
+            label = _("%(amount)s more was recorded by hand than the bank shows. Was that paid too?")
+            self.fields["excess"] = forms.ChoiceField(
+                label=label % {"amount": euros(excess)},
+                choices=[
+                    (self.SEPARATE, _("Yes, it was paid separately")),
+                    (self.MISTYPED, _("No, the bank’s amount is the right one")),
+                ],
+                widget=forms.RadioSelect,
+                error_messages=dict.fromkeys(["required", "invalid_choice"], _("Choose what has happened.")),
             )
 
     def _ask_about_replaced(self, name: str, replaced: ReplacedPayment) -> None:
@@ -221,6 +243,7 @@ class UndoPayment(Step[Payment]):
                 not_replaced=not_replaced,
                 move_to=other_fee,
                 same_money=self.cleaned_data.get("same_money", ()),
+                corrects_amount=self.cleaned_data.get("excess") == self.MISTYPED,
             )
             about_separate = _("Recorded by hand again: %(amount)s.")
 

@@ -21,6 +21,7 @@ from members.desk.merging import merge
 from members.desk.steps import end_confirmed
 from members.fees import ledger, notices
 from members.fees.account import account_of
+from members.fees.proposals import to_propose
 from members.models import (
     Departure,
     Fee,
@@ -483,6 +484,103 @@ def test_undoing_a_readmission_drops_its_fees_even_if_they_are_paid_and_nobody_i
     assert ledger.balance(member) == -300
     readmit(desk, member, JULY)
     assert books(member) == [(300, 300)]
+
+
+@pytest.mark.parametrize("slips", [False, True])
+def test_a_fee_that_an_ending_dropped_is_proposed_again_after_a_late_readmission(desk, member, travel, slips):
+    fees.fee(member, year=2024)
+    end(desk, member, date(2024, 1, 1), "keep")
+    if slips:
+        readmit(desk, member, date(2024, 12, 1))
+        end(desk, member, date(2024, 12, 1), "")
+    readmit(desk, member, JULY)
+    assert ledger.balance(member) == 0
+    press(desk, "fees-propose", 2024)
+    assert ledger.balance(member) == 300
+    press(desk, "fee-waive", member.fees.latest("pk").pk)
+    assert member not in to_propose(2024)
+
+
+@pytest.mark.parametrize(("day", "owed"), [(date(2024, 4, 2), 0), (date(2024, 3, 1), 50)])
+def test_correcting_the_day_of_a_readmission_months_later_keeps_its_fees(desk, member, travel, day, owed):
+    travel(APRIL)
+    end(desk, member, date(2023, 1, 1), "")
+    readmit(desk, member, APRIL)
+    member.steps.update(made_at=timezone.now())
+    send(*member.fees.all())
+    deliver()
+    for fee in member.fees.all():
+        fees.payment(fee)
+    travel(date(2024, 12, 1))
+    desk.force_login(fees.staff_member())
+    end(desk, member, APRIL, "")
+    assert ["527" in text for text in waiting()] == [True, True]
+    readmit(desk, member, day)
+    assert ledger.balance(member) == owed
+    assert ["527" in text for text in waiting()] == [False, False]
+
+
+@pytest.mark.parametrize("again", [None, APRIL, JULY, date(2024, 8, 1)])
+def test_an_undone_readmission_counts_neither_as_joining_nor_as_leaving(desk, member, again):
+    end(desk, member, date(2023, 1, 1), "")
+    readmit(desk, member, JULY)
+    end(desk, member, JULY, "")
+    if again:
+        readmit(desk, member, again)
+    year = date(2024, 1, 1), date(2024, 12, 31)
+    assert (member in Member.objects.joined(*year)) == bool(again)
+    assert list(Member.objects.left(*year)) == []
+    assert member in Member.objects.joined(date(2020, 1, 1), date(2020, 12, 31))
+    assert list(Member.objects.left(date(2023, 1, 1), date(2023, 12, 31))) == [member]
+
+
+def test_undoing_a_readmission_sends_the_email_about_the_debt_that_it_recalled(desk, member):
+    fees.fee(member, "500", year=2024)
+    end(desk, member, APRIL, "keep")
+    [email] = waiting()
+    readmit(desk, member, date(2024, 12, 1))
+    end(desk, member, date(2024, 12, 1), "")
+    assert waiting() == [email]
+
+
+def test_an_ending_that_is_dated_before_a_paid_year_asks_about_that_fee(desk, member, travel):
+    fees.payment(fees.fee(member, year=2024))
+    url = reverse("admin:members_member_end", args=[member.pk])
+    page = desk.get(url)
+    for _press in range(2):
+        page = desk.post(url, filled_in(page, "day") | {"day": "2024-01-01", "reason": "Išeina"})
+        assert list(page.context["step"].errors) == ["open_fees"]
+    desk.post(url, filled_in(page, "day") | {"open_fees": "keep"})
+    assert ledger.balance(member) == -600
+
+
+@pytest.mark.parametrize("kind", ["debt", "yearly"])
+def test_a_former_member_that_owes_is_not_told_of_an_overpayment(desk, member, travel, kind):
+    add_owner(member, language="en")
+    fees.fee(member, "1000", year=2023, kind=kind)
+    dropped = fees.fee(member, year=2025)
+    fees.notice(dropped)
+    fees.payment(dropped)
+    end(desk, member, JULY, "keep", tells="on")
+    waived, debt = waiting()
+    assert "Overpaid" not in waived
+    assert "Left to pay: €400" in debt
+
+
+def test_money_that_covers_a_part_of_a_debt_is_no_overpayment_on_the_members_page(member):
+    fees.fee(member, "500", year=2023, kind="debt")
+    fees.payment(fees.fee(member, year=2024), "800")
+    assert account_of(member).overpaid == 0
+
+
+def test_a_waiting_email_that_a_fee_is_paid_becomes_a_notice_if_the_payment_is_undone(desk, member):
+    fee = fees.fee(member)
+    send(fee)
+    deliver()
+    part = fees.payment(fee, "300")
+    press(desk, "fee-amount", fee.pk, amount="300")
+    undo(part)
+    assert ["Mokėtina suma: 300 €" in text for text in waiting()] == [True]
 
 
 def test_no_ending_is_dated_before_a_real_absence(desk, member):

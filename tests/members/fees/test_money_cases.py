@@ -172,6 +172,31 @@ def test_a_credit_that_moves_to_a_fee_that_was_paid_by_hand_is_asked_about(desk,
     assert held(alfa, beta) == [0, 600 if is_same else 1200]
 
 
+@pytest.mark.parametrize(("answer", "total"), [("it was paid separately", 600), ("amount is the right one", 500)])
+@pytest.mark.parametrize(("moves_credit", "refund"), [(True, 0), (True, 50), (False, 0)])
+def test_a_move_asks_about_what_was_typed_beyond_the_credit(desk, alfa, beta, answer, total, moves_credit, refund):
+    by_hand = typed(beta, DAY, DAY)
+    save(desk, upload(desk, replace(OF_ALFA, amount=Decimal(500))))
+    credit = alfa.payments.get()
+    if refund:
+        undo(desk, paid=by_hand, cause="returned", amount=refund)
+    moved, other = (credit, by_hand) if moves_credit else (by_hand, credit)
+    move = {"paid": moved, "cause": "moved", "other_fee": other.fee_id, "same_money": other.pk}
+    page = undo(desk, **move)
+    assert "€100 more was recorded by hand" in page.text
+    undo(desk, **move, **choice(page, answer))
+    assert held(moved.fee, other.fee) == [0, total - refund]
+
+
+def test_a_payment_can_move_to_a_member_that_owes_nothing_and_back_to_a_paid_fee(desk, alfa, beta):
+    for paid in (alfa, overdue(alfa.member, 2025), beta):
+        payment(paid)
+    undo(desk, paid=payment(alfa), cause="moved", other_fee=beta.pk)
+    assert held(alfa, beta) == [1200, 1200]
+    undo(desk, paid=Payment.objects.filter(reverses=None).latest("pk"), cause="moved", other_fee=alfa.pk)
+    assert held(alfa, beta) == [1800, 600]
+
+
 def test_a_payment_by_hand_that_moves_to_a_member_with_a_credit_is_asked_about(desk, alfa, beta):
     move = {"paid": payment(beta, day=DAY), "cause": "moved", "other_fee": alfa.pk}
     save(desk, upload(desk, OF_ALFA))
