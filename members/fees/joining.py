@@ -75,6 +75,8 @@ class FirstFees:
         for fee in self.existing:
             message = _("It has this fee already, which stays as it is: %(fee)s, %(amount)s.")
             sentences.append(message % {"fee": fee.title, "amount": euros(fee.amount)})
+        if self.existing:
+            sentences.append(_("If that does not include the months of the new membership, raise it under “Fees”."))
         return sentences
 
     def charge(self) -> None:

@@ -15,6 +15,7 @@ from members.fees.desk.base import FeeStep
 from members.fees.issuing import last_day_to_pay
 from members.fees.leaving import is_to_be_dropped
 from members.fees.recipients import payer_of
+from members.fees.statements.questions import open_question_warnings
 from members.fees.unsent import describe_cancelled_emails
 from members.models import Fee, User
 
@@ -63,6 +64,7 @@ class ChangeAmount(FeeStep):
         if fee.paid:
             message = _("%(paid)s has been paid. If the new amount is less, the difference becomes an overpayment.")
             sentences.append(message % {"paid": euros(fee.paid)})
+        sentences += open_question_warnings(fee.member_id)
         if is_to_be_dropped(fee):
             return Preview([*sentences, notices.explain_hold(fee)])
         cancelled = describe_cancelled_emails(fee.member_id)
@@ -111,6 +113,7 @@ class WaiveFee(FeeStep):
         if paid < fee.paid:
             message = _("The member keeps the overpayment of %(amount)s that was set against this fee.")
             sentences.append(message % {"amount": euros(fee.paid - paid)})
+        sentences += open_question_warnings(fee.member_id)
         how_to_undo = _("To undo this, change the fee’s amount.")
         return Preview([*sentences, *emailed.sentences, how_to_undo], recipients=emailed.recipients)
 

@@ -22,6 +22,7 @@ from members.fees.desk.base import YEARS
 from members.fees.joining import FirstFees, day_of_first_attempt
 from members.fees.permissions import sees_fees
 from members.fees.recalling import recall_reminders
+from members.fees.statements.questions import open_question_warnings
 from members.models import Departure, Fee, Member, MembershipStep, User
 
 if TYPE_CHECKING:
@@ -170,6 +171,8 @@ class AsksAboutFees(DatedStep):
             if fee.paid:
                 message = _("%(fee)s: %(amount)s, of which %(paid)s is paid.")
             sentences.append(message % {"fee": fee.title, "amount": euros(fee.amount), "paid": euros(fee.paid)})
+        if self.shows_fees:
+            sentences += open_question_warnings(self.record.pk)
         last = MembershipStep.last_standing(self.record)
         if self.shows_fees and last and leaving.readmission_undone_by(self.record.pk, last.day):
             fees = self.record.fees.filter(amount__gt=0)
@@ -242,6 +245,7 @@ class ProposesFirstFees(DatedStep):
             endings = self.record.steps.filter(kind=MembershipStep.Kind.END)
             if any(endings.values_list("lowered_fees", flat=True)):
                 sentences.append(_("If you give the day on which it left, its earlier fees are restored instead."))
+                sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
         elif amounts := leaving.amounts_to_restore(self.record, self.typed_day):
             message = _("%(fee)s: the amount is %(amount)s again.")
             sentences += [message % {"fee": fee.title, "amount": euros(amount)} for fee, amount in amounts.items()]

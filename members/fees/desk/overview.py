@@ -15,6 +15,7 @@ from members.fees.desk.base import row_url
 from members.fees.desk.rows import rows_of
 from members.fees.history import fee_entries
 from members.fees.recipients import payer_of
+from members.fees.statements.questions import open_question_warnings
 from members.models import Fee, Payment, ReplacedPayment
 
 
@@ -29,6 +30,7 @@ def fee_overview(request: HttpRequest, fee_admin: DeskAdmin, fee: Fee) -> HttpRe
         "row": row,
         "fee": row.fee,
         "member": row.fee.member,
+        "warnings": open_question_warnings(fee.member_id),
         "payments": payments,
         "refunded_credits": refunds.refunded_credits().filter(pk__in=replacements.values("bank_entry")),
         "notices": list(reversed(row.notices)),

@@ -14,6 +14,7 @@ from cluster_portal.desk.steps import Preview
 from members.fees import ledger
 from members.fees.desk.base import FeeStep, YearStep
 from members.fees.desk.choices import UnpaidFeesField, unpaid_fees
+from members.fees.statements.questions import open_question_warnings
 from members.models import Payment, User
 from members.models.fees import FeeQuerySet
 
@@ -67,6 +68,7 @@ class RecordPayment(FeeStep):
             if payment.remaining:
                 facts = {"amount": euros(payment.remaining), "when": short_date(payment.day)}
                 sentences.append(_("Already recorded: %(amount)s, received on %(when)s.") % facts)
+        sentences += open_question_warnings(fee.member_id)
         sentences.append(_("No email is sent about this, but one that has not left yet is brought up to date."))
         sentences.append(_("If a bank statement shows this payment later, you are asked whether it is the same money."))
         return Preview(sentences)
@@ -97,7 +99,9 @@ class MarkSeveralPaid(YearStep):
     }
 
     fees = UnpaidFeesField(queryset=None, label=gettext_lazy("Paid in full"))
-    day = day_field(gettext_lazy("Received by"), gettext_lazy("This day is recorded for all the ticked fees."))
+    day = day_field(
+        gettext_lazy("Received on or before"), gettext_lazy("This day is recorded for all the ticked fees.")
+    )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Limit the choices of the field `fees` to the year's unpaid fees."""

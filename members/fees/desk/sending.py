@@ -24,6 +24,7 @@ from members.fees.issuing import last_day_to_pay, notice_as_of_today
 from members.fees.notice_pdf import pdf_response
 from members.fees.recalling import emails_about
 from members.fees.recipients import Payer, payer_of, payers
+from members.fees.statements.questions import open_question_warnings
 from members.models import Fee, FeeSettings, Member, PaymentNotice, User
 
 # A longer list of members is folded, so that the button stays in sight.
@@ -184,6 +185,7 @@ class SendOneNotice(FeeStep):
             sentences = [self._what_is_sent_again(), _("The last day to pay stays the same.")]
         if not self.payer.recipients:
             sentences.append(_("No email address is known for this member. Download the notice and pass it on."))
+        sentences += open_question_warnings(fee.member_id)
         return Preview(sentences, recipients=self.payer.recipients)
 
     def _what_is_sent_again(self) -> str:

@@ -70,7 +70,7 @@ class ReviewWords:
         if finding.lookalike and finding.lookalike.amount == finding.entry.amount:
             return _("Has %(member)s paid %(amount)s once more?") % values
         if finding.doubt is Doubt.PAID_BY_HAND:
-            return _("Has this %(amount)s of %(member)s already been recorded by hand?") % values
+            return _("Has this %(amount)s from %(member)s already been recorded by hand?") % values
         return _("Is this %(amount)s the fee of %(member)s?") % values
 
     def note(self, finding: EntryFinding) -> str:
@@ -82,7 +82,7 @@ class ReviewWords:
         elif reason:
             notes.append(str(REASONS[reason]))
         if len(finding.members) > 1 and finding.clues.fees:
-            notes.append(_("The number in the purpose is that of: %(fee)s.") % {"fee": self._fees(finding.clues.fees)})
+            notes.append(_("The number in the purpose belongs to %(fee)s.") % {"fee": self._fees(finding.clues.fees)})
         if finding.reversal:
             message = _("The bank reversed it on %(day)s, so it pays nothing.")
             notes.append(message % {"day": self.day(finding.reversal.day)})

@@ -55,7 +55,8 @@ class UndoPayment(Step[Payment]):
 
     cause = forms.ChoiceField(
         label=gettext_lazy("What has happened?"),
-        widget=forms.RadioSelect,
+        # After "Back", a browser would restore the cause beside the new amount, and one press would undo the rest.
+        widget=forms.RadioSelect(attrs={"autocomplete": "off"}),
         choices=[
             (Payment.Cause.MISTAKE.value, gettext_lazy("It was recorded by mistake")),
             (Payment.Cause.RETURNED.value, gettext_lazy("The money went back to the payer")),
@@ -212,6 +213,8 @@ class UndoPayment(Step[Payment]):
         sentences = [
             _("The amount no longer counts for this fee. The payment and its reversal both stay in the history.")
         ]
+        if undone := self.record.amount - self.record.remaining:
+            sentences.insert(0, _("Already undone or returned: %(amount)s.") % {"amount": euros(undone)})
         if cancelled := describe_cancelled_emails(self.record.fee.member_id):
             sentences += cancelled
         else:
@@ -250,6 +253,8 @@ class UndoPayment(Step[Payment]):
         message = _("A payment of %(amount)s is undone.")
         if other_fee:
             message = _("A payment of %(amount)s is moved: %(fee)s.")
+        elif self.cleaned_data["cause"] == Payment.Cause.RETURNED:
+            message = _("A refund of %(amount)s is recorded.")
         sentences = [message % {"amount": euros(amount), "fee": other_fee}]
         if separate:
             sentences.append(about_separate % {"amount": euros(separate)})

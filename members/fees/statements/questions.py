@@ -5,6 +5,7 @@ from collections.abc import Collection, Mapping, Sequence, Set
 from itertools import product
 
 from django.db.models import Prefetch
+from django.utils.translation import gettext as _
 
 from members.fees.statements.books import Books
 from members.fees.statements.findings import Dismissal, Doubt, EntryFinding
@@ -91,6 +92,15 @@ def reopen_question(entry: BankEntry | DismissedEntry, member_pks: Collection[in
     DismissedEntry.objects.filter(key=entry.key).delete()
     UnansweredEntry.objects.filter(key=entry.key).delete()
     UnansweredEntry.objects.bulk_create(UnansweredEntry(member_id=member_pk, **facts) for member_pk in member_pks)
+
+
+def open_question_warnings(member_pk: int) -> list[str]:
+    """Return a sentence that names the member's unanswered credits and reversals, if it has any."""
+    entries = UnansweredEntry.objects.listed().filter(member=member_pk)
+    if not entries:
+        return []
+    message = _("What this member has paid may change: a question about a bank statement is unanswered (%(entries)s).")
+    return [message % {"entries": "; ".join(map(str, entries))}]
 
 
 def credits_in_question(member_pks: Collection[int]) -> dict[int, list[UnansweredEntry]]:

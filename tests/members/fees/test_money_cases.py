@@ -10,6 +10,7 @@ from zipfile import ZIP_DEFLATED, ZipFile
 import pytest
 from django.apps import apps
 from django.db.models import Sum
+from django.urls import reverse
 from lxml import html
 from openpyxl import load_workbook
 
@@ -313,6 +314,22 @@ def test_an_unanswered_question_saves_nothing_and_holds_the_reminder_back(desk, 
     assert ticked(reminders(desk)) == ["Alfa", "Beta"]
 
 
+@pytest.mark.parametrize("page", ["members_fee_overview", "fee-pay", "fee-amount", "fee-waive", "fee-notice"])
+def test_the_pages_of_a_fee_warn_of_its_members_unanswered_question(desk, alfa, beta, page):
+    save(desk, upload(desk, UNNUMBERED))
+    texts = [desk.get(reverse(f"admin:{page}", args=[one.pk])).text for one in (alfa, beta)]
+    assert ["is unanswered (" in text for text in texts] == [True, False]
+
+
+@pytest.mark.parametrize("areas", [["members"], ["members", "fees"]])
+def test_ending_a_membership_warns_of_an_unanswered_reversal_if_the_user_sees_fees(desk, alfa, areas):
+    payment(alfa, day=DAY)
+    save(desk, upload(desk, returned(600, 2)))
+    desk.force_login(factories.person(is_staff=True, desk_areas=areas, language="en"))
+    page = desk.get(reverse("admin:members_member_end", args=[alfa.member_id]))
+    assert ("is unanswered (" in page.text) == ("fees" in areas)
+
+
 def test_a_question_is_listed_until_it_is_dismissed_and_that_can_be_taken_back(desk, alfa, beta):
     mistyped = replace(OF_ALFA, purpose="MP-2024-002")
     for _upload in range(2):
@@ -352,6 +369,7 @@ def test_a_refund_has_its_own_day(desk, alfa):
     workbook = load_workbook(BytesIO(desk.get("/admin/fees/2024/workbook/").getvalue()))
     day, amount, *_rest = list(workbook["Payments"].values)[-1]
     assert (day.date(), amount) == (date(2024, 12, 7), -100)
+    assert "Already undone or returned: €100." in undo(desk).text
     for impossible in ("", "2024-02-29", "2999-01-01"):
         assert list(undo(desk, cause="returned", day=impossible).context["step"].errors) == ["day"]
 
