@@ -15,7 +15,6 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from cluster_portal.base.dates import short_date
-from cluster_portal.base.required import required
 from cluster_portal.desk.permissions import Account
 from cluster_portal.identity.current import identity
 from cluster_portal.operations.month import Counted
@@ -41,19 +40,18 @@ MIN_STAFF = 1
 def who_joined(year: int) -> list[ReportRow]:
     """Return a row for each member that joined in the year, in order of date."""
     members = Member.objects.joined(date(year, 1, 1), date(year, 12, 31)).only("name", "joined_on")
-    return _member_rows((member, _joining_date(member, year)) for member in members)
+    return _member_rows((member, _joining_date(member, year)) for member in members.prefetch_related("steps"))
 
 
 def _joining_date(member: Member, year: int) -> date:
     """Return the date on which the member joined in the given year.
 
     If the member has since left and rejoined, `joined_on` is the later date. The earlier one is then read from the
-    `MembershipStep` row that records its leaving.
+    `MembershipStep` row that records its leaving. A readmission that was undone is skipped.
     """
-    if member.joined_on and member.joined_on.year == year:
-        return member.joined_on
-    ending = member.steps.filter(kind="end", joined_on__year=year)[0]
-    return required(ending.joined_on)
+    days = {member.joined_on, *(step.joined_on for step in member.steps.all() if step.kind == "end")}
+    first, *later = sorted(day for day in days if day and day.year == year)
+    return max((day for day in later if Member.objects.on(day).contains(member)), default=first)
 
 
 def who_left(year: int) -> list[ReportRow]:

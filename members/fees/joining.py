@@ -23,8 +23,8 @@ class FirstFees:
     def __init__(self, member: Member, stated_size: int | None = None, entered_on: date | None = None) -> None:
         """Work out the fees, without saving them.
 
-        `stated_size` is the number of employees in the member's application. The day of joining must have been recent
-        on `entered_on`, which is today by default.
+        `stated_size` is the number of employees in the member's application. A day of joining also counts as recent if
+        it is near `entered_on`, the day on which the joining was first entered.
         """
         self.member = member
         self.entry_fee: Fee | None = None
@@ -33,8 +33,10 @@ class FirstFees:
         self.existing: list[Fee] = []
         fee_settings = FeeSettings.current()
         joined_on = member.joined_on
-        entered_on = entered_on or timezone.localdate()
-        if fee_settings is None or joined_on is None or joined_on < entered_on - RECENTLY:
+        if fee_settings is None or joined_on is None:
+            return
+        was_recent = entered_on and abs(joined_on - entered_on) <= RECENTLY
+        if joined_on < timezone.localdate() - RECENTLY and not was_recent:
             return
 
         charged = Fee.objects.none()
@@ -76,7 +78,7 @@ class FirstFees:
             message = _("It has this fee already, which stays as it is: %(fee)s, %(amount)s.")
             sentences.append(message % {"fee": fee.title, "amount": euros(fee.amount)})
         if self.existing:
-            sentences.append(_("If that does not include the months of the new membership, raise it under “Fees”."))
+            sentences.append(_("If the months of the new membership are missing, increase the amount under “Fees”."))
         return sentences
 
     def charge(self) -> None:

@@ -133,7 +133,7 @@ def tell_of_remaining_debt(member: Member) -> None:
     """Email a member whose membership has just ended what it still owes, unless new notices have just said all of it.
 
     Fees without a notice count only if staff who see fees have decided about this ending. If it undoes a readmission,
-    they count only if that has recalled the email about them. The caller must hold the ledger's lock.
+    they count only if the readmission recalled the email about them. The caller must hold the ledger's lock.
     """
     ending = _endings_of(member.pk)[0]
     owed = fees_to_ask_for()
@@ -183,6 +183,13 @@ def restore_fees(member: Member, by: User) -> None:
     _change_amounts(member, amounts_to_restore(member, ending.day), by)
     ending.lowered_fees = None
     ending.save(update_fields=["lowered_fees"])
+
+
+def forget_that_fee_was_dropped(fee: Fee) -> None:
+    """Take a returned member's revived fee out of its endings, so that it is not proposed again once it is waived."""
+    for ending in fee.member.steps.filter(lowered_fees__isnull=False):
+        if required(ending.lowered_fees).pop(str(fee.pk), None):
+            ending.save(update_fields=["lowered_fees"])
 
 
 def decide_ahead(departure: Departure, fees: Sequence[Fee], choice: str) -> None:

@@ -122,7 +122,7 @@ def recall_wrong_nothing_left(member_pks: Collection[int]) -> list[Fee]:
         if fee.left or (stated and Decimal(stated[1]) != account_of(fee.member).balance):
             copies = emails.filter(occasion=occasion)
             statuses = set(copies.values_list("status", flat=True))
-            if fee.left or OutgoingMail.Status.QUEUED in statuses or statuses.isdisjoint(GONE):
+            if OutgoingMail.Status.QUEUED in statuses or statuses.isdisjoint(GONE):
                 fees.append(fee)
             copies.recall()
     return fees

@@ -57,6 +57,18 @@ def _correct_waiting_notices(member_pks: Collection[int], by: User | None) -> No
             asked_pks -= recall_failed_copies(member_pk, {fee.pk for fee in fees})
             issuer = by or required(fees[0].notice).issued_by
             queue_notices(payer, [renew_notice(fee.pk, issuer) for fee in fees if fee.pk in asked_pks], issuer)
+            for fee in fees:
+                if not fee.left and _is_lowering_untold(fee):
+                    email_nothing_left(payer, fee, account_of(payer.member).balance)
+
+
+def _is_lowering_untold(fee: Fee) -> bool:
+    """Return whether the member has a notice for more, because the one with the fee's lower amount has not left."""
+    higher = [notice.issued_at for notice in fee.notices.all() if notice.amount > fee.amount]
+    # If the amount has changed again, `announce_amounts` tells the member.
+    if not higher or required(fee.notice).amount != fee.amount:
+        return False
+    return has_notice_left_since(fee, min(higher)) and not _member_has_notice(fee)
 
 
 def _correct_nothing_left_emails(member_pks: Collection[int]) -> None:

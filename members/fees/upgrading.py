@@ -7,7 +7,7 @@ from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail
 from members.fees import ledger
 from members.fees.asking import fees_to_ask_for
-from members.fees.recalling import emails_about, unsent_notices
+from members.fees.recalling import NOTHING_LEFT, emails_about, fee_topic, unsent_notices
 from members.fees.unsent import update_unsent_emails
 from members.models import Fee
 
@@ -42,6 +42,8 @@ def _update_outbox(member_pks: set[int]) -> None:
             if to_pay != fee_pks and copies.exclude(status=OutgoingMail.Status.QUEUED).recall():
                 overdue = fees_to_ask_for().overdue()
                 Fee.objects.filter(pk__in=fee_pks).exclude(pk__in=overdue).update(is_notice_cancelled=True)
+    overdue_topics = [fee_topic(fee.pk) for fee in Fee.objects.overdue()]
+    OutgoingMail.objects.filter(kind=NOTHING_LEFT, topic__in=overdue_topics).recall()
     update_unsent_emails(member_pks)
     # After a restore, the operator may discard the backup's emails. Their replacements must count among them.
     emails_about(member_pks).filter(pk__gt=latest.pk).update(created_at=latest.created_at)

@@ -13,17 +13,19 @@ from cluster_portal.desk.steps import Preview
 from members.fees import ledger, notices
 from members.fees.desk.base import FeeStep
 from members.fees.issuing import last_day_to_pay
-from members.fees.leaving import is_to_be_dropped
+from members.fees.leaving import forget_that_fee_was_dropped, is_to_be_dropped
 from members.fees.recipients import payer_of
 from members.fees.statements.questions import open_question_warnings
 from members.fees.unsent import describe_cancelled_emails
-from members.models import Fee, User
+from members.models import Fee, Member, User
 
 CHANGED_MEANWHILE = gettext_lazy("The fee has just been paid, sent or changed, so nothing was done. Check it again.")
 
 
 def _change(fee: Fee, amount: Decimal, by: User) -> str:
     """Give the fee a new amount, tell the member if it had a notice, and return the message for the coordinator."""
+    if not fee.amount and fee.member.status != Member.Status.FORMER:
+        forget_that_fee_was_dropped(fee)
     ledger.change_amount(fee, amount)
     sent = notices.amount_changed(fee, by)
     if amount:

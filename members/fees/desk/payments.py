@@ -14,7 +14,7 @@ from cluster_portal.desk.steps import Preview
 from members.fees import ledger
 from members.fees.desk.base import FeeStep, YearStep
 from members.fees.desk.choices import UnpaidFeesField, unpaid_fees
-from members.fees.statements.questions import open_question_warnings
+from members.fees.statements.questions import may_have_paid_warnings, open_question_warnings
 from members.models import Payment, User
 from members.models.fees import FeeQuerySet
 
@@ -131,6 +131,7 @@ class MarkSeveralPaid(YearStep):
             [
                 _("For each ticked fee, a payment of all that is left is recorded. No notice or other email is sent."),
                 _("If a bank statement shows these payments later, you are asked whether they are the same money."),
+                *may_have_paid_warnings(self.offered()),
             ]
         )
 

@@ -24,7 +24,7 @@ from members.fees.issuing import last_day_to_pay, notice_as_of_today
 from members.fees.notice_pdf import pdf_response
 from members.fees.recalling import emails_about
 from members.fees.recipients import Payer, payer_of, payers
-from members.fees.statements.questions import open_question_warnings
+from members.fees.statements.questions import may_have_paid_warnings, open_question_warnings
 from members.models import Fee, FeeSettings, Member, PaymentNotice, User
 
 # A longer list of members is folded, so that the button stays in sight.
@@ -111,7 +111,7 @@ class SendNotices(YearStep):
         if unreached:
             message = _("No email address is known for: %(members)s. Their notices are issued for you to pass on.")
             sentences.append(message % {"members": notices.some_names(unreached)})
-        return Preview(sentences + self._name_members_on_hold())
+        return Preview(sentences + self._name_members_on_hold() + may_have_paid_warnings(self.unsent))
 
     def extra_context(self) -> dict[str, object]:
         """Give the template each member's fees and recipients, and the email of the first member that gets one."""

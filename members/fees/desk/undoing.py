@@ -20,6 +20,7 @@ from members.fees import ledger, undoing
 from members.fees.desk.choices import UnpaidFeeField, fees_to_move_to
 from members.fees.desk.payments import day_field
 from members.fees.desk.refunds import UndoRefund
+from members.fees.statements.questions import open_question_warnings
 from members.fees.unsent import describe_cancelled_emails
 from members.models import Fee, Payment, ReplacedPayment, User
 
@@ -98,6 +99,9 @@ class UndoPayment(Step[Payment]):
             amount = self.fields["amount"].clean(self["amount"].data)
         except forms.ValidationError:
             return
+        if amount == self.record.remaining:
+            # The credit was recorded without the refunds of these payments, and moves with that part too.
+            amount += sum(replaced.refunded for replaced in self._not_replaced())
         chosen = [payment for payment in doubles if str(payment.pk) in self["same_money"].data]
         if excess := undoing.excess_by_hand(self.record, amount, chosen):
             label = _("%(amount)s more was recorded by hand than the bank shows. Was that paid too?")
@@ -129,6 +133,11 @@ class UndoPayment(Step[Payment]):
             widget=forms.RadioSelect,
             required=False,
         )
+
+    def _not_replaced(self) -> dict[ReplacedPayment, Payment | None]:
+        """Return the payments by hand that the form calls other money, each with the credit that it is, if any."""
+        answers = {replaced: self.data.get(name, "") for name, replaced in self.replaced.items()}
+        return {one: self.named.get(answer) for one, answer in answers.items() if answer not in ("", self.SAME)}
 
     def _same_money_choices(self, amounts: dict[Payment, Decimal], replaced: Decimal) -> list[tuple[str, str]]:
         """Return an answer for each payment, and note it in `named`. One below the `replaced` amount is only a part."""
@@ -224,15 +233,14 @@ class UndoPayment(Step[Payment]):
                 _("If it was recorded by mistake, you can assign it again by uploading its bank statement once more.")
             )
             sentences.append(_("If the whole credit is undone as a mistake, its payer’s details are erased."))
-        return Preview(sentences)
+        return Preview(sentences + open_question_warnings(self.record.fee.member_id))
 
     def take(self, by: User) -> str:
         """Reverse the amount, and record it for the other fee if it is moved."""
         payment = self.record
         amount = self.cleaned_data["amount"]
         other_fee = self.cleaned_data["other_fee"]
-        answers = {replaced: self.cleaned_data[name] for name, replaced in self.replaced.items()}
-        not_replaced = {one: self.named.get(answer) for one, answer in answers.items() if answer not in ("", self.SAME)}
+        not_replaced = self._not_replaced()
         separate = sum(undoing.amount_to_restore(one, credit) for one, credit in not_replaced.items())
         if self.cleaned_data["cause"] == Payment.Cause.RETURNED:
             day = self.cleaned_data["day"]

@@ -5,7 +5,7 @@ from datetime import date, datetime, time, timedelta
 from itertools import pairwise
 from typing import NamedTuple
 
-from django.db.models import Min
+from django.db.models import Exists, Min, OuterRef
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -131,25 +131,30 @@ def store_periods(new: Sequence[AccountPeriod]) -> None:
 
 def days_of_oldest_unpaid_notices() -> dict[str, date]:
     """Return the day from which payments are expected on each account, by its IBAN."""
-    notices = PaymentNotice.objects.filter(fee__in=Fee.objects.unpaid()).order_by()
+    # An account that a later notice has replaced may have been mistyped, so that it has no statements.
+    redirected = PaymentNotice.objects.filter(fee=OuterRef("fee"), pk__gt=OuterRef("pk")).exclude(iban=OuterRef("iban"))
+    notices = PaymentNotice.objects.filter(~Exists(redirected), fee__in=Fee.objects.unpaid()).order_by()
     oldest = notices.values_list("iban").annotate(Min("issued_at"))
     return {iban: timezone.localdate(issued_at, BANKS_ZONE) for iban, issued_at in oldest}
 
 
 def find_gaps(fee_settings: FeeSettings, new: Sequence[AccountPeriod] = ()) -> list[AccountPeriod]:
-    """Return the gaps between the saved statements, and between an unpaid notice and its account's first statement.
+    """Return the gaps between the saved statements, which the `new` periods may close or add to.
 
-    The `new` periods may close gaps or add to them.
+    The account of an unpaid notice must also be covered from that notice up to the last day of any statement.
     """
     periods = _joined([*_stored_periods(fee_settings), *new])
     if not periods:
         return []
     gaps = [AccountPeriod(one.iban, one.end, later.start) for one, later in pairwise(periods) if one.iban == later.iban]
+    end = _midnight(timezone.localdate(max(period.end for period in periods), BANKS_ZONE))
     for iban, day in days_of_oldest_unpaid_notices().items():
-        first = next((period for period in periods if period.iban == iban), None)
-        if first and _midnight(day) < first.start:
-            gaps.append(AccountPeriod(iban, _midnight(day), first.start))
-    return sorted(gaps)
+        start = _midnight(day)
+        if covered := [period for period in periods if period.iban == iban]:
+            gaps.append(AccountPeriod(iban, start, covered[0].start))
+            start = max(start, covered[-1].end)
+        gaps.append(AccountPeriod(iban, start, end))
+    return sorted(gap for gap in gaps if gap.start < gap.end)
 
 
 def gap_warnings(fee_settings: FeeSettings, new: Sequence[AccountPeriod] = ()) -> list[str]:

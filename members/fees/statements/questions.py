@@ -1,16 +1,17 @@
 """Remembering which questions of a review were dismissed, and which are still unanswered."""
 
 from collections import defaultdict
-from collections.abc import Collection, Mapping, Sequence, Set
+from collections.abc import Collection, Iterable, Mapping, Sequence, Set
 from itertools import product
 
 from django.db.models import Prefetch
 from django.utils.translation import gettext as _
 
+from members.fees.notices import some_names
 from members.fees.statements.books import Books
 from members.fees.statements.findings import Dismissal, Doubt, EntryFinding
 from members.fees.statements.keys import next_key
-from members.models import BankEntry, DismissedEntry, Fee, Payment, UnansweredEntry
+from members.models import BankEntry, DismissedEntry, Fee, Member, Payment, UnansweredEntry
 
 
 def recall_dismissals(findings: Sequence[EntryFinding], keys: Set[str], books: Books) -> None:
@@ -101,6 +102,15 @@ def open_question_warnings(member_pk: int) -> list[str]:
         return []
     message = _("What this member has paid may change: a question about a bank statement is unanswered (%(entries)s).")
     return [message % {"entries": "; ".join(map(str, entries))}]
+
+
+def may_have_paid_warnings(fees: Iterable[Fee]) -> list[str]:
+    """Return a sentence that names those of the fees' members which have a credit in question, if any has."""
+    in_question = credits_in_question({fee.member_id for fee in fees})
+    if not in_question:
+        return []
+    message = _("These members may have paid, but a question about a bank statement is unanswered: %(members)s.")
+    return [message % {"members": some_names(list(Member.objects.filter(pk__in=in_question)))}]
 
 
 def credits_in_question(member_pks: Collection[int]) -> dict[int, list[UnansweredEntry]]:

@@ -32,7 +32,7 @@ def fee(member=None, amount="600", **fields) -> Fee:
     return created
 
 
-def notice(fee: Fee, due_in=30, **fields) -> PaymentNotice:
+def notice(fee: Fee, due_in=30, iban=IBAN, **fields) -> PaymentNotice:
     """Give the fee a notice that is due in this many days, without sending an email."""
     fee.refresh_from_db()
     fee.due_on = timezone.localdate() + timedelta(days=due_in)
@@ -45,7 +45,7 @@ def notice(fee: Fee, due_in=30, **fields) -> PaymentNotice:
         to_pay=fee.left,
         due_on=fee.due_on,
         payee="Asociacija „Slėnis“",
-        iban=IBAN,
+        iban=iban,
         member_name=fee.member.name,
         issued_by=staff_member(),
         **fields,

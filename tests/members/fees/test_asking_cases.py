@@ -18,6 +18,7 @@ from cluster_portal.identity.current import identity
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import discard, resend
 from members.desk.merging import merge
+from members.desk.reports import who_joined
 from members.desk.steps import end_confirmed
 from members.fees import ledger, notices
 from members.fees.account import account_of
@@ -567,20 +568,75 @@ def test_a_former_member_that_owes_is_not_told_of_an_overpayment(desk, member, t
     assert "Left to pay: €400" in debt
 
 
-def test_money_that_covers_a_part_of_a_debt_is_no_overpayment_on_the_members_page(member):
+def test_money_that_covers_a_part_of_a_debt_is_no_overpayment_on_the_members_page(desk, member):
     fees.fee(member, "500", year=2023, kind="debt")
     fees.payment(fees.fee(member, year=2024), "800")
-    assert account_of(member).overpaid == 0
+    desk.force_login(add_owner(member, language="en"))
+    with translation.override("en"):
+        text = desk.get(reverse("organisation-fees", args=[member.slug])).text
+    assert "covered €200 of an earlier debt" in text
+    assert "overpaid" not in text
 
 
-def test_a_waiting_email_that_a_fee_is_paid_becomes_a_notice_if_the_payment_is_undone(desk, member):
+def pay_half_and_waive_the_rest(desk, member):
     fee = fees.fee(member)
     send(fee)
     deliver()
-    part = fees.payment(fee, "300")
-    press(desk, "fee-amount", fee.pk, amount="300")
-    undo(part)
+    half = fees.payment(fee, "300")
+    press(desk, "fee-waive", fee.pk)
+    return half
+
+
+def test_a_waiting_email_that_a_fee_is_paid_follows_the_payment(desk, member):
+    half = pay_half_and_waive_the_rest(desk, member)
+    undo(half)
     assert ["Mokėtina suma: 300 €" in text for text in waiting()] == [True]
+    fees.payment(half.fee, "300")
+    assert OutgoingMail.objects.get(status="queued").kind == "nothing_left"
+
+
+@pytest.mark.parametrize("is_upgraded", [False, True])
+def test_an_old_failed_email_that_a_fee_is_paid_gives_no_new_last_day(desk, member, travel, is_upgraded):
+    unreached, _other = add_owner(member), add_owner(member)
+    half = pay_half_and_waive_the_rest(desk, member)
+    copies = OutgoingMail.objects.filter(kind="nothing_left")
+    travel(date(2025, 3, 1))
+    if is_upgraded:
+        copies.update(status="failed")
+        ledger.reversal_of(half, Payment.Cause.MISTAKE, day=half.day, by=half.recorded_by).save()
+        upgrade()
+    else:
+        copies.filter(to=unreached.email).update(status="failed")
+        deliver()
+        undo(half)
+    assert (resend(copies), waiting()) == (0, [])
+    assert Fee.objects.get().due_on == date(2024, 12, 31)
+
+
+def test_a_dropped_fee_that_is_revived_and_then_waived_is_not_proposed(desk, member, travel):
+    fee = fees.fee(member, year=2024)
+    end(desk, member, date(2024, 1, 1), "keep")
+    readmit(desk, member, JULY)
+    press(desk, "fee-amount", fee.pk, amount="300")
+    press(desk, "fee-waive", fee.pk)
+    assert member not in to_propose(2024)
+
+
+def test_a_readmission_that_was_undone_years_ago_makes_no_later_day_recent(desk, member, travel):
+    end(desk, member, date(2022, 1, 1), "")
+    readmit(desk, member, date(2022, 4, 1))
+    end(desk, member, date(2022, 4, 1), "")
+    member.steps.update(made_at=datetime(2022, 4, 1, tzinfo=UTC))
+    readmit(desk, member, JULY)
+    assert books(member) == []
+
+
+def test_the_report_does_not_give_an_undone_readmission_as_the_day_of_joining(desk):
+    member = factories.member(joined_on=date(2024, 2, 1))
+    end(desk, member, APRIL, "")
+    readmit(desk, member, JULY)
+    end(desk, member, JULY, "")
+    assert ["2024-02-01" in str(row) for row in who_joined(2024)] == [True]
 
 
 def test_no_ending_is_dated_before_a_real_absence(desk, member):

@@ -330,6 +330,35 @@ def test_ending_a_membership_warns_of_an_unanswered_reversal_if_the_user_sees_fe
     assert ("is unanswered (" in page.text) == ("fees" in areas)
 
 
+def test_undoing_and_the_steps_on_many_fees_warn_of_an_unanswered_question(desk, alfa, beta):
+    cash = payment(alfa, "100", day=DAY)
+    fee(alfa.member, year=2025)
+    save(desk, upload(desk, UNNUMBERED))
+    assert "is unanswered (" in undo(desk, paid=cash).text
+    for url in ("/admin/fees/2024/mark-paid/", reverse("admin:fees-notices", args=[2025])):
+        assert "is unanswered: Alfa." in desk.get(url).text
+
+
+def test_an_earlier_account_needs_statements_until_its_notices_are_replaced(desk):
+    sent = fee(year=2024)
+    notice(sent, iban=camt.PAYER, issued_at=datetime(2024, 1, 10, 12, tzinfo=UTC))
+    save(desk, upload(desk, period=(DAY, date(2024, 3, 31))))
+    assert "8901: No statement covers the time from 10 January 2024 to 31 March 2024." in desk.get(URL).text
+    january = camt.section("", account=camt.tags("IBAN", camt.PAYER), start="2024-01-01", end="2024-01-31")
+    save(desk, upload_file(desk, camt.document(january)))
+    assert "8901: No statement covers the time from 1 February 2024 to 31 March 2024." in desk.get(URL).text
+    notice(sent)
+    assert "No statement covers" not in desk.get(URL).text
+
+
+def test_a_moved_credit_is_compared_whole_if_the_refund_was_of_other_money(desk, alfa, beta):
+    undo(desk, paid=typed(alfa, DAY, DAY), cause="returned", amount=100)
+    save(desk, upload(desk, OF_ALFA), SAME)
+    move = {"cause": "moved", "other_fee": beta.pk, "same_money": typed(beta, DAY, DAY).pk}
+    assert undo(desk, "It was separate", **move).status_code == 302
+    assert held(alfa, beta) == [500, 600]
+
+
 def test_a_question_is_listed_until_it_is_dismissed_and_that_can_be_taken_back(desk, alfa, beta):
     mistyped = replace(OF_ALFA, purpose="MP-2024-002")
     for _upload in range(2):
