@@ -9,11 +9,10 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.money import euros
-from cluster_portal.base.required import required
 from cluster_portal.mail.models import REMINDER
 from cluster_portal.mail.outbox import queue_mails
 from members.fees.notice_pdf import pdf_file, replacement_note
-from members.fees.recalling import NOTHING_LEFT, NOTICE, REMAINING_DEBT, fee_topic, new_occasion
+from members.fees.recalling import NOTHING_LEFT, NOTICE, REMAINING_DEBT, fee_topic, new_occasion, notice_known_to_member
 from members.fees.recipients import Payer
 from members.models import Fee, FeeSettings, PaymentNotice
 
@@ -58,7 +57,7 @@ def _describe_transfer(fees: Sequence[Fee], account: FeeSettings) -> dict[str, o
 
 def email_nothing_left(payer: Payer, fee: Fee, balance: Decimal, put: Put = queue_mails) -> None:
     """Email a member that a fee's notice need not be paid, because the fee was waived or lowered to what is paid."""
-    context = {"number": required(fee.notice).number, "fee": partial(_describe_settled, fee), "balance": balance}
+    context = {"number": notice_known_to_member(fee).number, "fee": partial(_describe_settled, fee), "balance": balance}
     _queue("fee_nothing_left", payer, [fee], context, kind=NOTHING_LEFT, put=put, balance=balance)
 
 

@@ -19,7 +19,7 @@ from members.fees.account import account_of
 from members.fees.asking import fees_on_hold, fees_to_ask_for
 from members.fees.emails import email_nothing_left, email_notices
 from members.fees.issuing import draft_notices, last_day_to_pay, queue_notices, renew_notice
-from members.fees.recalling import NOTHING_LEFT, emails_about, fee_topic, recall_reminders
+from members.fees.recalling import NOTHING_LEFT, emails_about, fee_topic, notice_known_to_member, recall_reminders
 from members.fees.recipients import Payer, payer_of, payers
 from members.fees.unsent import update_unsent_emails
 from members.models import Fee, Member, PaymentNotice, User
@@ -181,6 +181,7 @@ def preview_of_change(fee: Fee, amount: Decimal) -> Preview:
     if left:
         sentences.append(_("A new notice for %(amount)s replaces notice %(number)s.") % values)
     elif recipients:
+        values["number"] = notice_known_to_member(fee).number
         sentences.append(_("The member is told that nothing is left to pay under notice %(number)s.") % values)
     if not recipients:
         sentences.append(_("No email address is known for this member, so you have to tell it yourself."))

@@ -13,7 +13,7 @@ from django.db.models import Q
 
 from cluster_portal.mail.models import REMINDER, OutgoingMail, OutgoingMailQuerySet
 from members.fees.account import account_of
-from members.models import Fee
+from members.models import Fee, PaymentNotice
 
 # This is the `OutgoingMail.kind` of an email that has notices.
 NOTICE = "notice"
@@ -74,6 +74,12 @@ def has_notice_left_since(fee: Fee, moment: datetime) -> bool:
     """Return whether an email with a notice of this fee was queued since the moment, and may have reached somebody."""
     gone = emails_about([fee.member_id]).filter(kind=NOTICE, status__in=GONE, created_at__gte=moment)
     return any(fee.pk in _read_fee_pks(occasion) for occasion in gone.values_list("occasion", flat=True))
+
+
+def notice_known_to_member(fee: Fee) -> PaymentNotice:
+    """Return the latest of a sent fee's notices that has left the outbox, or its latest one if none has."""
+    newest_first = list(fee.notices.order_by("-pk"))
+    return next((notice for notice in newest_first if has_notice_left_since(fee, notice.issued_at)), newest_first[0])
 
 
 def fees_of_recalled_debt_email(member_pk: int, since: datetime) -> set[int]:

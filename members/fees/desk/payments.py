@@ -129,7 +129,8 @@ class MarkSeveralPaid(YearStep):
         """Explain that each ticked fee is recorded as paid in full, and that no email is sent."""
         return Preview(
             [
-                _("For each ticked fee, a payment of all that is left is recorded. No notice or other email is sent."),
+                _("For each ticked fee, a payment of all that is left is recorded."),
+                _("No email is sent about this, but one that has not left yet is brought up to date."),
                 _("If a bank statement shows these payments later, you are asked whether they are the same money."),
                 *may_have_paid_warnings(self.offered()),
             ]

@@ -171,6 +171,7 @@ def gap_warnings(fee_settings: FeeSettings, new: Sequence[AccountPeriod] = ()) -
         else:
             warning = message % {"first": short_date(first), "last": short_date(last)}
         if gap.iban != fee_settings.iban:
-            warning = f"{in_groups_of_four(gap.iban)}: {warning}"
+            hint = _("If this account is closed or was mistyped, send its unpaid notices again.")
+            warning = f"{in_groups_of_four(gap.iban)}: {warning} {hint}"
         warnings.append(warning)
     return warnings

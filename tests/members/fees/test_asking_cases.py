@@ -593,6 +593,7 @@ def test_a_waiting_email_that_a_fee_is_paid_follows_the_payment(desk, member):
     assert ["Mokėtina suma: 300 €" in text for text in waiting()] == [True]
     fees.payment(half.fee, "300")
     assert OutgoingMail.objects.get(status="queued").kind == "nothing_left"
+    assert half.fee.notices.first().number in waiting()[0]
 
 
 @pytest.mark.parametrize("is_upgraded", [False, True])
