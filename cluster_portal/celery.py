@@ -3,6 +3,7 @@
 Anything that must not be lost is stored in PostgreSQL, never only in the broker.
 """
 
+import gc
 import os
 from logging.config import dictConfig
 from typing import Any
@@ -61,6 +62,12 @@ Channel.do_restore = False
 def configure_logging(**_signal: Any) -> None:
     """Use the portal's logging settings, because Celery's handlers lack our format and do not mask tokens."""
     dictConfig(settings.LOGGING)
+
+
+@signals.worker_init.connect
+def share_loaded_code(**_signal: object) -> None:
+    """Exclude the loaded code from garbage collection, which would write to it and so copy it into every child."""
+    gc.freeze()
 
 
 @signals.before_task_publish.connect

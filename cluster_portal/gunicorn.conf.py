@@ -1,5 +1,6 @@
 """gunicorn configuration. The bind address and the numbers of processes and threads are set on the command line."""
 
+import gc
 import os
 import re
 import shutil
@@ -45,6 +46,11 @@ def first_bytes(connection: socket.socket) -> bytes:
         return connection.recv(32, socket.MSG_PEEK | socket.MSG_DONTWAIT)
     except OSError:
         return b""
+
+
+def when_ready(_server: Arbiter) -> None:
+    """Exclude the preloaded code from garbage collection, which would write to it and so copy it into every worker."""
+    gc.freeze()
 
 
 def on_exit(_server: Arbiter) -> None:

@@ -96,9 +96,9 @@ def start(
         preparing.append(str(cluster))
     Child("prepare", preparing, services.logs, orphan=signal.SIGKILL, env=env, stdout=None).finish(seconds=600)
     print("Starting web, worker and beat …", flush=True)
-    # --preload loads the code once for both gunicorn workers. Loading takes most of the start-up time.
+    # One process is enough for one visitor. With --preload, it shares the loaded code with gunicorn's master process.
     web = (
-        "-m gunicorn cluster_portal.wsgi --config cluster_portal/gunicorn.conf.py --preload --workers 2 --threads 4"
+        "-m gunicorn cluster_portal.wsgi --config cluster_portal/gunicorn.conf.py --preload --workers 1 --threads 4"
         f" --graceful-timeout 3 --bind 127.0.0.1:{port}"
     )
     if env.get("DEBUG", "").lower() in ON:
