@@ -1,7 +1,33 @@
 #!/usr/bin/env python3
 """Django's command-line utility. While `make run` is running, it uses that portal's database automatically."""
 
-from cluster_portal.__main__ import manage
+import os
+import sys
+from importlib.util import find_spec
+from pathlib import Path
+
+VENV = Path(__file__).resolve().parent / ".venv"
+# Django alone is no sign that the portal's packages are installed, because other projects use it too.
+PACKAGES = ("django", "allauth", "celery", "pghistory", "typst")
+
+
+def restart_in_virtualenv() -> None:
+    """Run the same command with the Python that `make run` has set up, or say how to get it."""
+    python = VENV / "bin" / "python"
+    if not (VENV / "run.stamp").exists():
+        sys.exit(
+            "The portal's packages are not installed yet: start it with `make run`, "
+            "and repeat this command in another terminal."
+        )
+    if not python.exists() or Path(sys.prefix).resolve() == VENV.resolve():
+        sys.exit(f"The packages in {VENV} are incomplete: delete that folder, and start the portal with `make run`.")
+    os.execv(python, [str(python), *sys.argv])  # noqa: S606 (our own command)
+
 
 if __name__ == "__main__":
+    if not all(find_spec(name) for name in PACKAGES):
+        restart_in_virtualenv()
+    # This import comes last, because the system's Python may be too old to read the portal's code.
+    from cluster_portal.__main__ import manage
+
     manage()

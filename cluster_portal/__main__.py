@@ -3,6 +3,7 @@
 import os
 import sys
 
+from cluster_portal.base.encoding import use_utf8
 from cluster_portal.local_services.__main__ import main as local_services_main
 from cluster_portal.local_services.environment import use_local_environment
 from cluster_portal.local_services.folder import LocalServiceError
@@ -26,6 +27,7 @@ def manage() -> None:
 
     If the environment configures no portal, the command uses the data of the local one that `make run` starts.
     """
+    use_utf8()
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "cluster_portal.settings")
     use_local_environment()
     from django.core.management import execute_from_command_line

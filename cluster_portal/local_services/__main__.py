@@ -6,6 +6,7 @@ import sys
 from argparse import ArgumentParser
 from pathlib import Path
 
+from cluster_portal.base.encoding import use_utf8
 from cluster_portal.local_services.environment import read_dotenv
 from cluster_portal.local_services.folder import LocalServiceError, default_data_dir, lock
 from cluster_portal.local_services.portal import check, run
@@ -41,6 +42,7 @@ def main(arguments: list[str]) -> None:
 
     A failure exits with a short message and status 1.
     """
+    use_utf8()
     parser = ArgumentParser(epilog="“%(prog)s help” lists all other commands while the portal runs.")
     commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
     commands.add_parser("check")  # Only the Makefile uses `check`, so it has no help text.
