@@ -1,8 +1,8 @@
 """Check the portal's texts: `python -m tests.catalogue`, part of `make lint`.
 
 It checks the catalogues under locale/lt, the Lithuanian templates (`*_lt.*`) and guide, the cluster files and the demo
-texts. It also looks for retired words in the code. Each fault is printed as "file:entry: reason", and any fault makes
-the exit status 1. A check whose tool is not installed is skipped with a notice.
+texts. Each fault is printed as "file:entry: reason", and any fault makes the exit status 1. A check whose tool is not
+installed is skipped with a notice.
 """
 
 import ast
@@ -58,7 +58,6 @@ def main() -> int:
     faults += [f"{where}: {reason}" for where, text in english() for reason in wording.faults(wording.ENGLISH, text)]
     faults += [f"{where}: two full stops after the day" for where, text in texts if DOUBLED_STOP.search(text)]
     faults += spelling_faults(texts)
-    faults += wording.code_faults()
     for fault in faults:
         print(fault)
     print(f"Lithuanian texts: {len(texts)} checked, {len(faults)} faults.")

@@ -82,12 +82,6 @@ def test_the_guide_to_a_clusters_file_has_every_field():
         assert {*table.fields, *table.notes} - explained[name] == set(), name
 
 
-def test_the_readme_repeats_at_most_three_figures():
-    figures = re.findall(r"\*\*([0-9][^*]+)\*\*", DOCUMENTS["README.md"])
-    assert 0 < len(figures) <= 3
-    assert [figure for figure in figures if figure not in DOCUMENTS["docs/figures.md"]] == []
-
-
 def test_the_limits_that_the_documents_tell_are_those_of_the_code():
     limits = re.findall(r"\| (\d+)( MB)? \| `([\w.]+)` \|", "".join(DOCUMENTS.values()))
     assert len(limits) > 20

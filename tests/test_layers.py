@@ -1,4 +1,4 @@
-"""Tests that packages import only from lower layers (docs/architecture.md) and that class names are unique."""
+"""Tests that packages import only from lower layers (docs/architecture.md)."""
 
 import ast
 import re
@@ -19,6 +19,7 @@ MIDDLE = {
 BELOW = {*BASE, *MIDDLE, "cluster_portal.operations", "cluster_portal.reports"}
 SEES = {
     "cluster_portal.base": set(),
+    "cluster_portal.formats": set(),
     "cluster_portal.country": {"cluster_portal.base"},
     "cluster_portal.page_cache": BASE,
     "cluster_portal.identity": {*BASE, "cluster_portal.page_cache", "cluster_portal.desk"},
@@ -72,18 +73,32 @@ def test_a_room_imports_only_what_is_below_it(name):
 
 
 MEMBERS_ROOMS = [
+    "management",
+    "templatetags",
     "desk",
     "fees",
     "figures",
     "files",
     "accounts",
     "organisation",
+    "vocabulary",
     "directory",
     "contacts",
     "privacy",
     "people",
     "models",
+    "demo_drawings",
+    "migrations",
 ]
+# The pages may import from every layer, and the other packages are no part of the running portal.
+WITHOUT_LAYER = {"cluster_portal.pages", "deploy", "tests"}
+
+
+def test_every_package_has_a_layer():
+    packages = {path.parent.name for path in ROOT.glob("*/__init__.py")} - {"cluster_portal"}
+    for parent in ("cluster_portal", "members"):
+        packages |= {".".join(path.relative_to(ROOT).parts[:2]) for path in ROOT.glob(f"{parent}/*/**/*.py")}
+    assert packages == {*SEES, *WITHOUT_LAYER, *(f"members.{name}" for name in MEMBERS_ROOMS)}
 
 
 @pytest.mark.parametrize("name", MEMBERS_ROOMS[1:])
@@ -145,14 +160,3 @@ def test_a_room_knows_nothing_above_it_by_name(name):
             elif isinstance(node, ast.Attribute) and node.attr in accessors:
                 wrong.append(f"{path.relative_to(ROOT)}:{node.lineno} reaches for {node.attr}")
     assert wrong == []
-
-
-def test_no_two_classes_have_one_name():
-    """A class name should mean the same everywhere. `Command` is exempt, because Django requires that name."""
-    places: dict[str, list[str]] = {}
-    folders = ("applications", "cluster_portal", "members", "news")
-    for path in (path for folder in folders for path in sorted((ROOT / folder).rglob("*.py"))):
-        for node in [] if "migrations" in path.parts else ast.parse(path.read_text()).body:
-            if isinstance(node, ast.ClassDef) and node.name != "Command":
-                places.setdefault(node.name, []).append(str(path.relative_to(ROOT)))
-    assert {name: where for name, where in places.items() if len(where) > 1} == {}

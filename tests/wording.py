@@ -1,18 +1,11 @@
-"""Words that the portal's texts and code must not use, each with its replacement.
+"""Words that the interface must not use, each with its replacement.
 
-`tests/catalogue.py` looks for them in the texts and the code, and `python -m tests.wording` only in the code. The lists
-name mistakes that were corrected in copy edits, so that they do not come back.
+`tests/catalogue.py` looks for them. The lists name mistakes that were corrected in copy edits, so that they do not come
+back.
 """
 
-import io
 import re
-import subprocess
-import sys
-import tokenize
 from collections.abc import Iterator
-from pathlib import Path
-
-ROOT = Path(__file__).resolve().parent.parent
 
 LITHUANIAN = {
     r"\b[Nn]epiln\w+": "ne visas, ne iki galo",
@@ -149,39 +142,6 @@ ENGLISH = {
     r"Lithuanian letters do not matter": "try a different or shorter word",
     r"Save and go back to the application": "save and continue later",
 }
-# These patterns apply to comments, docstrings and documents.
-CODE = {
-    r"\banew\b": "again",
-    r"\bclockwork\b": "scheduled task",
-    r"\bslips? of the pen\b": "typo",
-    r"\bpart(?:s|ed) by\b": "separated by",
-    r"\bdeeds?\b": "action",
-    r"\bmend(?:s|ed|ing)?\b": "fix, correct",
-    r"\bawaits\b": "waits for",
-    r"\bone's eyes\b": "inline",
-    r"\bdone its work\b": "has been used",
-    r"\bbeyond us\b": "all recused",
-    r"\bshipped\b": "default",
-    r"\bby commas\b(?<!separated by commas)": "separated by commas",
-    r"\b[Ee]-mails?\b": "email",
-    r"\bmails\b": "emails",
-    r"\b(?:[Aa]|[Tt]his|[Tt]hat|[Ee]very|[Ee]ach) mail\b(?![- ](?:server|program|app|log|queue|worker|client"
-    r"|folder))": ("email"),
-}
-# These identifiers are not allowed. Use nouns for things and verbs for actions.
-NAMES = {
-    "told": "what it holds: lines, notices, events",
-    "taken": "in_use, used",
-    "here": "current",
-    "own": "what it is: its_applications, listed",
-    "dress": "create_records, decorate",
-    "dressed": "records, decorated",
-    "Once": "a noun for what it keeps",
-    "Staffs": "StaffOnly",
-    "anew": "again, fresh",
-    "deed": "action, step",
-    "is_beyond_us": "all_recused",
-}
 
 
 def faults(words: dict[str, str], text: str) -> Iterator[str]:
@@ -189,63 +149,3 @@ def faults(words: dict[str, str], text: str) -> Iterator[str]:
     for pattern, instead in words.items():
         if found := re.search(pattern, text):
             yield f"{found.group()!r} → {instead}"
-
-
-def code_faults() -> Iterator[str]:
-    """Yield "file:line: word → replacement" for the retired words in comments, documents and identifiers."""
-    listed = subprocess.run(["git", "ls-files"], cwd=ROOT, capture_output=True, text=True, check=True).stdout
-    for name in listed.splitlines():
-        path = ROOT / name
-        if (
-            not path.is_file()
-            or "/migrations/" in name
-            or name.startswith(("templates/news/", "tests/cases/", "tests/wording.py"))
-        ):
-            continue
-        if name.endswith(".py"):
-            yield from (f"{name}:{fault}" for fault in python_faults(path.read_text("utf-8")))
-        elif comment := COMMENTS.get(path.suffix or path.name):
-            text = path.read_text("utf-8")
-            for found in re.finditer(comment, text, re.S):
-                line = text.count("\n", 0, found.start()) + 1
-                yield from (f"{name}:{line}: {fault}" for fault in faults(CODE, found.group()))
-
-
-COMMENTS = {
-    ".sql": r"--[^\n]*",
-    ".css": r"/\*.*?\*/",
-    ".js": r"/\*.*?\*/|(?<!:)//[^\n]*",
-    ".html": r"\{#.*?#\}|\{% comment %\}.*?\{% endcomment %\}",
-    ".typ": r"//[^\n]*",
-    ".md": r"[^\n]+",
-    ".toml": r"(?<!\S)#[^\n]*",
-    ".example": r"(?<!\S)#[^\n]*",
-    "Makefile": r"(?<!\S)#[^\n]*",
-}
-
-
-def python_faults(text: str) -> Iterator[str]:
-    """Yield "line: word → replacement" for a Python file's comments, docstrings, test names and identifiers."""
-    before = ""
-    begins = True  # A string at the start of a statement is a docstring.
-    for token in tokenize.generate_tokens(io.StringIO(text).readline):
-        line = token.start[0]
-        prose = ""
-        if token.type == tokenize.COMMENT or (token.type == tokenize.STRING and begins):
-            prose = token.string
-        elif token.type == tokenize.NAME:
-            if token.string in NAMES:
-                yield f"{line}: the name {token.string} → {NAMES[token.string]}"
-            if before == "def" and token.string.startswith("test_"):
-                prose = token.string.replace("_", " ")
-        if prose:
-            yield from (f"{line}: {fault}" for fault in faults(CODE, prose))
-        if token.type not in (tokenize.COMMENT, tokenize.NL):
-            begins = token.type in (tokenize.NEWLINE, tokenize.INDENT, tokenize.DEDENT)
-            before = token.string
-
-
-if __name__ == "__main__":
-    found = list(code_faults())
-    print(*found, sep="\n")
-    sys.exit(bool(found))

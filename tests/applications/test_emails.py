@@ -259,8 +259,7 @@ def test_when_all_have_recused_themselves_all_are_told_what_that_means(opened, c
     assert subject == "Nusišalino visi steigėjai: „Alfa & Ko“"
     assert "Sprendimą reikia priimti ne portale" in text
     for founder in founders:
-        # Nobody can extend this ballot.
-        assert "gali jį pratęsti" not in texts("ballot_result", founder.voter.email)[1]
+        assert "sprendimas bus priimtas ne portale" in texts("ballot_result", founder.voter.email)[1]
 
 
 def test_an_extension_discards_what_was_not_yet_sent_of_the_lapse(opened, coordinator, founders):

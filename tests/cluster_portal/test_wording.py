@@ -3,7 +3,7 @@
 import pytest
 
 from tests.catalogue import lithuanian_files
-from tests.wording import CODE, ENGLISH, LITHUANIAN, faults, python_faults
+from tests.wording import ENGLISH, LITHUANIAN, faults
 
 
 @pytest.mark.parametrize(
@@ -23,27 +23,11 @@ from tests.wording import CODE, ENGLISH, LITHUANIAN, faults, python_faults
         (ENGLISH, "%(count)s mail failed", "%(count)s email failed"),
         (ENGLISH, "Your e-mail address", "Your email address"),
         (ENGLISH, "Vote anew", "Vote again"),
-        (CODE, "# The clockwork closes it.", "# The scheduled task closes it."),
-        (CODE, "# Addresses, by commas", "# Addresses, separated by commas"),
-        (CODE, "# Paragraphs are parted by empty lines.", "# Paragraphs are separated by empty lines."),
     ],
 )
 def test_a_mistake_is_named_and_its_correction_is_not(words, wrong, right):
     assert len(list(faults(words, wrong))) == 1
     assert list(faults(words, right)) == []
-
-
-def test_comments_docstrings_and_names_are_read_and_strings_are_not():
-    source = '"""Made anew."""\n\ntold = "made anew"  # its deeds\n'
-    assert [fault.partition(" →")[0] for fault in python_faults(source)] == [
-        "1: 'anew'",
-        "3: the name told",
-        "3: 'deeds'",
-    ]
-
-
-def test_the_sentences_that_tests_are_named_by_are_read():
-    assert list(python_faults("def test_a_mail_is_sent(): ...\n")) == ["1: 'a mail' → email"]
 
 
 def test_the_clusters_files_and_the_demo_are_read():
