@@ -13,7 +13,6 @@ from tests.cluster_portal.local_services.supervisor import (
     TIMEOUT,
     environment,
     left_after,
-    limit,
     read_until_ready,
     supervisor,
 )
@@ -71,7 +70,7 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
     finally:
         portal.kill()
         portal.communicate()
-    assert left_after(data, limit()) == []
+    assert left_after(data) == []
 
     portal = supervisor("-m", "cluster_portal.local_services", "run", **environment(data, PORT=str(port)))
     try:

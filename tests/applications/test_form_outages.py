@@ -1,7 +1,6 @@
 """Tests that no input is lost to an expired session, a stale CSRF token, or a database or broker outage."""
 
 import re
-import time
 from datetime import timedelta
 
 import pytest
@@ -19,6 +18,7 @@ from cluster_portal.base.tasks import forget_expired
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area
 from tests import factories
+from tests.mail.broker import waits_for_broker
 from tests.markup import markup
 from tests.processes import broker_at, free_port
 
@@ -269,11 +269,10 @@ def test_with_the_broker_away_an_application_is_submitted_and_its_mail_waits(app
     draft = factories.application(applicant)
     browser = Client(raise_request_exception=False)
     browser.force_login(applicant)
-    with broker_at(f"redis://127.0.0.1:{free_port()}/0"):
-        begun = time.monotonic()
+    with broker_at(f"redis://127.0.0.1:{free_port()}/0"), waits_for_broker() as waits:
         response = browser.post(f"/prasymai/{draft.pk}/review/", {"consent": "on"})
     assert (response.status_code, response["Location"]) == (302, f"/prasymai/{draft.pk}/")
-    assert time.monotonic() - begun < 6
+    assert sum(waits) == 0
     draft.refresh_from_db()
     assert draft.status == "submitted"
     assert OutgoingMail.objects.get(to=applicant.email).status == "queued"

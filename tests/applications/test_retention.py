@@ -1,13 +1,10 @@
 """Tests of data retention: nightly erasure, the periods that the coordinator sets, and advance warnings."""
 
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from datetime import timedelta
-from time import sleep
 
 import pytest
 from django.core.files.base import ContentFile
-from django.db import connection
 from django.urls import reverse
 from django.utils import timezone
 
@@ -19,6 +16,7 @@ from cluster_portal.operations.checks.finding import State
 from cluster_portal.operations.checks.record import erasing
 from cluster_portal.operations.models import RetentionPeriod, RetentionRun
 from tests import factories
+from tests.processes import after
 
 pytestmark = pytest.mark.django_db
 
@@ -118,18 +116,7 @@ def test_a_rule_that_fails_holds_up_no_other_and_is_reported(night, clock, appli
 
 @pytest.mark.django_db(transaction=True)
 def test_of_two_workers_at_once_one_erases(monkeypatch):
-    def erase(kept: timedelta) -> int:
-        sleep(0.5)
-        return 1
-
-    def work(_number: int) -> None:
-        try:
-            retention.carry_out_when_due()
-        finally:
-            connection.close()
-
     monkeypatch.setattr(retention, "HOUR", 0)
-    monkeypatch.setattr(retention, "RULES", {"slow": replace(retention.RULES["drafts"], erase=erase)})
-    with ThreadPoolExecutor(2) as workers:
-        list(workers.map(work, range(2)))
+    monkeypatch.setattr(retention, "RULES", {"only": replace(retention.RULES["drafts"], erase=lambda period: 1)})
+    after(retention.carry_out_when_due, retention.carry_out_when_due)
     assert RetentionRun.objects.get().count == 1

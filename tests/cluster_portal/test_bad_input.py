@@ -1,6 +1,4 @@
-"""Tests that public pages answer arbitrary parameters quickly, readably and without a server error."""
-
-from time import monotonic
+"""Tests that public pages answer arbitrary parameters with few queries, readably and without a server error."""
 
 import pytest
 from hypothesis import example, given
@@ -32,22 +30,17 @@ def something(db):
 
 
 @pytest.mark.parametrize("path", PATHS)
-def test_any_parameters_are_answered(client, something, path):
+def test_any_parameters_are_answered(client, something, path, django_assert_max_num_queries):
     @given(pairs=st.lists(st.tuples(st.sampled_from(NAMES), ANYTHING), min_size=1, max_size=6))
     @example(pairs=[("area", b"%d" % number) for number in range(900)])
     @example(pairs=[("q", b"a")] * 1200)
     @tries(30)
     def is_answered(pairs):
-        seconds: list[float] = []
-        # Try a slow request up to three times, because a busy machine can delay any one of them.
-        while not seconds or (min(seconds) >= 5 and len(seconds) < 3):
-            began = monotonic()
+        with django_assert_max_num_queries(30):
             response = client.get(f"{path}?{encoded(pairs)}")
             content = b"".join(response) if response.streaming else response.content
-            seconds.append(monotonic() - began)
         assert response.status_code in ((200, 400, 422) if path.startswith("/api/") else (200, 400))
         assert (len(content) > 20, dict(response.cookies)) == (True, {})
-        assert min(seconds) < 5
 
     is_answered()
 

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
+import pytest
 import redis
 
 from cluster_portal.local_services.processes import server_program
@@ -77,3 +78,27 @@ class Broker:
     def stop(self) -> None:
         self.process.kill()
         self.process.wait()
+
+
+@contextmanager
+def waits_for_broker() -> Iterator[list[float]]:
+    """Collect the seconds of each time-out and each pause before a retry that this process spends on the broker.
+
+    These are the configured times and not measured ones, so they are the same on a busy machine.
+    """
+    waits: list[float] = []
+    read_response = redis.Connection.read_response
+
+    def read_or_record(connection, *args, **kwargs):
+        assert connection.socket_timeout, "A hung broker would be waited for without end."
+        try:
+            return read_response(connection, *args, **kwargs)
+        except redis.TimeoutError:
+            waits.append(connection.socket_timeout)
+            raise
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(redis.Connection, "read_response", read_or_record)
+        patch.setattr("redis.retry.sleep", waits.append)
+        patch.setattr("kombu.utils.functional.sleep", waits.append)
+        yield waits

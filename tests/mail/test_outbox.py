@@ -2,16 +2,17 @@
 
 import os
 import signal
-import time
 
 import pytest
 from django.db import transaction
 
+from cluster_portal.celery import app
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import AttachedPdf, Recipient, queue_mails
 from tests import factories
-from tests.processes import broker_at
+from tests.mail.broker import Broker, waits_for_broker
+from tests.processes import broker_at, eventually
 
 
 @pytest.fixture
@@ -89,34 +90,25 @@ def test_one_transaction_wakes_a_worker_once(application, django_capture_on_comm
     assert [callback for callback in callbacks if callback is outbox.wake_up] == [outbox.wake_up]
 
 
-def quickest_wake_up() -> float:
-    """Return the shortest of three wake-up times in seconds, because a busy machine may delay any one of them."""
-    seconds = []
-    for _time in range(3):
-        begun = time.monotonic()
+@pytest.mark.slow
+def test_a_broker_that_is_down_or_hangs_holds_nobody_up(tmp_path):
+    def is_reached():
         outbox.wake_up()
-        seconds.append(time.monotonic() - begun)
-    return min(seconds)
-
-
-def test_a_broker_that_is_down_or_hangs_holds_nobody_up(settings, tmp_path):
-    from cluster_portal.celery import app
-    from tests.mail.broker import Broker
+        return broker.waiting() > 0
 
     with Broker(tmp_path) as broker, broker_at(broker.url):
-        outbox.wake_up()
-        assert broker.waiting() == 1
+        eventually(is_reached)
         os.kill(broker.process.pid, signal.SIGSTOP)
-        hung = quickest_wake_up()
-        os.kill(broker.process.pid, signal.SIGCONT)
-        broker.stop()
-        dead = quickest_wake_up()
-        for _more_than_the_pool_holds in range(2 * app.conf.broker_pool_limit):
+        with waits_for_broker() as while_hung:
             outbox.wake_up()
+        broker.stop()
+        with waits_for_broker() as while_down:
+            for _more_than_the_pool_holds in range(2 * app.conf.broker_pool_limit):
+                outbox.wake_up()
         broker.start()
-        outbox.wake_up()
-        assert broker.waiting() == 1
-    assert (hung < 2.5, dead < 2.5) == (True, True), (hung, dead)
+        eventually(is_reached)
+    assert 1 <= sum(while_hung) <= 2
+    assert sum(while_down) == 0
 
 
 def test_a_forgotten_address_leaves_only_the_line(application, applicant):

@@ -57,15 +57,16 @@ def test_a_code_leaves_before_the_announcements_that_were_queued_before_it(sink)
 
 def test_a_code_does_not_wait_for_the_rate_but_the_others_wait_for_it(sink, settings):
     settings.MAIL_RATE = 1
-    Pace.objects.create(pk=1, next_at=timezone.now() + timedelta(seconds=50))
+    next_at = timezone.now() + timedelta(seconds=50)
+    Pace.objects.create(pk=1, next_at=next_at)
     announcement = queued()
     code = log_in_code()
     assert delivery.deliver_due() == 1
     assert (state(announcement)[0], state(code)[0]) == ("queued", "sent")
-    assert Pace.objects.get().next_at > timezone.now() + timedelta(seconds=100)  # The code used up a send slot.
+    assert Pace.objects.get().next_at == next_at + pace.interval()  # The code used up a send slot.
 
 
-@pytest.mark.parametrize("rate", [0, 6])
+@pytest.mark.parametrize("rate", [0, 1])
 def test_however_many_codes_strangers_ask_for_every_fifth_place_is_the_others_and_the_rate_is_kept(
     sink, settings, rate
 ):
@@ -90,8 +91,8 @@ def test_however_many_codes_strangers_ask_for_every_fifth_place_is_the_others_an
 def test_a_code_that_is_asked_for_while_a_worker_waits_for_its_moment_has_that_moment_at_once(
     sink, settings, monkeypatch
 ):
-    settings.MAIL_RATE = 60
-    Pace.objects.create(pk=1, next_at=timezone.now() + timedelta(seconds=3))
+    settings.MAIL_RATE = 1
+    Pace.objects.create(pk=1, next_at=timezone.now() + timedelta(seconds=60))
     pauses: list[Any] = []
     announcement = queued()
 
@@ -99,9 +100,10 @@ def test_a_code_that_is_asked_for_while_a_worker_waits_for_its_moment_has_that_m
         if not pauses:
             log_in_code()
         pauses.append(seconds)
+        delivery.time.seconds += seconds
 
     monkeypatch.setattr(delivery.time, "sleep", meanwhile)
-    monkeypatch.setattr(delivery, "RUN_SECONDS", 3.5)
+    monkeypatch.setattr(delivery, "RUN_SECONDS", 61)
     delivery.deliver_due()
     assert sink.recipients[0] == "laukia@example.org"
     assert max(pauses) <= delivery.POLL_SECONDS

@@ -4,9 +4,7 @@ import io
 import re
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, time, timedelta
-from itertools import pairwise
 from threading import Event
-from time import monotonic
 
 import psycopg2
 import pytest
@@ -196,22 +194,15 @@ def test_the_marks_do_not_pile_up(alfa):
         assert cursor.fetchone()[0] == 1
 
 
-def test_a_transaction_of_many_statements_leaves_one_mark_and_takes_no_longer_at_its_end(alfa):
-    def third() -> float:
-        """Return the fastest of 300 updates, because load on the machine slows some of them but not all."""
-        times = []
-        for number in range(300):
-            begun = monotonic()
+def test_only_the_first_statement_of_a_transaction_writes_a_mark(alfa):
+    """Otherwise a long import would leave a dead row for each statement, and get slower and slower."""
+    marks = set()
+    with transaction.atomic(), connection.cursor() as cursor:
+        for number in range(3):
             Member.objects.filter(pk=alfa.pk).update(employees=number)
-            times.append(monotonic() - begun)
-        return min(times)
-
-    with transaction.atomic():
-        times = [third() for _ in range(3)]
-        with connection.cursor() as cursor:
-            cursor.execute("SELECT count(*) FROM public_mark")
-            assert cursor.fetchone()[0] == 1
-    assert all(later < 3 * earlier for earlier, later in pairwise(times))
+            cursor.execute("SELECT mark FROM public_mark")
+            marks.update(cursor.fetchall())
+    assert len(marks) == 1
 
 
 def test_a_process_asks_at_most_twice_a_second(alfa, settings, monkeypatch):

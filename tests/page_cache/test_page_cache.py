@@ -1,7 +1,6 @@
 """Tests that a cached page is identical to a freshly rendered one and is served only to the right visitors."""
 
 import gzip
-import time
 from contextlib import suppress
 from datetime import timedelta
 from typing import Any
@@ -98,9 +97,9 @@ def is_kept(path: str, client: Client | None = None) -> bool:
     return all("public_mark" in query["sql"] for query in queries)
 
 
-def wait_for_it() -> None:
-    """Sleep until every process must have noticed a change."""
-    time.sleep(generation.REFRESH_SECONDS + 0.05)
+def let_a_second_pass() -> None:
+    """Make the generation that this process has read one second older."""
+    generation.latest.valid_until -= 1
 
 
 def kept() -> int:
@@ -187,7 +186,7 @@ def test_a_change_is_seen_within_a_second_wherever_it_shows(change, paths, words
     for _round in range(2):
         assert [path for path in paths if words in text(path)] == []
     change()
-    wait_for_it()
+    let_a_second_pass()
     for _round in range(2):
         assert [path for path in paths if words not in text(path)] == []
 
@@ -212,7 +211,7 @@ def test_an_admission_is_seen_in_both_languages_in_lists_feeds_api_and_counters(
         assert [path for path, words in counted.items() if words not in text(path)] == []
         assert "/nariai/naujoka/" not in text("/sitemap.xml")
     admission.admit(approved, coordinator)
-    wait_for_it()
+    let_a_second_pass()
     assert [path for path in listing if "Naujoka" not in text(path)] == []
     assert [path for path, words in counted.items() if words.replace("7", "8") not in text(path)] == []
     assert "/nariai/naujoka/" in text("/sitemap.xml")
@@ -221,7 +220,7 @@ def test_an_admission_is_seen_in_both_languages_in_lists_feeds_api_and_counters(
 def test_a_member_that_leaves_is_gone_from_its_page_and_from_the_list(alfa):
     assert "Alfa" in text("/nariai/alfa/") + text("/nariai/")
     Member.objects.filter(slug="alfa").update(status="suspended")
-    wait_for_it()
+    let_a_second_pass()
     assert [Client().get(path).status_code for path in ("/nariai/alfa/", "/api/v1/members/alfa")] == [410, 404]
     assert "Alfa" not in text("/nariai/")
 
@@ -231,12 +230,12 @@ def test_a_planned_post_appears_by_itself(alfa, monkeypatch):
     due = timezone.now() + timedelta(hours=1)
     Post.objects.create(slug="planas", title_lt="Planas", body_lt="Planas", status="published", published_at=due)
     monkeypatch.setattr("django.utils.timezone.now", lambda: due - timedelta(milliseconds=1))
-    wait_for_it()
+    let_a_second_pass()
     paths = ["/", "/naujienos/", "/en/news/", "/naujienos/atom.xml", "/api/v1/news", "/sitemap.xml"]
     for _round in range(2):
         assert [path for path in paths if "planas" in text(path)] == []
     monkeypatch.setattr("django.utils.timezone.now", lambda: due)
-    wait_for_it()
+    let_a_second_pass()
     assert [path for path in paths if "planas" not in text(path)] == []
 
 
@@ -260,7 +259,7 @@ def test_a_page_made_before_a_commit_is_not_given_after_it(when, alfa, rf):
 
     pages.PageCacheMiddleware(site)(rf.get("/nariai/alfa/"))
     other.close()
-    wait_for_it()
+    let_a_second_pass()
     given: Any = pages.PageCacheMiddleware(lambda request: HttpResponse("made again"))(rf.get("/nariai/alfa/"))
     assert given.content in (b"Kitaip", b"made again")
 
@@ -270,7 +269,7 @@ def test_without_redis_every_page_is_there_and_every_change_seen(alfa):
         assert "Pirma santrauka" in text("/nariai/alfa/")
         assert "Pirma santrauka" in text("/nariai/?kind=company")
         Member.objects.filter(slug="alfa").update(summary_lt="Antra santrauka")
-        wait_for_it()
+        let_a_second_pass()
         assert "Antra santrauka" in text("/nariai/alfa/")
         assert "Antra santrauka" in text("/nariai/?kind=company")
 
@@ -392,7 +391,7 @@ def test_the_public_pages_are_these_and_no_others():
 
 def test_the_languages_do_not_mix(alfa):
     Municipality.objects.filter(pk="LT-25").update(name_lt="Tenai", name_en="Here")
-    wait_for_it()
+    let_a_second_pass()
     for _round in range(2):
         assert '"municipality": "Tenai"' in text("/api/v1/members/alfa", accept_language="lt")
         assert '"municipality": "Here"' in text("/api/v1/members/alfa", accept_language="en-GB,en;q=0.8")
@@ -433,7 +432,7 @@ def test_a_browser_is_told_that_nothing_is_new_until_something_is(alfa):
         assert dict(again.items()) == {name: value for name, value in first.items() if name not in of_the_body}
         assert "default-src 'self'" in again["Content-Security-Policy"]
     Member.objects.filter(slug="alfa").update(summary_lt="Antra santrauka")
-    wait_for_it()
+    let_a_second_pass()
     assert Client(headers={"if-none-match": tag}).get("/nariai/alfa/").status_code == 200
 
 

@@ -41,20 +41,12 @@ def processes(data_dir: Path) -> list[str]:
     return [command for command in found if command]
 
 
-def left_after(data_dir: Path, seconds: float = 2) -> list[str]:
-    """Wait up to `seconds` for the processes of `data_dir` to end, and return those that remain.
-
-    After an orderly stop, the default is enough for killed processes to disappear.
-    """
-    deadline = time.monotonic() + seconds
+def left_after(data_dir: Path) -> list[str]:
+    """Wait for the processes of `data_dir` to end, and return those that remain."""
+    deadline = time.monotonic() + TIMEOUT
     while (left := processes(data_dir)) and time.monotonic() < deadline:
         time.sleep(0.1)
     return left
-
-
-def limit() -> float:
-    """Return the ten seconds that a stop may take, scaled by the machine's load."""
-    return 10 * max(1.0, os.getloadavg()[0] / (os.cpu_count() or 1))
 
 
 def supervisor(*arguments: str, **env: str) -> subprocess.Popen[str]:

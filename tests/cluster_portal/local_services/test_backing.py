@@ -21,7 +21,6 @@ from tests.cluster_portal.local_services.supervisor import (
     TIMEOUT,
     environment,
     left_after,
-    limit,
     processes,
     supervisor,
 )
@@ -31,7 +30,7 @@ HOLD = (
     "from cluster_portal.local_services.folder import default_data_dir\n"
     "with BackingServices(default_data_dir()): print('up', flush=True); signal.pause()"
 )
-as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can take this position")
+as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can act as another user")
 
 
 def one(url: str, query: str) -> object:
@@ -113,7 +112,7 @@ def test_given_services_are_not_started(data_dir: Path) -> None:
 def test_the_broker_asks_for_its_password(data_dir: Path) -> None:
     with BackingServices(data_dir, database_url="postgres://given") as services:
         port = int(services.redis_url.rpartition(":")[2].removesuffix("/0"))
-        with socket.create_connection(("127.0.0.1", port), timeout=5) as stranger:
+        with socket.create_connection(("127.0.0.1", port), timeout=TIMEOUT) as stranger:
             stranger.sendall(b"PING\r\n")
             assert stranger.recv(100).startswith(b"-NOAUTH")
         assert (data_dir / "state.json").stat().st_mode & 0o777 == 0o600
@@ -169,7 +168,7 @@ def test_a_killed_holder_leaves_no_process_and_the_next_start_works(data_dir: Pa
     # Start again immediately, while the orphaned processes may still be stopping.
     with BackingServices(data_dir) as services:
         assert one(services.database_url, "SELECT 1") == 1
-    assert left_after(data_dir, limit()) == []
+    assert left_after(data_dir) == []
 
 
 def test_a_server_that_does_not_end_is_named(data_dir: Path, monkeypatch: pytest.MonkeyPatch) -> None:

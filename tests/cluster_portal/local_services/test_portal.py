@@ -18,14 +18,13 @@ from tests.cluster_portal.local_services.supervisor import (
     TIMEOUT,
     environment,
     left_after,
-    limit,
     read_until_ready,
     refusal,
     supervisor,
 )
 from tests.processes import free_port
 
-as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can take this position")
+as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can act as another user")
 
 
 def test_a_second_run_on_the_same_data_is_refused(data_dir: Path) -> None:
@@ -70,7 +69,7 @@ def test_a_given_service_that_does_not_answer_is_named_in_one_sentence(
     output = refusal("run", **environment(data_dir, PORT=str(free_port()), **{**given, **addresses}))
     assert output.splitlines()[-1].startswith(sentence)
     assert "Traceback" not in output
-    assert left_after(data_dir, limit()) == []
+    assert left_after(data_dir) == []
 
 
 def test_a_port_that_only_root_may_use_is_named_as_such(data_dir: Path, monkeypatch: pytest.MonkeyPatch) -> None:
