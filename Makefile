@@ -9,8 +9,11 @@ BENCH_ARGS ?=
 export PORT CLUSTER
 # Packages are installed without bytecode. Python caches it on first use, whatever the caller has set.
 export PYTHONDONTWRITEBYTECODE =
+# The portal's files and messages are UTF-8, whatever the terminal's locale is.
+export PYTHONUTF8 = 1
+unexport PYTHONIOENCODING
 .DEFAULT_GOAL := help
-.PHONY: help run dev test drill lint types texts messages lock sbom audit bench soak screenshots install reset check python catalogue packages
+.PHONY: help run dev test test-slow snapshot drill lint types texts messages lock sbom audit bench soak screenshots install reset check python catalogue packages
 .DELETE_ON_ERROR:
 
 CATALOGUES := $(patsubst %.po,%.mo,$(wildcard cluster_portal/locale/*/LC_MESSAGES/*.po))
@@ -18,7 +21,7 @@ CATALOGUES := $(patsubst %.po,%.mo,$(wildcard cluster_portal/locale/*/LC_MESSAGE
 LINT_ENV := SECRET_KEY=lint DEBUG=1 DATABASE_URL=postgres://lint@127.0.0.1:1/lint REDIS_URL=redis://127.0.0.1:1/0
 
 help:  ## list the targets
-	@awk -F ':.*## +' '/^[a-z]+:.*## /{printf "make %-11s %s\n", $$1, $$2}' Makefile
+	@awk -F ':.*## +' '/^[a-z-]+:.*## /{printf "make %-11s %s\n", $$1, $$2}' Makefile
 
 run: python check  ## start the portal with its demo at http://127.0.0.1:8000/ (PORT=8001 changes the port, CLUSTER=FILE.toml the cluster)
 	@$(MAKE) --silent --jobs=2 $(VENV)/run.stamp $(VENV)/servers.stamp catalogue
@@ -27,8 +30,15 @@ run: python check  ## start the portal with its demo at http://127.0.0.1:8000/ (
 dev: export DEBUG = 1
 dev: run  ## the same with Django's debug pages; an edit of the code or a template shows at the next visit
 
-test: $(VENV)/dev.stamp catalogue packages  ## run the tests (PYTEST_ARGS="-k ballot" chooses some)
-	@exec $(BIN)/python -m pytest -n auto --maxprocesses 4 --dist worksteal $(PYTEST_ARGS)
+PYTEST = $(BIN)/python -m pytest -n auto --maxprocesses 4 --dist worksteal --durations 10
+test: $(VENV)/dev.stamp catalogue packages  ## run the quick tests (PYTEST_ARGS="-k ballot" or a path chooses among all tests)
+	@exec $(PYTEST) --tier quick $(PYTEST_ARGS)
+
+test-slow: $(VENV)/dev.stamp catalogue packages  ## run the slow tests: journeys, fuzzing, sweeps over all pages, outages, backups and the package
+	@exec $(PYTEST) --tier slow $(PYTEST_ARGS)
+
+snapshot: $(VENV)/dev.stamp catalogue  ## write the snapshot of the released migrations, from which demo and test databases start
+	@exec $(BIN)/python -m tests.released.snapshot
 
 # The drill's containers share this process's control group, so stopping one breaks the services of another. Its tests
 # therefore run one after the other.
@@ -47,7 +57,6 @@ types:
 texts:
 	@$(LINT_ENV) $(BIN)/python manage.py makemigrations --check --dry-run
 	@$(BIN)/python -m tests.catalogue
-	@$(BIN)/python -m tests.advisories
 
 messages: $(VENV)/dev.stamp packages  ## bring the Lithuanian catalogue up to date with the source
 	@$(BIN)/python -m tests.messages
@@ -65,9 +74,9 @@ sbom: $(UV)  ## write sbom.json: the packages of a server and their licences (Cy
 	@deploy/environment $(VENV)/server
 	@$(UV) tool run --quiet --from cyclonedx-bom==9.0.0 cyclonedx-py environment $(VENV)/server --output-file sbom.json
 
-audit: $(VENV)/dev.stamp $(UV)  ## ask PyPI for known weaknesses of all that is installed; writes tests/advisories.json
-	@-$(UV) tool run --quiet pip-audit==2.10.1 --path $(VENV)/lib/python3*/site-packages --format json --output $(VENV)/audit.json
-	@$(BIN)/python -m tests.advisories $(VENV)/audit.json
+# With --strict, a package that PyPI gives no answer for is a failure too.
+audit: $(VENV)/dev.stamp $(UV)  ## ask PyPI for known vulnerabilities of the installed packages; fails if it finds one or gets no answer
+	@$(UV) tool run --quiet pip-audit==2.10.1 --strict --path $(VENV)/lib/python3*/site-packages
 
 bench: $(VENV)/dev.stamp catalogue packages  ## measure against the goals; writes bench.json (BENCH_ARGS=directory chooses a suite)
 	@exec $(BIN)/python -m tests.benchmarks $(BENCH_ARGS)
@@ -148,5 +157,4 @@ packages:
 		export DEBIAN_FRONTEND=noninteractive; \
 		{ apt-get update -q && apt-get install -qy --no-install-recommends $(DEBIAN); } </dev/null >/dev/null && exit 0; \
 	fi; \
-	echo "Tests are skipped for want of a browser, a dictionary or a server's programs. To have all:"; \
-	echo "  sudo apt-get install $(DEBIAN)"
+	echo "Some checks need programs that are not installed. To get them: sudo apt-get install $(DEBIAN)"

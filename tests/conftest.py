@@ -10,7 +10,7 @@ import os
 import shutil
 import tempfile
 import time
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
@@ -30,7 +30,7 @@ hypothesis.settings.register_profile(
 hypothesis.settings.load_profile("portal")
 # Python looks for garbage after every 700 new objects, and one request makes thousands that are freed without it.
 gc.set_threshold(50_000)
-# These files have very long tests. The first needs no test database, so it runs while another worker migrates.
+# These files have very long tests.
 SLOWEST = ["test_package.py", "test_bench.py", "test_data.py"]
 
 
@@ -72,7 +72,6 @@ def pytest_configure(config: pytest.Config) -> None:
     if config.getoption("numprocesses", None):
         # Otherwise pytest-django would load the settings in each worker before `take_a_share` has run there.
         del os.environ["DJANGO_SETTINGS_MODULE"]
-        database.share_a_template(config)
 
 
 def settle_for_tests() -> None:
@@ -85,7 +84,10 @@ def settle_for_tests() -> None:
 
     # Tests log in before the first request has loaded the middleware, so this module is imported early.
     from cluster_portal.base.requests import sessions  # noqa: F401
+    from cluster_portal.mail import delivery
+    from tests.mail.run_clock import RunClock
 
+    delivery.time = RunClock()
     settings.STORAGES["staticfiles"] = {"BACKEND": "django.contrib.staticfiles.storage.StaticFilesStorage"}
     settings.PASSWORD_HASHERS = ["django.contrib.auth.hashers.MD5PasswordHasher"]
     settings.PAGE_CACHE = False
@@ -184,10 +186,8 @@ def django_db_setup(request, django_db_blocker):
     from cluster_portal.operations.management.commands.migrate import create_guards
     from tests import database
 
-    is_worker = hasattr(request.config, "workerinput")
     with django_db_blocker.unblock():
-        with database.migrated_once() if is_worker else nullcontext():
-            request.getfixturevalue("django_db_setup")
+        request.getfixturevalue("django_db_setup")
         create_guards(RUNTIME_ROLE)
         database.put_back_quickly()
     yield

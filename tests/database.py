@@ -1,14 +1,7 @@
-"""Creating the test databases, and restoring their rows after a test that commits."""
+"""Filling the test databases, and restoring their rows after a test that commits."""
 
-import fcntl
-import os
-from collections.abc import Iterator
-from contextlib import closing, contextmanager
 from importlib import import_module
-from pathlib import Path
-from uuid import uuid4
 
-import psycopg2
 import pytest
 from django.apps import apps
 from django.db import OperationalError, connection, transaction
@@ -16,41 +9,6 @@ from django.test import TransactionTestCase
 
 from cluster_portal.identity import cluster_file
 from cluster_portal.identity.models import Identity
-
-
-def share_a_template(config: pytest.Config) -> None:
-    """Name the template database for the xdist workers of this run, and drop it when the tests end."""
-    template = os.environ["TEST_TEMPLATE"] = f"test_template_{uuid4().hex}"
-    server = {**connection.get_connection_params(), "dbname": "postgres"}
-
-    def drop() -> None:
-        # pytest-django blocks Django's own connections outside tests.
-        with closing(psycopg2.connect(**server)) as direct, direct.cursor() as cursor:
-            direct.autocommit = True
-            cursor.execute(f"DROP DATABASE IF EXISTS {template}")
-
-    config.add_cleanup(drop)
-
-
-@contextmanager
-def migrated_once() -> Iterator[None]:
-    """Wrap the creation of an xdist worker's database, so that only the first worker has to run the migrations.
-
-    That worker leaves a template behind. The others wait for it and copy it.
-    """
-    template = os.environ["TEST_TEMPLATE"]
-    with Path(os.environ["DATA_DIR"]).with_name("template.lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        with connection._nodb_cursor() as cursor:
-            cursor.execute("SELECT FROM pg_database WHERE datname = %s", [template])
-            is_first = cursor.rowcount == 0
-        if not is_first:
-            connection.settings_dict["TEST"]["TEMPLATE"] = template
-        yield
-        if is_first:
-            connection.close()
-            with connection._nodb_cursor() as cursor:
-                cursor.execute(f'CREATE DATABASE {template} TEMPLATE "{connection.settings_dict["NAME"]}"')
 
 
 def load_the_cluster(sender, **details):

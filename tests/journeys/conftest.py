@@ -19,7 +19,7 @@ def pytest_collection_modifyitems(items):
         return
     for item in items:
         if "/journeys/" in str(item.path):
-            item.add_marker(pytest.mark.skip(reason="no Chromium on this machine: apt-get install chromium"))
+            item.add_marker(pytest.mark.skip(reason="Chromium is not installed"))
 
 
 @pytest.fixture(scope="session")

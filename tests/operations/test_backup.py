@@ -126,7 +126,7 @@ def test_who_lacks_a_right_to_restore_is_told_the_statement_that_gives_it(portal
         on_server(granting.format(owner))
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="only root can be somebody else for a moment")
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can act as another user")
 def test_a_backup_that_root_has_fetched_says_how_its_owner_gets_it(tmp_path, monkeypatch):
     """On a new machine the backup is in root's home directory, which the database owner cannot read."""
     (tmp_path / "a.tar").touch(0o600)

@@ -1,8 +1,13 @@
-"""Tests of the database roles in docs/operations.md: a non-superuser owner, and a runtime role that owns nothing."""
+"""Tests of setting up a new database: by the real migrations as on a server, and from the snapshot as in a demo.
 
+Both use the roles of docs/operations.md: an owner that is no superuser, and a runtime role that owns nothing.
+"""
+
+import io
 import os
 import subprocess
 import sys
+from contextlib import contextmanager
 from urllib.parse import urlsplit, urlunsplit
 
 import pytest
@@ -14,57 +19,117 @@ from cluster_portal.base.database import connected_with
 from cluster_portal.local_services.postgres import RUNTIME_ROLE
 from cluster_portal.operations.checks import database, record
 from cluster_portal.operations.checks.finding import State
+from cluster_portal.operations.snapshot import load_snapshot_if_empty
+from tests.released.snapshot import dump
+
+pytestmark = pytest.mark.slow
+OWNER = f"owner-{os.getpid()}"
+# The order of these rows, and so their primary keys, differ from one database to the next.
+ROWS_WITHOUT_KEYS = {
+    "django_migrations": "SELECT app, name FROM django_migrations",
+    "django_content_type": "SELECT app_label, model FROM django_content_type",
+    "auth_permission": "SELECT codename, name FROM auth_permission",
+    "public_mark": "SELECT count(*) FROM public_mark",
+}
 
 
-@pytest.fixture
-def two_roles(django_db_setup, django_db_blocker):
-    """Create a new database with both roles, and provide the environment variables for it."""
+def url(name, role=OWNER):
+    parts = urlsplit(os.environ["DATABASE_URL"])
+    return urlunsplit(parts._replace(netloc=f"{role}@{parts.netloc.rpartition('@')[2]}", path=f"/{name}"))
+
+
+def execute(name, sql):
+    with connected_with(NAME=name, USER=OWNER), connection.cursor() as cursor:
+        cursor.execute(sql)
+        return cursor.fetchall() if cursor.description else []
+
+
+@contextmanager
+def new_database(purpose, template="template0"):
+    name = f"{connection.settings_dict['NAME']}_{purpose}"
+    with connection._nodb_cursor() as cursor:
+        cursor.execute(f'CREATE DATABASE {name} OWNER "{OWNER}" TEMPLATE {template}')
+        try:
+            yield name
+        finally:
+            cursor.execute(f"DROP DATABASE {name} WITH (FORCE)")
+
+
+def migrate(name, demo):
+    """Return the output of `migrate`. It runs in a subprocess, because this one would add a cluster afterwards."""
+    variables = {**os.environ, "DEMO": demo, "DATABASE_URL": url(name, RUNTIME_ROLE), "DATABASE_OWNER_URL": url(name)}
+    command = [sys.executable, "manage.py", "migrate", "--skip-checks"]
+    result = subprocess.run(command, env=variables, cwd=settings.BASE_DIR, capture_output=True, text=True)
+    assert (result.returncode, result.stderr) == (0, "")
+    return result.stdout
+
+
+def contents(name):
+    """Return the database's schema and rows as lines.
+
+    PostgreSQL rewrites some casts and parentheses when it reads its own dump, so the dump is loaded and dumped again.
+    """
+    with new_database("reloaded") as reloaded:
+        execute(reloaded, dump(url(name)))
+        script = dump(url(reloaded), *(f"--exclude-table-data={table}" for table in ROWS_WITHOUT_KEYS))
+    rows = [str(row) for query in ROWS_WITHOUT_KEYS.values() for row in execute(name, query)]
+    return script.splitlines() + sorted(rows)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def owner(django_db_setup, django_db_blocker):
     if connection.settings_dict["PASSWORD"]:
         pytest.skip("this server asks for passwords")
-    name = f"{connection.settings_dict['NAME']}_roles"
-    parts = urlsplit(os.environ["DATABASE_URL"])
-
-    def url(role: str) -> str:
-        return urlunsplit(parts._replace(netloc=f"{role}@{parts.netloc.rpartition('@')[2]}", path=f"/{name}"))
-
     with django_db_blocker.unblock(), connection._nodb_cursor() as cursor:
-        cursor.execute(f'CREATE ROLE "{name}-owner" LOGIN')
-        cursor.execute(f'CREATE DATABASE {name} OWNER "{name}-owner"')
-        yield {"DATABASE_URL": url(RUNTIME_ROLE), "DATABASE_OWNER_URL": url(f"{name}-owner")}
-        cursor.execute(f"DROP DATABASE {name} WITH (FORCE)")
-        cursor.execute(f'DROP ROLE "{name}-owner"')
+        cursor.execute(f'CREATE ROLE "{OWNER}" LOGIN')
+        yield
+        cursor.execute(f'DROP ROLE "{OWNER}"')
 
 
-# This migrates twice, as an upgrade would. The runtime role must be able to use later tables too.
-MIGRATE = """
-import django
-django.setup()
-from django.core.management import call_command
-from django.db import connection
-from cluster_portal.base.database import as_owner
-call_command("migrate", verbosity=0)
-with as_owner(), connection.cursor() as cursor:
-    cursor.execute("CREATE TABLE of_a_later_version (id int)")
-call_command("migrate", verbosity=0)
-"""
+@pytest.fixture(scope="module")
+def really_migrated():
+    with new_database("server") as name:
+        assert "members.0001_initial" in migrate(name, demo="0")
+        yield name
 
 
-def test_migrate_is_the_owner_and_all_else_is_not(two_roles):
-    """Migrations run in a subprocess, as on a server, because the test process would add a cluster after them."""
-    environment = {**os.environ, "DEMO": "0", "DJANGO_SETTINGS_MODULE": "cluster_portal.settings", **two_roles}
-    migrated = subprocess.run(
-        [sys.executable, "-c", MIGRATE], env=environment, cwd=settings.BASE_DIR, capture_output=True, text=True
-    )
-    assert (migrated.returncode, migrated.stdout, migrated.stderr) == (0, "", "")
+def test_a_demo_gets_from_the_snapshot_what_a_server_gets_from_the_migrations(really_migrated):
+    with new_database("demo") as demo:
+        assert "members.0001_initial" not in migrate(demo, demo="1")
+        assert contents(demo) == contents(really_migrated), "Run `make snapshot`."
 
-    name = urlsplit(two_roles["DATABASE_URL"]).path.removeprefix("/")
-    with connected_with(NAME=name, USER=RUNTIME_ROLE):
-        call_command("seed_cluster")
-        with connection.cursor() as cursor:
-            cursor.execute("INSERT INTO of_a_later_version VALUES (1)")
-            cursor.execute("SELECT make_seal()")
-        # The runtime role can run all checks of the history without the owner's credentials.
-        checks = record.roles, record.guards, record.record, record.erasing, database.migrations
-        assert {check().state for check in checks} == {State.OK}
-        with pytest.raises(CommandError, match="set DATABASE_OWNER_URL to their owner"):
-            call_command("migrate", verbosity=0)
+
+def test_migrate_is_the_owner_and_all_else_is_not(really_migrated):
+    with new_database("upgraded", template=really_migrated) as name:
+        # After an upgrade, the runtime role must be able to use the new tables too.
+        execute(name, "CREATE TABLE of_a_later_version (id int)")
+        migrate(name, demo="0")
+        with connected_with(NAME=name, USER=RUNTIME_ROLE):
+            call_command("seed_cluster")
+            with connection.cursor() as cursor:
+                cursor.execute("INSERT INTO of_a_later_version VALUES (1)")
+                cursor.execute("SELECT make_seal()")
+            # The runtime role can run all checks of the history without the owner's credentials.
+            checks = record.roles, record.guards, record.record, record.erasing, database.migrations
+            assert {check().state for check in checks} == {State.OK}
+            with pytest.raises(CommandError, match="set DATABASE_OWNER_URL to their owner"):
+                call_command("migrate", verbosity=0)
+
+
+def test_two_databases_from_the_snapshot_share_no_identifier_and_no_time():
+    values = set()
+    for purpose in ("first", "second"):
+        with new_database(purpose) as name:
+            with connected_with(NAME=name, USER=OWNER):
+                load_snapshot_if_empty()
+            [mark_and_time] = execute(name, "SELECT DISTINCT mark, applied FROM public_mark, django_migrations")
+            values.update(mark_and_time)
+    assert len(values) == 4
+
+
+def test_asking_about_the_migrations_leaves_an_empty_database_without_tables():
+    with new_database("empty") as name, connected_with(NAME=name, USER=OWNER):
+        call_command("migrate", "--plan", stdout=io.StringIO())
+        with pytest.raises(SystemExit):
+            call_command("migrate", "--check")
+        assert connection.introspection.table_names() == []

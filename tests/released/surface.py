@@ -159,7 +159,7 @@ KINDS = {
     "environment": lambda: WANTED,
     "field": form_fields,
     "function": python_interface.functions,
-    "make": lambda: re.findall(r"^([a-z]+):.*## ", (ROOT / "Makefile").read_text(), re.M),
+    "make": lambda: re.findall(r"^([a-z-]+):.*## ", (ROOT / "Makefile").read_text(), re.M),
     "migration": migrations,
     "model": python_interface.models,
     "refusal": python_interface.refusals,

@@ -14,10 +14,13 @@ from django.db.migrations.executor import MigrationExecutor
 
 from cluster_portal import operations
 from cluster_portal.base.database import as_owner
+from cluster_portal.operations.snapshot import load_snapshot_if_empty
 
 SQL = Path(operations.__file__).parent / "sql"
 # This exit status makes `portal upgrade` pause the portal while it migrates.
 MUST_PAUSE = 3
+# With any of these options, the caller does not want all migrations applied.
+PARTIAL_OPTIONS = ("app_label", "plan", "check_unapplied", "fake", "prune")
 
 
 class Command(migrate.Command):
@@ -57,6 +60,8 @@ class Command(migrate.Command):
                 breaking = ", ".join(breaking_migrations())
                 if breaking:
                     raise CommandError(f"The old code cannot serve beside {breaking}.", returncode=MUST_PAUSE)
+            if settings.DEMO and not any(options[name] for name in PARTIAL_OPTIONS):
+                load_snapshot_if_empty()
             with _rare_garbage_collection():
                 super().handle(*args, **options)
             if not options["plan"]:
