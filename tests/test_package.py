@@ -7,6 +7,7 @@ import sys
 import sysconfig
 from pathlib import Path
 
+import pytest
 import requests
 
 from tests.cluster_portal.local_services.supervisor import (
@@ -18,6 +19,7 @@ from tests.cluster_portal.local_services.supervisor import (
 )
 from tests.processes import free_port
 
+pytestmark = pytest.mark.slow
 ROOT = Path(__file__).resolve().parent.parent
 CLUSTER = ROOT / "tests" / "identity" / "baltijos-mediena.toml"
 

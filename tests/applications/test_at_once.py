@@ -131,6 +131,7 @@ class ChangedTheirMind(Exception):
     """Raised by the test after the minutes are written."""
 
 
+@pytest.mark.slow
 def test_numbers_have_no_gaps_and_no_doubles_however_many_ballots_close_at_once(applicant, coordinator, founders):
     ballots = [factories.voting(factories.person(), coordinator) for _ in range(8)]
     for application in ballots:

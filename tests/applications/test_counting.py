@@ -141,6 +141,7 @@ def test_nobody_entitled_decides_nothing():
 # Comparison with the brute-force count
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("founders", range(6))
 def test_every_ballot_of_up_to_five_founders(founders):
     for positions in combinations_with_replacement(by_hand.POSITIONS, founders):
@@ -172,6 +173,7 @@ quorums = st.fractions(0, 1, max_denominator=8)
 thresholds = st.one_of(st.sampled_from([MAJORITY, TWO_THIRDS, UNANIMITY]), st.fractions("1/8", 1, max_denominator=8))
 
 
+@pytest.mark.slow
 @settings(max_examples=400, deadline=None, derandomize=True, suppress_health_check=list(HealthCheck))
 @given(positions=ballots, quorum=quorums, threshold=thresholds)
 @example(positions=["for"] * 3 + ["against"] * 3 + ["missing"], quorum=HALF, threshold=MAJORITY)

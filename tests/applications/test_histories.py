@@ -28,6 +28,7 @@ from members.people.voters import create_voter
 from tests import factories
 from tests.applications import by_hand
 
+pytestmark = pytest.mark.slow
 HISTORIES = 20
 LANES = 3  # This many histories run at the same time.
 ACTORS = 5  # Each history has a thread for two groups of voters, the coordinator, the applicant and the clock.

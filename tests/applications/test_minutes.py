@@ -399,6 +399,7 @@ def test_the_fonts_have_every_character_that_is_taken_for_covered():
     assert compiled.startswith(b"%PDF")
 
 
+@pytest.mark.slow
 @given(strategies.text(max_size=300))
 @settings(max_examples=300, deadline=None, derandomize=True, suppress_health_check=list(HealthCheck))
 def test_what_is_set_consists_of_characters_that_the_font_has(text):

@@ -40,6 +40,7 @@ from tests.benchmarks.visit import Browser
 from tests.processes import Inbox, database_url, smtp_server
 from tests.statements import writing
 
+pytestmark = pytest.mark.slow
 KEYS = ["name", "value", "unit", "reference", "reference_value", "ratio", "goal", "ok"]
 
 

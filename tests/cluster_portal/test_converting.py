@@ -109,6 +109,7 @@ def reading(html):
     return read(BeautifulSoup(html, "html.parser"), frozenset())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("profile", [FULL, SIMPLE], ids=["full", "simple"])
 def test_random_texts_keep_their_words_and_structure(profile):
     for seed in range(200):

@@ -81,6 +81,7 @@ def test_templates_use_the_iso_format_only_in_attributes():
     assert [path for path in templates if "Y-m-d" in ATTRIBUTE.sub("", path.read_text("utf-8"))] == []
 
 
+@pytest.mark.slow
 @pytest.mark.django_db
 def test_the_english_portal_has_one_style(client, demo):
     _log_in(client, "aedilis@example.org")
@@ -92,6 +93,7 @@ def test_the_english_portal_has_one_style(client, demo):
         assert _dates_in_other_styles(client, urls) == {}
 
 
+@pytest.mark.slow
 @pytest.mark.django_db
 def test_the_english_desk_has_one_style(client, demo):
     coordinator = _log_in(client, "coordinator@example.org")

@@ -21,6 +21,7 @@ from tests.fuzzing.robot import Page
 from tests.fuzzing.test_pages import name_of
 from tests.savepoints import taken_back
 
+pytestmark = pytest.mark.slow
 # Visit an application in each stage, as the stages offer different steps. One record is enough for other pages.
 STAGES = {"admin:applications_application_overview": 8}
 

@@ -16,6 +16,7 @@ from tests.mail.broker import REFUSALS, Broker
 from tests.processes import as_the_portal, broker_at, database_url, eventually, web_server
 from tests.relay import SOCKET, Relay
 
+pytestmark = pytest.mark.slow
 KEPT, MADE = "/", "/nariai/?q=metalas"  # KEPT is served from the page cache. MADE always needs the database.
 
 

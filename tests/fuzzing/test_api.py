@@ -1,5 +1,6 @@
 """Fuzz each API operation with schemathesis, and check the responses against the OpenAPI schema."""
 
+import pytest
 import schemathesis
 from hypothesis import given
 from hypothesis import strategies as st
@@ -13,6 +14,7 @@ from news.models import Post
 from tests import factories
 from tests.fuzzing.values import tries
 
+pytestmark = pytest.mark.slow
 HEADERS = [
     "Accept",
     "Accept-Language",

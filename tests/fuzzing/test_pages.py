@@ -42,6 +42,7 @@ from tests.fuzzing.values import ANYTHING, MARK, encoded, tries
 from tests.savepoints import taken_back
 from tests.test_permissions import addresses
 
+pytestmark = pytest.mark.slow
 # These are the crawling users and their start pages. "" is an anonymous visitor.
 VISITORS = {
     "": "/",

@@ -25,7 +25,7 @@ from members.directory import picture
 from members.models import Member, User
 from tests import factories
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 ROOT = Path(__file__).resolve().parents[2]
 FILE = Path(__file__).with_name("baltijos-mediena.toml")
 FORBIDDEN = re.compile(

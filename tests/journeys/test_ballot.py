@@ -12,7 +12,7 @@ from cluster_portal.mail.models import OutgoingMail
 from tests import factories
 from tests.journeys.audit import faults
 
-pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 PHONE = (360, 740)
 
 

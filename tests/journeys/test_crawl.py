@@ -26,7 +26,7 @@ from news.respondents import Respondent
 from tests import factories
 from tests.journeys.audit import AXE, Fault, faults, note_complaints, wide
 
-pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 WORD = "Nebeprisikiškiakopūsteliaujantiesiems"
 ADDRESS = "labai-ilgas-imones-pavadinimas-kuris-netelpa-i-ekrana.lt"
 # Applications in these statuses link to every action of the applicant and of the coordinator.

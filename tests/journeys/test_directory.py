@@ -9,7 +9,7 @@ from cluster_portal.base.required import required
 from members.models import Area
 from tests import factories
 
-pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture

@@ -13,7 +13,7 @@ from news.text import FULL
 from tests.cluster_portal.test_pictures import encoded
 from tests.journeys.audit import faults, note_complaints
 
-pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 PHOTOGRAPH = {
     "name": "a.jpg",
     "mimeType": "image/jpeg",

@@ -10,7 +10,7 @@ import pytest
 from cluster_portal.base.required import required
 from tests import factories
 
-pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 class Host(BaseHTTPRequestHandler):

@@ -15,7 +15,7 @@ from tests.members.fees.factories import IBAN
 from tests.processes import eventually
 from tests.reports import reading
 
-pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_twenty_members_get_notices_in_eight_presses_then_pay_or_are_reminded(person, coordinator, inbox):

@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 from tests import factories
 from tests.members.test_photo_editing import jpeg
 
-pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 SVG = b"""<?xml version="1.0" encoding="UTF-8"?><!-- Drawn by hand -->
 <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 300 100"><defs><linearGradient id="a"><stop stop-color="#14532d"/>
 <stop offset="1" stop-color="#e6a117"/></linearGradient></defs><script>document.title = "x"</script>

@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 from tests import factories
 from tests.journeys.audit import faults
 
-pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def plug_in_a_device(page) -> None:

@@ -12,7 +12,7 @@ from tests import factories
 from tests.journeys.audit import faults
 from tests.journeys.test_passkey import plug_in_a_device
 
-pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def link_to(email: str) -> str:

@@ -18,7 +18,7 @@ from tests.journeys.test_organisation import SVG
 from tests.journeys.test_people import link_to
 from tests.members.test_entrance import NEW, code_for
 
-pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 CODE = "301844044"
 
 # This script finds faults that matter with any input method. Enter in a field presses the form's first button.

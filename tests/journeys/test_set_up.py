@@ -7,7 +7,7 @@ from cluster_portal.identity.models import Identity
 from tests.identity.test_set_up import TYPED
 from tests.journeys.audit import faults
 
-pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_the_superuser_opens_the_portal_after_a_mistake(bare, superuser, person):

@@ -13,7 +13,7 @@ from tests.journeys.hand import Hand
 from tests.news.test_documents import open_xml
 from tests.processes import eventually
 
-pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 NAME = "Skaidrės „Žalioji gamyba“.pptx"
 SLIDES = open_xml(OFFICE_KINDS["pptx"])
 

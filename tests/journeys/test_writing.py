@@ -9,7 +9,7 @@ from tests import factories
 from tests.journeys.audit import faults
 from tests.members.test_entrance import code_for
 
-pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]
+pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
 def test_a_stranger_writes_to_a_member_that_offers_what_another_looks_for(person):

@@ -40,6 +40,7 @@ from tests import factories
 from tests.mail.broker import REFUSALS, Broker, waits_for_broker
 from tests.processes import MailServer, broker_at, database_url, eventually, free_port
 
+pytestmark = pytest.mark.slow
 MAILS = 300
 SCHEDULES = 4  # Each schedule has three faults, so that together they cover every fault.
 EMAIL_TIMEOUT = 1

@@ -333,6 +333,7 @@ def test_namesakes_with_codes_of_their_own_are_two_organisations(tmp_path):
     assert load(tmp_path, csv)[0] == "0 added, 0 updated, 2 unchanged.\n"
 
 
+@pytest.mark.slow
 def test_the_command_ends_with_status_1_and_every_fault_named(tmp_path):
     file = tmp_path / "members.csv"
     file.write_text("name,kind,founded\nA,firma,x\nB,,\n,,\n", encoding="utf-8")

@@ -90,6 +90,7 @@ def traces(post: Post, client: Client | None = None) -> set[str]:
     return found
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("keeping")
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("make", [factories.event, factories.call])

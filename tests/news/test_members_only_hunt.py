@@ -28,7 +28,7 @@ from tests.news.hunting import KEYS, crawl, read
 from tests.news.proposals.factories import picture, proposal
 from tests.news.test_access import represent
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 # All secret words begin alike. The first query finds them by their beginning, and the second invites a spelling
 # correction. A page that only repeats a query therefore shows no secret.

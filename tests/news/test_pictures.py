@@ -136,6 +136,7 @@ def test_a_picture_without_words_or_from_elsewhere_is_refused(desk, text, words)
     assert words in errors["body_lt"][0]
 
 
+@pytest.mark.slow
 def test_a_picture_in_a_bucket_is_shown_by_the_portal_and_its_post_can_be_saved_again(desk, settings, tmp_path):
     with s3_bucket() as bucket:
         settings.STORAGES = {**settings.STORAGES, "default": file_storage(bucket, tmp_path / "media")}

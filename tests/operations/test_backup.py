@@ -31,6 +31,8 @@ from tests import factories
 from tests.operations.restorable import Portal, on_server, state
 from tests.processes import database_url
 
+pytestmark = pytest.mark.slow
+
 
 def test_a_restored_portal_has_all_that_was_backed_up(portal):
     """An owner who is not a superuser restores the rows, files, history guards and the runtime role's privileges."""

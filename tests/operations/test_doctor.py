@@ -43,6 +43,7 @@ def is_named(finding: Finding, state: State, words: str) -> bool:
     return True
 
 
+@pytest.mark.slow
 def test_the_doctor_names_wrong_variables_and_goes_on_without_database_and_redis():
     environment = {
         **os.environ,

@@ -33,6 +33,8 @@ from tests.markup import markup
 from tests.operations.restorable import on_server, state
 from tests.processes import Inbox, Worker, eventually, smtp_server
 
+pytestmark = pytest.mark.slow
+
 
 @contextmanager
 def restoring(portal) -> Iterator[tuple[Any, Iterator[str]]]:

@@ -13,6 +13,7 @@ from django.db import connection, transaction
 from cluster_portal.local_services.folder import ROOT
 from tests.processes import eventually, web_server
 
+pytestmark = pytest.mark.slow
 THREADS = 2 * 4
 
 

@@ -38,6 +38,7 @@ from tests.members.fees import factories as fees
 from tests.members.fees.statements.by_hand import read
 from tests.operations.restorable import restorable
 
+pytestmark = pytest.mark.slow
 ARCHIVES = sorted(Path(__file__).parent.glob("*.tar.xz"))
 # These tables may be empty in the archives, for the given reasons.
 EMPTY = {

@@ -25,6 +25,7 @@ from tests.cluster_portal.local_services.supervisor import (
     supervisor,
 )
 
+pytestmark = pytest.mark.slow
 HOLD = (
     "import signal; from cluster_portal.local_services.backing import BackingServices\n"
     "from cluster_portal.local_services.folder import default_data_dir\n"

@@ -82,6 +82,7 @@ def walk(client, *paths: str) -> dict[str, str]:
     return pages
 
 
+@pytest.mark.slow
 def test_staff_who_work_on_everything_else_find_no_fee_anywhere(client, fee, coordinator):
     member = fee.member
     duplicate = factories.member("Alfa kita")

@@ -21,7 +21,7 @@ from tests.members.fees import factories as fees
 from tests.members.fees.statements.by_hand import read
 from tests.members.fees.statements.history import FIRST_DAY, History
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 STEPS_A_YEAR = 25
 
 

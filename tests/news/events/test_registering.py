@@ -263,6 +263,7 @@ def test_of_two_who_take_the_last_place_at_once_one_gets_it():
     assert statuses(event) == {"Ona": "coming", "Jonas": "waiting"}
 
 
+@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("seed", range(3))
 def test_however_many_act_at_once_no_place_is_given_twice_and_nobody_waits_while_one_is_free(seed):
