@@ -14,12 +14,14 @@ from contextlib import contextmanager
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
+from uuid import uuid4
 from zoneinfo import ZoneInfo
 
 import django
 import hypothesis
 import pytest
 import pytest_django.fixtures
+from redis import Redis
 
 # Playwright runs an event loop in the thread that uses Django's ORM.
 os.environ.setdefault("DJANGO_ALLOW_ASYNC_UNSAFE", "1")
@@ -223,8 +225,19 @@ def module_rows(django_db_setup, django_db_blocker, module_folder):
         transaction.set_rollback(True)
 
 
+@pytest.fixture(scope="session")
+def broker_client():
+    with Redis.from_url(os.environ["REDIS_URL"]) as client:
+        yield client
+
+
+@pytest.fixture(scope="session")
+def uploads_root(tmp_path_factory):
+    return tmp_path_factory.mktemp("uploads")
+
+
 @pytest.fixture(autouse=True)
-def clean_slate(request, settings, tmp_path):
+def clean_slate(request, settings, broker_client, uploads_root):
     """Reset the broker, the active language and the cached identity, and store files in a temporary folder.
 
     The folder is the test's, or the module's if it uses `module_rows`. The URLconf is loaded only once per process. It
@@ -233,17 +246,21 @@ def clean_slate(request, settings, tmp_path):
     from importlib import import_module
 
     from django.utils import translation
-    from redis import Redis
 
     from cluster_portal.identity import current
 
     import_module("cluster_portal.urls")
     translation.deactivate()  # A request in the previous test may have left a language active.
     current._last.clear()  # A test that commits may have left its cluster's identity cached.
-    shared = "module_rows" in request.fixturenames
-    settings.STORAGES = storages_in(request.getfixturevalue("module_folder") if shared else tmp_path)
-    with Redis.from_url(os.environ["REDIS_URL"]) as broker:
-        broker.flushdb()
+    if "module_rows" in request.fixturenames:
+        folder = request.getfixturevalue("module_folder")
+    elif "tmp_path" in request.fixturenames:
+        folder = request.getfixturevalue("tmp_path")
+    else:
+        # pytest lists all earlier folders to name a new `tmp_path`, which is slow after thousands of tests.
+        folder = uploads_root / uuid4().hex
+    settings.STORAGES = storages_in(folder)
+    broker_client.flushdb()
 
 
 def storages_in(folder: Path) -> dict[str, dict]:
@@ -317,3 +334,9 @@ def vocabulary(db):
     from members.vocabulary.loading import load_vocabulary
 
     load_vocabulary()
+
+
+@pytest.fixture
+def tiny_default_vocabulary(monkeypatch):
+    """Let a new cluster get one term instead of the default vocabulary, which takes a second to load."""
+    monkeypatch.setattr("members.vocabulary.loading.DEFAULT_FILE", Path(__file__).with_name("tiny_vocabulary.toml"))

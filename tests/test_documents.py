@@ -3,6 +3,7 @@
 import re
 import subprocess
 import tomllib
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -17,6 +18,7 @@ NAMED = re.compile(r"`(\w[\w./-]*(?:\.(?:py|md|sql|html|typ|toml)|/))`")
 LINKED = re.compile(r"\]\(([^):#]*)(?:#([\w-]+))?\)")
 
 
+@cache
 def project_paths() -> set[str]:
     """Return the paths of all project files and folders. Folder paths end in a slash."""
     listed = subprocess.run(["git", "ls-files", "-co", "--exclude-standard"], cwd=ROOT, capture_output=True, text=True)

@@ -86,9 +86,9 @@ MEMBERS_ROOMS = [
     "contacts",
     "privacy",
     "people",
+    "migrations",
     "models",
     "demo_drawings",
-    "migrations",
 ]
 # The pages may import from every layer, and the other packages are no part of the running portal.
 WITHOUT_LAYER = {"cluster_portal.pages", "deploy", "tests"}

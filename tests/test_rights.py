@@ -20,7 +20,7 @@ from tests.forms import filled_in
 from tests.news.proposals.factories import proposal
 from tests.processes import after
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 def browser(person: User) -> Client:

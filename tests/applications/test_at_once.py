@@ -16,7 +16,7 @@ from news.models import Post
 from tests import factories
 from tests.processes import after
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 def test_of_two_for_an_organisation_put_to_the_vote_at_once_one_is(applicant, coordinator, founders):
@@ -131,7 +131,6 @@ class ChangedTheirMind(Exception):
     """Raised by the test after the minutes are written."""
 
 
-@pytest.mark.slow
 def test_numbers_have_no_gaps_and_no_doubles_however_many_ballots_close_at_once(applicant, coordinator, founders):
     ballots = [factories.voting(factories.person(), coordinator) for _ in range(8)]
     for application in ballots:

@@ -183,6 +183,7 @@ def test_a_ballot_of_up_to_seven_is_decided_exactly_when_no_completion_changes_i
     agrees(Counter(positions), quorum, threshold)
 
 
+@pytest.mark.slow
 @settings(max_examples=150, deadline=None, derandomize=True, suppress_health_check=list(HealthCheck))
 @given(positions=ballots, quorum=quorums, threshold=thresholds, data=st.data())
 def test_what_is_decided_stays_decided_and_what_is_open_can_be_turned(positions, quorum, threshold, data):

@@ -27,7 +27,7 @@ from tests.markup import markup, visible_words
 
 EXAMPLES = tomllib.loads(Path(seed_demo.__file__).with_suffix(".toml").read_text("utf-8"))
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("demo")]
+pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.usefixtures("demo")]
 
 
 @pytest.fixture(scope="module")

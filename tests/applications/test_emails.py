@@ -258,8 +258,9 @@ def test_when_all_have_recused_themselves_all_are_told_what_that_means(opened, c
     subject, text, _html = texts("voting_closed", coordinator.email)
     assert subject == "Nusišalino visi steigėjai: „Alfa & Ko“"
     assert "Sprendimą reikia priimti ne portale" in text
+    sentences = {"lt": "sprendimas bus priimtas ne portale", "en": "outside the portal"}
     for founder in founders:
-        assert "sprendimas bus priimtas ne portale" in texts("ballot_result", founder.voter.email)[1]
+        assert sentences[founder.voter.language] in texts("ballot_result", founder.voter.email)[1]
 
 
 def test_an_extension_discards_what_was_not_yet_sent_of_the_lapse(opened, coordinator, founders):

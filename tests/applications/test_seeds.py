@@ -13,7 +13,7 @@ from news.models import Post
 from tests import factories
 from tests.identity.test_second_cluster import FILE as SECOND
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("tiny_default_vocabulary")]
 
 
 def test_the_cluster_is_created_once():

@@ -144,6 +144,7 @@ def test_every_verb_from_every_status(status, subtests, standing, applicant, coo
             assert application.status == (leads_to or status)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("status", "last_day", "voted"),
     [

@@ -8,7 +8,7 @@ from tests import factories
 from tests.members.test_files import download
 from tests.page_cache.test_page_cache import PAGES
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture

@@ -106,6 +106,7 @@ def test_the_english_desk_has_one_style(client, demo):
         assert _dates_in_other_styles(client, urls) == {}
 
 
+@pytest.mark.slow
 @pytest.mark.django_db
 def test_english_emails_and_their_examples_have_one_style(demo):
     texts = [mail.text for mail in OutgoingMail.objects.filter(language="en")]

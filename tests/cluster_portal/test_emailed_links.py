@@ -274,7 +274,10 @@ def test_neither_the_portals_log_nor_its_error_reports_hold_a_token(settings):
         def capture_envelope(self, envelope: Envelope) -> None:
             reports.append(envelope)
 
-    client = sentry_sdk.Client("http://key@127.0.0.1/1", before_send=masked_event, transport=Kept)
+    # The default integrations would patch Django for all later tests.
+    client = sentry_sdk.Client(
+        "http://key@127.0.0.1/1", before_send=masked_event, transport=Kept, default_integrations=False
+    )
     request: dict[str, object] = {
         "url": f"http://testserver{address}",
         "headers": {"Referer": f"http://testserver{address}"},

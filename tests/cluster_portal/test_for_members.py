@@ -294,6 +294,7 @@ def test_the_people_of_a_former_member_are_refused(client, member, owner):
         assert "ask its main representative" not in markup(response)
 
 
+@pytest.mark.slow
 def test_the_number_of_queries_does_not_grow_with_the_rows(keeping, client, member, owner, founders, coordinator):
     fee_factories.fee_settings()
     Representative.objects.filter(user=founders[0].voter).delete()

@@ -143,6 +143,7 @@ def test_an_events_venue_is_shortened_to_its_town(venue, town):
     assert Post(venue=venue).town == town
 
 
+@pytest.mark.slow
 def test_the_page_has_under_300_words_and_at_most_nine_queries_with_6_and_with_300_members(client, vocabulary):
     call_command("seed_cluster", verbosity=0)
     assert_within_limits(client)

@@ -18,6 +18,7 @@ from members.organisation.logo import small_png
 from tests import photographs
 
 
+@pytest.mark.slow
 def test_both_files_of_a_detailed_photograph_keep_their_pixels_within_their_bytes():
     large, small = resize_photo(photographs.photograph())
     assert small is not None

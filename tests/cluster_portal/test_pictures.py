@@ -163,6 +163,7 @@ REFUSED = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("what", REFUSED)
 def test_a_picture_that_would_take_much_memory_is_refused(what):
     content, code = REFUSED[what]

@@ -246,7 +246,7 @@ def test_a_step_at_the_desk_says_what_to_enter(client, verb, applicant, coordina
 
 
 @pytest.mark.parametrize("name", ["my-details", "admin:applications_decisionrule_add", "admin:identity_set_up"])
-def test_a_form_that_is_sent_with_nothing_at_all_names_what_it_lacks(client, bare, name):
+def test_a_form_that_is_sent_with_nothing_at_all_names_what_it_lacks(client, bare, tiny_default_vocabulary, name):
     client.force_login(factories.person(is_staff=True, is_superuser=True))
     if name != "admin:identity_set_up":
         call_command("seed_cluster")  # Without a cluster, only the set-up page is open.

@@ -14,7 +14,7 @@ from cluster_portal.identity.models import Identity, LaidOut
 from members.models import Area, Member
 from news.models import Post
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("tiny_default_vocabulary")]
 
 Rows = list[dict[str, Any]]
 
@@ -195,6 +195,7 @@ def test_the_file_that_is_broken_below_is_sound(bare, tmp_path):
 LONG = "k" * 121
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("place", "value"),
     [

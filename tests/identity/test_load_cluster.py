@@ -16,7 +16,7 @@ from members.models import Area, Member
 from news.models import Post
 from tests import factories
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("tiny_default_vocabulary")]
 FIRST = r"Gamybos inovacij|Production Innovation Valley|Pažangios inovacijos|Prezicika|BaltLed|Proftools|Aedilis"
 
 

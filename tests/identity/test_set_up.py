@@ -29,7 +29,7 @@ TYPED = {
     "areas": "Pjovimas | Sawing\nĄžuolo džiovinimas|Oak drying",
     "primary_colour": "#7a1f5c",
 }
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("bare")]
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("bare", "tiny_default_vocabulary")]
 
 
 @pytest.fixture
@@ -151,6 +151,7 @@ def test_once_the_portal_is_set_up_the_page_is_gone(desk):
     assert desk.get("/admin/").status_code == 200
 
 
+@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_of_two_who_set_the_portal_up_at_once_the_second_is_told_that_it_is_set_up(client, superuser):
     """The second request has already seen that there is no cluster, and waits for the first to commit."""

@@ -36,6 +36,7 @@ REFUSALS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("answers", REFUSALS.values(), ids=REFUSALS)
 def test_what_is_refused_to_us_fails_no_mail_and_leaves_when_it_is_over(sink, answers):
     for number in range(20):

@@ -454,6 +454,7 @@ def fill(number: int) -> None:
     Post.objects.create(slug=f"p{number}", title_lt="x", body_lt="x", member=member)
 
 
+@pytest.mark.slow
 def test_a_list_asks_as_many_queries_for_many_rows_as_for_one(desk):
     names = [
         "members_member",

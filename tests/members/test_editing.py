@@ -188,6 +188,7 @@ def test_a_suspension_meanwhile_is_not_undone_by_a_members_edit(client, member, 
     assert list(Member.objects.values_list("status", "summary_lt")) == [("suspended", "Nauja")]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("at_the_desk", [False, True])
 def test_nobody_waits_at_a_lock_while_a_logo_is_made_small(client, people, coordinator, at_the_desk, monkeypatch):
     """Resizing takes seconds, and saving a member locks the whole table, so resizing must come before the lock."""

@@ -8,14 +8,21 @@ import pytest
 from members.directory.partners import demand_for, partners_of
 from members.directory.views import FEW
 from members.models import Member
+from members.vocabulary.loading import load_vocabulary
 from tests import factories
 from tests.markup import markup
 
 METAL = "metalo-apdirbimas"
 
 
+@pytest.fixture(scope="module", autouse=True)
+def shared_vocabulary(module_rows):
+    with module_rows():
+        load_vocabulary()
+
+
 @pytest.fixture
-def members(vocabulary) -> dict[str, Member]:
+def members(db) -> dict[str, Member]:
     made = [
         factories.member("Alfa", offers=["CNC frezavimas", "miltelinis dažymas"]),
         factories.member("Beta", offers=["mechaninis apdirbimas"], seeks=["CNC frezavimas"]),
@@ -73,7 +80,7 @@ def test_a_narrower_offer_meets_a_broader_need_and_says_how(members):
     ]
 
 
-def test_offers_that_meet_the_same_need_name_it_once(vocabulary):
+def test_offers_that_meet_the_same_need_name_it_once(db):
     factories.member(offers=["CNC frezavimas", "mechaninis apdirbimas", "tekinimas"])
     [supplier] = partners_of(factories.member(seeks=["mechaninis apdirbimas"]), 5).suppliers
     assert supplier.shared_tags == "mechaninis apdirbimas; CNC frezavimas, tekinimas (mechaninis apdirbimas)"

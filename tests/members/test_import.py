@@ -350,6 +350,7 @@ def test_the_command_ends_with_status_1_and_every_fault_named(tmp_path):
     assert "Nothing was imported: 2 error(s)" in done.stderr
 
 
+@pytest.mark.slow
 def test_many_rows_take_few_queries(tmp_path, django_assert_max_num_queries):
     rows = "".join(
         f"Narys {number};{factories.company_code(number)};bendradarbiavimas|bendra-rinkodara\n" for number in range(600)
@@ -366,6 +367,7 @@ def test_a_missing_file_is_told(tmp_path):
         call_command("import_members", tmp_path / "none.csv")
 
 
+@pytest.mark.slow
 def test_synthetic_members_are_the_same_for_the_same_seed():
     call_command("make_members", 40, seed=7, stdout=StringIO())
     first = list(Member.objects.values_list("name", "company_code", "slug", "offers"))
@@ -377,6 +379,7 @@ def test_synthetic_members_are_the_same_for_the_same_seed():
     assert list(Member.objects.values_list("name", "company_code", "slug", "offers")) == first
 
 
+@pytest.mark.slow
 def test_synthetic_members_offer_the_terms_of_every_group():
     mine = factories.member("Mano", offers=["Matavimo paslaugos"])
     Tag.objects.get().rename("matavimai", "measuring")

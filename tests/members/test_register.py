@@ -250,6 +250,7 @@ def test_a_filter_is_saved_for_all_who_work_at_the_desk_and_removed(desk, client
     assert client.post("/admin/filters/", {**saving, "page": "auth.group"}).status_code == 404
 
 
+@pytest.mark.slow
 def test_lists_cost_the_same_however_many_members_there_are(desk):
     def cost(path: str) -> int:
         desk.get(path)

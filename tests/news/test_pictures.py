@@ -20,7 +20,7 @@ from news.models import Picture, Post
 from news.pictures import remove_unshown
 from news.tasks import remove_abandoned_pictures
 from tests import factories
-from tests.cluster_portal.test_pictures import encoded
+from tests.cluster_portal.test_pictures import encoded, png
 from tests.markup import markup
 from tests.processes import s3_bucket
 
@@ -85,11 +85,15 @@ def test_a_post_shows_its_picture_with_room_for_it_and_the_feed_shows_it_with_a_
         ({"body_en": "Text"}, "picture_alt_en", "naujiena turi anglišką tekstą"),
         ({"picture": ""}, "picture", "Pasirinkite paveikslėlį. Jei jo nereikia, ištrinkite aprašymą."),
         ({"picture": upload((10, 10), "GIF", "a.gif")}, "picture", "Tai ne PNG, JPEG ar WebP paveikslėlis."),
-        ({"picture": upload((7000, 7000), "PNG", "a.png")}, "picture", "Paveikslėlis per didelis: 7000 × 7000 taškų."),
+        (
+            {"picture": SimpleUploadedFile("a.png", png(7000, 7000))},
+            "picture",
+            "Paveikslėlis per didelis: 7000 × 7000 taškų.",
+        ),
     ],
 )
 def test_what_cannot_be_shown_is_refused_in_words(desk, fields, field, words):
-    page = send(desk, **fields)
+    page = send(desk, **{"picture": upload((10, 10)), **fields})
     assert words in page.context["adminform"].form.errors[field][0]
     assert [Post.objects.count(), Picture.objects.count()] == [0, 0]
 
@@ -106,6 +110,7 @@ def test_a_picture_need_not_be_chosen_again_when_its_form_is_refused(desk):
     assert Picture.objects.get().name in Post.objects.get().body_lt
 
 
+@pytest.mark.slow
 def test_a_photograph_of_49_megapixels_is_made_small(desk):
     send(desk, picture=upload((7000, 7000)))
     assert Picture.objects.get().name.endswith("-1440x1440.webp")

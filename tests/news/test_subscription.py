@@ -65,9 +65,10 @@ def ask(client, address: str, come_from: str = "203.0.113.1") -> int:
     return client.post(PAGE, {"email": address}, REMOTE_ADDR=come_from).status_code
 
 
-def test_one_client_that_asks_230_times_leaves_the_page_to_everybody_else(client):
-    answers = [ask(client, f"a{number}@example.org") for number in range(230)]
-    assert answers == [302] * confirmations.BY_CLIENT + [422] * (230 - confirmations.BY_CLIENT)
+def test_one_client_that_keeps_asking_leaves_the_page_to_everybody_else(client, monkeypatch):
+    monkeypatch.setattr(confirmations, "HOURLY", confirmations.BY_CLIENT + 2)
+    answers = [ask(client, f"a{number}@example.org") for number in range(confirmations.BY_CLIENT + 3)]
+    assert answers == [302] * confirmations.BY_CLIENT + [422] * 3
     assert ask(client, "skaitytoja@example.org", "203.0.113.2") == 302
     assert OutgoingMail.objects.count() == confirmations.BY_CLIENT + 1
     refused = client.post(PAGE, {"email": "dar@example.org"}, REMOTE_ADDR="203.0.113.1").content.decode()
@@ -76,12 +77,13 @@ def test_one_client_that_asks_230_times_leaves_the_page_to_everybody_else(client
 
 
 def test_an_attacker_with_dozens_of_addresses_leaves_room_for_others(client, monkeypatch):
-    monkeypatch.setattr(confirmations, "MANY", 20)
-    monkeypatch.setattr(confirmations, "HOURLY", 100)  # Both limits are a fifth of their real values.
-    for number in range(30):
+    # The limits and the number of the attacker's addresses are a twenty-fifth of the real ones.
+    monkeypatch.setattr(confirmations, "MANY", 4)
+    monkeypatch.setattr(confirmations, "HOURLY", 20)
+    for number in range(6):
         for time in range(4):
             ask(client, f"a{number}-{time}@example.org", f"198.51.100.{number}")
-    assert OutgoingMail.objects.count() < 90
+    assert OutgoingMail.objects.count() == 4 + 5 * confirmations.BY_CLIENT_OF_MANY
     assert ask(client, "skaitytoja@example.org") == 302
     assert OutgoingMail.objects.filter(to="skaitytoja@example.org").exists()
 

@@ -138,6 +138,7 @@ def test_a_refused_password_of_the_mail_server_is_named(settings):
     assert is_named(services.mail_server(), State.FAULT, "EMAIL_URL is not set")
 
 
+@pytest.mark.slow
 def test_a_bucket_that_keeps_no_file_is_named(settings, tmp_path):
     assert services.bucket().found.startswith("none")
     with s3_bucket() as url:

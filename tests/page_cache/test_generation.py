@@ -261,6 +261,7 @@ def test_nobody_waits_for_another_ones_question_to_the_database(settings, monkey
         assert (seen, first.result(30), process.value) == (("new",), ("old",), ("new",))
 
 
+@pytest.mark.slow
 def test_every_table_that_a_public_page_reads_is_watched(client, founders, coordinator, applicant):
     """If a public page starts to read another table, this fails until that table has the trigger."""
     admitted = admission.admit(factories.approved(applicant, coordinator, founders), coordinator)

@@ -107,6 +107,7 @@ def kept() -> int:
     return sum(key[1] in ("GET", "HEAD") for key in generation.latest.entries)
 
 
+@pytest.mark.slow
 def test_a_kept_page_is_the_page_as_it_would_be_made_now(alfa, settings):
     kept = [[text(path) for path in PAGES] for _round in range(3)]
     settings.PAGE_CACHE = False
@@ -398,6 +399,7 @@ def test_the_languages_do_not_mix(alfa):
         assert 'lang="lt"' in text("/nariai/", accept_language="en")
 
 
+@pytest.mark.slow
 def test_a_page_is_the_same_and_kept_once_whatever_host_and_port_were_asked(alfa, settings):
     settings.ALLOWED_HOSTS = ["vienas.lt", "kitas.lt"]
     settings.SITE_URL = "https://klasteris.example"

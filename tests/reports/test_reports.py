@@ -89,6 +89,7 @@ def test_a_founder_that_votes_and_then_recuses_itself_took_part_once(applicant, 
     assert [*found["participation"].values()] == [[0, 1, 0]] * len(founders)
 
 
+@pytest.mark.slow
 def test_a_number_leads_to_as_many_records(desk, applicant, coordinator, founders):
     this = timezone.localdate().year
     now = timezone.now()
@@ -119,6 +120,7 @@ def test_what_is_not_known_is_no_zero(desk):
     assert "duomenų nėra" in desk.get(reverse("admin:report-readiness")).content.decode()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["year", "readiness"])
 @pytest.mark.parametrize("language", ["lt", "en"])
 def test_each_report_is_a_page_a_pdf_and_a_workbook_whose_numbers_lead_on(name, language, desk, coordinator, founders):

@@ -120,6 +120,7 @@ def test_staff_who_work_on_everything_else_find_no_fee_anywhere(client, fee, coo
     assert OutgoingMail.objects.get(pk=mail.pk).status == "failed"
 
 
+@pytest.mark.slow
 def test_staff_who_work_only_on_fees_reach_them_and_meet_no_closed_door(client, fee):
     client.force_login(factories.person(is_staff=True, desk_areas=[DeskArea.FEES]))
     pages = walk(client, "/admin/")

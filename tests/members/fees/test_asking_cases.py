@@ -419,6 +419,7 @@ def test_a_payment_covers_the_sent_notices_first_and_a_later_notice_reopens_noth
     assert ledger.balance(member) == 499
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("first", ["keep", "months", "waive"])
 @pytest.mark.parametrize(("second", "amounts"), [("months", [300, 0]), ("all", [600, 600])])
 def test_ending_again_after_undoing_gives_the_books_of_ending_once(desk, member, first, second, amounts):
@@ -449,6 +450,7 @@ def test_an_undone_ending_can_be_repeated_with_an_earlier_day(desk, member, trav
     assert member.steps.count() == 4
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("first", ["all", "months", "waive"])
 @pytest.mark.parametrize("undoing", ["keep", "months", ""])
 @pytest.mark.parametrize("day", [APRIL, date(2024, 10, 1)])
@@ -753,6 +755,7 @@ def upgrade():
         emit_post_migrate_signal(verbosity=0, interactive=False, db="default")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("status", ["queued", "failed"])
 def test_the_upgrade_cancels_the_waiting_notice_of_a_paid_fee(member, coordinator, status):
     fee = fees.fee(member)
@@ -767,6 +770,7 @@ def test_the_upgrade_cancels_the_waiting_notice_of_a_paid_fee(member, coordinato
     assert ["Mokėtina suma: 150 €" in text for text in waiting()] == [True]
 
 
+@pytest.mark.slow
 def test_waiving_after_the_upgrade_invents_no_overpayment(desk, member):
     debt = fees.fee(member, "500", year=2023, kind="debt")
     yearly, entry = fees.fee(member, year=2024), fees.fee(member, "150", year=2024, kind="entry")
@@ -827,6 +831,7 @@ def test_the_clusters_own_sentence_does_not_hide_the_entry_fee(desk, applicant, 
     assert "77\N{NO-BREAK SPACE}€" in text
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("status", ["queued", "failed", "uncertain"])
 def test_the_upgrade_replaces_only_a_notice_that_still_waits_and_keeps_its_age(member, travel, status):
     part_paid = fees.fee(member)

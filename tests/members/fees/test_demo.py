@@ -25,7 +25,7 @@ from tests import factories
 from tests.members.fees.factories import fee_settings, staff_member
 from tests.members.fees.statements.by_hand import read
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 EXAMPLES = tomllib.loads(Path(seed_demo.__file__).with_suffix(".toml").read_text("utf-8"))["members"]
 

@@ -120,6 +120,7 @@ def test_the_page_is_refused_once_if_a_listed_member_has_got_a_fee_meanwhile(des
     assert saved() == {"A": 100, "B": 600}
 
 
+@pytest.mark.slow
 def test_three_hundred_members_need_no_query_each(desk):
     Member.objects.bulk_create(Member(name=f"N{n}", slug=f"n{n}", number=n) for n in range(1, 301))
     with CaptureQueriesContext(connection) as queries:

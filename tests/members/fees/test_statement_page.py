@@ -226,6 +226,7 @@ def test_a_file_that_cannot_be_read_or_carried_is_refused_with_the_reason(desk, 
     assert "too many entries" in upload(desk, MATCH).text
 
 
+@pytest.mark.slow
 def test_a_long_statement_needs_no_more_fields_or_queries_and_every_row_can_be_changed(desk, fees, monkeypatch):
     monkeypatch.setattr(statement_review, "CHECKBOXES_MAX", 5)
 

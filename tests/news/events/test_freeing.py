@@ -100,7 +100,7 @@ def end_founding(alfa, desk):
     take_step(alfa, "end-founding", reason="Sutarta")
 
 
-@pytest.mark.parametrize("has_moved", [False, True])
+@pytest.mark.parametrize("has_moved", [False, pytest.param(True, marks=pytest.mark.slow)])
 @pytest.mark.parametrize(
     "remove",
     [

@@ -13,6 +13,7 @@ from cluster_portal.base.models import Limit
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative
 from news import confirmations
+from news.events import answering
 from news.models import Post
 from news.respondents import Respondent
 from tests import factories
@@ -165,10 +166,12 @@ def test_a_mailbox_gets_five_links_a_day_from_all_clients_together(client):
     assert [ask(hour) for hour in range(25)] == [200] * 5 + [422] * 19 + [200]
 
 
-def test_a_whole_office_can_register_but_one_client_cannot_write_to_everybody(client):
+def test_a_whole_office_can_register_but_one_client_cannot_write_to_everybody(client, monkeypatch):
+    assert answering.LINKS_BY_CLIENT >= 100
+    monkeypatch.setattr(answering, "LINKS_BY_CLIENT", 12)
     factories.event()
-    answers = [client.post(FORM, {"name": "Ona", "email": f"a{number}@example.org"}) for number in range(101)]
-    assert [answer.status_code for answer in answers] == [200] * 100 + [422]
+    answers = [client.post(FORM, {"name": "Ona", "email": f"a{number}@example.org"}) for number in range(13)]
+    assert [answer.status_code for answer in answers] == [200] * 12 + [422]
 
 
 def test_a_guest_who_has_cancelled_is_not_told_to_confirm(client):

@@ -2,12 +2,12 @@
 
 from datetime import timedelta
 
-from django.core.files.uploadedfile import SimpleUploadedFile
+from django.core.files.base import ContentFile
 from django.utils import timezone
 from PIL import Image
 
-from news.models import Proposal
-from news.pictures import resize_upload
+from cluster_portal.base.uploads.photos import new_photo_name, small_copy
+from news.models import Picture, Proposal
 from tests.cluster_portal.test_pictures import encoded
 
 
@@ -23,9 +23,8 @@ def proposal(member, author, kind="news", **fields):
 
 
 def picture(alt="Staklės", colour="green"):
-    """Store a picture that is large enough to get a small copy."""
-    upload = SimpleUploadedFile("a.jpg", encoded(Image.new("RGB", (800, 40), colour), "JPEG"))
-    stored = resize_upload(upload)
-    stored.alt_lt = alt
-    stored.save()
-    return stored
+    """Store a picture with a small copy, without the slow subprocess that an upload goes through."""
+    name = new_photo_name(800, 40)
+    large = ContentFile(encoded(Image.new("RGB", (800, 40), colour), "WEBP"), name=name)
+    small = ContentFile(encoded(Image.new("RGB", (720, 36), colour), "WEBP"), name=small_copy(name))
+    return Picture.objects.create(file=large, small=small, alt_lt=alt)
