@@ -6,11 +6,10 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from math import inf
-from operator import attrgetter
 from pathlib import Path
 from statistics import median
 from time import monotonic
@@ -85,6 +84,18 @@ class Target:
     server: Server
     paths: Sequence[str]
     session: str = ""  # The requests are made by the user with this session key, or else anonymously.
+
+
+@dataclass(frozen=True)
+class Speed:
+    """The requests per second and the median response time of one side of a comparison."""
+
+    rate: float
+    ms: float
+
+
+def median_speed(rounds: Sequence[load.Round]) -> Speed:
+    return Speed(rate=median(one.rate for one in rounds), ms=median(one.p50 for one in rounds))
 
 
 def in_words(connections: int) -> str:
@@ -221,10 +232,8 @@ class Bench:
             last_lines = target.server.child.log.read_text(errors="replace").splitlines()[-25:]
             sys.exit("\n  ".join([f"A page could not be measured: {error}", *last_lines]))
 
-    def compare(
-        self, ours: Target, theirs: Target, figure: Callable[[load.Round], float]
-    ) -> Iterator[tuple[int, float, float]]:
-        """Yield (connections, our median, their median) of `figure`, for 1 and for 16 connections.
+    def compare(self, ours: Target, theirs: Target) -> Iterator[tuple[int, Speed, Speed]]:
+        """Yield (connections, our speed, their speed), for 1 and for 16 connections.
 
         The two sides take turns, and each round receives its last response before the next one starts.
         """
@@ -232,15 +241,22 @@ class Bench:
             self.ask(side, 8, self.effort.warm_up * len(side.paths), seconds=WARM_UP_SECONDS)
         for connections in CONNECTIONS:
             rounds = [
-                [figure(self.ask(side, connections, self.effort.count, self.effort.seconds)) for side in (ours, theirs)]
+                [self.ask(side, connections, self.effort.count, self.effort.seconds) for side in (ours, theirs)]
                 for _ in range(self.effort.rounds)
             ]
-            mine, other = (median(values) for values in zip(*rounds, strict=True))
+            mine, other = (median_speed(of_one_side) for of_one_side in zip(*rounds, strict=True))
             yield connections, mine, other
 
     def rates(self, name: str, ours: Target, reference: str, theirs: Target, at_least: float) -> Iterator[Figure]:
         """Yield our requests per second beside the reference's, with the goal of reaching this share of them."""
-        for connections, mine, other in self.compare(ours, theirs, attrgetter("rate")):
+        for connections, mine, other in self.compare(ours, theirs):
             yield Figure(
-                f"{name}, {in_words(connections)}", mine, "requests/s", reference, other, ratio_at_least=at_least
+                f"{name}, {in_words(connections)}",
+                mine.rate,
+                "requests/s",
+                reference,
+                other.rate,
+                ratio_at_least=at_least,
+                ms=mine.ms,
+                reference_ms=other.ms,
             )

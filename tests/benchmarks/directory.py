@@ -6,7 +6,6 @@ They are compared with minimal Django views, a WSGI hello-world and smaller dire
 import json
 from collections.abc import Iterator
 from contextlib import closing
-from operator import attrgetter
 from urllib.parse import urlencode
 
 import psycopg2
@@ -88,9 +87,9 @@ def growth(bench: Bench) -> Iterator[Figure]:
         for name, words, times in SEARCHES
     ]
     for name, paths, times in asked:
-        for connections, mine, other in bench.compare(Target(many, paths), Target(few, paths), attrgetter("p50")):
+        for connections, mine, other in bench.compare(Target(many, paths), Target(few, paths)):
             name_here = f"{name}, p50, {large:,} members, {in_words(connections)}"
-            yield Figure(name_here, mine, "ms", f"the same, {small:,} members", other, ratio_at_most=times)
+            yield Figure(name_here, mine.ms, "ms", f"the same, {small:,} members", other.ms, ratio_at_most=times)
     bench.stop_servers()
 
 

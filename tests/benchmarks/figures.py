@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-HEADINGS = ("", "figure", "value", "unit", "reference", "its value", "ratio", "goal")
+HEADINGS = ("", "figure", "value", "unit", "reference", "its value", "ratio", "ms", "its ms", "goal")
 
 
 @dataclass(frozen=True)
@@ -20,6 +20,9 @@ class Figure:
     ratio_at_least: float | None = None
     ratio_at_most: float | None = None
     at_most: float | None = None
+    # A rate of requests comes with the median response times of the page and of its reference.
+    ms: float | None = None
+    reference_ms: float | None = None
 
     @property
     def ratio(self) -> float | None:
@@ -50,7 +53,9 @@ class Figure:
 
     def as_dict(self) -> dict:
         """Return the figure in the format of bench.json."""
-        names = ("name", "value", "unit", "reference", "reference_value", "ratio", "goal", "ok")
+        names = ["name", "value", "unit", "reference", "reference_value", "ratio", "goal", "ok"]
+        if self.ms is not None:
+            names += ["ms", "reference_ms"]
         return {name: rounded(getattr(self, name)) for name in names}
 
 
@@ -72,9 +77,10 @@ def table(figures: Sequence[Figure]) -> str:
     for figure in figures:
         mark = "" if not figure.goal else "ok" if figure.ok else "BEHIND"
         numbers = (shown(figure.value), figure.unit, figure.reference, shown(figure.reference_value))
-        rows.append((mark, figure.name, *numbers, shown(figure.ratio), figure.goal))
+        times = (shown(figure.ms), shown(figure.reference_ms))
+        rows.append((mark, figure.name, *numbers, shown(figure.ratio), *times, figure.goal))
     widths = [max(len(row[column]) for row in rows) for column in range(len(HEADINGS))]
-    numeric = {2, 5, 6}
+    numeric = {2, 5, 6, 7, 8}
     lines = [
         "  ".join(
             cell.rjust(width) if column in numeric else cell.ljust(width)
