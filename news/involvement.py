@@ -4,7 +4,7 @@ from datetime import datetime
 from itertools import groupby
 from operator import attrgetter
 
-from django.db.models import Case, DateTimeField, F, QuerySet, When
+from django.db.models import Case, DateTimeField, Exists, F, OuterRef, QuerySet, When
 from django.db.models.functions import Cast
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -32,12 +32,10 @@ def _attendances() -> QuerySet:
 
 def _events_turnout(member: Member, entries: list[Entry], since: datetime) -> Turnout:
     """Count the events at which somebody from the member was present, out of all that were held."""
-    held = Post.objects.held()
-    moments = []
-    if entries:
-        attended = held.filter(pk__in=member.registrations.listed().filter(attended=True).values("post"))
-        moments = [required(start) for start in attended.values_list("starts_at", flat=True)]
-    return _turnout(moments, since, out_of=held.filter(starts_at__gte=since).count())
+    present = member.registrations.listed().filter(attended=True, post=OuterRef("pk"))
+    events = [(required(start), came) for start, came in Post.objects.held().values_list("starts_at", Exists(present))]
+    moments = [start for start, came in events if came]
+    return _turnout(moments, since, out_of=sum(start >= since for start, _came in events))
 
 
 def _event_entries(member: Member) -> list[Entry]:

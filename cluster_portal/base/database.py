@@ -1,16 +1,23 @@
 """PostgreSQL helpers that the ORM lacks: switching roles, locks, keys, counting subqueries and constraints' names."""
 
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
-from datetime import datetime
+from collections.abc import Collection, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from datetime import date, datetime
+from decimal import Decimal
 from typing import Any
 
 from django.conf import settings
+from django.core.exceptions import EmptyResultSet
 from django.db import IntegrityError, connection, models, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.models.sql.compiler import SQLCompiler
 from django.utils import timezone
 from environ import Env
+
+from cluster_portal.base.required import required
+
+# The value of a placeholder in an SQL statement.
+Parameter = str | int | Decimal | date | None
 
 
 @contextmanager
@@ -88,18 +95,65 @@ def violated_constraint(error: IntegrityError) -> str:
     return getattr(diagnostics, "constraint_name", None) or ""
 
 
-def filled_relations(record: models.Model, names: Sequence[str]) -> set[str]:
-    """Return those of the record's reverse foreign keys that have any rows, such as "photos", using one query.
+def union_of(queries: Sequence[models.QuerySet]) -> list[tuple]:
+    """Return the rows of all these `values` queries in no certain order, using one query. JSON arrives as text.
 
-    A page on which most of them are empty saves building and running a query for each.
+    Django's `union` would copy each of them, and compile the first one twice.
     """
-    model = type(record)
+    statements = []
+    values: list[Parameter] = []
+    for rows in queries:
+        with suppress(EmptyResultSet):
+            statement, own_values = rows.query.sql_with_params()
+            statements.append(f"({statement})")
+            values += own_values
+    if not statements:
+        return []
+    with connection.cursor() as cursor:
+        cursor.execute(" UNION ALL ".join(statements), values)
+        return cursor.fetchall()
+
+
+def have_rows(queries: Sequence[models.QuerySet]) -> list[bool]:
+    """Return for each of the queries whether it has any row, using one query.
+
+    The ORM's own ways to combine queries, `Exists` and `union`, copy each of them several times.
+    """
     conditions = []
-    for name in names:
-        foreign_key = getattr(model, name).field
-        conditions.append(models.Exists(foreign_key.model._base_manager.filter(**{foreign_key.name: record.pk})))
-    answers = model._base_manager.values_list(*conditions).get(pk=record.pk)
-    return {name for name, has_rows in zip(names, answers, strict=True) if has_rows}
+    values: list[Parameter] = []
+    for rows in queries:
+        try:
+            statement, own_values = rows.query.exists().sql_with_params()
+        except EmptyResultSet:
+            conditions.append("false")
+        else:
+            conditions.append(f"EXISTS({statement})")
+            values += own_values
+    return _evaluate(conditions, values)
+
+
+def _evaluate(conditions: list[str], values: list[Parameter]) -> list[bool]:
+    """Return whether each of these SQL conditions is true. `values` fills their placeholders."""
+    if not conditions:
+        return []
+    with connection.cursor() as cursor:
+        cursor.execute(f"SELECT {', '.join(conditions)}", values)
+        return list(cursor.fetchone())
+
+
+def keys_referring_to(record: models.Model, foreign_keys: Collection[models.Field]) -> set[models.Field]:
+    """Return those of the foreign keys by which any row refers to the record, using one query.
+
+    A page on which most of these tables have nothing saves building and running a query for each. The SQL is written
+    by hand, because the ORM would take nearly as long to build the question as those queries.
+    """
+    quote = connection.ops.quote_name
+    conditions = [
+        f"EXISTS(SELECT FROM {quote(key.model._meta.db_table)} WHERE {quote(required(key.column))} = %s)"
+        for key in foreign_keys
+    ]
+    answers = _evaluate(conditions, [record.pk] * len(conditions))
+    return {key for key, has_rows in zip(foreign_keys, answers, strict=True) if has_rows}
 
 
 def count_of(rows: models.QuerySet[Any]) -> models.Subquery:

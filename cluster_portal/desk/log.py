@@ -6,7 +6,7 @@ loaded in bulk, table by table.
 
 import re
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 from typing import TYPE_CHECKING, Any, cast
@@ -15,7 +15,7 @@ from django import forms
 from django.contrib.admin.models import DELETION, LogEntry
 from django.contrib.auth import get_user_model
 from django.contrib.contenttypes.models import ContentType
-from django.db.models import BigIntegerField, F, Model, OuterRef, Q, QuerySet, Subquery, TextField, Value
+from django.db.models import BigIntegerField, F, Field, Model, OuterRef, Q, QuerySet, Subquery, TextField, Value
 from django.db.models.expressions import Combinable
 from django.db.models.functions import Cast
 from django.http import HttpRequest
@@ -23,6 +23,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from cluster_portal.base.database import union_of
 from cluster_portal.base.forms.changes import Change, changes, values
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.history import kept_fields, user_key
@@ -104,6 +105,10 @@ class Trail:
     def is_history(self) -> bool:
         """Return whether the table is a django-pghistory event table."""
         return hasattr(self.table, "pgh_tracked_model")
+
+    def foreign_key_to(self, model: type[Model]) -> Field | None:
+        """Return the foreign key by which a row concerns a record of the model, or None if there is no direct one."""
+        return next((key for key in self.table._meta.fields if key.name == self.about.get(model)), None)
 
     def read(self, keys: Iterable[int]) -> dict[int, Any]:
         """Load the log rows with these primary keys, and return them by primary key.
@@ -256,6 +261,8 @@ class LogLine:
     name: str
     # The URL of the record's page. It is empty if the record has been deleted or has no page.
     address: str
+    # The record itself, unless it has been deleted.
+    instance: Model | None
     sentences: list[str] = field(default_factory=list)
     changes: list[Change] = field(default_factory=list)
 
@@ -316,30 +323,69 @@ def _without(trail: Trail, hidden: Q | None) -> Trail:
     return replace(trail, only=trail.only & ~Q(object_id__in=pks))
 
 
-def lines_about(record: Model, also_for: Iterable[type[Model]] = ()) -> list[LogLine]:
-    """Return all of the audit log's lines about the record, newest first, except those from Django's admin log.
+def lines_about(
+    record: Model,
+    also_for: Iterable[type[Model]] = (),
+    at_least: int | None = None,
+    loaded: Sequence[Model] = (),
+    unused_keys: Collection[Field] = (),
+) -> list[LogLine]:
+    """Return the audit log's lines about the record, newest first, except those from Django's admin log.
 
-    The lines about the records of the models in `also_for` are included if they concern this record.
+    The lines about the records of the models in `also_for` are included if they concern this record. With `at_least`,
+    the lines after that many may be left out.
+
+    What the caller knows saves queries. The records in `loaded` are not read again, and `unused_keys` are those of
+    `logged_keys_to` by which no row refers to the record.
     """
     admins = {model: desk_admin_for(model) for model in [type(record), *also_for]}
     trails = [trail for trail in TRAILS if trail.record in admins]
-    keys = _newest_keys(trails, by=None, of=Subject(type(record), record.pk), since=None, until=None)
-    return build_lines(_read_rows(trails, keys), admins)
+    trails = [trail for trail in trails if trail.foreign_key_to(type(record)) not in unused_keys]
+    subject = Subject(type(record), record.pk)
+    keys = sorted(union_of(_keys_by_trail(trails, by=None, of=subject, since=None, until=None)), reverse=True)
+    if at_least is None:
+        at_least = len(keys)
+    # An action that has nothing to report gives no line. Reading some more usually spares a second round of queries.
+    end = _end_of_actions(keys, 2 * at_least)
+    lines = build_lines(_read_rows(trails, keys[:end]), admins, loaded)
+    if len(lines) < at_least:
+        lines += build_lines(_read_rows(trails, keys[end:]), admins, loaded)
+    return lines
+
+
+def logged_keys_to(model: type[Model]) -> set[Field]:
+    """Return the foreign keys by which the audit log's tables refer to the model."""
+    return {key for trail in TRAILS if (key := trail.foreign_key_to(model))}
+
+
+def _end_of_actions(keys: list[tuple[datetime, int, int]], count: int) -> int:
+    """Return how many of the newest `keys` cover `count` actions. The cut is at a pause, so that it splits no line."""
+    pauses = [index for index in range(1, len(keys)) if keys[index - 1][0] - keys[index][0] >= SAME_ACTION_WITHIN]
+    if len(pauses) <= count:
+        return len(keys)
+    return pauses[count - 1]
 
 
 def _newest_keys(
     trails: list[Trail], by: "User | None", of: Subject | None, since: date | None, until: date | None
 ) -> QuerySet:
     """Return one query for the matching rows of all `trails`, newest first, as (time, index of trail, primary key)."""
-    queries = []
+    all_rows: QuerySet = LogEntry.objects.none().union(*_keys_by_trail(trails, by, of, since, until), all=True)
+    return all_rows.order_by("-log_at", "-log_trail", "-log_key")
+
+
+def _keys_by_trail(
+    trails: list[Trail], by: "User | None", of: Subject | None, since: date | None, until: date | None
+) -> list[QuerySet]:
+    """Return the parts of `_newest_keys`: an unordered query for each trail that can have matching rows."""
+    queries: list[QuerySet] = []
     for index, trail in enumerate(trails):
         if of and of.model not in trail.about:
             continue
         rows = filtered_rows(trail, by=by, of=of, since=since, until=until)
         rows = rows.order_by().annotate(log_at=F(trail.at), log_trail=Value(index), log_key=F("pk"))
         queries.append(rows.values_list("log_at", "log_trail", "log_key"))
-    all_rows: QuerySet = LogEntry.objects.none().union(*queries, all=True)
-    return all_rows.order_by("-log_at", "-log_trail", "-log_key")
+    return queries
 
 
 def _read_rows(trails: list[Trail], keys: Iterable[tuple[datetime, int, int]]) -> list[tuple[Trail, Any]]:
@@ -367,13 +413,13 @@ def filtered_rows(
     return trail.table._base_manager.alias(**trail.annotations).filter(trail.only, **lookups)
 
 
-def build_lines(rows: list[tuple[Trail, Any]], admins: Admins) -> list[LogLine]:
+def build_lines(rows: list[tuple[Trail, Any]], admins: Admins, loaded: Sequence[Model] = ()) -> list[LogLine]:
     """Turn database rows, newest first, into the audit log's display lines. Each row is paired with its source table.
 
     One user's changes to one record within two seconds are merged into one line. Rows with nothing to report are
     skipped.
     """
-    records = load_related_records(rows)
+    records = load_related_records(rows, loaded)
     lines: list[LogLine] = []
     for trail, row in rows:
         words = trail.words(row, row.log_before)
@@ -428,14 +474,15 @@ def empty_line(trail: Trail, row: Any, model_admin: DeskAdmin, records: Records)
         kind=str(model_admin.opts.verbose_name),
         name=name,
         address=url,
+        instance=record,
     )
 
 
-def load_related_records(rows: Iterable[tuple[Trail, Any]]) -> Records:
+def load_related_records(rows: Iterable[tuple[Trail, Any]], loaded: Sequence[Model]) -> Records:
     """Load the records and users that the audit log rows refer to, and return them as {model: {pk: instance}}.
 
-    This takes one query for each model. The targets of foreign keys are also cached on the rows. A deleted target is
-    cached as the text REMOVED.
+    This takes one query for each model, unless `loaded` has all that is wanted of it. The targets of foreign keys are
+    also cached on the rows. A deleted target is cached as the text REMOVED.
     """
     wanted_pks: dict[type[Model], set[Any]] = defaultdict(set)
     references = []
@@ -452,7 +499,10 @@ def load_related_records(rows: Iterable[tuple[Trail, Any]]) -> Records:
                 pk = getattr(version, row_field.attname)
                 wanted_pks[row_field.related_model].add(pk)
                 references.append((version, row_field, pk))
-    records = {model: model._base_manager.in_bulk(pks - {None}) for model, pks in wanted_pks.items()}
+    records: Records = {}
+    for model, pks in wanted_pks.items():
+        at_hand = {record.pk: record for record in loaded if isinstance(record, model)}
+        records[model] = at_hand | model._base_manager.in_bulk(pks - {None, *at_hand})
     for version, foreign_key, pk in references:
         target = None
         if pk:

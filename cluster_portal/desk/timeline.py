@@ -88,7 +88,7 @@ class Timeline:
         found = [*_note_entries(record), *entries]
         if self.topic:
             found = [entry for entry in found if entry.topic == self.topic]
-        self.entries = sorted(found, key=attrgetter("at"), reverse=True)[: _number_asked_for(request)]
+        self.entries = sorted(found, key=attrgetter("at"), reverse=True)[: number_asked_for(request)]
         self.has_earlier = len(found) > len(self.entries)
         self.tasks = Task.objects.open().about(record).select_related("assignee")
         # The forms of notes and tasks name their record in this way.
@@ -132,7 +132,7 @@ def entry_for(line: LogLine) -> Entry:
     return Entry(at=line.at, icon="history", what=what, who=who, details=details, changes=line.changes)
 
 
-def _number_asked_for(request: HttpRequest) -> int:
+def number_asked_for(request: HttpRequest) -> int:
     """Return the number of entries to show. A missing or invalid query parameter gives the first few."""
     try:
         return max(int(request.GET.get("entries", "")), SHOWN_AT_FIRST)

@@ -134,6 +134,10 @@ class MemberAdmin(MemberList, CertificateSteps):
             return redirect("admin:members_member_overview", member.pk)
         return self.show(request, "admin/members/member/add.html", self.add_title, form=form)
 
+    def overview_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+        """Read the member together with its municipality, even if it was entered by mistake, and show its overview."""
+        return self.overview(request, get_object_or_404(Member.with_mistakes.select_related("municipality"), pk=pk))
+
     def overview(self, request: HttpRequest, record: Member) -> HttpResponse:
         """Show the member's overview."""
         return member_overview(request, self, record)

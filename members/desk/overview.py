@@ -1,22 +1,32 @@
 """A member's overview at the desk: what waits for a decision, its people, its involvement and its timeline."""
 
 from django.contrib.postgres.search import TrigramSimilarity
-from django.db.models import Exists, OuterRef, Q, prefetch_related_objects
+from django.db.models import Exists, Field, Model, OuterRef, Q, prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.database import filled_relations
+from cluster_portal.base.database import keys_referring_to
 from cluster_portal.desk.admin import DeskAdmin
-from cluster_portal.desk.log import lines_about
-from cluster_portal.desk.timeline import Entry, Timeline, entry_for
+from cluster_portal.desk.log import LogLine, lines_about, logged_keys_to
+from cluster_portal.desk.timeline import Entry, Timeline, entry_for, number_asked_for
 from members.desk.contacts import contacts_of, people_prefetch
 from members.desk.duplicates import resembling
 from members.desk.involvement import ACTIVITIES, activity_entries, entries_by_activity, figures_of
 from members.desk.steps import legal_steps
 from members.fees import history
-from members.fees.desk.register import fees_card
+from members.fees.desk.register import FeesCard, fees_card
 from members.fees.permissions import may_open_fees
-from members.models import Departure, Mailing, Member, MemberAccessRequest, MemberInvitation, MemberRole, RecordChange
+from members.models import (
+    BillingEvent,
+    Departure,
+    Fee,
+    Mailing,
+    Member,
+    MemberAccessRequest,
+    MemberInvitation,
+    MemberRole,
+    RecordChange,
+)
 from members.people.access_list import remarks_on_access
 from members.people.contact_persons import unrepresented, with_contact
 from members.people.invitations import refusal
@@ -34,12 +44,27 @@ OPTIONAL_RELATIONS = [
     "recordchanges",
     "yearly_figures",
 ]
+# These count as empty for the staff who may not see fees.
+FEE_RELATIONS: dict[str, type[Model]] = {"fees": Fee, "billing_history": BillingEvent}
 
 
 def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Member) -> HttpResponse:
     """Show the member's overview. That of a merged or mistaken record offers no actions."""
     prefetch_related_objects([member], people_prefetch())
-    filled = filled_relations(member, OPTIONAL_RELATIONS + [activity.relation for activity in ACTIVITIES])
+    relations = _optional_relations(with_fees=may_open_fees(request))
+    keys = {*relations.values(), *logged_keys_to(Member)}
+    unused_keys = keys - keys_referring_to(member, keys)
+    filled = {name for name, key in relations.items() if key not in unused_keys}
+    card = None
+    if "fees" in filled:
+        card = fees_card(member)
+    lines = lines_about(
+        member,
+        also_for=history.LOGGED_FOR if filled.intersection(FEE_RELATIONS) else (),
+        at_least=_lines_needed(request),
+        loaded=_loaded_records(member, card),
+        unused_keys=unused_keys,
+    )
     by_activity = entries_by_activity(member, filled)
     addresses = [role.user.email for role in member.representatives.all()]
     context = {
@@ -48,10 +73,9 @@ def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Membe
         "contacts": contacts_of(member),
         "addresses": [*addresses, member.contact_email, member.email],
         "figures": figures_of(member, by_activity),
-        "timeline": _timeline(request, member, activity_entries(by_activity, request.user)),
+        "fees_card": card,
+        "timeline": _timeline(request, member, filled, activity_entries(by_activity, request.user), lines),
     }
-    if may_open_fees(request):
-        context["fees_card"] = fees_card(member)
     if member_admin.has_change_permission(request, member):
         context |= {
             "may_change": True,
@@ -62,6 +86,16 @@ def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Membe
             **_open_requests(member, filled),
         }
     return member_admin.show(request, "admin/members/member/overview.html", member.name, **context)
+
+
+def _optional_relations(with_fees: bool) -> dict[str, Field]:
+    """Return the foreign keys of the relations that the overview reads only if they have rows, by name."""
+    names = OPTIONAL_RELATIONS + [activity.relation for activity in ACTIVITIES]
+    relations = {name: getattr(Member, name).field for name in names}
+    relations["mailings"] = Mailing.members.through._meta.get_field("member")
+    if with_fees:
+        relations |= {name: model._meta.get_field("member") for name, model in FEE_RELATIONS.items()}
+    return relations
 
 
 def _open_requests(member: Member, filled: set[str]) -> dict[str, object]:
@@ -88,16 +122,36 @@ def _may_invite_contact(member: Member) -> bool:
     return with_contact(unrepresented()).filter(pk=member.pk).exists()
 
 
-def _timeline(request: HttpRequest, member: Member, activities: list[Entry]) -> Timeline:
+def _timeline(
+    request: HttpRequest, member: Member, filled: set[str], activities: list[Entry], lines: list[LogLine]
+) -> Timeline:
     """Return the member's timeline. An activity is among its filters only once its figure has been opened."""
     topics = {activity.name: activity.title for activity in ACTIVITIES if activity.name == request.GET.get("show")}
-    lines = lines_about(member, also_for=history.LOGGED_FOR if may_open_fees(request) else ())
-    logged = [entry_for(line) for line in lines if line.record.model is Member]
-    entries = [*logged, *activities, *_email_entries(member)]
-    if about_fees := history.member_entries(lines):
-        entries += about_fees
+    if filled.intersection(FEE_RELATIONS):
         topics[history.TOPIC] = _("Fees")
+    entries = [entry_for(line) for line in lines if line.record.model is Member] + activities
+    if filled & {"mailings", "merged"}:
+        entries += _email_entries(member)
+    entries += history.member_entries(lines)
     return Timeline(request, member, entries, {EMAILS: _("Emails"), **topics})
+
+
+def _lines_needed(request: HttpRequest) -> int | None:
+    """Return how many of the log's newest lines the timeline needs, or None if its filter must look through all."""
+    if request.GET.get("show") == history.TOPIC:
+        return None
+    # One more than is shown tells whether there are earlier ones.
+    return number_asked_for(request) + 1
+
+
+def _loaded_records(member: Member, card: FeesCard | None) -> list[Model]:
+    """Return the records that the log may name, and that other parts of the overview read anyway."""
+    records: list[Model] = [member, *(role.user for role in member.representatives.all())]
+    if member.municipality:
+        records.append(member.municipality)
+    if card:
+        records += [row.fee for row in card.unpaid + card.settled]
+    return records
 
 
 def _email_entries(member: Member) -> list[Entry]:
@@ -135,6 +189,9 @@ def _likely_duplicates(member: Member) -> list[tuple[Member, list[str]]]:
     if member.company_code:
         # Two company codes mean two organisations, such as those of one VAT group.
         others = others.filter(company_code="")
+    # There is hardly ever one, and the query that compares them is slow.
+    if not others.exists():
+        return []
     return resembling(others, member)
 
 

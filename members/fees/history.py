@@ -171,22 +171,21 @@ def fee_entries(fee: Fee) -> list[Entry]:
 
 def member_entries(lines: list[LogLine]) -> list[Entry]:
     """Return the timeline's entries for those of the log's lines about a member that belong to `LOGGED_FOR`."""
-    about_fees = [line for line in lines if line.record.model is Fee]
     about_billing = [line for line in lines if line.record.model is FeeSettings]
-    fees = Fee._base_manager.in_bulk({line.record.key for line in about_fees})
     entries = [
         Entry(
             at=line.at,
             icon="euro",
             what="",
-            subject=fees[line.record.key].title,
+            subject=line.instance.title,
             address=line.address,
             who=_author(line),
             details=line.sentences,
             changes=line.changes,
             topic=TOPIC,
         )
-        for line in about_fees
+        for line in lines
+        if isinstance(line.instance, Fee)
     ]
     for line in about_billing:
         what, *details = line.sentences

@@ -9,6 +9,7 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
 
+from cluster_portal.desk import log
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.mail.models import BadAddress, Subscription
 from members.desk.contacts import contacts_of
@@ -24,6 +25,7 @@ from members.models import (
     RecordChange,
     Representative,
     User,
+    YearlyConfirmation,
 )
 from news.models import CallAnswer, Registration
 from tests import factories
@@ -189,6 +191,36 @@ def test_the_overview_of_a_member_with_a_representative_and_a_paid_fee_stays_wit
         desk.get(overview(alfa))
 
 
+def confirm_daily(member: Member, days: int) -> None:
+    """Give the member a line in the log on each of this many days, all later than whatever else a test does."""
+    person = factories.person()
+    for day in range(1, days + 1):
+        at = timezone.now() + timedelta(days=day)
+        YearlyConfirmation.objects.create(member=member, confirmed_at=at, confirmed_by=person)
+
+
+def test_older_history_is_read_only_when_it_is_opened(desk):
+    alfa = factories.member()
+    fees.fee_settings()
+    fee = fees.fee(alfa)
+    confirm_daily(alfa, 30)
+    assert len(log.lines_about(alfa, at_least=3)) == 6
+    first = desk.get(overview(alfa)).context["timeline"]
+    whole = desk.get(overview(alfa) + first.earlier_address).context["timeline"]
+    assert (first.entries, first.has_earlier) == (whole.entries[:10], True)
+    assert (len(whole.entries), whole.has_earlier) == (32, False)
+    about_fees = desk.get(overview(alfa) + first.filters[-1].address).context["timeline"]
+    assert [entry.subject for entry in about_fees.entries] == [fee.title]
+
+
+def test_rows_that_report_nothing_do_not_cut_the_history_short(monkeypatch):
+    alfa = factories.member()
+    confirm_daily(alfa, 9)
+    silent = log.Trail(YearlyConfirmation, {Member: "member"}, lambda row, before: None, "confirmed_at", "confirmed_by")
+    monkeypatch.setattr(log, "TRAILS", [log.history_of(Member), silent])
+    assert len(log.lines_about(alfa, at_least=2)) == 1
+
+
 def test_the_overview_asks_as_many_queries_for_a_long_life_as_for_a_short_one(desk, coordinator):
     alfa = factories.member()
 
@@ -207,4 +239,4 @@ def test_the_overview_asks_as_many_queries_for_a_long_life_as_for_a_short_one(de
             desk.get(overview(alfa), {"entries": 100})
         return len(captured)
 
-    assert queries_after_more(range(1)) == queries_after_more(range(1, 6))
+    assert queries_after_more(range(2)) == queries_after_more(range(2, 7))
