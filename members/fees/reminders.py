@@ -10,6 +10,7 @@ from datetime import datetime, timedelta
 from decimal import Decimal
 
 from django.db import transaction
+from django.db.models import F, Min, Sum
 from django.utils import timezone
 
 from cluster_portal.base.money import ZERO
@@ -70,8 +71,20 @@ class Debtor:
 
 def not_reminded_lately(year: int | None = None) -> FeeQuerySet:
     """Return the fees of `to_remind`, except those of members that have just had a reminder of an unpaid fee."""
+    return _without_reminded_members(to_remind(year))
+
+
+def _without_reminded_members(fees: FeeQuerySet) -> FeeQuerySet:
+    """Leave out the fees of members that have just had a reminder of an unpaid fee."""
     reminded = Fee.objects.unpaid().filter(reminded_at__gt=timezone.now() - PAUSE_AFTER_REMINDER)
-    return to_remind(year).exclude(member__in=reminded.values("member"))
+    return fees.exclude(member__in=reminded.values("member"))
+
+
+def sums_to_remind_of() -> list[Decimal]:
+    """Return for each member what is left of `fees_in_reminders(not_reminded_lately())`, with a much plainer query."""
+    members = _without_reminded_members(sent_fees_and_debts()).values("member").annotate(first_due_on=Min("due_on"))
+    sums = members.annotate(owed=Sum(F("amount") - F("paid"))).filter(first_due_on__lt=timezone.localdate())
+    return [member["owed"] for member in sums]
 
 
 def fees_in_reminders(overdue: FeeQuerySet) -> FeeQuerySet:

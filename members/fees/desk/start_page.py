@@ -2,6 +2,7 @@
 
 import re
 from datetime import date
+from decimal import Decimal
 
 from django.db.models import Count, DateField, Exists, F, Q, QuerySet, Sum, Value
 from django.urls import reverse
@@ -10,14 +11,14 @@ from django.utils.html import format_html
 from django.utils.translation import gettext, ngettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.money import euros
+from cluster_portal.base.money import ZERO, euros
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source, Urgency, facts
 from cluster_portal.desk.start_page import FigureSource
 from members.fees.notices import to_send
 from members.fees.proposals import to_propose
-from members.fees.reminders import fees_in_reminders, not_reminded_lately
+from members.fees.reminders import not_reminded_lately, sums_to_remind_of
 from members.models import Fee, FeeSettings, Member, PaymentNotice
 from members.models.fees import NOTICE_PREFIX
 
@@ -73,10 +74,15 @@ def newest_to_remind() -> QuerySet[Fee]:
     return Fee._base_manager.filter(pk__in=newest.values("pk"))
 
 
-def members_and_sum(fees: QuerySet[Fee]) -> str:
-    """Say how many members have these fees, and what is left to pay of them."""
-    found = fees.aggregate(count=Count("member", distinct=True), left=Sum(LEFT, default=0))
-    return facts(ngettext("%(count)s member", "%(count)s members", found["count"]) % found, euros(found["left"]))
+def sums_to_send(year: int) -> list[Decimal]:
+    """Return for each member what is left to pay of the year's fees that have no notice."""
+    return [member["owed"] for member in to_send(year).values("member").annotate(owed=Sum(LEFT))]
+
+
+def members_and_sum(sums: list[Decimal]) -> str:
+    """Say how many members owe these sums, one each, and how much that is in all."""
+    members = ngettext("%(count)s member", "%(count)s members", len(sums)) % {"count": len(sums)}
+    return facts(members, euros(sum(sums, ZERO)))
 
 
 FIGURES = [FigureSource(unpaid_fees, DeskArea.FEES)]
@@ -105,7 +111,7 @@ WAITING = [
         key="year",
         label="year",
         row_title=_("Send the payment notices for %(name)s"),
-        describe=lambda row: members_and_sum(to_send(int(row.key))),
+        describe=lambda row: members_and_sum(sums_to_send(int(row.key))),
         icon="euro",
         button=pgettext_lazy("to do", "Send…"),
         area=DeskArea.FEES,
@@ -120,7 +126,7 @@ WAITING = [
         label="year",
         moment="due_on",
         row_title=_("Remind members of overdue fees"),
-        describe=lambda row: members_and_sum(fees_in_reminders(not_reminded_lately())),
+        describe=lambda row: members_and_sum(sums_to_remind_of()),
         icon="euro",
         button=pgettext_lazy("to do", "Remind…"),
         area=DeskArea.FEES,

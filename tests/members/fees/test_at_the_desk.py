@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from cluster_portal.desk.models import SavedFilter
 from cluster_portal.desk.tasks import forget_snoozed
-from members.fees.reminders import PAUSE_AFTER_REMINDER
+from members.fees.reminders import PAUSE_AFTER_REMINDER, debtors, not_reminded_lately, sums_to_remind_of
 from members.models import Fee, Member, Transfer
 from tests import factories
 from tests.markup import markup
@@ -29,7 +29,7 @@ def desk(client):
 
 def to_dos(desk) -> list[tuple[str, str]]:
     """Return the button's URL and the grey line of each to-do item about fees."""
-    items = [item for section in desk.get("/admin/").context["sections"] for item in section.items]
+    items = [item for section in desk.get("/admin/?show=housekeeping").context["sections"] for item in section.items]
     return [(item.button_address, " ".join(item.line.split())) for item in items if item.source.name.startswith("fees")]
 
 
@@ -67,7 +67,8 @@ def test_other_staff_see_no_fees_in_the_register_and_pay_no_queries_for_them(des
 
     desk.force_login(factories.person(is_staff=True, language="en", desk_areas=["members"]))
     with CaptureQueriesContext(connection) as captured:
-        for url in (MEMBERS, f"{MEMBERS}{yearly.member_id}/", "/admin/", f"/admin/search/?q={number}"):
+        start_pages = ("/admin/", "/admin/?show=housekeeping")
+        for url in (MEMBERS, f"{MEMBERS}{yearly.member_id}/", *start_pages, f"/admin/search/?q={number}"):
             html = markup(desk.get(url))
             assert not [word for word in ("€777", "Debtors", "/admin/fees/", "/members/fee/") if word in html]
     assert not [query["sql"] for query in captured if '"members_fee' in query["sql"]]
@@ -96,6 +97,18 @@ def test_the_start_page_follows_a_years_fees_from_proposal_to_payment(desk):
     payment(late, "500")
     Member.objects.filter(pk=due.member_id).update(status="former")
     assert [url for url, _line in to_dos(desk)] == [reverse("admin:members_fee_overview", args=[due.pk])]
+
+
+def test_the_start_page_adds_up_what_the_reminders_would_ask_for(desk):
+    late, reminded, in_time = fee(), fee(), fee()
+    notice(late, due_in=-1)
+    notice(reminded, due_in=-1)
+    notice(in_time)
+    notice(fee(late.member, "30", kind="entry"))
+    fee(late.member, "4", kind="debt", year=late.year - 2)
+    fee(late.member, "5000", year=late.year + 1)
+    Fee.objects.filter(pk=reminded.pk).update(reminded_at=timezone.now())
+    assert sums_to_remind_of() == [debtor.left for debtor in debtors(not_reminded_lately())] == [634]
 
 
 def test_a_new_members_fee_does_not_pass_for_the_years_proposal(desk):
