@@ -22,7 +22,7 @@ def listed_pages(person: User) -> list[str]:
 
 def waits(client: Client) -> dict[str, list[str]]:
     """Return the names of the first records that wait in the to-do list of the client's start page, by source."""
-    sections = client.get(reverse("admin:index")).context["sections"]
+    sections = client.get(reverse("admin:index"), {"show": "housekeeping"}).context["sections"]
     return {group.source.name: [row.label for row in group.rows] for section in sections for group in section.groups}
 
 

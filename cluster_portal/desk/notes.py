@@ -341,6 +341,7 @@ DATES = [
         name="tasks",
         title=_("Task"),
         records=lambda person: tasks_of(person).filter(due_on__gt=timezone.localdate()),
+        only_if=Task.objects.open,
         page=TASK_PAGE,
         label="text",
         moment="due_on",

@@ -1,5 +1,6 @@
 """Uniform lists of records from several tables, for the desk's to-do items, upcoming dates and search results."""
 
+import json
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
@@ -16,6 +17,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext, ngettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.database import have_rows, union_of
 from cluster_portal.desk.permissions import Account
 
 SHORT_FACT = 16
@@ -71,7 +73,7 @@ class Source:
     hidden_from: Callable[[Account], Q] = lambda user: Q()
     # The field that identifies a record in the URLs of its pages, and when it is snoozed.
     key: str = "pk"
-    # For to-do items whose query is slow to build, a function that returns a plainer query. That must find something
+    # For a source whose query is slow to build, a function that returns a plainer query. That must find something
     # whenever there is any record. Sources may share one function.
     only_if: Callable[[], QuerySet] | None = None
 
@@ -163,20 +165,39 @@ def facts(*parts: str | Promise | None) -> str:
     return "\N{NO-BREAK SPACE}· ".join(texts)
 
 
+def worth_reading(sources: Sequence[Source], records_of: Callable[[Source], QuerySet]) -> list[tuple[Source, QuerySet]]:
+    """Pair each source with its records, but drop those that certainly have none. One query checks them all.
+
+    Most sources are empty on most days. Asking only that is much quicker than building the query for their rows.
+    """
+    checks: dict[object, QuerySet] = {}
+    for source in sources:
+        if source.only_if is None:
+            checks[source.name] = records_of(source)
+        elif source.only_if not in checks:
+            checks[source.only_if] = source.only_if()
+    has_passed = dict(zip(checks, have_rows(list(checks.values())), strict=True))
+    found = []
+    for source in sources:
+        if source.only_if is None and has_passed[source.name]:
+            found.append((source, checks[source.name]))
+        elif source.only_if and has_passed[source.only_if]:
+            found.append((source, records_of(source)))
+    return found
+
+
 def groups_of(found: Sequence[tuple[Source, QuerySet]], most: int, newest_first: bool = False) -> list[Group]:
     """Return a group of up to `most` rows, oldest first by default, for each source that has any records.
 
     `found` pairs each source with its records. One query reads them all, because the start page has dozens of sources.
     """
-    if not found:
-        return []
-    first, *others = [_columns(source, records, most, newest_first) for source, records in found]
+    queries = [_columns(source, records, most, newest_first) for source, records in found]
     sources = {source.name: source for source, _records in found}
     groups: dict[str, Group] = {}
-    for values in first.union(*others, all=True):
-        source = sources[values["row_source"]]
-        row = Row(source, values["row_key"], values["row_label"], values["row_moment"], values["row_details"])
-        groups.setdefault(source.name, Group(source, [], values["row_total"])).rows.append(row)
+    for name, key, label, moment, details, total in union_of(queries):
+        source = sources[name]
+        row = Row(source, key, label, moment, json.loads(details))
+        groups.setdefault(name, Group(source, [], total)).rows.append(row)
     # A union does not promise to keep the order of its parts or of their rows.
     for group in groups.values():
         group.rows.sort(key=attrgetter("moment"), reverse=newest_first)

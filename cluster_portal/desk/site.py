@@ -37,7 +37,7 @@ from cluster_portal.desk.log import LogForm, log
 from cluster_portal.desk.models import SavedFilter, Snooze
 from cluster_portal.desk.navigation import HELP, SECTIONS, Link, navigation
 from cluster_portal.desk.permissions import DeskArea, is_coordinator, keeps_rights, works_on
-from cluster_portal.desk.rows import SEARCHED, Source, search
+from cluster_portal.desk.rows import SEARCHED, Source, Urgency, search
 
 QUERY_LENGTH = 100
 # Redirects for pages that were merged into others: {URL prefix below the desk's root: URL name of the target}.
@@ -151,9 +151,13 @@ class CoordinatorSite(admin.AdminSite):
         )
 
     def index(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> TemplateResponse:
-        """Show the start page: today's event, key figures, the to-do list, the setup checklist and upcoming dates."""
+        """Show the start page: today's event, key figures, the to-do list, the setup checklist and upcoming dates.
+
+        The items of housekeeping are read only if the query parameter `show` asks for them.
+        """
         person = request.user
-        groups = to_do.waiting_for(person, self.visible_sources(start_page.WAITING, request))
+        waiting = to_do.ToDoList(person, self.visible_sources(start_page.WAITING, request))
+        is_unfolded = request.GET.get("show") == Urgency.HOUSEKEEPING
         return self.show(
             request,
             "admin/desk.html",
@@ -164,8 +168,9 @@ class CoordinatorSite(admin.AdminSite):
             todays_rows=start_page.earliest_rows(person, self.visible_sources(start_page.TODAY, request)),
             parts=start_page.parts(person),
             figures=start_page.figures(person),
-            sections=to_do.sections(groups),
-            snoozed=to_do.snoozed_count(person),
+            sections=to_do.sections(waiting.groups(with_housekeeping=is_unfolded)),
+            has_folded_housekeeping=not is_unfolded and waiting.has_housekeeping(),
+            snoozed=waiting.snoozed_count,
             snooze_until=to_do.usual_snooze_day(),
             checklist=start_page.checklist(person),
             dates=start_page.earliest_rows(person, self.visible_sources(start_page.DATES, request)),
@@ -176,9 +181,10 @@ class CoordinatorSite(admin.AdminSite):
         sources = [source for source in self.visible_sources(start_page.WAITING, request) if source.name == name]
         if not sources:
             raise Http404
-        groups = to_do.waiting_for(request.user, sources, to_do.LISTED)
+        groups = to_do.ToDoList(request.user, sources).groups(to_do.LISTED)
+        start_page_url = to_do.start_page_url(sources[0].urgency)
         if not groups:
-            return redirect("admin:index")
+            return redirect(start_page_url)
         (group,) = groups
         return self.show(
             request,
@@ -187,7 +193,7 @@ class CoordinatorSite(admin.AdminSite):
             group=group,
             items=[to_do.item_for(row) for row in group.rows],
             snooze_until=to_do.usual_snooze_day(),
-            back_link=Link(_("To do"), reverse("admin:index")),
+            back_link=Link(_("To do"), start_page_url),
         )
 
     def help(self, request: HttpRequest) -> TemplateResponse:
@@ -248,7 +254,8 @@ class CoordinatorSite(admin.AdminSite):
                 return redirect("admin:to-do", form.cleaned_data["source"])
         else:
             self.report_errors(request, form)
-        return redirect("admin:index")
+            return redirect("admin:index")
+        return redirect(to_do.start_page_url(request.POST.get("urgency", "")))
 
     def saved_filters(self, request: HttpRequest) -> HttpResponse:
         """Save a list's filter under a name, or remove a saved one, and redirect back to the list."""

@@ -17,7 +17,7 @@ from django.utils.translation import gettext
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.models import Snooze
 from cluster_portal.desk.permissions import Account, works_on
-from cluster_portal.desk.rows import Row, Source, address_of, groups_of
+from cluster_portal.desk.rows import Row, Source, address_of, groups_of, worth_reading
 
 DATES_SHOWN = 6
 FIGURES_SHOWN = 4
@@ -143,6 +143,6 @@ def new_entries(person: Account) -> list[NewEntry]:
 
 def earliest_rows(person: Account, sources: list[Source]) -> list[Row]:
     """Return the first DATES_SHOWN rows of all these sources together, earliest first."""
-    groups = groups_of([(source, source.records(person)) for source in sources], DATES_SHOWN)
+    groups = groups_of(worth_reading(sources, lambda source: source.records(person)), DATES_SHOWN)
     rows = [row for group in groups for row in group.rows]
     return sorted(rows, key=attrgetter("moment"))[:DATES_SHOWN]

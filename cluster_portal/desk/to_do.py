@@ -2,11 +2,11 @@
 
 from dataclasses import dataclass
 from datetime import date, timedelta
-from functools import cached_property, partial
+from functools import cached_property
 
 from django import forms
 from django.core.exceptions import ValidationError
-from django.db.models import DateTimeField, Exists, OuterRef, Q, QuerySet, TextField, Value
+from django.db.models import Count, DateTimeField, Exists, OuterRef, Q, QuerySet, TextField
 from django.db.models.functions import Cast
 from django.urls import reverse
 from django.utils import timezone
@@ -17,7 +17,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.models import Snooze
 from cluster_portal.desk.permissions import Account
-from cluster_portal.desk.rows import Group, Row, Source, Urgency, facts, groups_of
+from cluster_portal.desk.rows import Group, Row, Source, Urgency, facts, groups_of, worth_reading
 from cluster_portal.desk.start_page import CHECKLIST_SNOOZED, WAITING
 
 # More records of one source than this become a single item, which opens their list.
@@ -102,38 +102,38 @@ def sections(groups: list[Group]) -> list[ToDoSection]:
     return found
 
 
-def waiting_for(person: Account, sources: list[Source], most: int = ROWS_SHOWN) -> list[Group]:
-    """Return the oldest `most` records of each source that has any, without those that the person has snoozed."""
-    # Most sources have no snoozes. Checking for them in every source's query would take a third of the page's time.
-    snoozed_sources = set(Snooze.objects.filter(person=person.pk).values_list("source", flat=True))
-    found = []
-    for source in _worth_reading(person, sources):
-        records = source.records(person)
-        if source.name in snoozed_sources:
-            records = _without_snoozed(records, source, person)
-        found.append((source, records))
-    return groups_of(found, most)
+class ToDoList:
+    """What waits for one person among the records of these sources, without what that person has snoozed."""
 
+    def __init__(self, person: Account, sources: list[Source]) -> None:
+        """Count the person's snoozes, by source."""
+        self.person = person
+        self.sources = sources
+        put_off = Count("pk", filter=Q(until__gt=timezone.localdate()))
+        self._snoozes = dict(Snooze.objects.filter(person=person.pk).values_list("source").annotate(count=put_off))
 
-def _worth_reading(person: Account, sources: list[Source]) -> list[Source]:
-    """Drop the sources of to-do items that certainly have none for this person, using one query for all of them.
+    @property
+    def snoozed_count(self) -> int:
+        """Return how many items the person has put off until a day that has not come yet."""
+        return sum(self._snoozes.values())
 
-    Most sources are empty on most days. Asking only that is much quicker than building the query for their rows.
-    """
-    checks = {source.name: source.only_if or partial(source.records, person) for source in sources}
-    distinct_checks = list(dict.fromkeys(checks.values()))
-    answers = _finds_anything([check() for check in distinct_checks])
-    has_passed = dict(zip(distinct_checks, answers, strict=True))
-    return [source for source in sources if has_passed[checks[source.name]]]
+    def groups(self, most: int = ROWS_SHOWN, with_housekeeping: bool = True) -> list[Group]:
+        """Return the oldest `most` records of each source that has any."""
+        sources = [source for source in self.sources if with_housekeeping or source.urgency != Urgency.HOUSEKEEPING]
+        return groups_of(worth_reading(sources, self._records), most)
 
+    def has_housekeeping(self) -> bool:
+        """Return whether there is any housekeeping. Nearly always there is, so the search ends at the first record."""
+        sources = [source for source in self.sources if source.urgency == Urgency.HOUSEKEEPING]
+        return any(self._records(source).exists() for source in sources)
 
-def _finds_anything(queries: list[QuerySet]) -> list[bool]:
-    """Return for each of the queries whether it has any row, using one query."""
-    if not queries:
-        return []
-    first, *others = [query.order_by().values_list(Value(index))[:1] for index, query in enumerate(queries)]
-    found = {index for (index,) in first.union(*others, all=True)}
-    return [index in found for index in range(len(queries))]
+    def _records(self, source: Source) -> QuerySet:
+        """Return the source's records that are not snoozed."""
+        records = source.records(self.person)
+        # Most sources have no snoozes. Checking for them in every source's query would take a third of the page's time.
+        if source.name in self._snoozes:
+            return _without_snoozed(records, source, self.person)
+        return records
 
 
 def _without_snoozed(records: QuerySet, source: Source, person: Account) -> QuerySet:
@@ -149,14 +149,16 @@ def _without_snoozed(records: QuerySet, source: Source, person: Account) -> Quer
     return records.filter(~Exists(snoozes.filter(until_later | seen_since_last_change)))
 
 
+def start_page_url(urgency: str) -> str:
+    """Return the URL at which the start page shows the items of this urgency."""
+    if urgency == Urgency.HOUSEKEEPING:
+        return reverse("admin:index", query={"show": urgency}, fragment=urgency)
+    return reverse("admin:index")
+
+
 def usual_snooze_day() -> date:
     """Return the day until which the forms offer to put an item off."""
     return timezone.localdate() + timedelta(days=7)
-
-
-def snoozed_count(person: Account) -> int:
-    """Return how many items the person has put off until a day that has not come yet."""
-    return Snooze.objects.filter(person=person.pk, until__gt=timezone.localdate()).count()
 
 
 def _source_choices() -> list[tuple[str, str]]:

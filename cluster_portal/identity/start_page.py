@@ -2,24 +2,23 @@
 
 from collections.abc import Callable
 
-from django.db.models import BooleanField, Exists, ExpressionWrapper, Q
+from django.db.models import BooleanField, Exists, ExpressionWrapper, Q, Value
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.start_page import Item
-from cluster_portal.identity.models import Identity
+from cluster_portal.identity.current import identity
 
 PAGE = "admin:identity_identity_changelist"
 # Conditions under which the public pages state a fee although the identity has no text for it (see `contents.py`).
 FEE_IS_STATED: list[Callable[[], Exists]] = []
 
 
-def filled_in(*names: str) -> Exists:
+def filled_in(*names: str) -> Value:
     """Return a query condition that is true if all the named fields of the identity are non-empty."""
-    any_is_empty = Q()
-    for name in names:
-        any_is_empty |= Q(**{name: ""})
-    return Exists(Identity.objects.exclude(any_is_empty))
+    # Every page reads the identity anyway, so this needs no subquery.
+    cluster = identity()
+    return Value(all(getattr(cluster, name) for name in names))
 
 
 def states_fee_and_duties() -> ExpressionWrapper:

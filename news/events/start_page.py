@@ -127,6 +127,7 @@ WAITING = [
         name="events-ended",
         title=_("Follow up on the recent events"),
         records=lambda user: just_ended_events(),
+        only_if=lambda: Post.objects.filter(ends_at__range=(_midnight() - TIME_TO_FOLLOW_UP, _midnight())),
         page=POST_PAGE,
         label=TITLE,
         moment="ends_at",

@@ -8,7 +8,7 @@ from django.shortcuts import redirect
 from django.urls import URLPattern, path
 
 from cluster_portal.desk.admin import submitted_data
-from cluster_portal.desk.to_do import waiting_for
+from cluster_portal.desk.to_do import ToDoList
 from news.form_page import FormPage
 from news.permissions import may_email_all_members
 from news.proposals.accepting import GONE, find_proposal
@@ -31,7 +31,7 @@ class ProposalPages(FormPage):
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         """Show the list of news, and above it how many proposals wait in the user's to-do list."""
-        count = sum(group.total for group in waiting_for(request.user, [TO_REVIEW]))
+        count = sum(group.total for group in ToDoList(request.user, [TO_REVIEW]).groups())
         return super().changelist_view(request, {"waiting_proposals": count, **(extra_context or {})})
 
     def review_view(self, request: HttpRequest, pk: int) -> HttpResponse:

@@ -24,6 +24,7 @@ from tests.desk_pages import shown, waits
 from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
+UNFOLD = "?show=housekeeping#housekeeping"
 
 
 @pytest.fixture
@@ -34,7 +35,7 @@ def desk(client, coordinator):
 
 def items(desk) -> dict[str, list[ToDo]]:
     """Return the items of the to-do list, by section."""
-    return {section.urgency: section.items for section in desk.get("/admin/").context["sections"]}
+    return {section.urgency: section.items for section in desk.get("/admin/?show=housekeeping").context["sections"]}
 
 
 def figures(desk) -> list[tuple[str, int]]:
@@ -68,10 +69,42 @@ def test_decisions_come_first_and_lead_to_their_step_and_only_housekeeping_is_fo
     tally = approved.ballot.tally()
     assert shown([admit]) == [("Priimti į klasterį: Alfa", f"Steigėjai pritarė, {tally.for_} iš 5 · šiandien")]
     assert admit.button_address == reverse("admin:applications_application_admit", args=[approved.pk])
-    before_the_fold = markup(desk.get("/admin/")).partition('<details class="fold">')[0]
-    assert before_the_fold.count('class="sign decide"') == 1
-    assert "nebedaromos atsarginės kopijos" in before_the_fold
-    assert "Pakviesti pagrindinius" not in before_the_fold
+    page = markup(desk.get("/admin/"))
+    assert page.count('class="sign decide"') == 1
+    assert "nebedaromos atsarginės kopijos" in page
+    assert "Pakviesti pagrindinius" not in page
+
+
+def test_housekeeping_is_read_when_its_link_is_followed(desk):
+    factories.member("Alfa")
+    folded = desk.get("/admin/")
+    assert (folded.context["sections"], UNFOLD in folded.text) == ([], True)
+    unfolded = desk.get(f"/admin/{UNFOLD}").text
+    assert ("Alfa" in unfolded, 'id="housekeeping"' in unfolded, UNFOLD in unfolded) == (True, True, False)
+
+
+def test_housekeeping_is_not_offered_if_there_is_none_or_all_is_snoozed(desk):
+    assert UNFOLD not in desk.get("/admin/").text
+    factories.member("Alfa")
+    for item in items(desk)["housekeeping"]:
+        assert UNFOLD in desk.get("/admin/").text
+        seen = {"source": item.source.name, "record": item.record, "urgency": "housekeeping"}
+        assert desk.post(reverse("admin:snooze"), seen).url == f"/admin/{UNFOLD}"
+    assert UNFOLD not in desk.get("/admin/").text
+
+
+def test_the_housekeeping_of_other_areas_is_neither_offered_nor_shown(desk):
+    factories.member("Alfa")
+    desk.force_login(factories.person(is_staff=True, desk_areas=["news"]))
+    assert UNFOLD not in desk.get("/admin/").text
+    assert items(desk) == {}
+
+
+def test_a_source_that_cannot_have_records_is_left_out(desk, monkeypatch):
+    source = Source("own", "Savi", lambda person: Member.objects.none(), "admin:members_member_change")
+    monkeypatch.setattr(start_page, "WAITING", [source])
+    factories.member("Alfa")
+    assert items(desk) == {}
 
 
 def test_many_records_are_one_item_that_opens_their_list(desk):
@@ -84,7 +117,7 @@ def test_many_records_are_one_item_that_opens_their_list(desk):
     assert rest.wsgi_request.path == item.address
     assert [item.record for item in rest.context["items"]] == [str(member.pk) for member in members[1:]]
     Member.objects.update(edited_at=None)
-    assert desk.get(item.address).url == "/admin/"
+    assert desk.get(item.address).url == f"/admin/{UNFOLD}"
 
 
 def test_putting_off_many_records_at_once_does_not_hide_later_ones(desk):
@@ -206,7 +239,7 @@ def test_the_start_page_asks_the_same_however_much_waits(desk, django_assert_max
 
     add(1)
     desk.get("/admin/")  # The first request of a process also fills Django's cache of content types.
-    with django_assert_max_num_queries(21) as few:
+    with django_assert_max_num_queries(24) as few:
         desk.get("/admin/")
     add(ROWS_SHOWN + 1)
     with django_assert_max_num_queries(len(few)):

@@ -53,7 +53,7 @@ def test_a_renamed_member_is_found_at_its_old_address_and_what_has_the_old_name_
     assert 'kai kur liko: <a href="/admin/search/?q=Alfa">Alfa</a>' in markup(answer)
     late = desk.post(page("rename", member), {"name": "Gama", "seen": opened})
     assert (list(late.context["step"].errors), Member.objects.get().name) == (["__all__"], "Beta")
-    assert "„Alfa“ tapo klasterio nare" in markup(desk.get("/admin/"))
+    assert "„Alfa“ tapo klasterio nare" in markup(desk.get("/admin/?show=housekeeping"))
     for old, new in (("/nariai/alfa/", "/nariai/beta/"), ("/en/members/alfa/", "/en/members/beta/")):
         moved = desk.get(old)
         assert (moved.status_code, moved["Location"]) == (301, new)

@@ -229,7 +229,7 @@ def test_a_post_with_the_former_name_of_its_member_waits_until_it_is_corrected(d
     other.save()
     Post.objects.filter(slug="b").update(title_lt="Delta Plius atidarė cechą")
     assert [found.pk for found in Post.objects.misnamed()] == [late.pk]
-    waiting = desk.get("/admin/").content.decode()
+    waiting = desk.get("/admin/?show=housekeeping").content.decode()
     assert waiting.partition("Pataisyti buvusį nario pavadinimą")[2].find(change(late)) > 0
     desk.post(change(late), data(slug="a", member=member.pk, body_lt="Gama atidarė cechą."))
     assert not Post.objects.misnamed()
