@@ -109,7 +109,8 @@ def start(
     wait_until(partial(is_healthy, port), [*children, *services.children], seconds=60, what="The portal")
     beat = "-m celery -A cluster_portal beat --pidfile= --schedule"
     start_python("beat", beat, str(services.data_dir / "beat-schedule"))
-    worker = "-m celery -A cluster_portal worker --concurrency 2 --loglevel INFO --without-mingle --without-gossip"
+    # A server has a second worker process for large mailings. Here it would only take memory.
+    worker = "-m celery -A cluster_portal worker --concurrency 1 --loglevel INFO --without-mingle --without-gossip"
     start_python("worker", worker)
 
 

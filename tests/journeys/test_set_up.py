@@ -10,7 +10,7 @@ from tests.journeys.audit import faults
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
 
-def test_the_superuser_opens_the_portal_after_a_mistake(bare, superuser, person):
+def test_the_superuser_opens_the_portal_after_a_mistake(bare, tiny_default_vocabulary, superuser, person):
     page = person(width=320)
     page.goto("/en/members/")
     expect(page.get_by_role("heading", name="The portal is being set up")).to_be_visible()

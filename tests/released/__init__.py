@@ -4,8 +4,8 @@
 release. Version 1.0.0 is commit 6d153ee, version 1.1.0 is commit cc07788b, and version 1.2.0 is commit 755527aa.
 Commit cc07788b still called itself 1.0.0, and so does the manifest of its archive.
 
-At a release, run `python -m tests.released` to add the new entries to the surface. If there are new tables, make
-another archive:
+At a release, run `python -m tests.released` to add the new entries to the surface, and then `make snapshot`. If there
+are new tables, make another archive:
 
     export DATA_DIR=/tmp/portal                          # in two terminals
     SECRET_KEY=<that of tests/conftest.py> make run      # in the first
