@@ -25,7 +25,9 @@ def restart_in_virtualenv() -> None:
 
 
 if __name__ == "__main__":
-    if not all(find_spec(name) for name in PACKAGES):
+    # Outside a virtualenv, any packages that Python finds may be those of another release.
+    has_better_python = sys.prefix == sys.base_prefix and (VENV / "run.stamp").exists()
+    if has_better_python or not all(find_spec(name) for name in PACKAGES):
         restart_in_virtualenv()
     # This import comes last, because the system's Python may be too old to read the portal's code.
     from cluster_portal.__main__ import manage

@@ -11,18 +11,20 @@ from cluster_portal.desk.rows import Row
 from cluster_portal.desk.to_do import ToDo
 from members.models import User
 
+HOUSEKEEPING = "/admin/?show=housekeeping"
+
 
 def listed_pages(person: User) -> list[str]:
-    """Return the URLs of the start page, the help page and every page in the user's navigation."""
+    """Return the URLs of the start page, its housekeeping, the help page and every page in the user's navigation."""
     request = RequestFactory().get(reverse("admin:index"))
     request.user = person
     pages = [page.address for entry in navigation(request, site._registry) for page in entry.pages]
-    return [reverse("admin:index"), reverse("admin:help"), *pages]
+    return [reverse("admin:index"), HOUSEKEEPING, reverse("admin:help"), *pages]
 
 
 def waits(client: Client) -> dict[str, list[str]]:
     """Return the names of the first records that wait in the to-do list of the client's start page, by source."""
-    sections = client.get(reverse("admin:index"), {"show": "housekeeping"}).context["sections"]
+    sections = client.get(HOUSEKEEPING).context["sections"]
     return {group.source.name: [row.label for row in group.rows] for section in sections for group in section.groups}
 
 

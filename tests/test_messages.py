@@ -4,6 +4,7 @@ import ast
 import re
 
 import polib
+import pytest
 
 from tests import messages
 
@@ -39,6 +40,7 @@ def test_what_a_package_says_stays_translated():
     assert [entry.msgid for entry in kept] == ["Please select only one."]
 
 
+@pytest.mark.slow
 def test_no_message_stands_in_an_f_string():
     """xgettext does not look inside f-strings, so such a message would stay untranslated."""
     folders = ("applications", "cluster_portal", "members", "news")

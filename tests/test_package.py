@@ -12,6 +12,7 @@ import requests
 
 from tests.cluster_portal.local_services.supervisor import (
     TIMEOUT,
+    children_of,
     environment,
     left_after,
     read_until_ready,
@@ -78,10 +79,13 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
     try:
         assert f"Portal ready at http://127.0.0.1:{port}/" in read_until_ready(portal)
         assert "Baltijos medienos klasteris" in read(port, "/").text
+        children = children_of(portal.pid)
     finally:
         portal.send_signal(signal.SIGINT)
         portal.communicate(timeout=TIMEOUT)
     assert portal.returncode == 0
+    # The database, the broker, the web server, the worker and beat have all ended before their supervisor.
+    assert [Path(f"/proc/{pid}").exists() for pid in children] == [False] * 5
     assert left_after(data) == []
 
 

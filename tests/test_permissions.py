@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from copy import deepcopy
 from dataclasses import dataclass
 from datetime import timedelta
+from functools import cache
 from html import unescape
 from typing import Any, NamedTuple
 
@@ -28,6 +29,7 @@ from applications.workflow import joining
 from cluster_portal.desk import site
 from cluster_portal.desk.models import Note
 from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.identity import current
 from cluster_portal.identity.colours import VERSION
 from cluster_portal.mail.models import LEAVE_SALT
 from members.accounts.changes import stop_url
@@ -44,6 +46,7 @@ from news.events.registering import register
 from news.models import Post, Proposal
 from news.respondents import Respondent
 from tests import factories
+from tests.desk_pages import HOUSEKEEPING
 from tests.forms import filled_in
 from tests.members.fees import factories as fee_factories
 from tests.news.proposals.factories import picture, proposal
@@ -400,7 +403,9 @@ def shared(module_rows):
 
 
 @pytest.fixture
-def world(db, shared):
+def world(db, shared, monkeypatch):
+    # A server caches the identity too. Reading it for each of these requests would take a fifth of their time.
+    monkeypatch.setattr(current, "_read", cache(current._read))
     return deepcopy(shared)
 
 
@@ -722,7 +727,7 @@ def test_a_coordinator_sees_only_what_they_work_on(client, world):
     )
     log_in(client, world.people["news coordinator"])
     paths = {one.path for one in addresses(get_resolver()) if one.name.startswith("admin:")} - {"/admin/nera"}
-    found = {path: client.get(path) for path in paths}
+    found = {path: client.get(path) for path in [*paths, HOUSEKEEPING]}
     seen = {path for path, answer in found.items() if answer.status_code == 200}
     lists = {path for path in seen if path.count("/") == 4 and path.split("/")[2] not in ("desk", "password_change")}
     assert lists == {"/admin/news/post/", "/admin/news/registration/"}

@@ -14,6 +14,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.database import have_rows
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.models import Snooze
 from cluster_portal.desk.permissions import Account
@@ -123,9 +124,11 @@ class ToDoList:
         return groups_of(worth_reading(sources, self._records), most)
 
     def has_housekeeping(self) -> bool:
-        """Return whether there is any housekeeping. Nearly always there is, so the search ends at the first record."""
+        """Return whether there is any housekeeping. The other sources are asked only if the first is empty."""
         sources = [source for source in self.sources if source.urgency == Urgency.HOUSEKEEPING]
-        return any(self._records(source).exists() for source in sources)
+        if sources and self._records(sources[0]).exists():
+            return True
+        return any(have_rows([self._records(source) for source in sources[1:]]))
 
     def _records(self, source: Source) -> QuerySet:
         """Return the source's records that are not snoozed."""

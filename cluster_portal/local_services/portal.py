@@ -86,7 +86,9 @@ def start(
     caller can stop it after a failure.
     """
 
-    def start_python(name: str, arguments: str, *more: str, orphan: signal.Signals = signal.SIGKILL) -> None:
+    def start_python(
+        name: str, arguments: str, *more: str, orphan: signal.Signals = signal.SIGKILL, env: dict[str, str] = env
+    ) -> None:
         """Start a Python child process. `arguments` is split at spaces, and `more` is passed unchanged."""
         command = [sys.executable, *arguments.split(), *more]
         children.append(Child(name, command, services.logs, orphan=orphan, env=env))
@@ -108,7 +110,8 @@ def start(
     start_python("web", web, orphan=signal.SIGTERM)
     wait_until(partial(is_healthy, port), [*children, *services.children], seconds=60, what="The portal")
     beat = "-m celery -A cluster_portal beat --pidfile= --schedule"
-    start_python("beat", beat, str(services.data_dir / "beat-schedule"))
+    # Django's system checks would load every view, which beat never needs. The worker still runs them.
+    start_python("beat", beat, str(services.data_dir / "beat-schedule"), env={**env, "CELERY_SKIP_CHECKS": "1"})
     # A server has a second worker process for large mailings. Here it would only take memory.
     worker = "-m celery -A cluster_portal worker --concurrency 1 --loglevel INFO --without-mingle --without-gossip"
     start_python("worker", worker)

@@ -4,6 +4,7 @@ The supervisor runs this module in a separate process, because it loads Django a
 argument is the path of a cluster file.
 """
 
+import gc
 import io
 import os
 import shutil
@@ -123,6 +124,8 @@ def seed(cluster: Path | None = None) -> str:
 
 
 if __name__ == "__main__":
+    # This short-lived process mostly loads code, so looking for garbage at the usual rate would only delay the start.
+    gc.set_threshold(100_000)
     try:
         prepare(*map(Path, sys.argv[1:]))
     except SystemExit as refusal:

@@ -38,7 +38,7 @@ from members.desk.filters import (
 )
 from members.desk.involvement import last_activity
 from members.directory.highlight import former_name
-from members.directory.views import EXPORTS
+from members.export_limit import EXPORTS
 from members.fees.desk.register import UnpaidFilter, balance_cells
 from members.fees.permissions import may_open_fees
 from members.files.downloads import DownloadForm, chosen_filters

@@ -16,7 +16,7 @@ from django.utils.translation import ngettext, pgettext
 from django.views.decorators.http import require_safe
 
 from cluster_portal.base.addresses import address
-from cluster_portal.base.concurrency import ConcurrencyLimit, refused_while_busy
+from cluster_portal.base.concurrency import refused_while_busy
 from cluster_portal.country.lt import outlines
 from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
@@ -27,9 +27,9 @@ from members.directory.export import csv_file, member_rows
 from members.directory.filters import FILTERS, filters, labelled_values, members_by_choice, members_by_group
 from members.directory.query import CHOICES, PAGE_SIZE, DirectoryQuery
 from members.directory.tags import shown_tags
+from members.export_limit import EXPORTS
 from members.models import Member, TagGroup
 
-EXPORTS = ConcurrencyLimit(at_once=1, waiting=1)
 FEW = 20  # A directory with at most this many members has no filters, sort links or map.
 NEAREST_TRIED = 60  # When a search finds nobody, the near matches are chosen from so many members.
 MATCHES_NEEDED = 3  # The table of offers and needs is linked once members can meet this many needs.

@@ -22,7 +22,7 @@ from tests.mail.broker import waits_for_broker
 from tests.markup import markup
 from tests.processes import broker_at, free_port
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 PATHS = {"lt": ("/prasymai", "/paskyra/login/"), "en": ("/en/applications", "/en/account/login/")}
 TEXT = "Norime dirbti drauge. " * 200 + "Labai."
 

@@ -37,11 +37,12 @@ def test_any_parameters_are_answered(client, something, path, django_assert_max_
     @example(pairs=[("q", b"a")] * 1200)
     @tries(30)
     def is_answered(pairs):
-        with django_assert_max_num_queries(30):
+        with django_assert_max_num_queries(30) as queries:
             response = client.get(f"{path}?{encoded(pairs)}")
             content = b"".join(response) if response.streaming else response.content
         assert response.status_code in ((200, 400, 422) if path.startswith("/api/") else (200, 400))
         assert (len(content) > 20, dict(response.cookies)) == (True, {})
+        assert sum(len(query["sql"]) for query in queries) < 100_000
 
     is_answered()
 

@@ -158,6 +158,7 @@ def test_a_pasted_company_code_finds_its_member(client, desk, code):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_a_name_of_a_mac_is_kept_and_found_as_any_other(client, desk, applicant, name):
     typed = unicodedata.normalize("NFD", name)

@@ -177,6 +177,7 @@ def test_a_simple_text_takes_no_formatting_that_it_could_not_show():
         SimpleConverter().markdown("<p><strong>a</strong></p>")
 
 
+@pytest.mark.slow
 def test_every_default_email_is_the_same_after_a_pass_through_the_editor(db):
     for kind in KINDS.values():
         words = default_words(kind, "lt")

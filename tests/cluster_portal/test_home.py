@@ -75,6 +75,7 @@ def test_members_without_offers_are_shown_by_name(client, founders):
     assert sections(client)["Nariai"] == [founder.name for founder in founders]
 
 
+@pytest.mark.slow
 def test_twelve_members_are_shown_by_group_and_by_logo_once_their_offers_fill_a_row(client, vocabulary):
     call_command("seed_cluster", verbosity=0)
     for offer in OFFERS[:3] * 2:

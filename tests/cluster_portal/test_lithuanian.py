@@ -261,7 +261,16 @@ def go_through_the_lists(desk: Visitor) -> None:
 def test_the_desk_is_in_our_words(visit, demo):
     add_what_the_demo_lacks()
     desk = visit("coordinator@example.org")
-    for path in ("", "nera/", "jsi18n/", "members/", "login/", "password_change/", "autocomplete/"):
+    for path in (
+        "",
+        "?show=housekeeping",
+        "nera/",
+        "jsi18n/",
+        "members/",
+        "login/",
+        "password_change/",
+        "autocomplete/",
+    ):
         desk.get(f"/admin/{path}")
     go_through_the_lists(desk)
     for addresses in desk_pages():

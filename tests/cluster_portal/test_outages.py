@@ -6,6 +6,7 @@ import psycopg2
 import pytest
 from django.db import OperationalError, connection, transaction
 from psycopg2.extensions import set_wait_callback
+from psycopg2.extras import wait_select
 
 from cluster_portal.base.requests.timeouts import Timeouts
 from cluster_portal.local_services.postgres import RUNTIME_ROLE
@@ -61,14 +62,17 @@ def test_a_silent_or_overfull_database_is_told_at_once_and_kept_pages_are_shown(
 def quick_to_ask(monkeypatch):
     """Check whether PostgreSQL is alive after only a tenth of a second without a response."""
     monkeypatch.setattr("cluster_portal.base.requests.timeouts.SILENCE", 0.1)
+    monkeypatch.setattr("cluster_portal.base.requests.timeouts.GREETING", 60)
 
 
 @pytest.mark.django_db
 def test_a_connection_that_was_lost_without_a_word_is_given_up(tmp_path, quick_to_ask):
     with Relay(tmp_path, database_url()) as lost:
-        set_wait_callback(Timeouts(seconds=0.2))
+        # Connecting has no time limit, because it may be slow on a busy machine.
+        set_wait_callback(wait_select)
         try:
             cursor = psycopg2.connect(lost.url).cursor()
+            set_wait_callback(Timeouts(seconds=0.2))
             lost.hang()
             (tmp_path / SOCKET).unlink()
             with Relay(tmp_path, database_url()), pytest.raises(psycopg2.OperationalError, match="is lost"):
@@ -77,19 +81,24 @@ def test_a_connection_that_was_lost_without_a_word_is_given_up(tmp_path, quick_t
             set_wait_callback(None)
 
 
-@pytest.mark.django_db
-def test_a_slow_statement_is_cancelled_and_its_connection_stays(quick_to_ask):
+def execute_within(seconds, cursor, statement):
+    set_wait_callback(Timeouts(seconds))
     try:
-        with connection.cursor() as cursor:
-            set_wait_callback(Timeouts(seconds=0))  # Zero means no time-out.
-            cursor.execute("SELECT pg_sleep(0.5)")
-            set_wait_callback(Timeouts(seconds=0.2))
-            with pytest.raises(OperationalError, match="canceling statement"), transaction.atomic():
-                cursor.execute("SELECT pg_sleep(60)")
-            cursor.execute("SELECT 1")
-            assert cursor.fetchone() == (1,)
+        cursor.execute(statement)
     finally:
         set_wait_callback(None)
+
+
+@pytest.mark.django_db
+def test_a_slow_statement_is_cancelled_and_its_connection_stays(quick_to_ask, monkeypatch):
+    with connection.cursor() as cursor:
+        execute_within(0, cursor, "SELECT pg_sleep(0.5)")  # Zero means no time-out.
+        # The server has this long to confirm the cancellation.
+        monkeypatch.setattr("cluster_portal.base.requests.timeouts.SILENCE", 3)
+        with pytest.raises(OperationalError, match="canceling statement"), transaction.atomic():
+            execute_within(0.2, cursor, "SELECT pg_sleep(60)")
+        cursor.execute("SELECT 1")
+        assert cursor.fetchone() == (1,)
 
 
 @pytest.mark.django_db

@@ -20,7 +20,7 @@ from cluster_portal.operations.models import Backup
 from members.models import Member, User
 from news.models import Post
 from tests import factories
-from tests.desk_pages import shown, waits
+from tests.desk_pages import HOUSEKEEPING, shown, waits
 from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
@@ -230,7 +230,9 @@ def test_what_was_seen_comes_back_when_it_changes_again(desk):
     assert waits(desk)["members-edited"] == ["Alfa"]
 
 
-def test_the_start_page_asks_the_same_however_much_waits(desk, django_assert_max_num_queries):
+@pytest.mark.slow
+@pytest.mark.parametrize("url", ["/admin/", HOUSEKEEPING])
+def test_the_start_page_asks_the_same_however_much_waits(url, desk, django_assert_max_num_queries):
     def add(count: int) -> None:
         for _number in range(count):
             factories.member(is_founder=True, edited_at=timezone.now())
@@ -238,12 +240,12 @@ def test_the_start_page_asks_the_same_however_much_waits(desk, django_assert_max
             factories.voting(factories.person(), factories.person(is_staff=True))
 
     add(1)
-    desk.get("/admin/")  # The first request of a process also fills Django's cache of content types.
+    desk.get(url)  # The first request of a process also fills Django's cache of content types.
     with django_assert_max_num_queries(24) as few:
-        desk.get("/admin/")
+        desk.get(url)
     add(ROWS_SHOWN + 1)
     with django_assert_max_num_queries(len(few)):
-        desk.get("/admin/")
+        desk.get(url)
 
 
 def test_one_box_finds_members_people_applications_posts_and_emails(desk, applicant):

@@ -76,6 +76,7 @@ def test_line_ends_of_another_kind_are_lines():
     assert [f"({number} klausimas)." in line for number, line in enumerate(lines, 1)] == [True] * 10
 
 
+@pytest.mark.slow
 @given(st.text())
 @example("\u200d🔥\ufe0f\u200d\u200d❤")
 @example(" \u200b ")

@@ -175,6 +175,7 @@ def test_of_two_who_set_the_portal_up_at_once_the_second_is_told_that_it_is_set_
 LONG = "Labai ilgas veiklos srities pavadinimas apie medieną ir baldus"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "names",
     [

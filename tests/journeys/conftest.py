@@ -1,4 +1,4 @@
-"""Fixtures for the browser tests. Without a browser, each test is skipped with instructions to install one."""
+"""Fixtures for the browser tests. Without a browser, each test is skipped."""
 
 from pathlib import Path
 

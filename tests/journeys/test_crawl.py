@@ -24,6 +24,7 @@ from members.people.invitations import ask_for_access, invite, token_of
 from news.models import CallAnswer, Document, Post, Proposal, Registration
 from news.respondents import Respondent
 from tests import factories
+from tests.desk_pages import HOUSEKEEPING
 from tests.journeys.audit import AXE, Fault, faults, note_complaints, wide
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
@@ -135,6 +136,7 @@ def beginnings() -> dict[str, list[str]]:
         "aedilis@example.org": [reverse("ballots:list")],
         "coordinator@example.org": [
             reverse("admin:index"),
+            HOUSEKEEPING,
             reverse("admin:members_member_changelist"),
             reverse("admin:password_change"),
             f"{reverse('admin:members_member_changelist')}?q=niekaip",

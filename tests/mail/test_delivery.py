@@ -186,10 +186,17 @@ def test_pauses_grow_up_to_four_hours():
     assert 3 < days < 6
 
 
-def test_a_run_ends_in_time(sink, settings, monkeypatch):
-    monkeypatch.setattr(delivery, "RUN_SECONDS", 0.0)
-    queued()
-    assert delivery.deliver_due() == 0
+def test_a_run_ends_in_time(sink, monkeypatch):
+    send = delivery.send
+
+    def send_slowly(*arguments):
+        delivery.time.seconds += 0.6 * delivery.RUN_SECONDS
+        return send(*arguments)
+
+    monkeypatch.setattr(delivery, "send", send_slowly)
+    mails = [queued(f"g{number}@example.org") for number in range(3)]
+    assert delivery.deliver_due() == 2
+    assert [state(mail) for mail in mails] == [("sent", 1), ("sent", 1), ("queued", 0)]
 
 
 def test_an_address_refused_for_good_is_flagged_until_it_takes_mail_again(sink):

@@ -342,6 +342,7 @@ def test_whatever_breaks_no_mail_is_lost_or_doubled(seed, world, outbox):
     # The sink itself may answer too late if the machine stalls for a second.
     too_late = OutgoingMail.objects.filter(status="uncertain", error__contains="timed out")
     unexplained = uncertain - world.sink.doubtful - set(too_late.values_list("to", flat=True))
+    assert len(certain) > 0.8 * MAILS
     assert unexplained <= in_flight
     assert len(unexplained) <= world.kills
 

@@ -18,7 +18,7 @@ from tests.mail.sink import queued, state
 from tests.operations.test_doctor import certified
 from tests.processes import free_port
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 
 
 def point_at(microsoft, settings, host="127.0.0.1"):

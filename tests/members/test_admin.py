@@ -178,6 +178,7 @@ def test_two_votes_on_one_page_are_refused_too(desk, founders, applicant):
     assert applicant.representations.count() == 0
 
 
+@pytest.mark.slow
 def test_a_page_is_not_created_with_all_the_rows_that_somebody_says_they_sent(desk, applicant):
     refused = desk.post(
         page("user_change", applicant.pk), person_data(applicant) | {"representations-TOTAL_FORMS": 9**9}
@@ -375,6 +376,7 @@ NASTY = [
 ]
 
 
+@pytest.mark.slow
 def test_the_export_can_be_imported_again_without_a_change(desk, tmp_path):
     places = list(Municipality.objects.all())
     for number, text in enumerate(NASTY):

@@ -358,6 +358,7 @@ def test_the_preview_shows_the_public_page_and_saves_nothing(client, member, peo
     assert (list(found), OutgoingMail.objects.count()) == ([(status, "Sena santrauka", [], None)], 0)
 
 
+@pytest.mark.slow
 def test_what_is_missing_leads_to_its_field(client, member, people):
     def missing() -> list[str]:
         client.force_login(people[0], backend="django.contrib.auth.backends.ModelBackend")

@@ -31,11 +31,12 @@ def ask_for_code(address: str, ip: str, client: Client | None = None) -> bool:
     return OutgoingMail.objects.exists()
 
 
-def test_wrong_passwords_of_strangers_shut_nobody_out_and_are_slowed_down(applicant):
+def test_wrong_passwords_of_strangers_shut_nobody_out_and_are_slowed_down(applicant, monkeypatch):
+    monkeypatch.setattr("members.accounts.attempts.TRIES_OF_ALL", 6)
     for number in range(1, 6):  # Five strangers guess once each, from different IP addresses.
         assert not log_in(applicant.email, "spejimas", f"203.0.113.{number}")
     assert log_in(applicant.email)
-    for number in range(1, 26):
+    for number in range(1, 9):
         log_in(applicant.email, "spejimas", f"203.0.113.{number}")
     # Each IP address has one attempt left. A second fails even with the right password, but the owner's first attempt
     # succeeds.
@@ -57,14 +58,15 @@ def test_codes_that_strangers_ask_for_keep_none_from_the_owner(applicant):
     assert not ask_for_code(applicant.email, "198.51.100.1")
 
 
-def test_a_device_that_was_in_before_is_let_in_whatever_its_neighbours_do(applicant):
+def test_a_device_that_was_in_before_is_let_in_whatever_its_neighbours_do(applicant, monkeypatch):
+    monkeypatch.setattr("members.accounts.attempts.TRIES_A_MINUTE", 8)
     at_home = Client()
     assert log_in(applicant.email, client=at_home)
     at_home.post("/paskyra/logout/")
     cookie = at_home.cookies[settings.DEVICE_COOKIE_NAME]
     assert (cookie["max-age"], cookie["httponly"], cookie["samesite"]) == (180 * 86400, True, "Lax")
     assert applicant.email not in cookie.value
-    for _ in range(30):
+    for _ in range(8):
         log_in(applicant.email, "spejimas")
     assert not log_in(applicant.email)
     assert log_in(applicant.email, client=at_home)

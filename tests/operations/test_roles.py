@@ -21,7 +21,7 @@ from tests import factories
 from tests.applications.guarded import CHANGES, COLUMNS, RECORDS, STATEMENTS, create_records, everything
 from tests.processes import as_the_portal, database_url
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
 
 @pytest.fixture

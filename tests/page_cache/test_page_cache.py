@@ -182,6 +182,7 @@ CHANGES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("change", "paths", "words"), CHANGES.values(), ids=CHANGES)
 def test_a_change_is_seen_within_a_second_wherever_it_shows(change, paths, words, alfa):
     for _round in range(2):
@@ -192,6 +193,7 @@ def test_a_change_is_seen_within_a_second_wherever_it_shows(change, paths, words
         assert [path for path in paths if words not in text(path)] == []
 
 
+@pytest.mark.slow
 def test_an_admission_is_seen_in_both_languages_in_lists_feeds_api_and_counters(alfa, founders, coordinator, applicant):
     approved = factories.approved(applicant, coordinator, founders, name="Naujoka")
     listing = [

@@ -253,6 +253,7 @@ def test_it_names_no_applicant_debtor_participant_or_vote(client, year, applican
     assert [name for name in names if name in printed] == ["Suvirinimo mokymai", "Liko sumokėti"]
 
 
+@pytest.mark.slow
 def test_the_page_asks_the_same_however_much_there_is(
     client, coordinator, year, full_year, django_assert_num_queries, django_assert_max_num_queries
 ):

@@ -16,7 +16,7 @@ from cluster_portal.base.concurrency import refused_while_busy
 from cluster_portal.base.money import ZERO
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.reports.documents import text_cells
-from members.directory.views import EXPORTS
+from members.export_limit import EXPORTS
 from members.fees.desk.base import YEARS
 from members.models import Billing, Fee, FeeSettings, Payment
 

@@ -41,6 +41,11 @@ def processes(data_dir: Path) -> list[str]:
     return [command for command in found if command]
 
 
+def children_of(pid: int) -> list[int]:
+    """Return the process IDs of the process's children, oldest first."""
+    return [int(child) for child in Path(f"/proc/{pid}/task/{pid}/children").read_text().split()]
+
+
 def left_after(data_dir: Path) -> list[str]:
     """Wait for the processes of `data_dir` to end, and return those that remain."""
     deadline = time.monotonic() + TIMEOUT

@@ -8,6 +8,7 @@ import socket
 import subprocess
 import sys
 import threading
+from contextlib import suppress
 from pathlib import Path
 
 import psycopg2
@@ -19,11 +20,13 @@ from cluster_portal.local_services.postgres import socket_dir
 from cluster_portal.local_services.processes import Child
 from tests.cluster_portal.local_services.supervisor import (
     TIMEOUT,
+    children_of,
     environment,
     left_after,
     processes,
     supervisor,
 )
+from tests.processes import eventually
 
 pytestmark = pytest.mark.slow
 HOLD = (
@@ -181,10 +184,19 @@ def test_a_server_that_does_not_end_is_named(data_dir: Path, monkeypatch: pytest
             BackingServices(data_dir, redis_url="redis://given").start()
 
 
+def checkpointers(server_pid: int) -> list[int]:
+    found = []
+    for pid in children_of(server_pid):
+        with suppress(OSError):  # The process that starts the server up may have ended meanwhile.
+            if b"checkpointer" in Path(f"/proc/{pid}/cmdline").read_bytes():
+                found.append(pid)
+    return found
+
+
 def test_a_start_waits_for_what_a_killed_server_still_writes(data_dir: Path) -> None:
     with BackingServices(data_dir, redis_url="redis://given") as services:
         server = services.children[0].process
-        writer = int(subprocess.check_output(["pgrep", "-P", str(server.pid), "-f", "checkpointer"]))
+        [writer] = eventually(lambda: checkpointers(server.pid))
         os.kill(writer, signal.SIGSTOP)
         server.kill()
         server.wait()

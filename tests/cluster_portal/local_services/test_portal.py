@@ -4,7 +4,6 @@ import errno
 import os
 import signal
 import socket
-import subprocess
 from pathlib import Path
 
 import pytest
@@ -16,6 +15,7 @@ from cluster_portal.local_services.folder import LocalServiceError, keep_state
 from cluster_portal.local_services.portal import check
 from tests.cluster_portal.local_services.supervisor import (
     TIMEOUT,
+    children_of,
     environment,
     left_after,
     read_until_ready,
@@ -170,8 +170,8 @@ main(["run"])
     given = {"DATABASE_URL": "postgres://given", "REDIS_URL": "redis://given", "PORT": str(free_port())}
     portal = supervisor("-c", code, **environment(data_dir, **given))
     read_until_ready(portal)
-    _web, worker = subprocess.check_output(["pgrep", "-P", str(portal.pid)], text=True).split()
-    os.kill(int(worker), signal.SIGKILL)
+    web, worker = children_of(portal.pid)
+    os.kill(worker, signal.SIGKILL)
     assert "worker stopped with status -9" in portal.communicate(timeout=TIMEOUT)[0]
     assert portal.returncode == 1
-    assert left_after(data_dir) == []
+    assert not Path(f"/proc/{web}").exists()

@@ -17,6 +17,7 @@ from cluster_portal.mail.models import OutgoingMail, Wording
 from members.fees.notices import send_notices
 from members.models import Billing, Fee, Representative
 from tests import factories
+from tests.desk_pages import HOUSEKEEPING
 from tests.members.fees import factories as fees
 
 pytestmark = pytest.mark.django_db
@@ -60,13 +61,13 @@ def fee(client, coordinator) -> Fee:
 
 
 def walk(client, *paths: str) -> dict[str, str]:
-    """Open these pages and all that they lead to at the desk, and return their texts. Every link must work.
+    """Open these pages, housekeeping and all that they lead to at the desk, and return their texts. Links must work.
 
     Of the pages that differ only in a number, a query string or the kind of email, one is opened.
     """
     pages = {}
     shapes = set()
-    waiting = deque(paths)
+    waiting = deque([*paths, HOUSEKEEPING])
     while waiting:
         path = waiting.popleft()
         response = client.get(path, follow=True)

@@ -106,6 +106,7 @@ def add_owner(member, **fields):
     return Representative.objects.create(member=member, user=factories.person(**fields), role="owner").user
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("history", ["seen", "added", "changed"])
 def test_a_leaving_member_gets_no_notice_for_a_dropped_year(desk, member, travel, history):
     if history == "added":
@@ -129,6 +130,7 @@ def test_a_leaving_member_gets_no_notice_for_a_dropped_year(desk, member, travel
     assert books(member) == [(0, 0)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("choice", ["keep", "months", "waive", "all"])
 @pytest.mark.parametrize("day", [date(2024, 12, 2), NEW_YEAR, date(2025, 1, 2), date(2025, 12, 1), date(2025, 12, 2)])
 def test_exactly_the_fees_that_a_departure_leaves_alone_are_sent(desk, member, travel, choice, day):
@@ -217,6 +219,7 @@ def deliver():
     OutgoingMail.objects.filter(status="queued").update(status="sent", sent_at=timezone.now())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("day", [date(2024, 12, 30), date(2025, 6, 1)])
 @pytest.mark.parametrize("cause", ["payment", "departure", "payment before the upgrade"])
 def test_a_cancelled_notice_that_goes_later_gives_the_whole_time_to_pay(desk, member, travel, cause, day):
@@ -504,6 +507,7 @@ def test_a_fee_that_an_ending_dropped_is_proposed_again_after_a_late_readmission
     assert member not in to_propose(2024)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("day", "owed"), [(date(2024, 4, 2), 0), (date(2024, 3, 1), 50)])
 def test_correcting_the_day_of_a_readmission_months_later_keeps_its_fees(desk, member, travel, day, owed):
     travel(APRIL)
@@ -598,6 +602,7 @@ def test_a_waiting_email_that_a_fee_is_paid_follows_the_payment(desk, member):
     assert half.fee.notices.first().number in waiting()[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_upgraded", [False, True])
 def test_an_old_failed_email_that_a_fee_is_paid_gives_no_new_last_day(desk, member, travel, is_upgraded):
     unreached, _other = add_owner(member), add_owner(member)

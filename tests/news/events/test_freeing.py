@@ -272,6 +272,7 @@ def test_a_vote_that_is_under_way_ends_before_its_voter_is_removed(founders):
     assert (may_vote, founder.voter.representations.exists()) == ([True], False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["ended", "removed"])
 def test_who_was_left_on_the_list_by_an_earlier_version_gets_neither_a_place_nor_the_link(how, alfa, beta, meeting):
     represent(beta, "cezaris")
