@@ -320,7 +320,6 @@ def test_the_table_holds(settled):
     assert (faults, len(lines(TABLE)) >= 150, Member.objects.count() >= 300) == ([], True, True)
 
 
-@pytest.mark.slow
 def test_company_codes_are_found(settled):
     for number, name in CODES.items():
         member = Member.objects.get(number=number + 1)

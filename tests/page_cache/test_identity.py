@@ -8,7 +8,7 @@ from tests.identity.test_desk import ADDRESS, filled_in
 from tests.identity.test_set_up import ADDRESS as SET_UP
 from tests.identity.test_set_up import TYPED
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("keeping")]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("keeping", "tiny_default_vocabulary")]
 PATHS = ("/", "/en/about/", "/itraukti/siena/", "/naujienos/atom.xml", "/en/news/atom.xml")
 
 

@@ -341,6 +341,7 @@ def sums_asked_for():
     return [text.partition("Liko sumokėti: ")[2].partition(" €")[0] for text in waiting()]
 
 
+@pytest.mark.slow
 def test_the_waiting_email_about_a_debt_follows_the_books_until_it_has_left(desk, member, debt):
     fees.payment(debt, "200")
     assert sums_asked_for() == ["300"]

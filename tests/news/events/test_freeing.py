@@ -100,7 +100,8 @@ def end_founding(alfa, desk):
     take_step(alfa, "end-founding", reason="Sutarta")
 
 
-@pytest.mark.parametrize("has_moved", [False, pytest.param(True, marks=pytest.mark.slow)])
+@pytest.mark.slow
+@pytest.mark.parametrize("has_moved", [False, True])
 @pytest.mark.parametrize(
     "remove",
     [
@@ -156,6 +157,7 @@ def test_the_removal_page_names_who_loses_a_place_and_which_colleagues_keep_thei
     assert not was_sent_the_link("ona")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["suspend", "end"])
 def test_a_step_out_of_the_cluster_names_and_frees_the_places_of_all_its_people(kind, alfa, beta, desk):
     meeting = factories.event(places=3, online_url=JOIN)
