@@ -12,6 +12,7 @@ import tempfile
 import time
 from contextlib import contextmanager
 from datetime import UTC, datetime
+from functools import cache
 from pathlib import Path
 from typing import Any
 from uuid import uuid4
@@ -33,7 +34,15 @@ hypothesis.settings.load_profile("portal")
 # Python looks for garbage after every 700 new objects, and one request makes thousands that are freed without it.
 gc.set_threshold(50_000)
 # These files have very long tests.
-SLOWEST = ["test_package.py", "test_bench.py", "test_data.py"]
+SLOWEST = [
+    "tests/journeys/test_crawl.py",
+    "tests/test_package.py",
+    "tests/benchmarks/test_bench.py",
+    "tests/released/test_data.py",
+    "tests/operations/test_set_up.py",
+    "tests/operations/test_hosts.py",
+    "tests/journeys/test_story.py",
+]
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -103,7 +112,7 @@ def settle_for_tests() -> None:
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Run the slowest tests first, so that one xdist worker is not left running one of them alone at the end."""
-    items.sort(key=lambda item: SLOWEST.index(item.path.name) if item.path.name in SLOWEST else len(SLOWEST))
+    items.sort(key=lambda item: item.nodeid.partition("::")[0] not in SLOWEST)
 
 
 def pytest_collection_finish() -> None:
@@ -340,3 +349,11 @@ def vocabulary(db):
 def tiny_default_vocabulary(monkeypatch):
     """Let a new cluster get one term instead of the default vocabulary, which takes a second to load."""
     monkeypatch.setattr("members.vocabulary.loading.DEFAULT_FILE", Path(__file__).with_name("tiny_vocabulary.toml"))
+
+
+@pytest.fixture
+def identity_read_once(monkeypatch):
+    """Cache the identity as a server does, for a test of hundreds of requests that changes no public content."""
+    from cluster_portal.identity import current
+
+    monkeypatch.setattr(current, "_read", cache(current._read))

@@ -9,7 +9,6 @@ from collections.abc import Iterator
 from copy import deepcopy
 from dataclasses import dataclass
 from datetime import timedelta
-from functools import cache
 from html import unescape
 from typing import Any, NamedTuple
 
@@ -29,7 +28,6 @@ from applications.workflow import joining
 from cluster_portal.desk import site
 from cluster_portal.desk.models import Note
 from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.identity import current
 from cluster_portal.identity.colours import VERSION
 from cluster_portal.mail.models import LEAVE_SALT
 from members.accounts.changes import stop_url
@@ -403,9 +401,7 @@ def shared(module_rows):
 
 
 @pytest.fixture
-def world(db, shared, monkeypatch):
-    # A server caches the identity too. Reading it for each of these requests would take a fifth of their time.
-    monkeypatch.setattr(current, "_read", cache(current._read))
+def world(db, shared, identity_read_once):
     return deepcopy(shared)
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable
 from functools import update_wrapper
 from typing import Any, TypeVar, cast
+from urllib.parse import urldefrag
 
 from django.contrib import admin, messages
 from django.contrib.admin.views.autocomplete import AutocompleteJsonView
@@ -245,17 +246,20 @@ class CoordinatorSite(admin.AdminSite):
         It is hidden until the posted date or, without a date, until its record changes. If the POST has `wake`, instead
         show again all items that the user has hidden until a date.
         """
-        form = to_do.SnoozeForm(request.POST)
         if "wake" in request.POST:
             Snooze.objects.filter(person=required(request.user.pk)).exclude(until=None).delete()
-        elif form.is_valid():
-            form.save(request.user, self.visible_sources(start_page.WAITING, request))
-            if "from_list" in request.POST:
-                return redirect("admin:to-do", form.cleaned_data["source"])
-        else:
+            # Some of the items that are back may be housekeeping.
+            return redirect(reverse("admin:index", query={"show": Urgency.HOUSEKEEPING}, fragment="to-do"))
+        form = to_do.SnoozeForm(request.POST)
+        start_page_url = to_do.start_page_url(request.POST.get("urgency", ""))
+        if not form.is_valid():
             self.report_errors(request, form)
-            return redirect("admin:index")
-        return redirect(to_do.start_page_url(request.POST.get("urgency", "")))
+            # The message is at the top of the page.
+            return redirect(urldefrag(start_page_url).url)
+        form.save(request.user, self.visible_sources(start_page.WAITING, request))
+        if "from_list" in request.POST:
+            return redirect("admin:to-do", form.cleaned_data["source"])
+        return redirect(start_page_url)
 
     def saved_filters(self, request: HttpRequest) -> HttpResponse:
         """Save a list's filter under a name, or remove a saved one, and redirect back to the list."""

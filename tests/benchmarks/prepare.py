@@ -11,10 +11,13 @@ import django
 from django.core.management import call_command
 from django.db import connection
 
+from cluster_portal.operations.snapshot import load_snapshot_if_empty
+
 
 def main(sizes: list[int]) -> None:
     """Create the databases in order of size, each from a copy of the previous one."""
     django.setup()
+    load_snapshot_if_empty()
     call_command("migrate", verbosity=0)
     call_command("seed_cluster")
     original = database = connection.settings_dict["NAME"]

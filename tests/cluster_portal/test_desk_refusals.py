@@ -17,6 +17,7 @@ from django.urls import reverse
 
 from members.models import Fee, FeeSettings, Member, User
 from news.models import Post
+from tests.desk_pages import HOUSEKEEPING
 from tests.fuzzing.robot import Page
 from tests.fuzzing.test_pages import name_of
 from tests.savepoints import taken_back
@@ -70,7 +71,7 @@ def test_whatever_a_form_of_the_desk_refuses_its_page_says(db, client, refused):
     connection.check_constraints()  # Otherwise the demo's rows would be checked again after every form.
     person = User.objects.get(email="coordinator@example.org")
     client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
-    waiting = [*first_pages(person), reverse("admin:index")]
+    waiting = [*first_pages(person), HOUSEKEEPING]
     seen: Counter[str] = Counter()
     silent = []
     for address in waiting:

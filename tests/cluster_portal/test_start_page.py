@@ -204,6 +204,19 @@ def test_a_snoozed_row_comes_back_on_its_day_and_only_its_person_misses_it(desk)
     assert waits(desk)["members-without-owner"] == ["Alfa"]
 
 
+def test_housekeeping_stays_open_after_a_wrong_day_and_opens_when_its_items_come_back(desk):
+    member = factories.member("Alfa", edited_at=timezone.now())
+    row = {"source": "members-edited", "record": member.pk, "urgency": "housekeeping"}
+    assert desk.post(reverse("admin:snooze"), {**row, "until": "2020-01-01"}).url == HOUSEKEEPING
+    assert desk.post(reverse("admin:snooze"), {"wake": ""}).url == f"{HOUSEKEEPING}#to-do"
+
+
+def test_the_place_of_housekeeping_can_be_linked_to_with_and_without_items(desk):
+    assert desk.get(HOUSEKEEPING).text.count('id="housekeeping"') == 1
+    factories.member("Alfa", edited_at=timezone.now())
+    assert desk.get(HOUSEKEEPING).text.count('id="housekeeping"') == 1
+
+
 def test_all_that_is_snoozed_can_be_shown_again(desk):
     member = factories.member("Alfa")
     row = {"source": "members-without-owner", "record": member.pk, "until": timezone.localdate() + timedelta(days=9)}

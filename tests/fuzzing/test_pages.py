@@ -270,7 +270,7 @@ NO_RECORDS: dict[str, list[Any]] = {
 
 
 @pytest.mark.parametrize("who", ["", "root"])
-def test_an_address_of_no_record_is_answered(demo, db, no_log, who):
+def test_an_address_of_no_record_is_answered(demo, db, no_log, identity_read_once, who):
     visitor = Visitor(who, Counter(), set())
     for name, pattern, _path in addresses(get_resolver()):
         kinds = {

@@ -205,6 +205,7 @@ def secrets_in(pages, portal):
 
 
 @pytest.mark.parametrize("who", FINDS)
+@pytest.mark.usefixtures("identity_read_once")
 def test_each_visitor_finds_exactly_what_is_meant_for_them(portal, who):
     found = secrets_in(pages_of(who, portal), portal)
     assert {secret: urls for secret, urls in found.items() if secret not in FINDS[who]} == {}
