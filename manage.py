@@ -19,7 +19,8 @@ def restart_in_virtualenv() -> None:
             "The portal's packages are not installed yet: start it with `make run`, "
             "and repeat this command in another terminal."
         )
-    if not python.exists() or Path(sys.prefix).resolve() == VENV.resolve():
+    is_usable = python.exists() and (VENV / "pyvenv.cfg").exists()
+    if not is_usable or Path(sys.prefix).resolve() == VENV.resolve():
         sys.exit(f"The packages in {VENV} are incomplete: delete that folder, and start the portal with `make run`.")
     os.execv(python, [str(python), *sys.argv])  # noqa: S606 (our own command)
 

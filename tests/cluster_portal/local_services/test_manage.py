@@ -9,6 +9,7 @@ import pytest
 
 from cluster_portal.local_services import processes
 from cluster_portal.local_services.folder import ROOT
+from manage import PACKAGES
 from members.models import Member
 from tests.cluster_portal.local_services.supervisor import environment, refusal
 from tests.processes import database_url
@@ -20,16 +21,21 @@ ASCII_LOCALE = {"LC_ALL": "C", "PYTHONCOERCECLOCALE": "0", "PYTHONUTF8": "0"}
 def manage_without_packages(clone):
     shutil.copy(ROOT / "manage.py", clone)
     # The -S flag hides the installed packages.
-    command = [sys.executable, "-S", "manage.py", "import_members", "mūsų nariai.csv"]
+    command = [sys._base_executable, "-S", "manage.py", "import_members", "mūsų nariai.csv"]
     return subprocess.run(command, cwd=clone, capture_output=True, text=True)
 
 
-def test_a_python_without_the_packages_hands_the_command_to_the_virtualenv(tmp_path):
+@pytest.mark.parametrize("own_packages", [(), PACKAGES])
+def test_the_systems_python_hands_the_command_to_the_virtualenv(tmp_path, own_packages):
+    for name in own_packages:
+        (tmp_path / f"{name}.py").touch()
     python = tmp_path / ".venv/bin/python"
     python.parent.mkdir(parents=True)
     python.write_text("#!/bin/sh\nprintf '%s|' \"$@\"; exit 7")
     python.chmod(0o755)
     (tmp_path / ".venv/run.stamp").touch()
+    assert "incomplete" in manage_without_packages(tmp_path).stderr
+    (tmp_path / ".venv/pyvenv.cfg").touch()
     result = manage_without_packages(tmp_path)
     assert (result.returncode, result.stdout) == (7, "manage.py|import_members|mūsų nariai.csv|")
 
