@@ -116,7 +116,8 @@ import news.scheduled_changes
 import news.start_page
 import news.writing
 from applications.models import Application, DecisionRule
-from cluster_portal.desk import entrance, log, navigation, rows, site, start_page
+from cluster_portal.desk import entrance, navigation, rows, site, start_page
+from cluster_portal.desk.log import trails
 from cluster_portal.desk.navigation import Page
 from cluster_portal.desk.permissions import DeskArea, is_coordinator, works_on
 from cluster_portal.identity import cluster_file, current
@@ -297,14 +298,14 @@ def register_desk_search_and_log() -> None:
         *news.events.start_page.SEARCHED,
         *cluster_portal.mail.start_page.SEARCHED,
     ]
-    log.TRAILS += [
+    trails.TRAILS += [
         *applications.desk.dossier.TRAILS,
-        log.history_of(Post),
+        trails.history_of(Post),
         *members.desk.log.TRAILS,
         *members.figures.log.TRAILS,
         *members.fees.history.TRAILS,
-        log.history_of(Wording),
-        log.history_of(Identity),
+        trails.history_of(Wording),
+        trails.history_of(Identity),
     ]
 
 

@@ -34,7 +34,7 @@ from cluster_portal.base.history import user_key
 from cluster_portal.base.required import required
 from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
 from cluster_portal.country.lt.search import bare
-from cluster_portal.desk.log import Trail, Words, history_of
+from cluster_portal.desk.log.trails import Trail, Words, history_of
 from members.desk.duplicates import resembling
 from members.desk.log import trails_of
 from members.models import Member, User

@@ -34,7 +34,8 @@ from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
 from cluster_portal.desk.entrance import answer_before
 from cluster_portal.desk.filters import SavedFilterForm, filter_of
 from cluster_portal.desk.guide import read_tasks, tasks_of_section
-from cluster_portal.desk.log import LogForm, log
+from cluster_portal.desk.log.forms import LogForm
+from cluster_portal.desk.log.reading import read_page
 from cluster_portal.desk.models import SavedFilter, Snooze
 from cluster_portal.desk.navigation import HELP, SECTIONS, Link, navigation
 from cluster_portal.desk.permissions import DeskArea, is_coordinator, keeps_rights, works_on
@@ -233,7 +234,7 @@ class CoordinatorSite(admin.AdminSite):
         # Invalid filters are missing from `cleaned_data`, so they are ignored.
         form.is_valid()
         hidden = {model: model_admin.hidden_from(request.user) for model, model_admin in admins.items()}
-        page, lines = log(admins, request.GET.get("p"), hidden=hidden, **form.cleaned_data)
+        page, lines = read_page(admins, request.GET.get("p"), hidden=hidden, **form.cleaned_data)
         return self.show(request, "admin/log.html", _("Log"), form=form, page=page, lines=lines)
 
     def report_errors(self, request: HttpRequest, form: Form) -> None:

@@ -21,7 +21,8 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.forms.changes import Change
 from cluster_portal.desk.admin import desk_admin_for
-from cluster_portal.desk.log import LogLine, lines_about
+from cluster_portal.desk.log.lines import LogLine
+from cluster_portal.desk.log.reading import lines_about
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.navigation import Subject
 

@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.history import KNOWN
-from cluster_portal.desk.log import Trail, Words, edited, history_of
+from cluster_portal.desk.log.trails import Trail, Words, edited, history_of
 from members.models import (
     AccessRequest,
     Area,

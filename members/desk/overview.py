@@ -7,7 +7,8 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import keys_referring_to
 from cluster_portal.desk.admin import DeskAdmin
-from cluster_portal.desk.log import LogLine, lines_about, logged_keys_to
+from cluster_portal.desk.log.lines import LogLine
+from cluster_portal.desk.log.reading import lines_about, logged_keys_to
 from cluster_portal.desk.timeline import Entry, Timeline, entry_for, number_asked_for
 from members.desk.contacts import contacts_of, people_prefetch
 from members.desk.duplicates import resembling

@@ -11,7 +11,9 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.money import euros
-from cluster_portal.desk.log import REMOVED, LogLine, Trail, Words, edited, lines_about
+from cluster_portal.desk.log.lines import REMOVED, LogLine
+from cluster_portal.desk.log.reading import lines_about
+from cluster_portal.desk.log.trails import Trail, Words, edited
 from cluster_portal.desk.timeline import Entry
 from members.models import (
     BillingEvent,

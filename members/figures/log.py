@@ -2,7 +2,7 @@
 
 from django.utils.translation import gettext as _
 
-from cluster_portal.desk.log import Trail, Words
+from cluster_portal.desk.log.trails import Trail, Words
 from members.models import Member, YearlyFiguresEvent
 
 

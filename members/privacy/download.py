@@ -24,7 +24,7 @@ from django.views.decorators.http import require_safe
 from cluster_portal.base.concurrency import ConcurrencyLimit, refused_while_busy
 from cluster_portal.base.forms.changes import in_words
 from cluster_portal.desk.entrance import asks_staff
-from cluster_portal.desk.log import entry_words
+from cluster_portal.desk.log.trails import entry_words
 from cluster_portal.reports import documents
 from members.models import Member, User
 from members.permissions import owning, signed_in

@@ -6,12 +6,13 @@ from typing import Any
 
 import pytest
 from django.contrib import admin
+from django.contrib.contenttypes.models import ContentType
 from django.db import connection
 from django.urls import reverse
 from django.utils import timezone
 
 from applications.models import Application, DecisionRule
-from cluster_portal.desk import log
+from cluster_portal.desk.log import reading, trails
 from cluster_portal.desk.models import Note
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.mail.models import OutgoingMail, Wording
@@ -76,14 +77,14 @@ def test_a_page_costs_the_same_however_much_there_is(client, coordinator, django
     mail = OutgoingMail.objects.create(to="a@example.org", subject="A", key="a", due_at=timezone.now())
     client.post("/admin/mail/outgoingmail/discard/", {"mails": mail.pk, "confirmed": "1"})
     for record in (Application.objects.get(), coordinator):
-        kind = log.ContentType.objects.get_for_model(record).pk
+        kind = ContentType.objects.get_for_model(record).pk
         client.post(
             "/admin/desk/note/add/",
             {"about": f"{kind}-{record.pk}", "kind": "call", "day": "2026-01-01", "text": "Slapta"},
         )
     assert Note.objects.count() == 2
     # Each history table may take one query for its rows and one for the previous revisions.
-    with django_assert_max_num_queries(2 * len(log.TRAILS) + 20):
+    with django_assert_max_num_queries(2 * len(trails.TRAILS) + 20):
         page = client.get(LOG)
     words = page.content.decode()
     assert "Įrašyta pastaba" in words
@@ -98,9 +99,9 @@ def test_the_pages_of_the_log_hold_every_row_once(client, coordinator, monkeypat
     client.force_login(coordinator)
     everything(coordinator)
     fee_settings()  # Without fees, the page would leave out their tables.
-    monkeypatch.setattr(log, "SHOWN", 10000)
-    places = log.log(pages())[0].keys
-    monkeypatch.setattr(log, "SHOWN", 7)
+    monkeypatch.setattr(reading, "SHOWN", 10000)
+    places = reading.read_page(pages())[0].keys
+    monkeypatch.setattr(reading, "SHOWN", 7)
     found: list[Any] = []
     address = LOG
     while address:
@@ -202,4 +203,4 @@ def test_a_database_of_before_the_log_knows_what_tags_were_called(client, coordi
 
 
 def test_every_subject_has_a_page():
-    assert all(Subject(model, 1).address for trail in log.TRAILS for model in trail.about)
+    assert all(Subject(model, 1).address for trail in trails.TRAILS for model in trail.about)

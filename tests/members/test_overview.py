@@ -9,7 +9,7 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
 
-from cluster_portal.desk import log
+from cluster_portal.desk.log import reading, trails
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.mail.models import BadAddress, Subscription
 from members.desk.contacts import contacts_of
@@ -204,7 +204,7 @@ def test_older_history_is_read_only_when_it_is_opened(desk):
     fees.fee_settings()
     fee = fees.fee(alfa)
     confirm_daily(alfa, 30)
-    assert len(log.lines_about(alfa, at_least=3)) == 6
+    assert len(reading.lines_about(alfa, at_least=3)) == 6
     first = desk.get(overview(alfa)).context["timeline"]
     whole = desk.get(overview(alfa) + first.earlier_address).context["timeline"]
     assert (first.entries, first.has_earlier) == (whole.entries[:10], True)
@@ -216,9 +216,11 @@ def test_older_history_is_read_only_when_it_is_opened(desk):
 def test_rows_that_report_nothing_do_not_cut_the_history_short(monkeypatch):
     alfa = factories.member()
     confirm_daily(alfa, 9)
-    silent = log.Trail(YearlyConfirmation, {Member: "member"}, lambda row, before: None, "confirmed_at", "confirmed_by")
-    monkeypatch.setattr(log, "TRAILS", [log.history_of(Member), silent])
-    assert len(log.lines_about(alfa, at_least=2)) == 1
+    silent = trails.Trail(
+        YearlyConfirmation, {Member: "member"}, lambda row, before: None, "confirmed_at", "confirmed_by"
+    )
+    monkeypatch.setattr(reading, "TRAILS", [trails.history_of(Member), silent])
+    assert len(reading.lines_about(alfa, at_least=2)) == 1
 
 
 def test_the_overview_asks_as_many_queries_for_a_long_life_as_for_a_short_one(desk, coordinator):

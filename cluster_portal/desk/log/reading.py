@@ -1,0 +1,174 @@
+"""Reads a page of the audit log, or its lines about one record.
+
+One UNION query finds the newest rows across all tables. The rows are then loaded in bulk, table by table.
+"""
+
+import re
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date, datetime
+from typing import TYPE_CHECKING, Any
+
+from django.contrib.admin.models import LogEntry
+from django.db.models import F, Field, Model, Q, QuerySet, TextField, Value
+from django.db.models.functions import Cast
+
+from cluster_portal.base.database import union_of
+from cluster_portal.desk.admin import desk_admin_for
+from cluster_portal.desk.log.lines import SAME_ACTION_WITHIN, Admins, LogLine, build_lines
+from cluster_portal.desk.log.trails import TRAILS, Trail, admin_log_trail
+from cluster_portal.desk.navigation import Subject
+
+if TYPE_CHECKING:
+    from members.models import User
+
+# The number of rows on one page of the log.
+SHOWN = 50
+PAGE_NUMBER = re.compile(r"[1-9][0-9]{0,5}")
+
+
+@dataclass(frozen=True)
+class LogPage:
+    """The rows of one page of the log, as `_newest_keys` returns them. The last page has no `next_number`."""
+
+    keys: list[tuple[datetime, int, int]]
+    next_number: int | None
+
+
+def read_page(
+    admins: Admins,
+    number: str | None = None,
+    by: "User | None" = None,
+    of: Subject | None = None,
+    since: date | None = None,
+    until: date | None = None,
+    hidden: Mapping[type[Model], Q] | None = None,
+) -> tuple[LogPage, list[LogLine]]:
+    """Return page `number` of the audit log as a pair: the page, and its display lines, newest first.
+
+    Only the models in `admins` are included, without the records that `hidden` selects. The optional filters are the
+    user (`by`), a model or a record (`of`) and a range of dates.
+    """
+    trails = [admin_log_trail(model) for model in admins]
+    trails += [trail for trail in TRAILS if trail.record in admins]
+    if hidden:
+        trails = [_without(trail, hidden.get(trail.record)) for trail in trails]
+    page = _page_of(_newest_keys(trails, by=by, of=of, since=since, until=until), number)
+    return page, build_lines(_read_rows(trails, page.keys), admins)
+
+
+def _page_of(keys: QuerySet, asked_for: str | None) -> LogPage:
+    """Return the page with this number, or the first one if it is no possible number.
+
+    Django's paginator would count all rows, which takes as long as finding those of the page.
+    """
+    number = 1
+    if asked_for and PAGE_NUMBER.fullmatch(asked_for):
+        number = int(asked_for)
+    start = (number - 1) * SHOWN
+    found = list(keys[start : start + SHOWN + 1])
+    if len(found) > SHOWN:
+        return LogPage(found[:SHOWN], number + 1)
+    return LogPage(found, None)
+
+
+def _without(trail: Trail, hidden: Q | None) -> Trail:
+    """Return the trail without its rows about the records that match `hidden`."""
+    if not hidden:
+        return trail
+    # A history table has the record's own columns, even after the record has been deleted.
+    if trail.table is not LogEntry:
+        return replace(trail, only=trail.only & ~hidden)
+    pks = trail.record._base_manager.filter(hidden).values(as_text=Cast("pk", TextField()))
+    return replace(trail, only=trail.only & ~Q(object_id__in=pks))
+
+
+def lines_about(
+    record: Model,
+    also_for: Iterable[type[Model]] = (),
+    at_least: int | None = None,
+    loaded: Sequence[Model] = (),
+    unused_keys: Collection[Field] = (),
+) -> list[LogLine]:
+    """Return the audit log's lines about the record, newest first, except those from Django's admin log.
+
+    The lines about the records of the models in `also_for` are included if they concern this record. With `at_least`,
+    the lines after that many may be left out.
+
+    What the caller knows saves queries. The records in `loaded` are not read again, and `unused_keys` are those of
+    `logged_keys_to` by which no row refers to the record.
+    """
+    admins = {model: desk_admin_for(model) for model in [type(record), *also_for]}
+    trails = [trail for trail in TRAILS if trail.record in admins]
+    trails = [trail for trail in trails if trail.foreign_key_to(type(record)) not in unused_keys]
+    subject = Subject(type(record), record.pk)
+    keys = sorted(union_of(_keys_by_trail(trails, by=None, of=subject, since=None, until=None)), reverse=True)
+    if at_least is None:
+        at_least = len(keys)
+    # An action that has nothing to report gives no line. Reading some more usually spares a second round of queries.
+    end = _end_of_actions(keys, 2 * at_least)
+    lines = build_lines(_read_rows(trails, keys[:end]), admins, loaded)
+    if len(lines) < at_least:
+        lines += build_lines(_read_rows(trails, keys[end:]), admins, loaded)
+    return lines
+
+
+def logged_keys_to(model: type[Model]) -> set[Field]:
+    """Return the foreign keys by which the audit log's tables refer to the model."""
+    return {key for trail in TRAILS if (key := trail.foreign_key_to(model))}
+
+
+def _end_of_actions(keys: list[tuple[datetime, int, int]], count: int) -> int:
+    """Return how many of the newest `keys` cover `count` actions. The cut is at a pause, so that it splits no line."""
+    pauses = [index for index in range(1, len(keys)) if keys[index - 1][0] - keys[index][0] >= SAME_ACTION_WITHIN]
+    if len(pauses) <= count:
+        return len(keys)
+    return pauses[count - 1]
+
+
+def _newest_keys(
+    trails: list[Trail], by: "User | None", of: Subject | None, since: date | None, until: date | None
+) -> QuerySet:
+    """Return one query for the matching rows of all `trails`, newest first, as (time, index of trail, primary key)."""
+    all_rows: QuerySet = LogEntry.objects.none().union(*_keys_by_trail(trails, by, of, since, until), all=True)
+    return all_rows.order_by("-log_at", "-log_trail", "-log_key")
+
+
+def _keys_by_trail(
+    trails: list[Trail], by: "User | None", of: Subject | None, since: date | None, until: date | None
+) -> list[QuerySet]:
+    """Return the parts of `_newest_keys`: an unordered query for each trail that can have matching rows."""
+    queries: list[QuerySet] = []
+    for index, trail in enumerate(trails):
+        if of and of.model not in trail.about:
+            continue
+        rows = filtered_rows(trail, by=by, of=of, since=since, until=until)
+        rows = rows.order_by().annotate(log_at=F(trail.at), log_trail=Value(index), log_key=F("pk"))
+        queries.append(rows.values_list("log_at", "log_trail", "log_key"))
+    return queries
+
+
+def _read_rows(trails: list[Trail], keys: Iterable[tuple[datetime, int, int]]) -> list[tuple[Trail, Any]]:
+    """Load the rows that `_newest_keys` found, table by table, and return each with its trail, in the same order."""
+    pks_by_trail: dict[int, list[int]] = defaultdict(list)
+    for _at, index, pk in keys:
+        pks_by_trail[index].append(pk)
+    loaded = {index: trails[index].read(pks) for index, pks in pks_by_trail.items()}
+    return [(trails[index], loaded[index][pk]) for _at, index, pk in keys]
+
+
+def filtered_rows(
+    trail: Trail, by: "User | None", of: Subject | None, since: date | None, until: date | None
+) -> QuerySet:
+    """Return the rows of one audit log table that match the user `by`, the record `of` and the range of dates."""
+    lookups: dict[str, object] = {}
+    if by:
+        lookups[trail.by] = by.pk
+    if since:
+        lookups[f"{trail.at}__date__gte"] = since
+    if until:
+        lookups[f"{trail.at}__date__lte"] = until
+    if of and of.key:
+        lookups[trail.about[of.model]] = of.key
+    return trail.table._base_manager.alias(**trail.annotations).filter(trail.only, **lookups)
