@@ -77,6 +77,13 @@ class MailServer(Controller):
         self.conversations.add(conversation)
         return conversation
 
+    def has_open_session(self) -> bool:
+        async def look() -> bool:
+            return any(conversation.transport for conversation in self.conversations)
+
+        # The server's thread adds to the set, so only that thread may iterate over it.
+        return asyncio.run_coroutine_threadsafe(look(), self.loop).result()
+
     def cancel_tasks(self, stop_loop: bool = True) -> None:
         """Close all connections before stopping, or their sockets stay open until garbage collection."""
         self.loop.create_task(self.hang_up())

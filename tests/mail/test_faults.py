@@ -18,7 +18,6 @@ import sys
 import threading
 import time
 from collections import Counter
-from dataclasses import dataclass, field
 from datetime import timedelta
 from pathlib import Path
 from typing import Any
@@ -32,6 +31,7 @@ from django.db.models import F, Q
 from django.db.models.functions import Now
 from kombu.exceptions import OperationalError
 
+from cluster_portal.base.database import lock_table
 from cluster_portal.celery import SteadyScheduler, app
 from cluster_portal.mail import claims
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Stoppage
@@ -104,17 +104,8 @@ TROUBLES = (
 )
 
 
-@dataclass
-class Break:
-    """A fault that may have interrupted deliveries, with the claims that were active and when each was seen."""
-
-    at: float = field(default_factory=time.monotonic)
-    claims: dict = field(default_factory=dict)
-    looks: int = 0
-
-    def note(self, claims) -> None:
-        for claim in claims:
-            self.claims.setdefault(claim, time.monotonic())
+def claims_with_status(*statuses):
+    return set(OutgoingMail.objects.filter(status__in=statuses).values_list("claim", flat=True))
 
 
 class World:
@@ -129,14 +120,19 @@ class World:
         self.open_the_mail_server()
         self.broker = Broker(folder)
         self.broker.start()
-        self.in_flight: list[Break] = []
-        self.kills = 0
+        self.forget_faults()
         self.app = Celery(broker=self.broker.url, set_as_current=False)
         self.app.conf.update(
             task_default_queue=django_settings.CELERY_TASK_DEFAULT_QUEUE,
             broker_transport_options=django_settings.CELERY_BROKER_TRANSPORT_OPTIONS,
         )
         self.start_worker()
+
+    def forget_faults(self):
+        # These are the claims of the emails that were being sent at the time of a fault.
+        self.claims_at_kills = set()
+        self.claims_at_hang_ups = set()
+        self.most_interrupted = 0
 
     def open_the_mail_server(self):
         self.controller = MailServer(self.sink, self.port)
@@ -177,22 +173,12 @@ class World:
                 "cluster_portal.mail.tasks.deliver", kwargs={"sweep": True}, expires=20, retry=False, ignore_result=True
             )
 
-    def note_in_flight(self, killed: int):
-        """Record the emails that a killed process may have been sending.
-
-        PostgreSQL may still execute the process's last statement after the kill. So emails with the status `sending`
-        are collected for one second, and at least three times in case the machine is busy.
-        """
-        self.kills += killed
-        self.in_flight.append(Break())
-        self.look_who_is_in_flight()
-
-    def look_who_is_in_flight(self):
-        claims = OutgoingMail.objects.filter(status="sending").values_list("claim", flat=True)
-        for moment in self.in_flight:
-            if time.monotonic() - moment.at < 1 or moment.looks < 3:
-                moment.note(claims)
-                moment.looks += 1
+    def note_kill(self, processes: int):
+        """Record the emails that the killed processes may have been sending."""
+        self.most_interrupted += processes
+        # PostgreSQL may still be committing a dead process's last claim. The lock waits for that.
+        lock_table(OutgoingMail)
+        self.claims_at_kills |= claims_with_status("sending")
 
     # Faults
 
@@ -201,12 +187,12 @@ class World:
         children = Path(f"/proc/{self.worker.pid}/task/{self.worker.pid}/children").read_text().split()
         if children:
             os.kill(int(rng.choice(children)), signal.SIGKILL)
-            self.note_in_flight(1)
+            self.note_kill(1)
 
     def kill_the_worker(self, rng):
         os.killpg(self.worker.pid, signal.SIGKILL)
         self.worker.wait()
-        self.note_in_flight(2)
+        self.note_kill(2)
         self.start_worker()
 
     def wipe_the_broker(self, rng):
@@ -224,12 +210,11 @@ class World:
         os.kill(self.broker.process.pid, signal.SIGCONT)
 
     def take_the_mail_server_away(self, rng):
-        before = set(OutgoingMail.objects.filter(status="uncertain").values_list("claim", flat=True))
+        before = claims_with_status("uncertain")
         self.controller.stop(no_assert=True)
         # An SMTP session may break after the content was sent, and the email may already be marked uncertain.
-        self.note_in_flight(2)
-        broken = OutgoingMail.objects.filter(status="uncertain").values_list("claim", flat=True)
-        self.in_flight[-1].note(set(broken) - before)
+        self.most_interrupted += 2
+        self.claims_at_hang_ups |= claims_with_status("sending", "uncertain") - before
         time.sleep(rng.uniform(0.1, 0.5))
         self.open_the_mail_server()
 
@@ -263,15 +248,13 @@ class World:
 
     def time_passes(self):
         """Make pending retries due, and expire the leases of emails that killed processes had claimed."""
-        self.look_who_is_in_flight()
         # Other emails are in the future only because the clock was moved.
         tried = Q(attempts__gt=0) | Q(created_at__lte=Now())
         OutgoingMail.objects.filter(tried, status="queued", due_at__gt=Now()).update(due_at=Now())
-        now = time.monotonic()
-        left = {claim for moment in self.in_flight for claim, at in moment.claims.items() if now - at > 1.5}
-        OutgoingMail.objects.filter(status="sending", claim__in=left).update(
-            claimed_at=F("claimed_at") - claims.LEASE - timedelta(hours=2)
-        )
+        # While an SMTP session is open, one of the claims may belong to a process that survived.
+        if not self.controller.has_open_session():
+            abandoned = OutgoingMail.objects.filter(status="sending", claim__in=self.claims_at_kills)
+            abandoned.update(claimed_at=Now() - claims.LEASE)
 
 
 @pytest.fixture(scope="module")
@@ -303,8 +286,7 @@ def test_whatever_breaks_no_mail_is_lost_or_doubled(seed, world, outbox):
     faults = [World.FAULTS[(3 * seed + turn) % len(World.FAULTS)] for turn in range(3)]
     moments = sorted(rng.uniform(0.02, 0.9) * MAILS for _fault in faults)
     world.sink.begin(troubled)
-    world.in_flight = []
-    world.kills = 0
+    world.forget_faults()
 
     queue_mails(
         key=f"fault:{seed}",
@@ -313,9 +295,9 @@ def test_whatever_breaks_no_mail_is_lost_or_doubled(seed, world, outbox):
         context={"code": str(seed)},
     )
     deadline = time.monotonic() + SECONDS
-    while (counts := statuses())["queued"] or counts["sending"]:
+    while (counts := statuses())["queued"] or counts["sending"] or faults:
         assert time.monotonic() < deadline, (counts, [fault.__name__ for fault in faults])
-        while moments and counts["sent"] >= moments[0]:
+        while moments and MAILS - counts["queued"] >= moments[0]:
             moments.pop(0)
             faults.pop(0)(world, rng)
         world.time_passes()
@@ -325,12 +307,11 @@ def test_whatever_breaks_no_mail_is_lost_or_doubled(seed, world, outbox):
         for beat in beats:
             beat.join()
         time.sleep(0.1)
-    assert faults == []
 
     rows = dict(OutgoingMail.objects.values_list("to", "status"))
     refused = {address for address, trouble in troubled.items() if trouble == "refused"}
     uncertain = {address for address, status in rows.items() if status == "uncertain"}
-    suspected = set().union(*(moment.claims for moment in world.in_flight))
+    suspected = world.claims_at_kills | world.claims_at_hang_ups
     in_flight = set(OutgoingMail.objects.filter(claim__in=suspected).values_list("to", flat=True))
     certain = set(addresses) - refused - uncertain
     assert {address for address, status in rows.items() if status == "failed"} == refused - uncertain
@@ -344,7 +325,7 @@ def test_whatever_breaks_no_mail_is_lost_or_doubled(seed, world, outbox):
     unexplained = uncertain - world.sink.doubtful - set(too_late.values_list("to", flat=True))
     assert len(certain) > 0.8 * MAILS
     assert unexplained <= in_flight
-    assert len(unexplained) <= world.kills
+    assert len(unexplained) <= world.most_interrupted
 
 
 def queue_one(key):
