@@ -27,7 +27,6 @@ from django.views.decorators.http import require_POST
 from django.views.generic import RedirectView
 
 from cluster_portal import __version__
-from cluster_portal.base.required import required
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk import start_page, to_do
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
@@ -36,7 +35,7 @@ from cluster_portal.desk.filters import SavedFilterForm, filter_of
 from cluster_portal.desk.guide import read_tasks, tasks_of_section
 from cluster_portal.desk.log.forms import LogForm
 from cluster_portal.desk.log.reading import read_page
-from cluster_portal.desk.models import SavedFilter, Snooze
+from cluster_portal.desk.models import SavedFilter
 from cluster_portal.desk.navigation import HELP, SECTIONS, Link, navigation
 from cluster_portal.desk.permissions import DeskArea, is_coordinator, keeps_rights, works_on
 from cluster_portal.desk.rows import SEARCHED, Source, Urgency, search
@@ -248,9 +247,9 @@ class CoordinatorSite(admin.AdminSite):
         show again all items that the user has hidden until a date.
         """
         if "wake" in request.POST:
-            Snooze.objects.filter(person=required(request.user.pk)).exclude(until=None).delete()
-            # Some of the items that are back may be housekeeping.
-            return redirect(reverse("admin:index", query={"show": Urgency.HOUSEKEEPING}, fragment="to-do"))
+            if Urgency.HOUSEKEEPING in to_do.end_snoozes(request.user):
+                return redirect(reverse("admin:index", query={"show": Urgency.HOUSEKEEPING}, fragment="to-do"))
+            return redirect("admin:index")
         form = to_do.SnoozeForm(request.POST)
         start_page_url = to_do.start_page_url(request.POST.get("urgency", ""))
         if not form.is_valid():

@@ -152,6 +152,14 @@ def _without_snoozed(records: QuerySet, source: Source, person: Account) -> Quer
     return records.filter(~Exists(snoozes.filter(until_later | seen_since_last_change)))
 
 
+def end_snoozes(person: Account) -> set[Urgency]:
+    """Show again all items that the person has put off until a later day, and return their urgencies."""
+    snoozes = Snooze.objects.filter(person=person.pk, until__gt=timezone.localdate())
+    source_names = set(snoozes.values_list("source", flat=True))
+    snoozes.delete()
+    return {source.urgency for source in WAITING if source.name in source_names}
+
+
 def start_page_url(urgency: str) -> str:
     """Return the URL at which the start page shows the items of this urgency."""
     if urgency == Urgency.HOUSEKEEPING:

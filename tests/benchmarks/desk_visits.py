@@ -48,9 +48,10 @@ def pages(coordinator) -> list[tuple[str, str]]:
     member = Member.objects.filter(registrations__isnull=False).earliest("pk")
     application = Application.objects.earliest("pk")
     posts = {"a news item": "klasterio-ikurimas", "an event": "renginys-0", "a partner search": "paieska-0"}
-    start, *listed = listed_pages(coordinator)
+    start, housekeeping, *listed = listed_pages(coordinator)
     found = [
         ("start page", start),
+        ("start page with housekeeping", housekeeping),
         ("search", f"{reverse('admin:search')}?q=veikla"),
         *((path, path) for path in listed),
         ("a member", reverse("admin:members_member_overview", args=[member.pk])),

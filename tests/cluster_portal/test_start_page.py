@@ -208,6 +208,10 @@ def test_housekeeping_stays_open_after_a_wrong_day_and_opens_when_its_items_come
     member = factories.member("Alfa", edited_at=timezone.now())
     row = {"source": "members-edited", "record": member.pk, "urgency": "housekeeping"}
     assert desk.post(reverse("admin:snooze"), {**row, "until": "2020-01-01"}).url == HOUSEKEEPING
+    until = timezone.localdate() + timedelta(days=1)
+    desk.post(reverse("admin:snooze"), {"source": "checklist", "record": "all", "until": until})
+    assert desk.post(reverse("admin:snooze"), {"wake": ""}).url == "/admin/"
+    desk.post(reverse("admin:snooze"), {**row, "until": until})
     assert desk.post(reverse("admin:snooze"), {"wake": ""}).url == f"{HOUSEKEEPING}#to-do"
 
 
