@@ -82,7 +82,7 @@ class MailServer(Controller):
             return any(conversation.transport for conversation in self.conversations)
 
         # The server's thread adds to the set, so only that thread may iterate over it.
-        return asyncio.run_coroutine_threadsafe(look(), self.loop).result()
+        return asyncio.run_coroutine_threadsafe(look(), self.loop).result(60)
 
     def cancel_tasks(self, stop_loop: bool = True) -> None:
         """Close all connections before stopping, or their sockets stay open until garbage collection."""

@@ -3,8 +3,8 @@
 No email may be lost or sent twice. An email may become uncertain only if it was in flight when a worker was killed, or
 if the SMTP session broke after its content was sent.
 
-The Celery worker, two beat schedulers, Valkey, PostgreSQL and the SMTP server are all real. Only time is simulated, by
-changing timestamps in the database.
+The Celery worker, Valkey, PostgreSQL and the SMTP server are all real. The tests send beat's tasks themselves, and
+simulate time by changing timestamps in the database.
 """
 
 import asyncio
@@ -44,6 +44,7 @@ pytestmark = pytest.mark.slow
 MAILS = 300
 SCHEDULES = 4  # Each schedule has three faults, so that together they cover every fault.
 EMAIL_TIMEOUT = 1
+SESSIONS_OF_A_PROCESS = 2  # A second SMTP session sends urgent emails while the first waits for a slow reply.
 SECONDS = 240  # A schedule takes about five seconds. The generous limit is for machines under load.
 
 
@@ -173,9 +174,22 @@ class World:
                 "cluster_portal.mail.tasks.deliver", kwargs={"sweep": True}, expires=20, retry=False, ignore_result=True
             )
 
+    def deliver_until(self, left: int):
+        """Keep sweeping, as two beat schedulers would, until at most `left` emails are queued or being sent."""
+        deadline = time.monotonic() + SECONDS
+        while OutgoingMail.objects.filter(status__in=["queued", "sending"]).count() > left:
+            assert time.monotonic() < deadline, statuses()
+            self.time_passes()
+            beats = [threading.Thread(target=self.sweep) for _beat in range(2)]
+            for beat in beats:
+                beat.start()
+            for beat in beats:
+                beat.join()
+            time.sleep(0.1)
+
     def note_kill(self, processes: int):
         """Record the emails that the killed processes may have been sending."""
-        self.most_interrupted += processes
+        self.most_interrupted += processes * SESSIONS_OF_A_PROCESS
         # PostgreSQL may still be committing a dead process's last claim. The lock waits for that.
         lock_table(OutgoingMail)
         self.claims_at_kills |= claims_with_status("sending")
@@ -213,7 +227,7 @@ class World:
         before = claims_with_status("uncertain")
         self.controller.stop(no_assert=True)
         # An SMTP session may break after the content was sent, and the email may already be marked uncertain.
-        self.most_interrupted += 2
+        self.most_interrupted += 2 * SESSIONS_OF_A_PROCESS
         self.claims_at_hang_ups |= claims_with_status("sending", "uncertain") - before
         time.sleep(rng.uniform(0.1, 0.5))
         self.open_the_mail_server()
@@ -284,29 +298,21 @@ def test_whatever_breaks_no_mail_is_lost_or_doubled(seed, world, outbox):
     addresses = [f"gavejas{number}.{seed}@example.org" for number in range(MAILS)]
     troubled = dict(zip(rng.sample(addresses, 3 * len(TROUBLES)), 3 * TROUBLES, strict=True))
     faults = [World.FAULTS[(3 * seed + turn) % len(World.FAULTS)] for turn in range(3)]
-    moments = sorted(rng.uniform(0.02, 0.9) * MAILS for _fault in faults)
     world.sink.begin(troubled)
     world.forget_faults()
 
-    queue_mails(
-        key=f"fault:{seed}",
-        recipients=[Recipient(address, rng.choice(["lt", "en"])) for address in addresses],
-        template="account/email/login_code",
-        context={"code": str(seed)},
-    )
-    deadline = time.monotonic() + SECONDS
-    while (counts := statuses())["queued"] or counts["sending"] or faults:
-        assert time.monotonic() < deadline, (counts, [fault.__name__ for fault in faults])
-        while moments and MAILS - counts["queued"] >= moments[0]:
-            moments.pop(0)
-            faults.pop(0)(world, rng)
-        world.time_passes()
-        beats = [threading.Thread(target=world.sweep) for _beat in range(2)]
-        for beat in beats:
-            beat.start()
-        for beat in beats:
-            beat.join()
-        time.sleep(0.1)
+    # Each fault gets its own batch, because a fast worker would empty the outbox while an earlier fault lasts.
+    for turn, fault in enumerate(faults):
+        batch = addresses[turn :: len(faults)]
+        queue_mails(
+            key=f"fault:{seed}:{turn}",
+            recipients=[Recipient(address, rng.choice(["lt", "en"])) for address in batch],
+            template="account/email/login_code",
+            context={"code": str(seed)},
+        )
+        world.deliver_until(left=rng.randrange(len(batch) // 2, len(batch)))
+        fault(world, rng)
+    world.deliver_until(left=0)
 
     rows = dict(OutgoingMail.objects.values_list("to", "status"))
     refused = {address for address, trouble in troubled.items() if trouble == "refused"}
@@ -320,9 +326,7 @@ def test_whatever_breaks_no_mail_is_lost_or_doubled(seed, world, outbox):
     assert {address for address in refused if world.sink.copies[address]} == set()
     assert {address for address in uncertain if world.sink.copies[address] > 1} == set()
     assert world.sink.doubtful <= uncertain
-    # The sink itself may answer too late if the machine stalls for a second.
-    too_late = OutgoingMail.objects.filter(status="uncertain", error__contains="timed out")
-    unexplained = uncertain - world.sink.doubtful - set(too_late.values_list("to", flat=True))
+    unexplained = uncertain - world.sink.doubtful
     assert len(certain) > 0.8 * MAILS
     assert unexplained <= in_flight
     assert len(unexplained) <= world.most_interrupted
@@ -362,10 +366,13 @@ def test_a_worker_whose_clock_is_ahead_does_what_the_beat_sends(world, outbox, t
     monkeypatch.setattr(app, "now", lambda: now)
     beat = SteadyScheduler(app, schedule_filename=str(tmp_path / "beat"), lazy=True)
     beat.setup_schedule()
-    with broker_at(world.broker.url):
+
+    def delivered():
         beat.apply_async(beat.schedule["cluster_portal.mail.tasks.deliver"])
-    beat.close()
-    eventually(lambda: statuses() == {"sent": 1})
+        return statuses() == {"sent": 1}
+
+    with broker_at(world.broker.url), contextlib.closing(beat):
+        eventually(delivered)
 
 
 def test_a_worker_outlives_a_broker_that_goes_while_it_holds_what_is_not_due_yet(world, outbox):
