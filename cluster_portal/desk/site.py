@@ -251,15 +251,16 @@ class CoordinatorSite(admin.AdminSite):
                 return redirect(reverse("admin:index", query={"show": Urgency.HOUSEKEEPING}, fragment="to-do"))
             return redirect("admin:index")
         form = to_do.SnoozeForm(request.POST)
-        start_page_url = to_do.start_page_url(request.POST.get("urgency", ""))
-        if not form.is_valid():
+        is_valid = form.is_valid()
+        back_url = to_do.start_page_url(request.POST.get("urgency", ""))
+        if "from_list" in request.POST and "source" in form.cleaned_data:
+            back_url = reverse("admin:to-do", args=[form.cleaned_data["source"]])
+        if not is_valid:
             self.report_errors(request, form)
             # The message is at the top of the page.
-            return redirect(urldefrag(start_page_url).url)
+            return redirect(urldefrag(back_url).url)
         form.save(request.user, self.visible_sources(start_page.WAITING, request))
-        if "from_list" in request.POST:
-            return redirect("admin:to-do", form.cleaned_data["source"])
-        return redirect(start_page_url)
+        return redirect(back_url)
 
     def saved_filters(self, request: HttpRequest) -> HttpResponse:
         """Save a list's filter under a name, or remove a saved one, and redirect back to the list."""

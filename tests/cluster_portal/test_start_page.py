@@ -215,6 +215,12 @@ def test_housekeeping_stays_open_after_a_wrong_day_and_opens_when_its_items_come
     assert desk.post(reverse("admin:snooze"), {"wake": ""}).url == f"{HOUSEKEEPING}#to-do"
 
 
+def test_a_wrong_day_in_a_list_of_items_leads_back_to_that_list(desk):
+    row = {"source": "members-edited", "record": 1, "until": "2020-01-01", "from_list": ""}
+    assert desk.post(reverse("admin:snooze"), row).url == "/admin/to-do/members-edited/"
+    assert desk.post(reverse("admin:snooze"), {**row, "source": "no such source"}).url == "/admin/"
+
+
 def test_the_place_of_housekeeping_can_be_linked_to_with_and_without_items(desk):
     assert desk.get(HOUSEKEEPING).text.count('id="housekeeping"') == 1
     factories.member("Alfa", edited_at=timezone.now())
