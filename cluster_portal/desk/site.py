@@ -247,9 +247,9 @@ class CoordinatorSite(admin.AdminSite):
         show again all items that the user has hidden until a date.
         """
         if "wake" in request.POST:
-            if Urgency.HOUSEKEEPING in to_do.end_snoozes(request.user):
-                return redirect(reverse("admin:index", query={"show": Urgency.HOUSEKEEPING}, fragment="to-do"))
-            return redirect("admin:index")
+            urgencies = to_do.end_snoozes(request.user)
+            query = {"show": Urgency.HOUSEKEEPING} if Urgency.HOUSEKEEPING in urgencies else None
+            return redirect(reverse("admin:index", query=query, fragment="to-do"))
         form = to_do.SnoozeForm(request.POST)
         is_valid = form.is_valid()
         back_url = to_do.start_page_url(request.POST.get("urgency", ""))

@@ -210,7 +210,7 @@ def test_housekeeping_stays_open_after_a_wrong_day_and_opens_when_its_items_come
     assert desk.post(reverse("admin:snooze"), {**row, "until": "2020-01-01"}).url == HOUSEKEEPING
     until = timezone.localdate() + timedelta(days=1)
     desk.post(reverse("admin:snooze"), {"source": "checklist", "record": "all", "until": until})
-    assert desk.post(reverse("admin:snooze"), {"wake": ""}).url == "/admin/"
+    assert desk.post(reverse("admin:snooze"), {"wake": ""}).url == "/admin/#to-do"
     desk.post(reverse("admin:snooze"), {**row, "until": until})
     assert desk.post(reverse("admin:snooze"), {"wake": ""}).url == f"{HOUSEKEEPING}#to-do"
 
@@ -231,7 +231,7 @@ def test_all_that_is_snoozed_can_be_shown_again(desk):
     member = factories.member("Alfa")
     row = {"source": "members-without-owner", "record": member.pk, "until": timezone.localdate() + timedelta(days=9)}
     desk.post(reverse("admin:snooze"), row)
-    assert "1 įrašas atidėtas." in desk.get("/admin/").content.decode()
+    assert "1 darbas atidėtas." in desk.get("/admin/").content.decode()
     desk.post(reverse("admin:snooze"), {"wake": ""})
     assert waits(desk)["members-without-owner"] == ["Alfa"]
 
