@@ -24,8 +24,8 @@ import applications.retention
 import applications.tasks
 import cluster_portal.desk.notes
 import cluster_portal.identity.admin
-import cluster_portal.identity.forms
 import cluster_portal.identity.start_page
+import cluster_portal.identity.totals
 import cluster_portal.mail.admin
 import cluster_portal.mail.mail_kinds
 import cluster_portal.mail.start_page
@@ -74,6 +74,7 @@ import members.figures.desk
 import members.figures.log
 import members.figures.mail_kinds
 import members.figures.merging
+import members.figures.publishing
 import members.figures.reports
 import members.files.admin
 import members.mail_kinds
@@ -319,6 +320,7 @@ def register_member_hooks() -> None:
     members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
     members.desk.merging.PREPARATIONS += [news.calls.upkeep.keep_one_answer, news.calls.upkeep.keep_one_partnership]
     members.desk.merging.PREPARATIONS += [members.figures.merging.keep_one_row_a_year]
+    members.desk.merging.PREPARATIONS += [members.figures.merging.move_published_answers]
     members.desk.merging.PREPARATIONS += [news.proposals.upkeep.discard_if_merged_into_former]
     members.desk.mistakes.OBSTACLES += [applications.member_facts.why_no_mistake]
     members.desk.mistakes.EFFECTS += [news.mistakes.effects]
@@ -396,7 +398,13 @@ def register_public_pages() -> None:
     """Register the data that apps add to public pages, and the scheduled changes that invalidate the page cache."""
     current.READ_ALONG["events_are_for_members"] = cluster_portal.pages.context.events_are_for_members
     current.READ_ALONG["linked_pages"] = news.pages.links.linked_pages
-    cluster_portal.identity.forms.TOTALS_OF_YEAR += [cluster_portal.pages.key_figures.names_of_totals]
+    cluster_portal.identity.totals.SOURCES += [
+        cluster_portal.identity.totals.TotalsSource(
+            describe=cluster_portal.pages.key_figures.describe_totals,
+            lock=members.figures.publishing.lock_totals,
+            publish=members.figures.publishing.publish_totals,
+        )
+    ]
     members.directory.member_page.FACTS |= {
         "decision": lambda member, is_for_member: applications.member_facts.decision(member),
         "posts": Post.objects.newest_about,

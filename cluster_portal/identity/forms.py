@@ -1,6 +1,5 @@
 """The desk's forms for editing the cluster's identity and for setting up a new portal."""
 
-from collections.abc import Callable
 from typing import Any, cast
 
 from django import forms
@@ -13,12 +12,13 @@ from django.utils.text import Truncator, slugify
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.forms.editing import EditForm
+from cluster_portal.base.forms.editing import EditForm, SeenField, copy_with
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.required import required
 from cluster_portal.base.slugs import numbered
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads.pictures import KeepsPicture
+from cluster_portal.identity import totals
 from cluster_portal.identity.cluster_file import Fault, File
 from cluster_portal.identity.mark import mark_from_upload
 from cluster_portal.identity.models import PLAIN_PRIMARY, Identity
@@ -27,8 +27,8 @@ from cluster_portal.identity.picture import PictureField, PictureInput
 COLOUR_INPUT = forms.TextInput(attrs={"type": "color"})
 # The home page may show the totals of this many years, counted back from the current one.
 TOTALS_YEARS = 3
-# Functions that name the totals which the home page can show for a year (see `contents.py`).
-TOTALS_OF_YEAR: list[Callable[[int], list[str]]] = []
+# This separates the descriptions of the years' totals in a hidden field.
+SEPARATOR = "|"
 # These bilingual fields are edited in text areas.
 TEXTAREA_FIELDS = (
     "headline",
@@ -104,8 +104,8 @@ class IdentityForm(EditForm):
                 "For people who cannot see it. If you replace the picture, rewrite this in both languages."
             ),
             "totals_year": _(
-                "Rounded sums of the private yearly figures, each from at least four members. Choose a year once the"
-                " members have answered."
+                "Choosing a year publishes its rounded totals, in the yearly report as well. Later answers do not"
+                " change them. To update or withdraw them, open Reports → Yearly figures."
             ),
         }
 
@@ -113,7 +113,28 @@ class IdentityForm(EditForm):
         """Offer the years whose totals the home page can show, if the page has that field."""
         super().__init__(*args, **kwargs)
         if "totals_year" in self.fields:
-            self.fields["totals_year"].widget = forms.Select(choices=self._totals_choices())
+            choices = self._totals_choices()
+            self.fields["totals_year"].widget = forms.Select(choices=choices)
+            labels = SEPARATOR.join(label for _year, label in choices)
+            self.fields["totals_seen"] = SeenField(required=False, initial=labels)
+
+    def clean_totals_year(self) -> int | None:
+        """Refuse once a new year whose totals are no longer those that the page showed."""
+        year: int | None = self.cleaned_data["totals_year"]
+        seen = self.data.get("totals_seen")
+        # A preview shows the present numbers in another tab, from which the form could not be updated.
+        if year and seen and "_preview" not in self.data and year != self.instance.totals_year:
+            for source in totals.SOURCES:
+                source.lock()
+            label = _totals_label(year)
+            if clean_line(label) not in clean_line(seen).split(SEPARATOR):
+                self.data = copy_with(self.data, "totals_seen", SEPARATOR.join([self["totals_seen"].initial, label]))
+                raise ValidationError(
+                    gettext(
+                        "The totals have changed since you opened this page. Check them and press the button again."
+                    )
+                )
+        return year
 
     def _totals_choices(self) -> list[tuple[int | str, str]]:
         """Return the choice to show no totals, then the latest years and the one that is stored."""
@@ -147,10 +168,8 @@ class IdentityForm(EditForm):
 
 def _totals_label(year: int) -> str:
     """Return the text of a year's choice, which says what the home page would show for it."""
-    names = [name for names_for in TOTALS_OF_YEAR for name in names_for(year)]
-    if not names:
-        return gettext("%(year)s: too few answers, no totals") % {"year": year}
-    return gettext("%(year)s: %(totals)s") % {"year": year, "totals": ", ".join(names)}
+    described = ", ".join(source.describe(year) for source in totals.SOURCES)
+    return gettext("%(year)s: %(totals)s") % {"year": year, "totals": described}
 
 
 def non_empty_lines(text: str) -> list[str]:

@@ -1,5 +1,7 @@
 """The cluster's identity: the names, texts, contacts, logo and colours that are specific to one cluster."""
 
+from collections.abc import Iterator
+from contextlib import contextmanager
 from email.utils import formataddr, parseaddr
 from typing import TYPE_CHECKING, Any
 
@@ -7,7 +9,7 @@ import pghistory
 from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.validators import RegexValidator
-from django.db import models
+from django.db import models, transaction
 from django.utils.safestring import SafeString
 from django.utils.translation import get_language
 from django.utils.translation import gettext_lazy as _
@@ -25,7 +27,7 @@ from cluster_portal.base.text.cleaning import (
     clean_address,
 )
 from cluster_portal.base.uploads.files import RowFileField
-from cluster_portal.identity import colours
+from cluster_portal.identity import colours, totals
 from cluster_portal.identity.mark import clean_mark, coloured, in_page
 
 if TYPE_CHECKING:
@@ -77,6 +79,28 @@ ONE_A_LINE = _("One per line.")
 POINTS = _("Paragraphs separated by an empty line; the first line of each is its heading.")
 
 
+@contextmanager
+def _publishing_chosen_totals() -> Iterator[None]:
+    """Publish a year's totals, in the same transaction, if the `with` block changes `totals_year` to that year."""
+    with transaction.atomic():
+        stored_year = Identity.objects.select_for_update().values_list("totals_year", flat=True)
+        before = stored_year.first()
+        yield
+        chosen = stored_year.first()
+        if chosen and chosen != before:
+            for source in totals.SOURCES:
+                source.publish(chosen)
+
+
+class IdentityQuerySet(models.QuerySet["Identity"]):
+    """The queries of the identity."""
+
+    def update(self, **kwargs: object) -> int:
+        """Update the row. A new `totals_year` publishes that year's totals, as it does in `save`."""
+        with _publishing_chosen_totals():
+            return super().update(**kwargs)
+
+
 @pghistory.track(
     pghistory.InsertEvent(),
     pghistory.UpdateEvent(),
@@ -115,7 +139,7 @@ class Identity(models.Model):
     picture_alt_en = LineField(
         _("what the picture shows (English)"), max_length=200, blank=True, default="", db_default=""
     )
-    # The coordinator names the year, because a total that followed each new answer would give that answer away.
+    # The home page shows this year's published totals. Changing it publishes those that are ready.
     totals_year = models.PositiveSmallIntegerField(_("members’ totals on the home page"), null=True, blank=True)
     description_lt = line(_("description for search engines (Lithuanian)"), length=300)
     description_en = line(_("description for search engines (English)"), length=300)
@@ -193,6 +217,8 @@ class Identity(models.Model):
     )
     updated_at = models.DateTimeField(_("changed"), auto_now=True)
 
+    objects = IdentityQuerySet.as_manager()
+
     # This is true for an unsaved identity in a preview, whose logo is not available at a URL yet.
     is_preview = False
     # In a preview, this is the data: URL of a picture for the home page that has been chosen but not stored.
@@ -247,9 +273,10 @@ class Identity(models.Model):
         return cls(name_lt="Klasterio portalas", name_genitive_lt="Klasterio portalo", name_en="cluster portal")
 
     def save(self, *args: Any, **kwargs: Any) -> None:
-        """Save with primary key 1, because the table has only one row."""
+        """Save with primary key 1, because the table has only one row. A new `totals_year` publishes its totals."""
         self.pk = 1
-        super().save(*args, **kwargs)
+        with _publishing_chosen_totals():
+            super().save(*args, **kwargs)
 
     def clean(self) -> None:
         """Sanitise the logo, lower-case the colours, and reject colours whose contrast is too low."""

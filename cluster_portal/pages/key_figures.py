@@ -9,8 +9,9 @@ from django.utils.translation import ngettext, npgettext, pgettext
 
 from cluster_portal.base.money import euros, write_amount
 from cluster_portal.identity.models import Identity
-from members.figures.totals import FEWEST_ANSWERS, Total, publishable_totals
-from members.models import Member
+from members.figures.disclosure import published_totals
+from members.figures.publishing import totals_once_published
+from members.models import Member, PublishedTotal
 
 FIGURES_SHOWN = 3
 MILLION = 1_000_000
@@ -27,7 +28,6 @@ class PublicFigure(NamedTuple):
 class CountedMember(NamedTuple):
     """The fields of a member that the home page counts. Whole members take much longer to load."""
 
-    pk: int
     employees: int | None
     municipality_id: str | None
     is_founder: bool
@@ -45,12 +45,14 @@ def key_figures(cluster: Identity, members: Sequence[CountedMember]) -> list[Pub
     if not members:
         return []
     totals = {}
-    if cluster.totals_year:
-        totals = {total.name: total for total in publishable_totals(cluster.totals_year)}
+    if cluster.totals_year and cluster.is_preview:
+        totals = _totals_if_chosen(cluster.totals_year)
+    elif cluster.totals_year:
+        totals = {total.name: total for total in published_totals(cluster.totals_year)}
     candidates = [
         PublicFigure(write_amount(len(members)), npgettext("key figure", "member", "members", len(members))),
-        _private_employees(totals.get("employees"), cluster.totals_year, members) or _public_employees(members),
-        _money(totals.get("turnover"), _("turnover in %(year)s") % {"year": cluster.totals_year}),
+        _private_employees(totals.get("employees")) or _public_employees(members),
+        _turnover(totals.get("turnover")),
         _municipalities(members),
     ]
     figures = [figure for figure in candidates if figure]
@@ -58,15 +60,21 @@ def key_figures(cluster: Identity, members: Sequence[CountedMember]) -> list[Pub
     return [*figures, *_beginning(cluster, members)][:FIGURES_SHOWN]
 
 
-def names_of_totals(year: int) -> list[str]:
-    """Return the names of the private figures that have enough answers for the home page to show the year's total."""
-    totals = {total.name: total for total in publishable_totals(year)}
-    names = []
-    if _private_employees(totals.get("employees"), year, counted_members()):
-        names.append(pgettext("total", "employees"))
-    if "turnover" in totals:
-        names.append(pgettext("total", "turnover"))
-    return names
+def describe_totals(year: int) -> str:
+    """Tell the desk which totals the home page shows if this year is chosen."""
+    totals = _totals_if_chosen(year)
+    figures = {
+        pgettext("total", "employees"): _private_employees(totals.get("employees")),
+        pgettext("total", "turnover"): _turnover(totals.get("turnover")),
+    }
+    return ", ".join(f"{name} {figure.number}" for name, figure in figures.items() if figure) or _("no totals to show")
+
+
+def _totals_if_chosen(year: int) -> dict[str, PublishedTotal]:
+    """Return the totals by name as they would be after saving this year. Only a change of the year publishes."""
+    if Identity.objects.filter(totals_year=year).exists():
+        return {total.name: total for total in published_totals(year)}
+    return {total.name: total for total in totals_once_published(year)}
 
 
 def _public_employees(members: Sequence[CountedMember]) -> PublicFigure | None:
@@ -90,39 +98,39 @@ def _municipalities(members: Sequence[CountedMember]) -> PublicFigure | None:
     return PublicFigure(write_amount(count), npgettext("key figure", "municipality", "municipalities", count))
 
 
-def _private_employees(total: Total | None, year: int | None, members: Sequence[CountedMember]) -> PublicFigure | None:
-    """Return the total of the employees in the yearly figures, if it hides the members that keep theirs private.
-
-    A reader can subtract the numbers that members state on their pages, so those hide nothing.
-    """
+def _private_employees(total: PublishedTotal | None) -> PublicFigure | None:
+    """Return the published total of the employees in the yearly figures, if there is one."""
     if total is None:
         return None
-    stating = {member.pk for member in members if member.employees is not None}
-    if total.answers_above_zero - len(total.given_by & stating) < FEWEST_ANSWERS:
-        return None
-    count = int(_rounded(total.value))
-    label = ngettext("employee in %(year)s", "employees in %(year)s", count) % {"year": year}
-    return PublicFigure(write_amount(count), label, total.answers)
+    label = ngettext(
+        "combined workforce of %(count)d member, %(year)s",
+        "combined workforce of %(count)d members, %(year)s",
+        total.answers,
+    )
+    return PublicFigure(write_amount(total.value), label % {"count": total.answers, "year": total.year})
 
 
-def _money(total: Total | None, label: str) -> PublicFigure | None:
-    """Return a rounded total in euros, such as "€450,000" or "€9.6m"."""
+def _turnover(total: PublishedTotal | None) -> PublicFigure | None:
+    """Return the published total of the turnovers, if there is one."""
     if total is None:
         return None
-    amount = _rounded(total.value)
+    label = ngettext(
+        "combined turnover of %(count)d member, %(year)s",
+        "combined turnover of %(count)d members, %(year)s",
+        total.answers,
+    )
+    return PublicFigure(_write_briefly(total.rounded), label % {"count": total.answers, "year": total.year})
+
+
+def _write_briefly(amount: Decimal) -> str:
+    """Write a rounded amount in euros, such as "€450,000" or "€9.6m"."""
     if amount < MILLION:
-        return PublicFigure(euros(amount), label, total.answers)
+        return euros(amount)
     millions = write_amount(amount / MILLION)
     if amount % MILLION:
         # The amount has been written with two decimals, of which the rounding left only the first.
         millions = millions.removesuffix("0")
-    return PublicFigure(_("€%(millions)sm") % {"millions": millions}, label, total.answers)
-
-
-def _rounded(value: int | Decimal) -> Decimal:
-    """Round a total to two significant digits, so that comparing two visits does not show a late answer exactly."""
-    exact = Decimal(value)
-    return round(exact, 1 - exact.adjusted())
+    return _("€%(millions)sm") % {"millions": millions}
 
 
 def _beginning(cluster: Identity, members: Sequence[CountedMember]) -> list[PublicFigure]:

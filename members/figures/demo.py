@@ -6,6 +6,7 @@ from decimal import Decimal
 
 from django.utils import timezone
 
+from members.figures.publishing import publish_totals
 from members.figures.years import members_of
 from members.models import Member, YearlyFigures
 
@@ -14,7 +15,7 @@ PROFILES = ((84_300, 35, 1), (71_900, 20, 2), (112_600, 48, 9), (65_400, 12, 6),
 
 
 def example_figures(members: Sequence[Member]) -> None:
-    """Create the figures of the last two years. The first member has yet to answer for the last one."""
+    """Create and publish the figures of the last two years. The first member has yet to answer for the last one."""
     now = timezone.now()
     this_year = timezone.localdate().year
     rows = []
@@ -33,6 +34,8 @@ def example_figures(members: Sequence[Member]) -> None:
                 row.answered_at = min(now, asked_at + timedelta(days=position + 1))
             rows.append(row)
     YearlyFigures.objects.bulk_create(rows)
+    for year in sorted({row.year for row in rows}):
+        publish_totals(year)
 
 
 def _answer(row: YearlyFigures, profile: tuple[int, int, int], percent: int) -> None:

@@ -17,10 +17,11 @@ from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.reports.access import selectable_years
 from members.figures.asking import AskForFigures, unanswered
 from members.figures.forms import FiguresForm
+from members.figures.publishing import lock_totals, review_totals
+from members.figures.publishing_steps import PublishTotals, TotalsStep, WithdrawTotals
 from members.figures.rows import stored_rows, submitted_rows
-from members.figures.totals import totals
 from members.figures.years import chosen_year, figures_by_member, table_url
-from members.models import Member, YearlyFigures
+from members.models import Member, PublishedTotal, YearlyFigures
 
 TITLE = gettext_lazy("Yearly figures")
 # The query parameter `show` has this value if the table lists only the members that have not answered.
@@ -33,11 +34,15 @@ def may_see(request: HttpRequest) -> bool:
 
 
 def urls(site: CoordinatorSite) -> list[URLPattern]:
-    """Return the URL patterns of the table and of the step. Only the staff who work on members may open them."""
+    """Return the URL patterns of the table and of the steps. Only the staff who work on members may open them."""
     member_admin = desk_admin_for(Member)
+    publish = partial(totals_step, member_admin, PublishTotals)
+    withdraw = partial(totals_step, member_admin, WithdrawTotals)
     return [
         path("figures/", site.admin_view(partial(table_page, member_admin), part_of=member_admin), name="figures"),
         path("figures/ask/", site.admin_view(partial(ask, member_admin), part_of=member_admin), name="figures-ask"),
+        path("figures/publish/", site.admin_view(publish, part_of=member_admin), name="figures-publish"),
+        path("figures/withdraw/", site.admin_view(withdraw, part_of=member_admin), name="figures-withdraw"),
     ]
 
 
@@ -46,6 +51,13 @@ def ask(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     if request.method == "POST":
         member_admin.lock(None)
     return member_admin.run_step(request, AskForFigures(submitted_data(request), chosen_year(request)))
+
+
+def totals_step(member_admin: DeskAdmin, step: type[TotalsStep], request: HttpRequest) -> HttpResponse:
+    """Show or take a step that publishes or withdraws the chosen year's totals."""
+    if request.method == "POST":
+        lock_totals()
+    return member_admin.run_step(request, step(submitted_data(request), chosen_year(request)))
 
 
 def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
@@ -72,6 +84,7 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     else:
         table = stored_rows(page.rows)
 
+    reviews = review_totals(year)
     has_asked = any(figures.asked_at for figures in rows)
     return member_admin.show(
         request,
@@ -79,7 +92,9 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         TITLE,
         year=year,
         years=selectable_years(),
-        totals=totals(year),
+        reviews=reviews,
+        can_publish=any(review.is_ready or review.is_correctable for review in reviews),
+        can_withdraw=PublishedTotal.objects.filter(year=year, is_withdrawn=False).exists(),
         rows=table,
         page=page,
         refused=request.method == "POST",

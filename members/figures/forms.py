@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 from decimal import Decimal
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
 from django import forms
 from django.core.exceptions import ValidationError
@@ -22,6 +22,8 @@ if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 MOST_EMPLOYEES = 999_999
+# A figure that is this many times larger or smaller than the year before is probably a slip.
+DOUBTFUL_FACTOR = 10
 # This separates the figures in a hidden field.
 SEPARATOR = "|"
 
@@ -59,6 +61,14 @@ def fingerprint(*figures: Figure) -> str:
     return SEPARATOR.join("" if figure is None else f"{Decimal(figure):.2f}" for figure in figures)
 
 
+class FigureDoubt(NamedTuple):
+    """A question about the field `name`. Its `key` includes the doubted values, so that others are questioned anew."""
+
+    name: str
+    key: str
+    question: str
+
+
 class FiguresForm(Prompts, forms.Form):
     """A form that changes only the figures which its user has edited.
 
@@ -72,7 +82,7 @@ class FiguresForm(Prompts, forms.Form):
     research = _amount_field(gettext_lazy("R&D spending, €"))
     # These are the stored figures at the time when the page was opened.
     seen = SeenField(required=False)
-    # These are the turnover and the exports that the user has already been asked about.
+    # These are the keys of the doubts that the user has already been asked about, separated by spaces.
     questioned = SeenField(required=False)
 
     def __init__(self, data: Mapping[str, object] | None, figures: YearlyFigures, prefix: str | None = None) -> None:
@@ -118,17 +128,49 @@ class FiguresForm(Prompts, forms.Form):
         return {name: value for name, value in typed.items() if value != self.stored[name]}
 
     def clean(self) -> None:
-        """Refuse once a figure that would replace an unseen one, and exports that are higher than the turnover."""
+        """Refuse once a figure that would replace an unseen one, or that looks like a slip."""
+        # An error removes its figure from the cleaned data, so all doubts are collected first.
+        doubts = [*self._tenfold_changes(), *self._exports_above_turnover()]
         for name in self.changes:
             if name in self.changed_meanwhile:
                 self.add_error(name, self._about_newer_figure(name))
+        questioned = self.cleaned_data.get("questioned", "").split()
+        for doubt in doubts:
+            if doubt.key not in questioned:
+                self.add_error(doubt.name, doubt.question)
+        self.entered[self.add_prefix("questioned")] = " ".join(doubt.key for doubt in doubts)
+
+    def _exports_above_turnover(self) -> list[FigureDoubt]:
+        """Return a doubt if an edit leaves the exports higher than the turnover."""
         turnover = self.cleaned_data.get("turnover")
         exports = self.cleaned_data.get("exports")
-        is_doubtful = turnover is not None and exports is not None and exports > turnover
         is_new = "turnover" in self.changes or "exports" in self.changes
-        if is_doubtful and is_new and self.cleaned_data["questioned"] != fingerprint(turnover, exports):
-            self.entered[self.add_prefix("questioned")] = fingerprint(turnover, exports)
-            self.add_error("exports", _("Exports are higher than turnover. Correct them, or save again to keep them."))
+        if not is_new or turnover is None or exports is None or exports <= turnover:
+            return []
+        question = _("Exports are higher than turnover. Correct them, or save again to keep them.")
+        return [FigureDoubt("exports", fingerprint(turnover, exports), question)]
+
+    def _tenfold_changes(self) -> list[FigureDoubt]:
+        """Return a doubt for each edit that is far from the member's latest earlier figure, unless that was zero."""
+        if not self.changes or not self.figures.member_id:
+            return []
+        earlier_years = self.figures.member.yearly_figures.filter(year__lt=self.figures.year).order_by("-year")
+        doubts = []
+        for name, value in self.changes.items():
+            earlier = next((figures for figures in earlier_years if name in figures.known), None)
+            if value is None or earlier is None or not earlier.known[name]:
+                continue
+            before = earlier.known[name]
+            if value >= before * DOUBTFUL_FACTOR:
+                message = _("This is at least ten times more than in %(year)s (%(figure)s).")
+            elif value * DOUBTFUL_FACTOR <= before:
+                message = _("This is at least ten times less than in %(year)s (%(figure)s).")
+            else:
+                continue
+            comparison = message % {"year": earlier.year, "figure": write_figure(before)}
+            advice = _("Correct it, or save again to keep it.")
+            doubts.append(FigureDoubt(name, f"{name}={fingerprint(value)}", f"{comparison} {advice}"))
+        return doubts
 
     def _about_newer_figure(self, name: str) -> str:
         """Return the error that says what somebody else has saved in the field."""

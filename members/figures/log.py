@@ -1,9 +1,11 @@
 """The entries about yearly figures in the desk's log and in a member's timeline. They never show a value."""
 
+from django.db.models import Value
 from django.utils.translation import gettext as _
 
 from cluster_portal.desk.log.trails import Trail, Words
-from members.models import Member, YearlyFiguresEvent
+from cluster_portal.identity.models import Identity
+from members.models import Member, PublishedTotalEvent, YearlyFiguresEvent
 
 
 def describe(row: YearlyFiguresEvent, before: None) -> Words:
@@ -15,4 +17,20 @@ def describe(row: YearlyFiguresEvent, before: None) -> Words:
     return message % {"year": row.year}, []
 
 
-TRAILS = [Trail(YearlyFiguresEvent, {Member: "member"}, describe)]
+def describe_totals(row: PublishedTotalEvent, before: None) -> Words:
+    """Return the log's sentence about publishing, correcting or withdrawing totals."""
+    if row.is_withdrawn:
+        message = _("Totals of %(year)s were withdrawn")
+    elif row.is_correction:
+        message = _("A mistake in the totals of %(year)s was corrected")
+    else:
+        message = _("Totals of %(year)s were published")
+    return message % {"year": row.year}, []
+
+
+TRAILS = [
+    Trail(YearlyFiguresEvent, {Member: "member"}, describe),
+    Trail(
+        PublishedTotalEvent, {Identity: "cluster"}, describe_totals, has_page=False, annotations={"cluster": Value(1)}
+    ),
+]

@@ -1,6 +1,6 @@
 """What becomes of yearly figures when two records of one member are merged."""
 
-from members.models import Member, YearlyFigures
+from members.models import Member, PublishedTotal, YearlyFigures
 
 
 def keep_one_row_a_year(kept: Member, other: Member) -> None:
@@ -8,6 +8,14 @@ def keep_one_row_a_year(kept: Member, other: Member) -> None:
     others = {figures.year: figures for figures in other.yearly_figures.all()}
     for figures in kept.yearly_figures.filter(year__in=others):
         _combine(figures, others[figures.year])
+
+
+def move_published_answers(kept: Member, other: Member) -> None:
+    """Let published totals know the answers of `other` as those of `kept`, so that moving one counts as no change."""
+    moving = PublishedTotal.objects.filter(checksums__has_key=str(other.pk)).exclude(checksums__has_key=str(kept.pk))
+    for total in moving:
+        total.checksums[str(kept.pk)] = total.checksums.pop(str(other.pk))
+        total.save(update_fields=["checksums"])
 
 
 def _combine(preferred: YearlyFigures, duplicate: YearlyFigures) -> None:

@@ -1,11 +1,13 @@
-"""The yearly report's chapter with the members' totals. The report leaves the desk, so only publishable ones appear."""
+"""The yearly report's chapter with the members' totals. The report leaves the desk, so only published ones appear."""
 
 from django.utils.translation import gettext as _
 
 from cluster_portal.desk.permissions import Account
 from cluster_portal.reports.parts import Chapter, ChapterPart, Listing, Prose
 from cluster_portal.reports.tables import ReportRow, Value
-from members.figures.totals import Total, publishable_totals
+from members.figures.disclosure import published_totals
+from members.figures.totals import label_of
+from members.models import PublishedTotal
 
 
 def chapter(year: int, reader: Account) -> Chapter | None:
@@ -15,16 +17,16 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     """
     parts: list[ChapterPart] = []
     shown_year = year
-    totals = publishable_totals(year)
+    totals = published_totals(year)
     if not totals:
         shown_year = year - 1
-        totals = publishable_totals(shown_year)
+        totals = published_totals(shown_year)
         sentence = _("There are no totals for %(year)s yet, so these are for %(earlier)s.")
         parts.append(Prose(sentence % {"year": year, "earlier": shown_year}))
     if not totals:
         return None
 
-    earlier = {total.name: total for total in publishable_totals(shown_year - 1)}
+    earlier = {total.name: total for total in published_totals(shown_year - 1)}
     compared = [total for total in totals if total.name in earlier]
     columns = [str(shown_year)]
     if compared:
@@ -35,14 +37,14 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     title = _("Members’ figures in total")
     parts.append(Listing(title, _("Indicator"), columns, rows))
 
-    if any(total.given_by != earlier[total.name].given_by for total in compared):
+    if any(total.checksums.keys() != earlier[total.name].checksums.keys() for total in compared):
         warning = _("The members that answered differ between the two years, so the totals are not comparable.")
         parts.append(Prose(warning))
-    note = _("The figures come from the members. A total is shown only if at least four contribute to it.")
+    note = _("The figures come from the members. Totals are rounded, and each comes from at least four.")
     return Chapter(title, parts, [note])
 
 
-def _rows(total: Total, earlier: Total | None, *, has_two_years: bool) -> list[ReportRow]:
+def _rows(total: PublishedTotal, earlier: PublishedTotal | None, *, has_two_years: bool) -> list[ReportRow]:
     """Return the row of a total, and the row below it that says how many members answered."""
     values: list[Value] = [total.value]
     answers: list[Value] = [total.answers]
@@ -52,4 +54,4 @@ def _rows(total: Total, earlier: Total | None, *, has_two_years: bool) -> list[R
     elif has_two_years:
         values.append(None)
         answers.append("")
-    return [ReportRow(total.label, values), ReportRow(_("members that answered"), answers, is_detail=True)]
+    return [ReportRow(label_of(total.name), values), ReportRow(_("members that answered"), answers, is_detail=True)]

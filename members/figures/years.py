@@ -17,7 +17,9 @@ def members_of(year: int) -> QuerySet[Member]:
     A current member whose joining date is unknown belongs to every year. Otherwise a cluster that has just imported its
     register without dates could ask nobody about last year.
     """
-    day = min(date(year, 12, 31), timezone.localdate())
+    day = timezone.localdate()
+    if year < day.year:
+        day = date(year, 12, 31)
     undated = Q(joined_on=None, status__in=[Member.Status.ACTIVE, Member.Status.SUSPENDED])
     return Member.objects.unmerged().filter(Q(pk__in=Member.objects.on(day).values("pk")) | undated)
 

@@ -4,7 +4,7 @@ from typing import TYPE_CHECKING
 
 from members.models.certificates import Certificate
 from members.models.fees import Fee, PaymentNotice
-from members.models.figures import YearlyFigures
+from members.models.figures import PublishedTotal, YearlyFigures
 from members.models.files import Transfer, Upload
 from members.models.invitations import (
     Access,
@@ -39,6 +39,7 @@ if TYPE_CHECKING:
     from members.models.history_types import MemberAreaEvent as MemberAreaEvent
     from members.models.history_types import MemberEvent as MemberEvent
     from members.models.history_types import MemberPhotoEvent as MemberPhotoEvent
+    from members.models.history_types import PublishedTotalEvent as PublishedTotalEvent
     from members.models.history_types import RepresentativeEvent as RepresentativeEvent
     from members.models.history_types import VoterEvent as VoterEvent
     from members.models.history_types import YearlyFiguresEvent as YearlyFiguresEvent
@@ -75,6 +76,7 @@ __all__ = [
     "Organisation",
     "Payment",
     "PaymentNotice",
+    "PublishedTotal",
     "ReceivedMessage",
     "RecordChange",
     "ReplacedPayment",

@@ -61,3 +61,52 @@ class YearlyFigures(models.Model):
         """Return the figures that were given, by field name."""
         values = {name: getattr(self, name) for name in self.FIELDS}
         return {name: value for name, value in values.items() if value is not None}
+
+
+@pghistory.track(
+    pghistory.InsertEvent(),
+    pghistory.UpdateEvent(condition=pgtrigger.AnyChange("published_at", "is_withdrawn")),
+    fields=["year", "is_correction", "is_withdrawn"],
+    obj_field=None,
+    model_name="PublishedTotalEvent",
+)
+class PublishedTotal(models.Model):
+    """A year's rounded total of one figure, as it was last published. It does not follow later answers.
+
+    Read it with `members.figures.disclosure.published_totals`. A withdrawn total stays, so that the next one can be
+    compared with it.
+    """
+
+    year = models.PositiveSmallIntegerField(_("year"))
+    # This is one of `YearlyFigures.FIELDS`.
+    name = models.CharField(max_length=20)
+    rounded = models.DecimalField(max_digits=20, decimal_places=2)
+    # There is one for each answer in the total, by the member's primary key. That of a zero is empty.
+    checksums = models.JSONField()
+    published_at = models.DateTimeField()
+    is_correction = models.BooleanField(default=False, db_default=False)
+    is_withdrawn = models.BooleanField(default=False, db_default=False)
+
+    class Meta:
+        constraints = [UniqueConstraint(fields=["year", "name"], name="total_once_a_year")]
+
+    def __str__(self) -> str:
+        """Return the figure's field name and the year."""
+        return f"{self.name}, {self.year}"
+
+    @property
+    def value(self) -> int | Decimal:
+        """Return the total as a number of people or as an amount in euros."""
+        if self.name == "employees":
+            return int(self.rounded)
+        return self.rounded
+
+    @property
+    def answers(self) -> int:
+        """Return the number of members whose answers are included."""
+        return len(self.checksums)
+
+    @property
+    def contributors(self) -> set[int]:
+        """Return the primary keys of the members whose answers were above zero."""
+        return {int(member_pk) for member_pk, checksum in self.checksums.items() if checksum}

@@ -73,3 +73,9 @@ class YearlyFiguresEvent(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
     member: Member
     year: int
+
+class PublishedTotalEvent(HistoryRow):
+    _default_manager: ClassVar[models.Manager[Self]]
+    year: int
+    is_correction: bool
+    is_withdrawn: bool

@@ -330,6 +330,7 @@ WITHOUT_PERSONAL_DATA = {
     "members.User_groups": "The portal does not use groups.",
     "members.User_user_permissions": "The portal does not use Django's permissions.",
     "members.MemberEvent": "It has only the organisation's public contacts. The contact person is not tracked.",
+    "members.PublishedTotal": "It has a rounded total, and checksums of the figures of organisations.",
     "identity.Identity": "It has the cluster's public contact, which the coordinator publishes and can remove.",
     "identity.IdentityEvent": "It is the history of identity.Identity.",
     "mail.MailFile": "The name is that of a file. It is listed with the emails that carry it, and deleted with them.",

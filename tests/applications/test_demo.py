@@ -135,7 +135,7 @@ def test_the_home_page_shows_events_and_news_with_pictures_in_few_words(client, 
     assert [bool(post.first_picture) for post in news.posts] == [True, True, True]
     assert "/media/site/" in page.text
     assert "Rasa (pavyzdys)" in page.text
-    assert any(figure.label.startswith(("turnover", "apyvarta")) for figure in page.context["figures"])
+    assert any("€" in figure.number for figure in page.context["figures"])
     assert len(visible_words(page)) < 300
 
 
@@ -167,7 +167,7 @@ def test_the_members_start_page_shows_every_part(client):
     client.force_login(User.objects.get(email="member@example.org"))
     page = client.get("/en/for-members/")
     cards = page.context
-    assert {item.action for item in cards["waiting"]} >= {"How to pay", "Correct", "Give the figures"}
+    assert {item.action for item in cards["waiting"]} >= {"How to pay", "Correct", "Enter figures"}
     assert [([mark.word for mark in event.marks], event.invitation) for event in cards["coming_events"]] == [
         (["You are registered"], ""),
         ([], "Register"),

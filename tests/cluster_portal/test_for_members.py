@@ -91,7 +91,7 @@ def test_each_waiting_item_is_shown_only_to_those_who_can_do_it_and_leads_to_a_p
         "Pay €600",
         "Answer the request for access",
         "Confirm your organisation’s data",
-        "Give the figures for 2025",
+        "Enter your 2025 figures",
     ]
     assert titles(editor) == ["Correct the returned post", "Confirm your organisation’s data"]
     assert titles(contact_person(member)) == []

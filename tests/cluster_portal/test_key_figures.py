@@ -7,12 +7,15 @@ from django.utils import translation
 
 from cluster_portal.identity.models import Identity
 from cluster_portal.pages.key_figures import counted_members, key_figures
+from members.figures.publishing import publish_totals
 from tests.members.figures.factories import YEAR, answer, member
 
 pytestmark = pytest.mark.django_db
 
 
 def shown(language: str = "en", **cluster) -> list[tuple]:
+    if "totals_year" in cluster:
+        publish_totals(cluster["totals_year"])
     with translation.override(language):
         return [tuple(figure) for figure in key_figures(Identity(**cluster), counted_members())]
 
@@ -43,7 +46,10 @@ def test_private_totals_are_shown_rounded_for_the_chosen_year_if_four_members_co
     assert shown(totals_year=YEAR) == [("3", "members", None)]
     answer(employees=31, turnover=2_412_345)
     assert shown() == shown(totals_year=YEAR - 1) == [("4", "members", None)]
-    assert shown(totals_year=YEAR)[1:] == [("120", f"employees in {YEAR}", 4), ("€9.6m", f"turnover in {YEAR}", 4)]
+    assert shown(totals_year=YEAR)[1:] == [
+        ("120", f"combined workforce of 4 members, {YEAR}", None),
+        ("€9.6m", f"combined turnover of 4 members, {YEAR}", None),
+    ]
 
 
 def test_the_private_total_of_employees_is_withheld_if_public_numbers_could_be_subtracted_from_it():

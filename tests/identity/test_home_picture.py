@@ -73,7 +73,6 @@ def test_the_totals_are_public_only_while_the_coordinator_has_chosen_their_year(
 def test_each_year_says_which_totals_have_enough_answers(desk):
     for _ in range(3):
         answer(turnover=500_000, employees=5)
-    Identity.objects.update(totals_year=YEAR)
-    assert f"{YEAR}\N{NO-BREAK SPACE}m.: per mažai atsakymų" in desk.get(page("texts")).text
+    assert f"{YEAR}\N{NO-BREAK SPACE}m.: nėra rodytinų sumų" in desk.get(page("texts")).text
     answer(turnover=500_000, employees=5)
-    assert f"{YEAR}\N{NO-BREAK SPACE}m.: darbuotojai, apyvarta</option>" in desk.get(page("texts")).text
+    assert f"{YEAR}\N{NO-BREAK SPACE}m.: darbuotojai 20, apyvarta 2" in desk.get(page("texts")).text

@@ -95,6 +95,7 @@ PAGES_1_1_0 = {
 }
 PAGES_1_2_0 = {
     "nobody": {
+        "/en/": ["€25m", "combined turnover of 6 members, 2025"],
         "/p/pavyzdiniai-projektai/": ["Robotai mažoms serijoms", "/media/news/"],
         "/nariai/pavyzdine-gamykla/": ["Nuotraukos", "EN 1090-2"],
     },

@@ -17,6 +17,7 @@ from cluster_portal.reports.access import records_began
 from cluster_portal.reports.building import yearly_report
 from cluster_portal.reports.models import ReportIntroduction
 from cluster_portal.reports.parts import BarChart, Listing, Prose
+from members.figures.publishing import publish_totals
 from members.models import Fee, MembershipStep, YearlyFigures
 from news.models import CallAnswer, CallPartner, Post, Registration
 from tests import factories
@@ -61,6 +62,7 @@ def project(day: date, partners) -> Post:
 def answer(year: int, given_by, **figures) -> None:
     for member in given_by:
         YearlyFigures.objects.create(member=member, year=year, answered_at=timezone.now(), **figures)
+    publish_totals(year)
 
 
 def parts(year: int, title: str, kind: type, reader=None) -> list:
@@ -236,6 +238,7 @@ def test_totals_need_four_answers_and_say_when_the_years_differ_in_them(year):
     ]
     assert sentences(year, title) == [f"There are no totals for {year} yet, so these are for {year - 1}."]
     YearlyFigures.objects.filter(year=year - 2, member=everybody[0]).update(member=everybody[4])
+    publish_totals(year - 2, corrected=["employees"])
     [warning] = sentences(year - 1, title)
     assert warning.startswith("The members that answered differ")
 

@@ -36,7 +36,7 @@ from cluster_portal.reports.models import ReportIntroduction
 from members.demo_drawings import drawing_files
 from members.fees.demo import example_fees
 from members.figures.demo import example_figures
-from members.figures.totals import publishable_totals
+from members.figures.disclosure import published_totals
 from members.models import Area, Mailing, Member, MemberPhoto, Representative, User
 from members.organisation.logo import LOGO_SIDE
 from members.people.voters import create_voter
@@ -219,7 +219,7 @@ def example_home_page(examples: dict[str, Any]) -> None:
         cluster.contact_phone = home["contact_phone"]
         cluster.contact_email = home["contact_email"]
     last_year = timezone.localdate().year - 1
-    if not cluster.totals_year and publishable_totals(last_year):
+    if not cluster.totals_year and published_totals(last_year):
         cluster.totals_year = last_year
     cluster.save()
 

@@ -64,7 +64,7 @@ class SeenForm(Prompts, forms.Form):
         if self.data.get("seen", current_state) != current_state:
             message = self.why_stale()
             # The page is shown again with the current state, so that a second submit is accepted.
-            self.data = _copy_with(self.data, "seen", current_state)
+            self.data = copy_with(self.data, "seen", current_state)
             raise forms.ValidationError(message, code="stale")
         return cleaned
 
@@ -135,7 +135,7 @@ class OpenedForm(Prompts, forms.ModelForm):
 
         `stored` has the record's current values by field name.
         """
-        self.data = _copy_with(self.data, self.add_prefix("seen"), json.dumps(digests(stored)))
+        self.data = copy_with(self.data, self.add_prefix("seen"), json.dumps(digests(stored)))
 
     def stored_in_words(self, name: str) -> str:
         """Return the stored value of a field as readable text."""
@@ -218,7 +218,7 @@ class EditForm(OpenedForm):
         return changes(type(self.instance), self.stored, values(self.instance, self.names))
 
 
-def _copy_with(data: Mapping[str, Any], name: str, value: str) -> Mapping[str, Any]:
+def copy_with(data: Mapping[str, Any], name: str, value: str) -> Mapping[str, Any]:
     """Return a copy of a form's submitted data with one value replaced."""
     if isinstance(data, MultiValueDict):
         # Unlike the original, the copy of a QueryDict is mutable.

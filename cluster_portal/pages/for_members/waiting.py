@@ -173,10 +173,10 @@ def _yearly_figures(user: User) -> list[WaitingItem]:
         if figures and not figures.answered_at:
             item = WaitingItem(
                 icon="chart-column",
-                title=_("Give the figures for %(year)s") % {"year": figures.year},
+                title=_("Enter your %(year)s figures") % {"year": figures.year},
                 detail=_("Employees, turnover, exports and R&D"),
                 url=answer_url(member, figures.year),
-                action=_("Give the figures"),
+                action=_("Enter figures"),
                 member=member,
                 is_excerpt=True,
             )

@@ -19,7 +19,7 @@ from members.fees.statements.findings import Ground
 from members.fees.statements.matching import match
 from members.fees.statements.saving import save
 from members.figures.demo import example_figures
-from members.figures.totals import publishable_totals
+from members.figures.disclosure import published_totals
 from members.models import BankEntry, Fee, FeeClass, Payment, PaymentNotice, YearlyFigures
 from tests import factories
 from tests.members.fees.factories import fee_settings, staff_member
@@ -67,7 +67,7 @@ def test_on_any_day_only_the_example_members_have_fees_in_every_state_and_figure
     assert not PaymentNotice.objects.filter(issued_at__gt=now).exists()
     assert not BankEntry.objects.filter(day__gte=read(sample_statement()).first_day).exists()
 
-    assert [len(publishable_totals(year - back)) for back in (1, 2)] == [len(YearlyFigures.FIELDS)] * 2
+    assert [len(published_totals(year - back)) for back in (1, 2)] == [3, 3]  # The numbers of employees are public.
     assert YearlyFigures.objects.get(answered_at=None).member == members[demo.DUE]
     assert not Fee.objects.filter(member__is_example=False).exists()
     assert not YearlyFigures.objects.filter(member__is_example=False).exists()

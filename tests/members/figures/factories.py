@@ -12,6 +12,8 @@ from tests import factories
 # The year is fixed when the tests start, so that it cannot change in the middle of one.
 YEAR = timezone.localdate().year - 1
 TABLE = f"/admin/figures/?year={YEAR}"
+PUBLISH = f"/admin/figures/publish/?year={YEAR}"
+WITHDRAW = f"/admin/figures/withdraw/?year={YEAR}"
 ASK = f"/admin/figures/ask/?year={YEAR}"
 
 

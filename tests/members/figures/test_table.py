@@ -12,7 +12,18 @@ from members.figures.forms import FiguresForm
 from members.models import Member, YearlyFigures, YearlyFiguresEvent
 from tests import factories
 from tests.markup import markup
-from tests.members.figures.factories import ASK, TABLE, YEAR, answer, inputs, known, member, representative
+from tests.members.figures.factories import (
+    ASK,
+    PUBLISH,
+    TABLE,
+    WITHDRAW,
+    YEAR,
+    answer,
+    inputs,
+    known,
+    member,
+    representative,
+)
 
 pytestmark = pytest.mark.django_db
 
@@ -171,7 +182,7 @@ def test_the_table_can_list_only_those_who_have_not_answered(desk):
     assert "Atsakė 1 iš 2" in page
 
 
-@pytest.mark.parametrize("path", [TABLE, ASK])
+@pytest.mark.parametrize("path", [TABLE, ASK, PUBLISH])
 def test_more_members_need_no_more_queries(desk, path):
     def queries():
         representative(member())
@@ -189,4 +200,6 @@ def test_only_staff_who_work_on_members_get_in_and_only_for_a_year_on_offer(clie
     years = [YEAR, YEAR + 2, "x"]
     assert [client.get(f"/admin/figures/?year={year}").status_code for year in years] == [200, 404, 404]
     client.force_login(factories.person(is_staff=True, desk_areas=["applications", "fees", "news", "settings"]))
-    assert {ask(path).status_code for path in (TABLE, ASK) for ask in (client.get, client.post)} == {403}
+    assert {ask(path).status_code for path in (TABLE, ASK, PUBLISH, WITHDRAW) for ask in (client.get, client.post)} == {
+        403
+    }

@@ -7,7 +7,8 @@ import pytest
 from django.utils import timezone
 
 from members.desk.merging import merge
-from members.figures.totals import publishable_totals, totals
+from members.figures.disclosure import why_withheld
+from members.figures.totals import Total, totals
 from members.figures.years import members_of, usual_year
 from members.models import Member, MembershipStep, YearlyFigures, YearlyFiguresEvent
 from tests.members.figures.factories import YEAR, answer, known, member
@@ -25,15 +26,27 @@ def test_each_total_counts_its_own_answers_and_zero_is_an_answer():
     answer(employees=10, turnover=Decimal("1200000.50"), exports=0)
     answer(employees=5)
     answer(year=YEAR - 1, employees=1000)
-    found = [(total.name, total.value, total.answers, total.is_money) for total in totals(YEAR)]
-    assert found == [("employees", 15, 2, False), ("turnover", Decimal("1200000.50"), 1, True), ("exports", 0, 1, True)]
+    found = [(total.name, total.value, total.answers) for total in totals(YEAR)]
+    assert found == [("employees", 15, 2), ("turnover", Decimal("1200000.50"), 1), ("exports", 0, 1)]
 
 
-def test_a_total_leaves_the_desk_only_with_four_answers_above_zero():
-    answer(employees=1, exports=500)
-    for _ in range(3):
-        answer(employees=2, turnover=100, exports=0)
-    assert [(total.name, total.value) for total in publishable_totals(YEAR)] == [("employees", 7)]
+@pytest.mark.parametrize(
+    ("name", "private", "stating_employees", "may_leave"),
+    [
+        ("exports", [5, 5, 5, 5], [], True),
+        ("exports", [5, 5, 5, 0, 0], [], False),
+        ("turnover", [100, 90, 5, 5], [], True),
+        ("turnover", [100, 90, 5, 4], [], False),
+        ("turnover", [1, 1, 1, 1, 1, 900], [], False),
+        ("turnover", [5], [5, 5, 5], True),
+        ("employees", [5, 5, 5], [5, 5, 5], False),
+        ("employees", [5, 5, 5, 5], [0, 900], True),
+        ("employees", [900, 5, 5, 5], [900, 900], False),
+    ],
+)
+def test_a_total_leaves_the_desk_only_if_private_answers_hide_each_other(name, private, stating_employees, may_leave):
+    total = Total(name, dict(enumerate(stating_employees + private)))
+    assert (why_withheld(total, range(len(stating_employees))) == "") == may_leave
 
 
 def test_a_year_has_those_who_were_members_on_its_last_day():

@@ -1,0 +1,66 @@
+"""The one rule for whether a total may leave the desk, and the only way to read totals for use outside it."""
+
+from collections.abc import Collection
+from decimal import Decimal
+
+from django.contrib.postgres.expressions import ArraySubquery
+from django.db.models import QuerySet
+from django.utils.translation import gettext as _
+
+from members.figures.totals import Total
+from members.models import Member, PublishedTotal, YearlyFigures
+
+# With fewer answers in a total, or in the difference of two totals, a reader could work out a single member's figure.
+FEWEST_ANSWERS = 4
+# The second largest member can subtract its own figure. Only the smaller ones then hide the largest, so together they
+# must come to this share of it. Statisticians call this the p% rule.
+LEAST_COVER = Decimal("0.1")
+
+
+def members_stating_employees() -> QuerySet[Member, int]:
+    """Return the primary keys of the members whose page states their employees, or did so until they left."""
+    return Member.objects.exclude(employees=None).order_by().values_list("pk", flat=True)
+
+
+def keeping_private(name: str, members: set[int], stating_employees: Collection[int]) -> set[int]:
+    """Return the `members` that do not show this figure publicly. A reader can subtract the numbers of the others."""
+    if name == "employees":
+        return members.difference(stating_employees)
+    return members
+
+
+def why_withheld(total: Total, stating_employees: Collection[int]) -> str:
+    """Return why the total would give a member's figure away, or "" if it may leave the desk.
+
+    Zeros hide nothing: if three members are known not to export, the total is the exports of the fourth.
+    """
+    contributors = {member_pk for member_pk, value in total.values.items() if value}
+    if len(contributors) < FEWEST_ANSWERS:
+        return _("It needs four answers above zero.")
+    private = keeping_private(total.name, contributors, stating_employees)
+    if len(private) < FEWEST_ANSWERS:
+        return _("It needs answers from four members that do not state this number on their public page.")
+    largest, _second, *smaller = sorted((total.values[member_pk] for member_pk in private), reverse=True)
+    if sum(smaller) < largest * LEAST_COVER:
+        return _("One or two members now make up nearly the whole sum, which would give their figures away.")
+    return ""
+
+
+def rounded(value: int | Decimal) -> Decimal:
+    """Round a total to two significant digits."""
+    exact = Decimal(value)
+    return round(exact, 1 - exact.adjusted()).quantize(Decimal("0.01"))
+
+
+def published_totals(year: int) -> list[PublishedTotal]:
+    """Return the year's totals that are shown outside the desk, with one query that reads no answer.
+
+    A total is left out if too many of its members have made their own numbers public since it was published.
+    """
+    stored = PublishedTotal.objects.filter(year=year, is_withdrawn=False)
+    shown: list[PublishedTotal] = [
+        total
+        for total in stored.annotate(stating_employees=ArraySubquery(members_stating_employees()))
+        if len(keeping_private(total.name, total.contributors, total.stating_employees)) >= FEWEST_ANSWERS
+    ]
+    return sorted(shown, key=lambda total: YearlyFigures.FIELDS.index(total.name))

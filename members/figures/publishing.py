@@ -1,0 +1,117 @@
+"""Publishing and withdrawing a year's totals.
+
+Each figure is decided separately. Otherwise four new numbers of employees would let one new turnover through.
+"""
+
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from django.db import transaction
+from django.utils import timezone
+
+from cluster_portal.base.database import lock_table
+from cluster_portal.identity.models import Identity
+from members.figures import disclosure
+from members.figures.checksums import changed_members, checksums_of
+from members.figures.totals import Total, totals
+from members.models import Member, PublishedTotal, YearlyFigures
+
+
+@dataclass(frozen=True)
+class TotalReview:
+    """One figure's total of today's answers, compared with what was last published."""
+
+    total: Total
+    shown: PublishedTotal | None
+    # This is the unsaved snapshot of today's answers. It is None if there is a reason to withhold it.
+    draft: PublishedTotal | None
+    why_withheld: str
+    # This tells whether any answer differs from the last publication. `changes` counts those that hide each other.
+    is_outdated: bool
+    changes: int
+
+    @property
+    def is_ready(self) -> bool:
+        """Return whether publishing stores the draft, without anybody calling it a correction."""
+        if self.draft is None:
+            return False
+        if self.is_outdated:
+            return self.changes >= disclosure.FEWEST_ANSWERS
+        return self.shown is None
+
+    @property
+    def is_correctable(self) -> bool:
+        """Return whether only a correction can bring what is shown into line with the answers."""
+        return self.is_outdated and not self.is_ready and bool(self.shown or self.draft)
+
+
+def review_totals(year: int) -> list[TotalReview]:
+    """Return a review of each of the year's figures that has an answer or is shown outside the desk."""
+    current = {total.name: total for total in totals(year)}
+    stored = {total.name: total for total in PublishedTotal.objects.filter(year=year)}
+    shown = {total.name: total for total in disclosure.published_totals(year)}
+    stating_employees = set(disclosure.members_stating_employees())
+    reviews = []
+    for name in YearlyFigures.FIELDS:
+        if name not in current and name not in shown:
+            continue
+        total = current.get(name, Total(name, {}))
+        checksums = checksums_of(year, name, total.values)
+        why_withheld = disclosure.why_withheld(total, stating_employees)
+        draft = None
+        if not why_withheld:
+            draft = PublishedTotal(year=year, name=name, rounded=disclosure.rounded(total.value), checksums=checksums)
+        # A withdrawn total counts too, because somebody may have noted it.
+        previous = stored.get(name)
+        checksums_before = previous.checksums if previous else checksums
+        changed = disclosure.keeping_private(name, changed_members(checksums_before, checksums), stating_employees)
+        is_outdated = checksums_before != checksums
+        reviews.append(TotalReview(total, shown.get(name), draft, why_withheld, is_outdated, len(changed)))
+    return reviews
+
+
+def totals_once_published(year: int) -> list[PublishedTotal]:
+    """Return what would be shown after publishing the year now. This is for previews at the desk only."""
+    outcomes = [review.draft if review.is_ready else review.shown for review in review_totals(year)]
+    return [total for total in outcomes if total]
+
+
+def lock_totals() -> None:
+    """Keep the home page's year and all answers as they are until the transaction ends.
+
+    The identity comes first, because its form has locked it before it knows that the year changes.
+    """
+    list(Identity.objects.select_for_update().values_list("pk"))
+    lock_table(Member)
+
+
+@transaction.atomic
+def publish_totals(year: int, corrected: Collection[str] = ()) -> None:
+    """Publish the year's totals that are ready, and leave the others as they are.
+
+    `corrected` names the figures whose published total was a mistake. They need no four changes, and are withdrawn if
+    their right total may not leave the desk.
+    """
+    lock_totals()
+    for review in review_totals(year):
+        name = review.total.name
+        is_correction = review.is_correctable and name in corrected
+        if review.draft and (review.is_ready or is_correction):
+            snapshot = {
+                "rounded": review.draft.rounded,
+                "checksums": review.draft.checksums,
+                "published_at": timezone.now(),
+                "is_correction": is_correction,
+                "is_withdrawn": False,
+            }
+            PublishedTotal.objects.update_or_create(year=year, name=name, defaults=snapshot)
+        elif is_correction:
+            PublishedTotal.objects.filter(year=year, name=name).update(is_withdrawn=True)
+
+
+@transaction.atomic
+def withdraw_totals(year: int) -> None:
+    """Take the year's totals off the home page and out of the report."""
+    lock_totals()
+    PublishedTotal.objects.filter(year=year).update(is_withdrawn=True)
+    Identity.objects.filter(totals_year=year).update(totals_year=None)

@@ -1,0 +1,216 @@
+"""Tests that totals leave the desk only as the rounded snapshot which the coordinator has published."""
+
+import re
+from importlib import import_module
+from pathlib import Path
+
+import pytest
+from django.apps import apps
+from django.conf import settings
+from django.db.models import F
+from django.test import Client
+
+from cluster_portal.identity.models import Identity
+from members.desk.merging import merge
+from members.figures.reports import chapter
+from members.models import Member, YearlyFigures
+from tests import factories
+from tests.identity.test_desk import BACKEND, faults, filled_in, page, save
+from tests.markup import markup
+from tests.members.figures.factories import PUBLISH, TABLE, WITHDRAW, YEAR, answer, inputs, member
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def desk(client, coordinator):
+    client.force_login(coordinator, backend=BACKEND)
+    return client
+
+
+@pytest.fixture
+def answers():
+    """Create five answers, whose rounded totals are 160 employees and €5.1m."""
+    return [answer(employees=31, turnover=1_012_345) for _ in range(5)]
+
+
+@pytest.fixture
+def published(answers):
+    choose(YEAR)
+    return answers
+
+
+def choose(year):
+    cluster = Identity.objects.get()
+    cluster.totals_year = year
+    cluster.save()
+
+
+def change(rows, **figures):
+    YearlyFigures.objects.filter(pk__in=[row.pk for row in rows]).update(**figures)
+
+
+def press(desk, path, **ticked):
+    return desk.post(path, {"seen": inputs(desk.get(path)).get("seen", ""), **ticked})
+
+
+def at_home() -> list[str]:
+    return re.findall(r"€[\d.,]+m", Client().get("/en/").text)
+
+
+def in_report() -> list:
+    found = chapter(YEAR, None)
+    return [row.values[0] for row in found.parts[0].rows if not row.is_detail] if found else []
+
+
+def test_nothing_outside_the_desk_follows_a_slip_a_late_answer_or_a_leaver(published):
+    late = member()
+    home = Client().get("/en/").text
+    report = chapter(YEAR, None)
+    change(published[:1], turnover=3_400_000_000)
+    assert at_home() == ["€5.1m"]
+    answer(late, turnover=700_000)
+    change(published, turnover=None, employees=2)
+    assert Client().get("/en/").text == home
+    Member.objects.filter(pk__in=[row.member_id for row in published[:3]]).update(status="former")
+    Identity.objects.get().save()
+    assert (at_home(), chapter(YEAR, None)) == (["€5.1m"], report)
+
+
+def test_only_the_package_of_figures_reads_answers_or_their_live_totals():
+    """Anything else that shows a total must take it from `published_totals`."""
+    readers = {
+        str(path.relative_to(settings.BASE_DIR))
+        for package in ("applications", "cluster_portal", "members", "news")
+        for path in Path(settings.BASE_DIR, package).rglob("*.py")
+        if not {"figures", "migrations", "models"} & set(path.relative_to(settings.BASE_DIR).parts)
+        and re.search(r"YearlyFigures|yearly_figures|figures_of_year|figures_by_member|\btotals\(", path.read_text())
+    }
+    # Each of these deals with one member's own figures.
+    assert readers == {
+        "cluster_portal/pages/for_members/waiting.py",
+        "members/desk/overview.py",
+        "members/fees/proposals.py",
+        "members/privacy/member_tables.py",
+        "members/templatetags/yearly_figures.py",
+    }
+
+
+def test_the_coordinator_publishes_what_she_has_seen_and_the_log_says_so(desk, answers):
+    assert PUBLISH in desk.get(f"/admin/reports/year/?year={YEAR}").text
+    seen = desk.get(PUBLISH)
+    assert "5\xa0100\xa0000\xa0€" in markup(seen)
+    change(answers[:1], turnover=2_000_000)
+    refused = desk.post(PUBLISH, inputs(seen))
+    assert in_report() == []
+    assert desk.post(PUBLISH, inputs(refused)).url == TABLE
+    assert (in_report(), at_home()) == ([160, 6_000_000], [])
+    assert PUBLISH not in desk.get(f"/admin/reports/year/?year={YEAR}").text
+    assert f"Paskelbtos {YEAR}\xa0m. bendros sumos" in markup(desk.get("/admin/log/"))
+
+
+def test_the_settings_publish_only_the_numbers_that_their_page_showed(desk, answers):
+    opened = desk.get(page("texts"))
+    assert "€5.1m" in save(desk, "texts", totals_year=YEAR, _preview="home en").text
+    change(answers[:1], turnover=2_000_000)
+    refused = desk.post(page("texts"), filled_in(opened) | {"totals_year": YEAR})
+    assert (list(faults(refused)), in_report()) == (["totals_year"], [])
+    desk.post(page("texts"), filled_in(refused))
+    assert at_home() == ["€6m"]
+    change(answers, turnover=3_000_000)
+    assert "€6m" in save(desk, "texts", _preview="home en").text
+
+
+@pytest.mark.parametrize(("areas", "shown"), [(["members"], []), (["members", "settings"], ["€5.1m"])])
+def test_only_staff_who_work_on_settings_put_a_year_on_the_home_page(client, answers, areas, shown):
+    client.force_login(factories.person(is_staff=True, desk_areas=areas))
+    press(client, PUBLISH, on_home_page="on")
+    assert (in_report(), at_home()) == ([160, 5_100_000], shown)
+
+
+def test_each_total_moves_only_after_four_members_have_changed_that_figure(desk, published):
+    for _ in range(4):
+        change(published[:3], turnover=F("turnover") + 250_000)
+    assert press(desk, PUBLISH).context["step"].has_error("corrected")
+    change(published[:4], employees=40)
+    press(desk, PUBLISH)
+    assert in_report() == [190, 5_100_000]
+    answer(turnover=1_000_000)
+    press(desk, PUBLISH)
+    assert (in_report(), at_home()) == ([190, 9_100_000], ["€9.1m"])
+
+
+@pytest.mark.parametrize("no_change", ["zero", "undone", "merged", "new key", "year chosen again"])
+def test_what_hides_nothing_is_not_a_fourth_change(desk, published, coordinator, settings, no_change):
+    change(published[:3], turnover=2_000_000)
+    if no_change == "zero":
+        answer(turnover=0)
+    elif no_change == "undone":
+        change(published[3:], turnover=5)
+        change(published[3:], turnover=1_012_345)
+    elif no_change == "merged":
+        merge(Member.objects.get(pk=member().pk), Member.objects.get(pk=published[4].member_id), {}, coordinator)
+    elif no_change == "new key":
+        settings.SECRET_KEY = "another key"
+    choose(None)
+    assert at_home() == []
+    choose(YEAR)
+    assert at_home() == ["€5.1m"]
+
+
+def test_changes_of_public_numbers_do_not_hide_a_private_one(desk, published):
+    for _ in range(3):
+        answer(member(employees=10), employees=10)
+    answer(employees=50)
+    press(desk, PUBLISH)
+    assert in_report() == [160, 5_100_000]
+
+
+def test_a_correction_needs_no_four_changes_but_never_overrides_the_rule(desk, published):
+    change(published[:2], turnover=2_000_000, employees=None)
+    press(desk, PUBLISH, corrected="turnover")
+    assert in_report() == [160, 7_000_000]
+    press(desk, PUBLISH, corrected="employees")
+    assert (in_report(), at_home()) == ([7_000_000], ["€7m"])
+    assert f"Ištaisyta {YEAR}\xa0m. bendrų sumų klaida" in markup(desk.get("/admin/log/"))
+
+
+def test_withdrawing_always_works_and_is_no_way_round_the_four_changes(desk, published):
+    opened = desk.get(WITHDRAW)
+    change(published[:1], turnover=2_000_000)
+    desk.post(WITHDRAW, inputs(opened))
+    assert (in_report(), at_home(), Identity.objects.get().totals_year) == ([], [], None)
+    press(desk, PUBLISH)
+    choose(YEAR)
+    assert (in_report(), at_home()) == ([160], [])
+
+
+def test_a_total_disappears_everywhere_once_public_numbers_could_be_subtracted_from_it(desk, published):
+    assert "workforce" in Client().get("/en/").text
+    Member.objects.filter(pk__in=[row.member_id for row in published[:2]]).update(employees=31)
+    assert in_report() == [5_100_000]
+    assert "workforce" not in Client().get("/en/").text
+    assert "savo puslapyje" in markup(desk.get(TABLE))
+
+
+def test_a_year_chosen_too_early_does_not_appear_by_itself():
+    choose(YEAR)
+    for _ in range(4):
+        answer(turnover=500_000)
+    assert (in_report(), at_home()) == ([], [])
+
+
+def test_the_upgrade_keeps_what_the_home_page_shows(desk, answers):
+    answer(turnover=95_000_000, exports=5)
+    answer(member(status="mistake"), turnover=50_000_000)
+    # This manager does not publish, just as the previous version did not.
+    Identity._base_manager.update(totals_year=YEAR)
+    [migration] = Path(settings.BASE_DIR, "members/migrations").glob("*_published_totals.py")
+    import_module(f"members.migrations.{migration.stem}").keep_shown_totals(apps, None)
+    assert (in_report(), at_home()) == ([160, 100_000_000], ["€100m"])
+    change(answers[:3], employees=50)
+    press(desk, PUBLISH)
+    assert in_report() == [160, 100_000_000]
+    change(answers[:4], employees=50)
+    press(desk, PUBLISH)
+    assert in_report() == [230, 100_000_000]
