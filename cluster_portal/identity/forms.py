@@ -104,8 +104,9 @@ class IdentityForm(EditForm):
                 "For people who cannot see it. If you replace the picture, rewrite this in both languages."
             ),
             "totals_year": _(
-                "Choosing a year publishes its rounded totals, in the yearly report as well. Later answers do not"
-                " change them. To update or withdraw them, open Reports → Yearly figures."
+                "Choosing a year publishes its rounded totals: all of them in the yearly report, and employees and"
+                " turnover on the home page. Later answers do not change them. To update or withdraw them, open"
+                " Reports → Yearly figures."
             ),
         }
 
@@ -130,9 +131,7 @@ class IdentityForm(EditForm):
             if clean_line(label) not in clean_line(seen).split(SEPARATOR):
                 self.data = copy_with(self.data, "totals_seen", SEPARATOR.join([self["totals_seen"].initial, label]))
                 raise ValidationError(
-                    gettext(
-                        "The totals have changed since you opened this page. Check them and press the button again."
-                    )
+                    gettext("The totals have changed since you opened this page. Check them and confirm again.")
                 )
         return year
 
@@ -167,7 +166,7 @@ class IdentityForm(EditForm):
 
 
 def _totals_label(year: int) -> str:
-    """Return the text of a year's choice, which says what the home page would show for it."""
+    """Return the text of a year's choice, which says which numbers it publishes."""
     described = ", ".join(source.describe(year) for source in totals.SOURCES)
     return gettext("%(year)s: %(totals)s") % {"year": year, "totals": described}
 

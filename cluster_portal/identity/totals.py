@@ -7,7 +7,7 @@ from typing import NamedTuple
 class TotalsSource(NamedTuple):
     """The functions behind the choice of a year whose totals the home page shows."""
 
-    # This says which numbers the home page shows if the year is chosen.
+    # This says which numbers leave the desk if the year is chosen.
     describe: Callable[[int], str]
     # This keeps those numbers from changing until the transaction ends.
     lock: Callable[[], None]

@@ -61,13 +61,15 @@ def key_figures(cluster: Identity, members: Sequence[CountedMember]) -> list[Pub
 
 
 def describe_totals(year: int) -> str:
-    """Tell the desk which totals the home page shows if this year is chosen."""
-    totals = _totals_if_chosen(year)
-    figures = {
-        pgettext("total", "employees"): _private_employees(totals.get("employees")),
-        pgettext("total", "turnover"): _turnover(totals.get("turnover")),
+    """Tell the desk which totals leave it if this year is chosen, including those that only the report shows."""
+    words = {
+        "employees": pgettext("total", "employees"),
+        "turnover": pgettext("total", "turnover"),
+        "exports": pgettext("total", "exports"),
+        "research": pgettext("total", "R&D"),
     }
-    return ", ".join(f"{name} {figure.number}" for name, figure in figures.items() if figure) or _("no totals to show")
+    described = [f"{words[name]} {_write_briefly(total.value)}" for name, total in _totals_if_chosen(year).items()]
+    return ", ".join(described) or _("no totals to show")
 
 
 def _totals_if_chosen(year: int) -> dict[str, PublishedTotal]:
@@ -122,8 +124,10 @@ def _turnover(total: PublishedTotal | None) -> PublicFigure | None:
     return PublicFigure(_write_briefly(total.rounded), label % {"count": total.answers, "year": total.year})
 
 
-def _write_briefly(amount: Decimal) -> str:
-    """Write a rounded amount in euros, such as "€450,000" or "€9.6m"."""
+def _write_briefly(amount: int | Decimal) -> str:
+    """Write a number of people, or a rounded amount in euros such as "€450,000" or "€9.6m"."""
+    if isinstance(amount, int):
+        return write_amount(amount)
     if amount < MILLION:
         return euros(amount)
     millions = write_amount(amount / MILLION)

@@ -35,7 +35,7 @@ class PublishTotals(TotalsStep):
     """The step that shows the rounded totals, and publishes exactly those."""
 
     title = gettext_lazy("Publish the totals")
-    stale = gettext_lazy("The totals have changed since you opened this page. Check them and press the button again.")
+    stale = gettext_lazy("The totals have changed since you opened this page. Check them and confirm again.")
 
     def adapt_to(self, user: Account) -> None:
         """Offer the corrections that are possible, and the home page to those who may edit it."""

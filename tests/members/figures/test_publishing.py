@@ -110,7 +110,9 @@ def test_the_coordinator_publishes_what_she_has_seen_and_the_log_says_so(desk, a
 
 
 def test_the_settings_publish_only_the_numbers_that_their_page_showed(desk, answers):
+    change(answers, exports=1000, research=100)
     opened = desk.get(page("texts"))
+    assert "eksportas 5\xa0000\xa0€, MTEP 500\xa0€" in opened.text
     assert "€5.1m" in save(desk, "texts", totals_year=YEAR, _preview="home en").text
     change(answers[:1], turnover=2_000_000)
     refused = desk.post(page("texts"), filled_in(opened) | {"totals_year": YEAR})
