@@ -20,7 +20,7 @@ from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import context_value, link_placeholder, text_placeholder, view_path
 from cluster_portal.mail.topics import Topics
 from members.mail_kinds import INVITATION, PEOPLE_CHANGED, name_and_email
-from members.models import Member
+from members.models import Invitation, Member
 
 
 def date_placeholder(name: str, meaning: str | Promise, lookup: str) -> Placeholder:
@@ -344,7 +344,11 @@ KINDS = [
         reason=GAVE_ADDRESS,
     ),
     EmailKind(
-        "applications/emails/invitation", _("Invitation to work on an application"), INVITATION, reason=GAVE_ADDRESS
+        "applications/emails/invitation",
+        _("Invitation to work on an application"),
+        INVITATION,
+        reason=GAVE_ADDRESS,
+        valid_for=Invitation.VALID,
     ),
     EmailKind(
         "applications/emails/people_changed",

@@ -15,7 +15,7 @@ from urllib.parse import quote, urlsplit
 
 from cluster_portal.base import environment
 from cluster_portal.mail.causes import cause_of
-from cluster_portal.mail.connection import MailConnection, SslMailConnection
+from cluster_portal.mail.connection import MailConnection, SslMailConnection, greeting_name
 from cluster_portal.mail.oauth import LOOPBACK, OAuthClient, TokenError
 from deploy.environment_file import read_environment
 from deploy.server import ENVIRONMENT_FILE, SITE, Refusal, has_systemd, say
@@ -143,10 +143,10 @@ def check_cluster(file: Path) -> None:
         raise Refusal(f"The cluster’s file cannot be read: {error}. Correct it.") from None
 
 
-def mail_settings(file: Path) -> dict[str, str]:
+def mail_settings(file: Path, site: str = "localhost") -> dict[str, str]:
     """Read the SMTP details from `file`, and return the portal's environment variables for them.
 
-    Log in to the mail server to test the details. Raise Refusal if they are incomplete or do not work.
+    Log in to the mail server from the host `site` to test them. Raise Refusal if they are incomplete or do not work.
     """
     try:
         given = read_environment(file)
@@ -171,7 +171,7 @@ def mail_settings(file: Path) -> dict[str, str]:
         account = f"{quote(user, safe='')}@"
     elif user:
         account = f"{quote(user, safe='')}:{quote(password, safe='')}@"
-    scheme = log_in(host, int(port), user, credentials, file)
+    scheme = log_in(host, int(port), user, credentials, file, site)
     return {"EMAIL_URL": f"{scheme}://{account}{host}:{port}", "DEFAULT_FROM_EMAIL": sender, **oauth}
 
 
@@ -191,11 +191,12 @@ def oauth_settings(given: dict[str, str], file: Path) -> dict[str, str]:
     return variables
 
 
-def log_in(host: str, port: int, user: str, credentials: str | OAuthClient, file: Path) -> str:
+def log_in(host: str, port: int, user: str, credentials: str | OAuthClient, file: Path, site: str = "localhost") -> str:
     """Test logging in to the mail server, and return the scheme for EMAIL_URL: "smtp", "smtp+tls" or "smtp+ssl".
 
     `credentials` are a password, or the application that gets a token. Raise Refusal if the log-in fails, or if they
-    would travel unencrypted to another machine. `file` is only named in error messages.
+    would travel unencrypted to another machine. `file` is only named in error messages. `site` is the portal's host,
+    with which the server is greeted.
     """
     context = ssl.create_default_context()
     is_tls = port == IMPLICIT_TLS_PORT
@@ -207,7 +208,7 @@ def log_in(host: str, port: int, user: str, credentials: str | OAuthClient, file
         scheme = "smtp"
         connect = MailConnection
     try:
-        with connect(host, port, timeout=20) as server:
+        with connect(host, port, local_hostname=greeting_name(site), timeout=20) as server:
             server.ehlo()
             if not is_tls and server.has_extn("starttls"):
                 scheme = "smtp+tls"

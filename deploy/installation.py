@@ -87,7 +87,7 @@ def install(options: Namespace) -> None:
     checks.check_redis(6379)
     if options.cluster:
         checks.check_cluster(options.cluster)
-    mail = checks.mail_settings(options.smtp_file)
+    mail = checks.mail_settings(options.smtp_file, options.host)
     with installation_lock():
         install_packages(with_certbot=not options.self_signed)
         make_users()

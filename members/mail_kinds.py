@@ -1,7 +1,10 @@
 """The kinds of email about accounts and members, with their titles at the desk and their placeholders."""
 
+from datetime import timedelta
 from typing import Any
 
+from allauth.account import app_settings
+from django.conf import settings
 from django.urls import reverse
 from django.utils.formats import date_format
 from django.utils.functional import Promise, lazy
@@ -16,7 +19,9 @@ from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import context_value, link_placeholder, main_link, text_placeholder, view_path
 from cluster_portal.mail.topics import Topics
 from members.accounts.log_ins import browser
-from members.models import Mailing, Member, Representative, User
+from members.accounts.lost_factor import LINK_SECONDS
+from members.directory.writing import CODE_SECONDS
+from members.models import Invitation, Mailing, Member, Representative, User
 
 # An email shows at most this many characters of an old or new field value.
 MAX_VALUE_LENGTH = 600
@@ -206,9 +211,25 @@ KINDS = [
         EMAIL,
         reason=GAVE_ADDRESS,
         urgent=True,
+        valid_for=timedelta(days=app_settings.EMAIL_CONFIRMATION_EXPIRE_DAYS),
     ),
-    kind("account/email/login_code", _("Account: the log-in code"), CODE, EMAIL, reason=GAVE_ADDRESS, urgent=True),
-    kind("account/email/password_reset_key", _("Account: a new password"), NEW_PASSWORD, EMAIL, urgent=True),
+    kind(
+        "account/email/login_code",
+        _("Account: the log-in code"),
+        CODE,
+        EMAIL,
+        reason=GAVE_ADDRESS,
+        urgent=True,
+        valid_for=timedelta(seconds=settings.ACCOUNT_LOGIN_BY_CODE_TIMEOUT),
+    ),
+    kind(
+        "account/email/password_reset_key",
+        _("Account: a new password"),
+        NEW_PASSWORD,
+        EMAIL,
+        urgent=True,
+        valid_for=timedelta(seconds=settings.PASSWORD_RESET_TIMEOUT),
+    ),
     kind(
         "account/email/unknown_account",
         _("Account: no account with this address"),
@@ -247,12 +268,19 @@ KINDS = [
     kind("mfa/email/webauthn_removed", _("Account: a passkey was removed"), *NOTICE),
     kind("mfa/email/recovery_codes_generated", _("Account: new recovery codes"), *NOTICE),
     kind("mfa/email/second_factor_reset", _("Account: two-factor authentication was reset"), *NOTICE),
-    kind("members/emails/change_stopped", _("Account: a change was stopped"), NEW_PASSWORD, urgent=True),
+    kind(
+        "members/emails/change_stopped",
+        _("Account: a change was stopped"),
+        NEW_PASSWORD,
+        urgent=True,
+        valid_for=timedelta(seconds=settings.PASSWORD_RESET_TIMEOUT),
+    ),
     kind(
         "members/emails/reset_second_factor",
         _("Account: confirm that two-factor authentication is reset"),
         main_link(_("link: confirms it"), context_value("reset_url")),
         text_placeholder("person", _("who asked for it"), _("The coordinator"), "by"),
+        valid_for=timedelta(seconds=LINK_SECONDS),
     ),
     kind(
         "members/emails/erasure_asked",
@@ -371,7 +399,13 @@ KINDS = [
         ),
         CONTACTS,
     ),
-    kind("members/emails/invitation", _("Invitation to act for an organisation"), *INVITATION, reason=GAVE_ADDRESS),
+    kind(
+        "members/emails/invitation",
+        _("Invitation to act for an organisation"),
+        *INVITATION,
+        reason=GAVE_ADDRESS,
+        valid_for=Invitation.VALID,
+    ),
     kind(
         "members/emails/people_changed",
         _("To an organisation’s representatives: who acts for it has changed"),
@@ -435,6 +469,7 @@ KINDS = [
         CODE,
         reason=GAVE_ADDRESS,
         urgent=True,
+        valid_for=timedelta(seconds=CODE_SECONDS),
     ),
     kind(
         "members/emails/message_copy",

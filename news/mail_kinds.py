@@ -1,5 +1,6 @@
 """The kinds of email about news, with their titles at the desk and their placeholders."""
 
+from datetime import timedelta
 from functools import lru_cache
 
 from django.utils.html import escape, format_html
@@ -14,6 +15,7 @@ from cluster_portal.mail.placeholders import context_value, link_placeholder, ma
 from cluster_portal.mail.topics import Topics
 from cluster_portal.mail.words import LongText
 from news import email_text, text
+from news.confirmations import LINK_VALID
 from news.models import Post
 
 LINK = context_value("link")
@@ -99,6 +101,7 @@ KINDS = [
         (main_link(_("link: confirms the subscription"), LINK),),
         reason=GAVE_ADDRESS,
         urgent=True,
+        valid_for=timedelta(seconds=LINK_VALID),
     ),
     EmailKind(
         "news/emails/news_post",

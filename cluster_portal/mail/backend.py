@@ -5,11 +5,12 @@ import time
 from dataclasses import dataclass
 from functools import cache
 from typing import cast
+from urllib.parse import urlsplit
 
 from django.conf import settings
 from django.core.mail.backends import smtp
 
-from cluster_portal.mail.connection import MailConnection, SslMailConnection
+from cluster_portal.mail.connection import MailConnection, SslMailConnection, greeting_name
 from cluster_portal.mail.oauth import AccessToken, OAuthClient, TokenError, TokenRefused
 
 # Every new email starts a delivery run, even during an outage. To spare the token server, a process does not ask it
@@ -44,6 +45,19 @@ def oauth_client() -> OAuthClient | None:
     )
 
 
+class _SiteConnection(MailConnection):
+    """A connection that greets with the host of SITE_URL. Django uses the machine's name, which relays may refuse."""
+
+    def ehlo_or_helo_if_needed(self) -> None:
+        """Greet the server unless that is done. smtplib calls this before STARTTLS, a log-in and an email."""
+        self.local_hostname = greeting_name(urlsplit(settings.SITE_URL).hostname or "localhost")
+        super().ehlo_or_helo_if_needed()
+
+
+class _SslSiteConnection(_SiteConnection, SslMailConnection):
+    """A `_SiteConnection` that uses TLS from the start."""
+
+
 class EmailBackend(smtp.EmailBackend):
     """Django's SMTP backend, with XOAUTH2 and with the server's own reason for a failed log-in."""
 
@@ -51,8 +65,8 @@ class EmailBackend(smtp.EmailBackend):
     def connection_class(self) -> type[smtplib.SMTP]:
         """Return the class for a connection that starts with or without TLS."""
         if self.use_ssl:
-            return SslMailConnection
-        return MailConnection
+            return _SslSiteConnection
+        return _SiteConnection
 
     def open(self) -> bool | None:
         """Connect and log in unless the connection is open, and return whether it was opened."""

@@ -23,6 +23,9 @@ class Cause(NamedTuple):
         return f"{self.remedy.format(prefix=prefix)} (see “Microsoft 365” in docs/email.md)"
 
 
+_SECURITY_DEFAULTS = (
+    "SMTP AUTH is off while the tenant’s security defaults are on; to keep them on, send through an email service"
+)
 # The first cause that matches applies.
 CAUSES = [
     Cause(
@@ -62,12 +65,25 @@ CAUSES = [
         "see that no firewall blocks HTTPS to it, and that {prefix}TOKEN_URL is empty or right",
     ),
     Cause(
+        "security_defaults",
+        r"(?i)\bsecurity defaults\b",
+        "the tenant’s security defaults forbid the log-in",
+        "send through an email service, which lets you keep them on: SMTP AUTH is off while they are",
+    ),
+    Cause(
+        "full_mailbox",
+        # “Submission” shows that it is the sender's mailbox, although the code 5.2.2 usually means the recipient's.
+        r"(?s)STOREDRV\.Submission\b.*ShutoffQuotaExceeded",
+        "the portal’s own mailbox is full",
+        "empty its Sent Items and Deleted Items, and give it a retention policy",
+    ),
+    Cause(
         "refused_token",
         # Microsoft may accept the token, and notice only after the message data that it cannot open the mailbox.
         rf"^{REFUSED}|STOREDRV; mailbox logon failure",
         "the application may not send from the mailbox",
         "check the mailbox’s address, and have the tenant’s administrator grant SMTP.SendAsApp, run "
-        "New-ServicePrincipal and Add-MailboxPermission, and turn on SMTP AUTH for the mailbox",
+        f"New-ServicePrincipal and Add-MailboxPermission, and turn on SMTP AUTH for the mailbox. {_SECURITY_DEFAULTS}",
     ),
     Cause(
         "refused_sender",
@@ -79,7 +95,8 @@ CAUSES = [
         "refused_password",
         r"\b5\.7\.139\b|\b5\.7\.30 Basic auth",
         "Microsoft 365 refuses the log-in with a password",
-        "register the portal as an application, and set {prefix}TENANT, {prefix}CLIENT_ID and {prefix}CLIENT_SECRET",
+        "register the portal as an application, and set {prefix}TENANT, {prefix}CLIENT_ID and {prefix}CLIENT_SECRET. "
+        + _SECURITY_DEFAULTS,
     ),
 ]
 

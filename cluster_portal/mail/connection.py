@@ -6,6 +6,7 @@ The installer uses this module too, so it must import nothing but the standard l
 import smtplib
 import ssl
 from base64 import b64encode
+from ipaddress import ip_address
 
 from cluster_portal.mail.oauth import LOOPBACK, TokenRefused
 
@@ -62,6 +63,17 @@ class MailConnection(smtplib.SMTP):
 
 class SslMailConnection(MailConnection, smtplib.SMTP_SSL):
     """A `MailConnection` that uses TLS from the start."""
+
+
+def greeting_name(host: str) -> str:
+    """Return the portal's host as EHLO needs it: a domain in ASCII, or an IP address in brackets (RFC 5321, 4.1.3)."""
+    try:
+        address = ip_address(host)
+    except ValueError:
+        return host.rstrip(".").encode("idna").decode()
+    if address.version == 6:
+        return f"[IPv6:{address}]"
+    return f"[{address}]"
 
 
 def _masked(answer: bytes, *secrets: str) -> bytes:

@@ -1,4 +1,4 @@
-"""Sends one email over SMTP and classifies failures: how far it got, and what the server rejected."""
+"""Sends one email over SMTP, and reports how far a failed attempt got."""
 
 import logging
 import re
@@ -6,7 +6,6 @@ import smtplib
 import time
 from collections.abc import Callable, Sequence
 from email.mime.base import MIMEBase
-from enum import Enum
 from select import select
 
 from django.conf import settings
@@ -15,9 +14,8 @@ from django.core.mail.message import sanitize_address
 
 from cluster_portal.base.required import required
 from cluster_portal.identity.current import identity
-from cluster_portal.mail.causes import cause_of
-from cluster_portal.mail.limits import is_sending_limit, normalise_reply
 from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.refusals import About, classify_refusal, is_sending_limit
 from cluster_portal.mail.wire import message_bytes
 
 logger = logging.getLogger(__name__)
@@ -31,24 +29,16 @@ POLL_SECONDS = 0.2
 PIECE_BYTES = 256 * 1024
 
 
-class About(Enum):
-    """What a server's error reply applies to: all our emails, one recipient, or one email."""
-
-    SESSION = "all that we send: the sender, or us"
-    ADDRESS = "this recipient's address"
-    MAIL = "this mail, unless it refuses one mail after another"
-
-
 class Refusal(Exception):
-    """The server sent an error reply. A 5xx `code` is permanent and a 4xx `code` is temporary."""
+    """The server sent an error reply."""
 
-    def __init__(self, about: About, code: int, answer: bytes) -> None:
+    def __init__(self, about: About, code: int, answer: bytes | str) -> None:
         """Create the exception for an SMTP error reply with the status `code` and the text `answer`.
 
-        `about` says what the server rejected: all our emails, this recipient, or only this email.
+        `about` says what the server rejected.
         """
         self.about = about
-        self.code = code
+        self.closes_connection = code == 421
         super().__init__(format_reply(code, answer))
 
 
@@ -64,7 +54,8 @@ def format_reply(code: int, answer: bytes | str) -> str:
     """Return an SMTP reply as text, such as "550 No such user"."""
     if isinstance(answer, bytes):
         answer = answer.decode(errors="replace")
-    return f"{code} {answer}"
+    # PostgreSQL cannot store a null character.
+    return f"{code} {answer}".replace("\0", "")
 
 
 def reason(error: Exception) -> str:
@@ -122,7 +113,7 @@ def refuse_too_large(server: smtplib.SMTP, size: int) -> None:
     limit = server.esmtp_features.get("size", "")
     if limit.isdecimal() and 0 < int(limit) < size:
         answer = f"5.3.4 Message size of {size} bytes exceeds the server's limit of {limit} bytes"
-        raise Refusal(About.MAIL, 552, answer.encode())
+        raise Refusal(About.SIZE, 552, answer)
 
 
 def wait_for_reply(server: smtplib.SMTP, meanwhile: Callable[[], None]) -> None:
@@ -145,7 +136,7 @@ def envelope_address(address: str, about: About) -> str:
     try:
         return sanitize_address(address, "utf-8")
     except ValueError as error:
-        raise Refusal(about, 553, str(error).encode()) from error
+        raise Refusal(about, 553, str(error)) from error
 
 
 def greet(server: smtplib.SMTP) -> None:
@@ -156,58 +147,19 @@ def greet(server: smtplib.SMTP) -> None:
         expect(250, About.SESSION, error.smtp_code, error.smtp_error)
 
 
-def expect(wanted: int, about: About, code: int, answer: bytes | str) -> None:
+def expect(wanted: int, stage: About, code: int, answer: bytes | str) -> None:
     """Check an SMTP reply, and raise Refusal unless its `code` is in the same class (2xx, 3xx) as `wanted`.
 
-    `answer` is the reply's text. `about` is what a rejection of this command usually applies to: the session, the
-    recipient or the email. Raise NotDelivered instead if the server is closing the connection (421) for a reason other
-    than a sending limit.
+    `answer` is the reply's text. `stage` is what the command was about: the session, the address or the email. Raise
+    NotDelivered if the server only closes the connection (421), as many do after a number of emails.
     """
-    if code == 421 and not is_sending_limit(format_reply(code, answer)):
-        raise NotDelivered(format_reply(code, answer))
-    if code // 100 != wanted // 100:
-        if isinstance(answer, str):
-            answer = answer.encode()
-        raise Refusal(classify_refusal(about, code, answer), code, answer)
-
-
-# These reply codes never concern one email, whichever command they answer. The server accepts no email at all
-# (RFC 7504), requires another log-in (RFC 4954), or expects other commands (RFC 5321).
-SESSION_CODES = {502, 503, 504, 521, 530, 534, 535, 538}
-# Unless an enhanced status code decides, a 550 is blamed on the recipient only if its text matches the first of these
-# patterns and not the second.
-_ABOUT_RECIPIENT = re.compile(
-    r"mailbox|recipient|rcpt|user|address|account|alias|domain|quota|unknown|no such|not found|exist|un?route?able"
-    r"|invalid|gavėj|adres|dėžut"
-)
-_ABOUT_US = re.compile(r"\b(sender|sending|outgoing|outbound|relay(ing)? (denied|not)|ip|spam\w*|authenticat\w*)\b")
-
-
-def classify_refusal(about: About, code: int, answer: bytes) -> About:
-    """Return what an SMTP error reply applies to: the whole session, the recipient or the single email.
-
-    `about` is the default for the command that was rejected. The reply's codes and text can override it, because many
-    servers reject the sender or the client only at RCPT TO or after the message data.
-
-    Enhanced status codes are defined in RFC 3463: x.1 and x.2 concern the recipient, except that x.1.7 and x.1.8
-    concern the sender. x.3 concerns the server and x.7 its policy.
-    """
-    enhanced_code = ""
-    if match := re.match(rb"[45]\.(\d{1,3}\.\d{1,3})\b", answer):
-        enhanced_code = match[1].decode()
-    if code in SESSION_CODES or enhanced_code in ("1.7", "1.8"):
-        return About.SESSION
+    if code // 100 == wanted // 100:
+        return
     reply = format_reply(code, answer)
-    if cause_of(reply) or is_sending_limit(reply, to_recipient=about is About.ADDRESS):
-        return About.SESSION
-    if about is not About.ADDRESS or enhanced_code.startswith(("1.", "2.")):
-        return about
-    if code == 554 or enhanced_code.startswith(("3.", "7.")):
-        return About.MAIL
-    text = normalise_reply(reply)
-    if code == 550 and (_ABOUT_US.search(text) or not _ABOUT_RECIPIENT.search(text)):
-        return About.MAIL
-    return About.ADDRESS
+    if code == 421 and not is_sending_limit(reply):
+        raise NotDelivered(reply)
+    names_sender = identity().sender_email.lower() in re.findall(r"[\w.+-]+@[\w.-]*\w", reply.lower())
+    raise Refusal(classify_refusal(stage, reply, names_sender=names_sender), code, answer)
 
 
 def quietly_reset(server: smtplib.SMTP) -> None:

@@ -27,12 +27,11 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.required import required
 from cluster_portal.identity.current import identity, read_once
-from cluster_portal.mail import stoppage
+from cluster_portal.mail import expiry, stoppage
 from cluster_portal.mail.backend import EmailBackend
 from cluster_portal.mail.claims import claim, due, mark_abandoned, retry_on_disconnect
 from cluster_portal.mail.conversation import (
     POLL_SECONDS,
-    About,
     DeliveryUnknown,
     NotDelivered,
     Refusal,
@@ -44,7 +43,8 @@ from cluster_portal.mail.files import EncodedFiles, UnreadableFile
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
 from cluster_portal.mail.outbox import closed_addresses
 from cluster_portal.mail.pace import RUN_SECONDS, may_send_early, reserve_slot
-from cluster_portal.mail.stoppage import LONGEST_STOP, growing_pause
+from cluster_portal.mail.refusals import About
+from cluster_portal.mail.stoppage import growing_pause
 from cluster_portal.mail.topics import is_kept_on_failure
 
 logger = logging.getLogger(__name__)
@@ -53,12 +53,10 @@ Status = OutgoingMail.Status
 # With the growing pauses, the attempts span about four days, as RFC 5321, 4.5.4.1, recommends.
 MAX_ATTEMPTS = 36
 LONGEST_RETRY = timedelta(hours=4)
+# During an outage, attempts count only up to this number, at which the pause has grown to an hour.
+MAX_ATTEMPTS_IN_OUTAGE = 9
 # After this many urgent emails an ordinary one is sent, because strangers can request log-in codes without end.
 MAX_URGENT_IN_A_ROW = 4
-# After this many rejected emails with no success in between, the server is taken to be rejecting everything.
-MAX_HELD_BACK = 3
-# A held-back email waits longer than the pause of an outage, so that other emails are tried first.
-HOLD_BACK_DELAY = 1.5 * LONGEST_STOP
 # A second worker helps while more emails than this are due.
 BACKLOG = 50
 
@@ -67,8 +65,7 @@ BACKLOG = 50
 class Attempt:
     """The result of trying to send one claimed email, before it is saved.
 
-    `status` and `fields` are the new values for the email's row. `refused` says what the server rejected. It is set
-    only for a permanent rejection or a rejection of the whole session.
+    `status` and `fields` are the new values for the email's row. `refused` says what the server rejected.
     """
 
     mail: OutgoingMail
@@ -99,6 +96,7 @@ def deliver_due(*, is_helper: bool = False, once_connected: Callable[[], None] |
     as sent and shows them at /demo/mail/. `DeliveryRun` explains the arguments.
     """
     mark_abandoned()
+    expiry.withdraw_expired()
     if not can_send():
         return 0
     with read_once():
@@ -115,10 +113,6 @@ class DeliveryRun:
     main run. A secondary run sends only urgent emails while the main run waits for a slow reply, and a helper's run
     shares a backlog. That makes at most three connections, which is Microsoft's limit. Only the main run reports an
     outage, because a server may reject further connections and still accept emails over the first.
-
-    When the server permanently rejects an email and does not blame its recipient, it may be rejecting all our emails.
-    Such an email is "held back": it is postponed, and marked as failed only if the server then accepts another one, or
-    if a main run ends without an outage.
     """
 
     def __init__(
@@ -136,7 +130,6 @@ class DeliveryRun:
         self.is_main = not (is_secondary or is_helper)
         self.once_connected = once_connected
         self.second_connection_works = True
-        self.held_back: list[Attempt] = []
         self.encoded_files = EncodedFiles()
         self.closed_addresses = closed_addresses()
         self.bad_addresses = set(BadAddress.objects.values_list("address", flat=True))
@@ -157,17 +150,15 @@ class DeliveryRun:
                 if mail is None:
                     break
                 attempt = self.try_to_send(mail)
-                if attempt.refused is About.MAIL:
-                    self.hold_back(attempt)
-                elif attempt.status == Status.SENT and not settings.MAIL_RATE:
+                if attempt.status == Status.SENT and not settings.MAIL_RATE:
                     # The next claim follows at once and saves this too, so that an email costs only one commit.
                     self.unsaved = attempt
                 else:
                     self.record(attempt)
-                self.last_was_sent = attempt.status == Status.SENT
-                if self.last_was_sent:
+                if attempt.status == Status.SENT:
                     self.note_success(mail)
-                if self.server_rejects_everything(attempt):
+                self.last_was_sent = attempt.status == Status.SENT
+                if attempt.refused is About.SESSION:
                     self.report_outage(attempt.fields["error"], mail)
                     break
         finally:
@@ -178,9 +169,6 @@ class DeliveryRun:
         """Save what the run has not saved yet, and close the SMTP connection."""
         if self.unsaved:
             self.record(self.unsaved)
-        # Another kind of run may have found nothing more to send only because the main run is reporting an outage.
-        if self.is_main:
-            self.fail_held_back()
         # Another worker may have reported an outage meanwhile, and no email may be left whose success would end it.
         if self.last_was_sent:
             _end_outage()
@@ -291,61 +279,28 @@ class DeliveryRun:
         """Send an email that this worker has reserved, and return the result, which is not saved yet.
 
         Nothing is sent, and the result is `discarded`, if the recipient's account is deactivated or a later email has
-        superseded this one.
+        superseded this one. An email whose code has expired during this run is not sent either.
         """
         if mail.to.lower() in self.closed_addresses or _is_overtaken(mail):
             return Attempt(mail, Status.DISCARDED)
+        if mail.is_expired:
+            return Attempt(mail, expiry.status_when_expired(mail))
         return send(mail, self.smtp, self.send_urgent_meanwhile, self.encoded_files)
 
     def note_success(self, mail: OutgoingMail) -> None:
         """Count an email that was accepted, and draw the conclusions: the server works, and so does the address."""
         self.sent += 1
-        self.fail_held_back()
-        if self.sent == 1:
+        if not self.last_was_sent:
             _end_outage()
         address = mail.to.lower()
         if address in self.bad_addresses:
             retry_on_disconnect(lambda _is_retry: BadAddress.objects.filter(address=address).delete())
 
-    def hold_back(self, attempt: Attempt) -> None:
-        """Postpone a rejected email instead of failing it, because the fault may be the mail server's.
-
-        If the rejection turns out to be specific to this email, `fail_held_back` marks it as failed after all.
-        """
-        self.held_back.append(attempt)
-        postponed = retry_later(attempt.mail, attempt.fields["error"])
-        postponed.fields["due_at"] = Now() + HOLD_BACK_DELAY
-        self.record(postponed)
-
-    def fail_held_back(self) -> None:
-        """Mark as failed the rejected emails that this run had only postponed in case the server was at fault.
-
-        It is called once the rejections turn out to be specific to those emails.
-        """
-        for attempt in self.held_back:
-            self.record(attempt)
-        self.held_back.clear()
-
-    def server_rejects_everything(self, attempt: Attempt) -> bool:
-        """Return whether, after this attempt, the mail server seems to reject all our emails.
-
-        That is so if it rejected the whole session. It is also so after `MAX_HELD_BACK` permanent rejections that do
-        not blame the recipient, with no success in between. During a recorded outage, one such rejection is enough.
-        """
-        if attempt.refused is not About.MAIL:
-            return attempt.refused is About.SESSION
-        if len(self.held_back) >= MAX_HELD_BACK:
-            return True
-        # During an outage, one more rejection is enough.
-        return retry_on_disconnect(lambda _is_retry: Stoppage.objects.exists())
-
     def report_outage(self, answer: str, refused: OutgoingMail | None = None) -> None:
         """Record that the mail server accepts nothing, with its reply `answer`, and postpone all due emails.
 
-        `refused` is the email that was just rejected, if any. Emails that this run postponed after a rejection stay
-        queued instead of being marked as failed. Only a main run records anything.
+        `refused` is the email that was just rejected, if any. Only a main run records anything.
         """
-        self.held_back.clear()
         if self.is_main:
             stoppage.stop(answer, refused)
 
@@ -354,11 +309,13 @@ class DeliveryRun:
         retry_on_disconnect(lambda _is_retry: _save_attempt(attempt))
         if attempt.refused is About.ADDRESS:
             self.bad_addresses.add(attempt.mail.to.lower())
+        elif self.is_main and attempt.refused in (About.MAIL, About.MAILBOX):
+            stoppage.note_refusal(attempt.mail, attempt.refused, attempt.fields["error"])
 
 
 def _end_outage() -> None:
-    """Delete the record of an SMTP outage, if there is one."""
-    retry_on_disconnect(lambda _is_retry: Stoppage.objects.all().delete())
+    """End the SMTP outage, if there is one, retrying if the database connection breaks."""
+    retry_on_disconnect(lambda _is_retry: stoppage.end())
 
 
 @transaction.atomic(savepoint=False)
@@ -379,8 +336,7 @@ def _save_attempt(attempt: Attempt) -> None:
     wipes_content = mail.content_id is not None and _should_wipe_content(attempt)
     if wipes_content:
         fields["content"] = None
-    # The row is `queued` if the email was held back first.
-    statuses = [Status.SENDING, Status.UNCERTAIN, Status.QUEUED]
+    statuses = [Status.SENDING, Status.UNCERTAIN]
     OutgoingMail.objects.filter(pk=mail.pk, claim=mail.claim, status__in=statuses).update(**fields)
     if wipes_content:
         Content.objects.filter(pk=required(mail.content_id), mails=None).delete()
@@ -412,6 +368,9 @@ def _should_wipe_content(attempt: Attempt) -> bool:
     """
     if settings.DEMO or not attempt.mail.confidential or attempt.status == Status.QUEUED:
         return False
+    if attempt.refused in (About.MAIL, About.MAILBOX):
+        # It has run out of attempts, and staff can send it again once the cause is mended.
+        return False
     return attempt.status in (Status.SENT, Status.DISCARDED) or not is_kept_on_failure(attempt.mail.topic)
 
 
@@ -430,10 +389,12 @@ def send(
     except UnreadableFile as error:
         return result_of_unreadable_file(mail, error)
     except Refusal as refusal:
-        return result_of_refusal(mail, refusal)
+        if refusal.closes_connection:
+            close(smtp)
+        return result_of_refusal(mail, refusal.about, str(refusal))
     except NotDelivered as error:
         close(smtp)
-        return retry_later(mail, str(error))
+        return result_of_refusal(mail, About.MAIL, str(error))
     except DeliveryUnknown as error:
         close(smtp)
         return Attempt(mail, Status.UNCERTAIN, {"error": str(error)})
@@ -449,28 +410,26 @@ def result_of_unreadable_file(mail: OutgoingMail, error: UnreadableFile) -> Atte
     return retry_later(mail, answer)
 
 
-def result_of_refusal(mail: OutgoingMail, refusal: Refusal) -> Attempt:
-    """Return the result for an email that the server rejected: retry it if that was temporary, or else fail it.
-
-    A rejection of the whole session does not count towards the email's `MAX_ATTEMPTS`.
-    """
-    if refusal.about is About.SESSION:
-        fields = {"error": str(refusal), "attempts": mail.attempts - 1}
-        return Attempt(mail, Status.QUEUED, fields, refused=refusal.about)
-    if refusal.code < 500:
-        return retry_later(mail, str(refusal))
-    if refusal.about is About.MAIL and mail.files:
-        # A server that refuses the files refuses them for every recipient. That must not be taken for an outage.
-        return Attempt(mail, Status.FAILED, {"error": str(refusal)})
-    return Attempt(mail, Status.FAILED, {"error": str(refusal)}, refused=refusal.about)
+def result_of_refusal(mail: OutgoingMail, about: About, answer: str) -> Attempt:
+    """Return the result for an email that the server did not accept. Only its address or its size fails it at once."""
+    if about in (About.ADDRESS, About.SIZE):
+        return Attempt(mail, Status.FAILED, {"error": answer}, about)
+    if about is About.LIMIT and retry_on_disconnect(lambda _is_retry: stoppage.is_singled_out(mail)):
+        about = About.MAIL
+    if about in (About.SESSION, About.LIMIT):
+        return Attempt(mail, Status.QUEUED, {"error": answer, "attempts": mail.attempts - 1}, About.SESSION)
+    return retry_later(mail, answer, about)
 
 
-def retry_later(mail: OutgoingMail, answer: str) -> Attempt:
+def retry_later(mail: OutgoingMail, answer: str, refused: About | None = None) -> Attempt:
     """Return an unsaved result that requeues the email with exponential back-off, or fails it after `MAX_ATTEMPTS`.
 
-    `answer` is the error text to store with the email.
+    `answer` is the error text to store with the email. No email runs out of attempts during an outage.
     """
-    if mail.attempts >= MAX_ATTEMPTS:
-        return Attempt(mail, Status.FAILED, {"error": answer})
-    due_at = Now() + growing_pause(mail.attempts, LONGEST_RETRY)
-    return Attempt(mail, Status.QUEUED, {"error": answer, "due_at": due_at})
+    attempts = mail.attempts
+    if attempts > MAX_ATTEMPTS_IN_OUTAGE and retry_on_disconnect(lambda _is_retry: Stoppage.objects.exists()):
+        attempts -= 1
+    if attempts >= MAX_ATTEMPTS:
+        return Attempt(mail, Status.FAILED, {"error": answer}, refused)
+    due_at = Now() + growing_pause(attempts, LONGEST_RETRY)
+    return Attempt(mail, Status.QUEUED, {"error": answer, "due_at": due_at, "attempts": attempts}, refused)

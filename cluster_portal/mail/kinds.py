@@ -7,6 +7,7 @@ the format that `words.py` describes.
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from datetime import timedelta
 from typing import Any
 
 from django.utils.functional import Promise
@@ -65,6 +66,8 @@ class EmailKind:
     comes_first: bool = False
     # Whether a user who works on the settings may see and edit its text.
     may_see: Callable[[Account], bool] = lambda user: True
+    # How long the code or link works for whose sake it is written. It is not sent after that.
+    valid_for: timedelta | None = None
 
     def placeholder(self, name: str) -> Placeholder | None:
         """Return the placeholder with this name, or None if this kind has none."""

@@ -11,6 +11,7 @@ from django.db import models, transaction
 from django.db.models import Exists, OuterRef
 from django.db.models.functions import Cast, Concat, Lower
 from django.urls import reverse
+from django.utils import timezone
 from django.utils.functional import cached_property
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -20,7 +21,7 @@ from cluster_portal.base.text.cleaning import AddressField
 from cluster_portal.base.uploads.kept import KeptFile
 from cluster_portal.mail.causes import Cause, cause_of
 from cluster_portal.mail.kinds import KINDS
-from cluster_portal.mail.limits import is_sending_limit
+from cluster_portal.mail.refusals import is_sending_limit
 
 # Recipients share one `Content`, which has this marker in place of each recipient's own unsubscribe URL.
 LEAVE_MARK = "https://leave.invalid/"
@@ -122,6 +123,14 @@ class OutgoingMailQuerySet(models.QuerySet):
         """
         Content.objects.filter(pk__in=self.values("content")).only("pk").delete()
 
+    def awaiting_retry(self) -> "OutgoingMailQuerySet":
+        """Filter to the queued emails that have been tried in vain, with the latest attempt first."""
+        return self.filter(status=OutgoingMail.Status.QUEUED, attempts__gt=0).exclude(error="").order_by("-claimed_at")
+
+    def expired(self) -> "OutgoingMailQuerySet":
+        """Filter to the emails whose code or link no longer works."""
+        return self.filter(created_at__lte=timezone.now() - models.F("valid_for"))
+
     def in_turn(self) -> "OutgoingMailQuerySet":
         """Exclude emails that must wait for an earlier, unsent email on the same topic to the same recipient.
 
@@ -191,6 +200,8 @@ class OutgoingMail(models.Model):
     error = models.TextField(_("the server’s answer"), blank=True)
     recalled = models.BooleanField(_("withdrawn"), default=False, db_default=False, editable=False)
     created_at = models.DateTimeField(_("queued at"), auto_now_add=True)
+    # How long the email's code or link works after `created_at`. It is null if the email does not expire.
+    valid_for = models.DurationField(_("period of validity"), null=True, editable=False)
 
     objects = OutgoingMailQuerySet.as_manager()
 
@@ -236,6 +247,11 @@ class OutgoingMail(models.Model):
         if is_erased(self.to):
             return gettext("erased address")
         return self.to
+
+    @property
+    def is_expired(self) -> bool:
+        """Whether the email's code or link no longer works."""
+        return self.valid_for is not None and self.created_at + self.valid_for <= timezone.now()
 
     @property
     def full_subject(self) -> str:

@@ -1,6 +1,7 @@
 """Functions that queue emails, and that resend, discard and erase them afterwards."""
 
 import logging
+import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import timedelta
@@ -20,7 +21,7 @@ from cluster_portal.base.text.cleaning import ascii_address
 from cluster_portal.identity.current import identity, read_once
 from cluster_portal.mail.files import delete_unused_files
 from cluster_portal.mail.kinds import KINDS, Context, EmailKind
-from cluster_portal.mail.models import BadAddress, Content, MailFile, OutgoingMail, Subscription
+from cluster_portal.mail.models import BadAddress, Content, MailFile, OutgoingMail, Stoppage, Subscription
 from cluster_portal.mail.words import SUBJECT_LENGTH, Words, compose, sendable
 
 logger = logging.getLogger(__name__)
@@ -180,6 +181,7 @@ def queue_mails(
                 announcement=email_kind.announcement,
                 confidential=confidential,
                 urgent=email_kind.urgent,
+                valid_for=email_kind.valid_for,
                 # The Message-ID is stored so that every attempt uses the same one.
                 message_id=f"<{uuid4().hex}@{domain}>",
                 due_at=now,
@@ -314,10 +316,11 @@ def wake_up(after: timedelta = timedelta(), task: str = "cluster_portal.mail.tas
 def resendable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
     """Filter the emails to those that staff may resend: failed, uncertain or queued ones with a body.
 
-    Emails that were cancelled, or superseded by a later one on the same topic, are excluded.
+    Emails that were cancelled, have expired, or were superseded by a later one on the same topic, are excluded.
     """
     overtaken = OutgoingMail.objects.filter(pk=OuterRef("pk")).overtaken()
-    return discardable(mails).filter(~Exists(overtaken), content__isnull=False, recalled=False)
+    expired = OutgoingMail.objects.filter(pk=OuterRef("pk")).expired()
+    return discardable(mails).filter(~Exists(overtaken), ~Exists(expired), content__isnull=False, recalled=False)
 
 
 def discardable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
@@ -328,7 +331,7 @@ def discardable(mails: QuerySet[OutgoingMail]) -> QuerySet[OutgoingMail]:
 def resend(mails: QuerySet[OutgoingMail]) -> int:
     """Requeue the failed, uncertain or queued ones of these emails for immediate delivery, and return how many.
 
-    Emails that were cancelled or superseded, or whose body is deleted, are skipped. The Message-ID stays the same.
+    Emails that are not `resendable` are skipped. The Message-ID stays the same.
     """
     with transaction.atomic():
         count = resendable(mails).update(
@@ -353,6 +356,8 @@ def forget(address: str, stand_in: str) -> None:
         forget_mails(OutgoingMail.objects.filter(to__iexact=address), stand_in)
         Subscription.objects.filter(address=address.lower()).delete()
         BadAddress.objects.filter(address=address.lower()).delete()
+        for outage in Stoppage.objects.filter(answer__icontains=address):
+            Stoppage.objects.update(answer=re.sub(re.escape(address), "…", outage.answer, flags=re.IGNORECASE))
 
 
 @transaction.atomic

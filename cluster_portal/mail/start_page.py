@@ -2,7 +2,7 @@
 
 from datetime import timedelta
 
-from django.db.models import Count, Exists, F, Func, Q, QuerySet, TextField, Value
+from django.db.models import Exists, F, Func, Q, QuerySet, TextField, Value
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
@@ -39,12 +39,14 @@ def delivery_problems() -> dict[str, object]:
 
     The result is empty if all is well.
     """
-    counts = OutgoingMail.objects.filter(status="queued").aggregate(
-        queued=Count("pk"), late=Count("pk", filter=Q(created_at__lt=timezone.now() - LATE))
-    )
-    problems = {"late": counts["late"], "goes_nowhere": not can_send()}
-    if counts["queued"]:
-        problems["stoppage"] = Stoppage.objects.first()
+    late = OutgoingMail.objects.filter(status="queued", created_at__lt=timezone.now() - LATE)
+    problems: dict[str, object] = {
+        "late": late.count(),
+        "goes_nowhere": not can_send(),
+        "stoppage": Stoppage.objects.first(),
+    }
+    if problems["late"] and not problems["stoppage"]:
+        problems["last_answer"] = late.awaiting_retry().values_list("error", flat=True).first()
     return {name: problem for name, problem in problems.items() if problem}
 
 

@@ -1,26 +1,30 @@
-"""Handles an SMTP outage: all due emails are postponed, the desk shows a warning, and no email fails.
+"""Records an SMTP outage. While it lasts, the desk and the doctor show the server's words, and no email gives up.
 
-The server may be unreachable, reject our log-in or sender, reject one email after another, or enforce a sending limit.
-Delivery is retried after a growing pause, starting with a single email. The first email that the server accepts ends
-the outage.
+An outage is noticed in two ways. If the server is out of reach, or refuses our log-in, our sender or the number of our
+emails, all emails pause and a single one is tried after each pause (`stop`). Any other refusal may concern only its
+email, so the others carry on, and it counts as an outage only if none gets through (`note_refusal`). The first email
+that the server accepts ends the outage.
 """
 
 import logging
 import random
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 from django.db import transaction
-from django.db.models import F, Q
-from django.db.models.functions import Greatest, Now
+from django.db.models import Case, F, Max, Q, When
+from django.db.models.functions import Lower, Now
 
 from cluster_portal.mail.claims import due
 from cluster_portal.mail.models import OutgoingMail, Stoppage
+from cluster_portal.mail.refusals import About
 
 logger = logging.getLogger(__name__)
 
 FIRST_RETRY = timedelta(seconds=15)
 # The pause stays short because people are waiting, and a server that has recovered accepts everything at once.
 LONGEST_STOP = timedelta(minutes=2)
+# Refusals for this many recipients are unlikely to be the fault of their addresses.
+MANY_RECIPIENTS = 3
 
 
 def growing_pause(attempts: int, longest: timedelta) -> timedelta:
@@ -31,8 +35,8 @@ def growing_pause(attempts: int, longest: timedelta) -> timedelta:
 def stop(answer: str, refused: OutgoingMail | None = None) -> None:
     """Record an SMTP outage with the server's reply `answer`, and postpone all due emails.
 
-    This does not count as an attempt for any email. The email that was just `refused` waits a little longer than the
-    rest, so that it blocks no others if the reply concerned only it.
+    This does not count as an attempt for any email. Emails that were tried before wait a little longer, and the one
+    that was just `refused` longest, so that they block no others if the reply concerned only them.
     """
     logger.warning("the mail server takes nothing: %s", answer)
     with transaction.atomic():
@@ -46,7 +50,54 @@ def stop(answer: str, refused: OutgoingMail | None = None) -> None:
         queued = OutgoingMail.objects.filter(status=OutgoingMail.Status.QUEUED)
         soon = queued.filter(Q(due_at__lt=Now() + pause) | Q(pk__in=due().values("pk")))
         waiting = soon.select_for_update(skip_locked=True).values("pk")
-        OutgoingMail.objects.filter(pk__in=waiting).update(due_at=Now() + pause, error=answer)
-        if refused:
-            last = queued.filter(pk=refused.pk).select_for_update(skip_locked=True).values("pk")
-            OutgoingMail.objects.filter(pk__in=last).update(due_at=Greatest("due_at", Now() + 1.5 * pause))
+        due_at = Case(
+            When(pk__in=[refused.pk] if refused else [], then=Now() + 1.5 * pause),
+            When(claimed_at__isnull=False, then=Now() + 1.25 * pause),
+            default=Now() + pause,
+        )
+        OutgoingMail.objects.filter(pk__in=waiting).update(due_at=due_at, error=answer)
+
+
+def note_refusal(mail: OutgoingMail, about: About, answer: str) -> None:
+    """Record an outage if the refusal of `mail`, which is saved already, suggests that no email gets through.
+
+    It does if the server has accepted nothing since the email was written, or has refused many recipients in a row.
+    """
+    last_accepted = _last_accepted()
+    is_all_refused = last_accepted is None or last_accepted < mail.created_at
+    may_concern_all = about is About.MAIL and (is_all_refused or Stoppage.objects.exists())
+    # Retries prove nothing: the same few emails may be refused again and again while all others get through.
+    if may_concern_all or (mail.attempts == 1 and count_refused_recipients(since=last_accepted) >= MANY_RECIPIENTS):
+        Stoppage.objects.update_or_create(pk=1, defaults={"answer": answer})
+
+
+def count_refused_recipients(since: datetime | None = None) -> int:
+    """Return how many recipients have an email that waits for a retry, optionally only after a recent attempt."""
+    mails = OutgoingMail.objects.awaiting_retry()
+    if since:
+        mails = mails.filter(claimed_at__gt=since)
+    return mails.order_by().values(address=Lower("to")).distinct().count()
+
+
+def is_singled_out(mail: OutgoingMail) -> bool:
+    """Return whether the server has refused this claimed email before, although it accepts others."""
+    # On a claimed email, `claimed_at` is still that of the previous attempt.
+    if mail.claimed_at is None or Stoppage.objects.exists():
+        return False
+    last_accepted = _last_accepted()
+    return last_accepted is not None and last_accepted > mail.created_at
+
+
+def _last_accepted() -> datetime | None:
+    """Return when the server last accepted an email, or None if it never has."""
+    return OutgoingMail.objects.aggregate(last=Max("sent_at"))["last"]
+
+
+@transaction.atomic(savepoint=False)
+def end() -> None:
+    """End the outage, if there is one. Emails whose pauses have grown long meanwhile are retried soon."""
+    deleted, _by_model = Stoppage.objects.all().delete()
+    if deleted:
+        distant = OutgoingMail.objects.awaiting_retry().filter(due_at__gt=Now() + LONGEST_STOP)
+        unlocked = distant.select_for_update(skip_locked=True).values("pk")
+        OutgoingMail.objects.filter(pk__in=unlocked).update(due_at=Now() + FIRST_RETRY)

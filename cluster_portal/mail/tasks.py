@@ -1,20 +1,24 @@
 from celery import shared_task
+from django.utils import timezone
 
 from cluster_portal.mail import claims, delivery, outbox, pace
+from cluster_portal.mail.models import OutgoingMail
 
 
 @shared_task
 def deliver(sweep: bool = False) -> int:
     """Send the due emails and return how many were sent.
 
-    The task runs after emails are queued, and also periodically with `sweep=True`. If it sent some emails and more are
+    The task runs after emails are queued, and also periodically with `sweep=True`. If it tried some emails and more are
     due, it schedules itself again. A periodic run skips that if other workers were already sending, because it would
     start a second chain of runs. Each run of a chain asks for one helper if there is a backlog.
     """
     joins_others = sweep and claims.others_at_work()
+    began = timezone.now()
     sent = delivery.deliver_due(once_connected=None if joins_others else _call_helper_if_needed)
-    # A run that sent nothing must end the chain, which would otherwise spin.
-    if sent and not joins_others and claims.due().exists():
+    refused = OutgoingMail.objects.awaiting_retry().filter(claimed_at__range=(began, timezone.now()))
+    # A run that tried nothing must end the chain, which would otherwise spin.
+    if (sent or refused.exists()) and not joins_others and claims.due().exists():
         outbox.wake_up(after=pace.interval())
     return sent
 

@@ -5,9 +5,11 @@ from contextlib import contextmanager
 from typing import Any
 
 from aiosmtpd.smtp import SMTP, Envelope, Session
-from django.utils import timezone
+from django.template.loader import render_to_string
+from django.utils import timezone, translation
 
 from cluster_portal.mail.models import Content, OutgoingMail
+from cluster_portal.mail.start_page import delivery_problems
 from tests.processes import MailServer
 
 
@@ -17,6 +19,8 @@ class Sink:
     def __init__(self) -> None:
         self.at_sender = self.at_recipient = self.at_data = "250 OK"
         self.refused_contents: set[bytes] = set()
+        self.refused_recipients: dict[str, str] = {}
+        self.greetings: list[str] = []
         self.received: list[tuple[list[str], bytes]] = []
         self.connections = 0
 
@@ -24,6 +28,7 @@ class Sink:
         self, server: SMTP, session: Session, envelope: Envelope, hostname: str, responses: list[str]
     ) -> list[str]:
         self.connections += 1
+        self.greetings.append(hostname)
         session.host_name = hostname
         return responses
 
@@ -37,6 +42,8 @@ class Sink:
     async def handle_RCPT(
         self, server: SMTP, session: Session, envelope: Envelope, address: str, options: list[str]
     ) -> str:
+        if address in self.refused_recipients:
+            return self.refused_recipients[address]
         if self.at_recipient.startswith("250"):
             envelope.rcpt_tos.append(address)
         return self.at_recipient
@@ -89,3 +96,9 @@ def state(mail: OutgoingMail) -> tuple[str, int]:
     """Reload the email and return its status and number of attempts."""
     mail.refresh_from_db()
     return mail.status, mail.attempts
+
+
+def desk_alarm() -> str:
+    """Return the English HTML of the warnings about emails on the desk's start page."""
+    with translation.override("en"):
+        return " ".join(render_to_string("admin/mail/attention.html", {"part": delivery_problems()}).split())

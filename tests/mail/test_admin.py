@@ -209,7 +209,8 @@ def test_what_an_email_concerns_is_said_in_words(desk, applicant):
     [
         ("250 OK", "pašto serveris jį priėmė"),
         ("451 4.7.1 palaukite", "laiško dar nepriėmė"),
-        ("554 5.7.1 ne mums", "Pašto serveris laišką atmetė"),
+        ("554 5.7.1 ne mums", "Siųsti bandomąjį laišką"),
+        ("552 5.3.4 per didelis", "Pašto serveris laišką atmetė"),
     ],
 )
 def test_a_test_email_tells_whether_it_left_and_what_the_server_answered(desk, coordinator, sink, answer, words):

@@ -15,8 +15,9 @@ from django.utils import timezone
 
 from cluster_portal.base.required import required
 from cluster_portal.mail import claims, delivery, outbox, pace
-from cluster_portal.mail.conversation import About, DeliveryUnknown, Refusal
+from cluster_portal.mail.conversation import DeliveryUnknown, Refusal
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
+from cluster_portal.mail.refusals import About
 from cluster_portal.mail.stoppage import growing_pause
 from tests.mail.sink import queued, state
 from tests.processes import free_port
@@ -425,6 +426,15 @@ def test_at_a_set_rate_one_run_follows_the_other_and_none_spins(sink, settings, 
     assert (tasks.deliver(), tasks.deliver(sweep=True), woken) == (0, 0, [10])  # The next send slot has not come yet.
     Pace.objects.update(next_at=timezone.now())
     assert (tasks.deliver(), woken) == (1, [10, 10])
+
+
+def test_refused_emails_do_not_slow_the_rate_for_those_behind_them(sink, settings, woken):
+    from cluster_portal.mail import tasks
+
+    settings.MAIL_RATE = 1
+    sink.refused_recipients = {queued().to: "554 No"}
+    queued("kita@example.org")
+    assert (tasks.deliver(), tasks.deliver(), woken) == (0, 0, [60])
 
 
 def test_a_backlog_gets_one_helper_unless_a_rate_is_set_or_the_server_takes_nothing(sink, settings, monkeypatch):

@@ -83,13 +83,21 @@ def test_a_storage_that_is_out_of_reach_postpones_the_email(sink, monkeypatch):
     assert state(OutgoingMail.objects.get()) == ("queued", 1)
 
 
-@pytest.mark.parametrize("reply", ["552 5.3.4 Message too big", "552 Error: Too much mail data", "554 5.7.1 No PDF"])
-def test_a_server_that_refuses_the_files_fails_each_email_and_is_not_out_of_order(sink, reply):
+@pytest.mark.parametrize(("reply", "status"), [("552 5.3.4 Message too big", "failed"), ("554 5.7.1 No PDF", "queued")])
+def test_an_email_with_files_fails_at_once_only_for_its_size(sink, reply, status):
     with_file("a", "b", "c", "d")
     sink.at_data = reply
     delivery.deliver_due()
-    assert list(OutgoingMail.objects.values_list("status", "error")) == 4 * [("failed", reply)]
-    assert not Stoppage.objects.exists()
+    assert list(OutgoingMail.objects.values_list("status", "error")) == 4 * [(status, reply)]
+    assert Stoppage.objects.exists() == (status == "queued")
+
+
+def test_a_batch_whose_files_are_refused_holds_up_no_other_email(sink):
+    with_file("a", "b", "c", "d")
+    queued()
+    sink.refused_contents = {b"application/pdf"}
+    delivery.deliver_due()
+    assert (statuses(), Stoppage.objects.count()) == (4 * ["queued"] + ["sent"], 0)
 
 
 def test_an_email_over_the_limit_that_the_server_announces_is_not_transmitted(sink, monkeypatch):

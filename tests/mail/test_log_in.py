@@ -53,3 +53,23 @@ def test_the_servers_own_reason_is_shown(settings, tmp_path, answer, hangs_up, s
         assert PASSWORD not in said
     for said in (str(installer.value), str(doctor)):
         assert ("docs/email.md" in said) == ("5.7.30" in answer)
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(
+    ("host", "greeting"),
+    [
+        ("portal.example.org", "portal.example.org"),
+        ("ž.example.org", "xn--jha.example.org"),
+        ("192.0.2.1", "[192.0.2.1]"),
+        ("[2001:db8::1]", "[IPv6:2001:db8::1]"),
+    ],
+)
+def test_the_portal_and_the_installer_greet_with_the_sites_host(sink, settings, tmp_path, host, greeting):
+    settings.SITE_URL = f"https://{host}:8443"
+    queued()
+    delivery.deliver_due()
+    file = tmp_path / "smtp.env"
+    file.write_text(f"HOST=127.0.0.1\nPORT={settings.EMAIL_PORT}\nFROM=portal@example.org\n")
+    checks.mail_settings(file, host.strip("[]"))
+    assert sink.greetings == [greeting, greeting]

@@ -2,19 +2,17 @@
 
 import pytest
 from django.core.mail import EmailMessage
-from django.template.loader import render_to_string
-from django.utils import timezone, translation
+from django.utils import timezone
 
 from cluster_portal.base import environment
 from cluster_portal.mail import backend, connection, delivery, oauth
 from cluster_portal.mail.models import BadAddress, OutgoingMail, Stoppage
-from cluster_portal.mail.start_page import delivery_problems
 from cluster_portal.operations.checks import services, work
 from cluster_portal.operations.checks.finding import State
 from deploy import checks
 from deploy.server import Refusal
 from tests.mail.microsoft import MAILBOX, SECRET, TOKEN, http, microsoft_servers
-from tests.mail.sink import queued, state
+from tests.mail.sink import desk_alarm, queued, state
 from tests.operations.test_doctor import certified
 from tests.processes import free_port
 
@@ -65,11 +63,6 @@ def send_one():
     return delivery.deliver_due()
 
 
-def desk_alarm():
-    with translation.override("en"):
-        return " ".join(render_to_string("admin/mail/attention.html", {"part": delivery_problems()}).split())
-
-
 def test_a_token_is_reused_and_one_that_was_revoked_is_replaced_at_once(microsoft, settings):
     settings.EMAIL_HOST_PASSWORD = "left over"
     assert [send_one(), send_one()] == [1, 1]
@@ -111,6 +104,11 @@ TROUBLES = {
     "too long": ({"token_answer": http(200, {"access_token": "a" * 70_000})}, "too long", OUT_OF_ORDER[1]),
     "redirect": ({"token_answer": http(307, b"", "Location: /other")}, "HTTP 307", OUT_OF_ORDER[1]),
     "refused token": ({"at_log_in": "535 5.7.139 SmtpClientAuthentication is disabled"}, *NOT_ALLOWED),
+    "security defaults": (
+        {"at_log_in": "535 5.7.139 User is locked by your organization's security defaults policy"},
+        "email service",
+        "use an email service",
+    ),
     "refused after a challenge": ({"at_log_in": "535 5.7.8 No", "challenges": True}, *NOT_ALLOWED),
 }
 

@@ -22,7 +22,7 @@ from tests.news.events.people import register
 
 pytestmark = pytest.mark.django_db
 DEFERRED = "451 4.3.0 Try again later"
-REFUSED = "554 5.7.1 Refused"
+REFUSED = "552 5.3.4 Message too big"
 ONA = "ona@example.org"
 
 
@@ -107,10 +107,11 @@ def test_whoever_comes_back_reads_last_that_they_are_registered(sink, event):
     assert subjects(sink) == ["Registration cancelled", "You are registered"]
 
 
-def test_two_changes_arrive_in_their_order_after_the_confirmation(sink, event):
+@pytest.mark.parametrize("answer", [DEFERRED, "554 5.7.1 Refused"])
+def test_two_changes_arrive_in_their_order_after_the_confirmation(sink, event, answer):
     register(event, "ona", language="en")
     for venue in ("Alytus", "Utena"):
-        deliver(sink, DEFERRED)
+        deliver(sink, answer)
         move(event, venue)
     deliver(sink)
     confirmation, first, second = inbox(sink)

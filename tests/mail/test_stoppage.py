@@ -1,16 +1,33 @@
 """Tests of a mail server that rejects everything: emails stay queued instead of failing, and the desk shows it."""
 
 from collections import Counter
+from datetime import timedelta
 
 import pytest
+from django.db.models import F
 from django.utils import timezone
 
-from cluster_portal.mail import delivery, stoppage
-from cluster_portal.mail.conversation import About, classify_refusal
-from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Stoppage
-from tests.mail.sink import queued, state
+from cluster_portal.mail import delivery, outbox, stoppage
+from cluster_portal.mail.models import BadAddress, OutgoingMail, Pace, Stoppage
+from cluster_portal.mail.start_page import delivery_problems
+from cluster_portal.operations.checks import work
+from cluster_portal.operations.checks.finding import State
+from tests.mail.sink import desk_alarm, queued, state
 
 pytestmark = pytest.mark.django_db
+FULL_MAILBOX = (
+    "554 5.2.2 mailbox full; STOREDRV.Submission.Exception:QuotaExceededException.MapiExceptionShutoffQuotaExceeded"
+)
+UNKNOWN = "554 5.6.0 The moon is in the wrong house"
+LIMIT = "550 5.4.5 Daily user sending limit exceeded"
+
+
+@pytest.fixture(autouse=True)
+def no_real_pauses(monkeypatch):
+    def sleep(seconds):
+        delivery.time.seconds += max(seconds, 1)
+
+    monkeypatch.setattr(delivery.time, "sleep", sleep)
 
 
 def statuses():
@@ -22,35 +39,111 @@ def wait():
     OutgoingMail.objects.filter(status="queued").update(due_at=timezone.now())
 
 
-REFUSALS = {
-    "the sender": {"at_sender": "550 5.7.1 sender not allowed"},
-    "the sender, for now": {"at_sender": "450 4.7.1 too many mails today"},
-    "the log-in, at the sender": {"at_sender": "530 5.7.0 Authentication required"},
-    "the log-in, at the recipient": {"at_recipient": "530 Authentication required"},
-    "the sender, at the recipient": {"at_recipient": "550 5.1.8 sender's domain not found"},
-    "us, at the recipient": {"at_recipient": "554 5.7.1 Client host rejected"},
-    "the system, at the recipient": {"at_recipient": "550 5.3.2 System not accepting messages"},
-    "too many, at the recipient": {"at_recipient": "550 5.4.5 Daily sending limit exceeded"},
-    "us, after the content": {"at_data": "554 5.7.1 Your network is on a list"},
-    "too many, after the content": {"at_data": "550 5.4.5 Daily sending limit exceeded"},
-}
+def run(times=1, every=timedelta(minutes=3)):
+    """Let time pass and deliver what is due then, several times over."""
+    for _turn in range(times):
+        moments = ("due_at", "created_at", "claimed_at", "sent_at")
+        OutgoingMail.objects.update(**{name: F(name) - every for name in moments})
+        Stoppage.objects.update(since=F("since") - every)
+        Pace.objects.update(next_at=F("next_at") - every)
+        delivery.deliver_due()
+
+
+def batch(count, **fields):
+    return [queued(f"g{number}@example.org", **fields) for number in range(count)]
+
+
+def is_reported(answer):
+    return answer in desk_alarm() and answer in work.mail().found and work.mail().state != State.OK
+
+
+@pytest.mark.parametrize("rate", [0, 1, 20, 60_000])
+@pytest.mark.parametrize("count", [1, 8])
+@pytest.mark.parametrize("answer", [FULL_MAILBOX, UNKNOWN], ids=["full mailbox", "unknown"])
+def test_emails_wait_and_the_cause_is_shown_until_they_leave(sink, settings, answer, count, rate):
+    settings.MAIL_RATE = rate
+    batch(count)
+    sink.at_data = answer
+    run(4)
+    assert (statuses(), is_reported(answer)) == ({"queued": count}, True)
+    sink.at_data = "250 OK"
+    run(count + 1)
+    assert (statuses(), delivery_problems(), work.mail().state) == ({"sent": count}, {}, State.OK)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("answers", REFUSALS.values(), ids=REFUSALS)
-def test_what_is_refused_to_us_fails_no_mail_and_leaves_when_it_is_over(sink, answers):
-    for number in range(20):
-        queued(f"g{number}@example.org")
-    vars(sink).update(answers)
-    for _turn in range(6):
-        delivery.deliver_due()
-        assert delivery.due().count() == 0  # No other email is tried during the pause.
-        wait()
-    assert (statuses(), BadAddress.objects.count(), sink.received) == ({"queued": 20}, 0, [])
-    assert Stoppage.objects.get().answer in answers.values()
-    vars(sink).update(at_sender="250 OK", at_recipient="250 OK", at_data="250 OK")
-    assert delivery.deliver_due() == 20
-    assert (statuses(), Stoppage.objects.count()) == ({"sent": 20}, 0)
+@pytest.mark.parametrize("count", [1, 4])
+@pytest.mark.parametrize(
+    ("answer", "words"), [(FULL_MAILBOX, "Sent Items"), (LIMIT, "sending limit has"), (UNKNOWN, "has not accepted")]
+)
+def test_after_more_than_a_week_one_accepted_email_brings_out_the_rest(sink, settings, answer, words, count):
+    settings.DEMO = False
+    batch(count, confidential=True)
+    sink.at_data = answer
+    run(40, every=timedelta(hours=5))
+    assert (statuses(), is_reported(answer), work.mail().state) == ({"queued": count}, True, State.FAULT)
+    assert words in desk_alarm()
+    sink.at_data = "250 OK"
+    queued("koordinatore@example.org")
+    run(2)
+    assert [b"Laba diena" in content for _to, content in sink.received] == [True] * (count + 1)
+
+
+@pytest.mark.parametrize("rate", [0, 1])
+def test_an_outage_that_begins_in_the_middle_of_a_batch_is_shown(sink, settings, rate):
+    settings.MAIL_RATE = rate
+    sink.refused_recipients = {mail.to: UNKNOWN for mail in batch(5)[2:]}
+    run(5, every=timedelta(minutes=1))
+    assert is_reported(UNKNOWN)
+
+
+@pytest.mark.parametrize("rate", [0, 1])
+@pytest.mark.parametrize("refused", [[0], [3], [0, 1]], ids=str)
+def test_a_refused_recipient_holds_up_nobody_and_leaves_no_alarm(sink, settings, refused, rate):
+    settings.MAIL_RATE = rate
+    mails = batch(4)
+    sink.refused_recipients = {mails[number].to: UNKNOWN for number in refused}
+    run(4 if rate else 1)
+    assert len(sink.received) == 4 - len(refused)
+    run(4)
+    assert (Stoppage.objects.count(), work.mail().state) == (0, State.OK)
+    assert UNKNOWN in desk_alarm()  # It explains why an email is late.
+
+
+def test_recipients_whose_refusals_only_sound_like_a_limit_do_not_stop_the_others(sink):
+    sink.refused_recipients = {mail.to: LIMIT for mail in batch(4)[:2]}
+    run(5)
+    assert (statuses(), Stoppage.objects.count()) == ({"sent": 2, "queued": 2}, 0)
+
+
+def test_emails_that_are_refused_while_others_leave_fail_in_the_end_and_can_be_sent_again(sink, settings):
+    settings.DEMO = False
+    sink.refused_recipients = {mail.to: UNKNOWN for mail in batch(4, confidential=True)[:3]}
+    run(4)
+    assert (Stoppage.objects.count(), is_reported(UNKNOWN)) == (0, True)
+    OutgoingMail.objects.update(attempts=delivery.MAX_ATTEMPTS - 1)
+    run()
+    assert statuses() == {"sent": 1, "failed": 3}
+    sink.refused_recipients = {}
+    assert (outbox.resend(OutgoingMail.objects.all()), delivery.deliver_due()) == (3, 3)
+
+
+def test_the_cause_is_still_shown_when_no_email_waits_any_more(sink):
+    sink.at_data = FULL_MAILBOX
+    queued()
+    run()
+    outbox.discard(OutgoingMail.objects.all())
+    run(every=timedelta(days=7))
+    assert (is_reported(FULL_MAILBOX), work.mail().state) == (True, State.WARNING)
+    assert "/admin/mail/outgoingmail/test/" in desk_alarm()
+
+
+def test_an_erased_address_does_not_stay_in_the_alarm(sink):
+    sink.at_recipient = "554 <Ona@example.org>: Relay access denied"
+    queued("Ona@example.org")
+    run()
+    outbox.forget("ona@example.org", "x@erased.invalid")
+    assert "Ona@" not in desk_alarm()
 
 
 def test_a_refused_sender_costs_no_attempt_and_one_try_at_a_time(sink):
@@ -80,71 +173,12 @@ def test_a_log_in_that_the_server_refuses_is_told_in_its_words(sink, settings):
     assert Stoppage.objects.get().answer == mail.error != ""
 
 
-def test_one_refused_mail_among_others_fails_alone(sink):
-    spam = Content.objects.create(text="Spam", html="")
-    mails = [queued(), queued(content=spam), queued(), queued(content=spam), queued()]
-    sink.refused_contents = {b"Spam"}
-    assert delivery.deliver_due() == 3
-    assert [state(mail)[0] for mail in mails] == ["sent", "failed", "sent", "failed", "sent"]
-    assert (Stoppage.objects.count(), mails[1].error) == (0, "554 5.7.1 it looks like spam")
-
-
-def test_a_confidential_mail_that_is_doubted_keeps_its_words_until_it_has_failed(sink, settings):
-    settings.DEMO = False
-    mails = [queued(f"g{number}@example.org", confidential=True) for number in range(delivery.MAX_HELD_BACK)]
-    sink.at_data = "554 no"
-    delivery.deliver_due()
-    for mail in mails:
-        mail.refresh_from_db()
-    assert [bool(mail.text) for mail in mails] == [True] * delivery.MAX_HELD_BACK
-    sink.at_data = "250 OK"
-    wait()
-    assert delivery.deliver_due() == delivery.MAX_HELD_BACK
-
-
-def test_an_email_that_is_refused_while_all_is_stopped_lets_the_others_try_before_it(sink):
-    Stoppage.objects.create(pk=1, answer="554 no", tries=9)
-    bad = queued(content=Content.objects.create(text="Spam", html=""))
-    good = queued("kita@example.org")
-    sink.refused_contents = {b"Spam"}
-    delivery.deliver_due()
-    assert (state(bad), state(good)) == (("queued", 1), ("queued", 0))
-    assert bad.due_at > good.due_at
-    OutgoingMail.objects.filter(pk=good.pk).update(due_at=timezone.now())
-    assert delivery.deliver_due() == 1
-    assert Stoppage.objects.count() == 0
-    wait()
-    delivery.deliver_due()
-    assert (state(bad), state(good)) == (("failed", 2), ("sent", 1))
-
-
 def test_an_address_that_is_refused_stops_nothing(sink):
     sink.at_recipient = "550 5.1.1 no such person"
     for number in range(5):
         queued(f"g{number}@example.org")
     delivery.deliver_due()
     assert (statuses(), BadAddress.objects.count(), Stoppage.objects.count()) == ({"failed": 5}, 5, 0)
-
-
-@pytest.mark.parametrize(
-    ("moment", "code", "answer", "about"),
-    [
-        (About.SESSION, 550, b"5.1.1 no", About.SESSION),
-        (About.ADDRESS, 550, b"no such person", About.ADDRESS),
-        (About.ADDRESS, 550, b"5.4.1 Recipient address rejected", About.ADDRESS),
-        (About.ADDRESS, 554, b"5.1.1 no such person", About.ADDRESS),
-        (About.ADDRESS, 554, b"transaction failed", About.MAIL),
-        (About.ADDRESS, 550, b"Administrative prohibition", About.MAIL),
-        (About.ADDRESS, 550, b"Outgoing mail from this account has been suspended", About.MAIL),
-        (About.ADDRESS, 550, b"5.7.1 not allowed", About.MAIL),
-        (About.ADDRESS, 550, b"5.1.7 bad sender", About.SESSION),
-        (About.MAIL, 535, b"log in", About.SESSION),
-        (About.MAIL, 500, b"line too long", About.MAIL),
-        (About.MAIL, 552, b"5.3.4 too big", About.MAIL),
-    ],
-)
-def test_what_a_refusal_is_about(moment, code, answer, about):
-    assert classify_refusal(moment, code, answer) is about
 
 
 def test_the_desk_says_that_the_server_takes_nothing_and_why(client, coordinator, sink):

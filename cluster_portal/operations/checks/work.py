@@ -8,7 +8,8 @@ from django.utils import timezone
 
 from cluster_portal.base.restored import restored_copy
 from cluster_portal.mail.claims import queue_age
-from cluster_portal.mail.models import Stoppage
+from cluster_portal.mail.models import OutgoingMail, Stoppage
+from cluster_portal.mail.stoppage import MANY_RECIPIENTS, count_refused_recipients
 from cluster_portal.operations import heartbeats
 from cluster_portal.operations.checks.finding import Finding, State, fault, fine, warning
 from cluster_portal.operations.models import Backup
@@ -78,7 +79,8 @@ def mail() -> Finding:
     """
     age = queue_age()
     stoppage = Stoppage.objects.first()
-    if age > EMAIL_DELAY_FAULT:
+    # If no email waits, nothing has tried the server lately, and its outage may be over.
+    if age > EMAIL_DELAY_FAULT and OutgoingMail.objects.filter(status__in=["queued", "sending"]).exists():
         state = State.FAULT
     elif age > EMAIL_DELAY_WARNING:
         state = State.WARNING
@@ -93,7 +95,15 @@ def mail() -> Finding:
         return Finding(max(state, State.WARNING), found, f"{cause.advice()}; the emails then go by themselves")
     if stoppage:
         found = f"the mail server has taken nothing for {format_age(age)}: {stoppage.answer}"
-        return Finding(max(state, State.WARNING), found, "see “mail_server”; the emails wait and go by themselves")
+        remedy = "see “mail_server” or ask the provider; the emails go by themselves, sooner after a test email"
+        return Finding(max(state, State.WARNING), found, remedy)
+    refused = OutgoingMail.objects.awaiting_retry().filter(created_at__lt=timezone.now() - EMAIL_DELAY_WARNING).first()
+    if refused and state == State.OK:
+        count = count_refused_recipients()
+        found = f"recipients whose emails wait for another attempt: {count}; the latest reason: {refused.error}"
+        if count < MANY_RECIPIENTS:
+            return fine(found)
+        return warning(found, "open the queued emails at the desk; they are tried for about four days")
     remedy = "see “worker”, “beat” and MAIL_RATE"
     if state == State.OK:
         return fine("no email waits for long", remedy)
