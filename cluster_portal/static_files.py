@@ -58,6 +58,11 @@ class ReleaseFilesStorage(CompressedManifestStaticFilesStorage):
     """
 
     manifest_name = f"{settings.BASE_DIR.name}.json"
+    # Our scripts import each other by their hashed names. Django's own option for this would also search the libraries.
+    patterns = (
+        *CompressedManifestStaticFilesStorage.patterns,
+        ("js/*.js", ((r'(?P<matched>from "(?P<url>\./[^"]+)";)', 'from "%(url)s";'),)),
+    )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Load the manifest of static files, and create an empty cache for the results of `url`."""

@@ -117,14 +117,14 @@ const showState = (box, editor) => {
 };
 
 // Return the attributes that give the editor the name, description, state and language of its textarea.
-const attributesFrom = (textarea, keys) => ({
+const attributesFrom = (textarea, notices, keys) => ({
   id: `${textarea.id}_editor`,
   class: "editor-text",
   role: "textbox",
   lang: textarea.lang || /_(lt|en)$/.exec(textarea.name)?.[1] || document.documentElement.lang,
   "aria-multiline": "true",
   "aria-label": textarea.labels[0]?.textContent.trim() ?? "",
-  "aria-describedby": `${textarea.getAttribute("aria-describedby") ?? ""} ${keys.id}`.trim(),
+  "aria-describedby": `${textarea.getAttribute("aria-describedby") ?? ""} ${notices.id} ${keys.id}`.trim(),
   "aria-invalid": textarea.getAttribute("aria-invalid") ?? "false",
   "aria-required": String(textarea.required),
 });
@@ -157,10 +157,12 @@ const start = async (box) => {
 
   box.append(box.querySelector("template").content);
   const keys = Object.assign(box.querySelector(".editor-keys"), { id: `${textarea.id}_keys` });
+  const notices = Object.assign(box.querySelector(".editor-notice > div"), { id: `${textarea.id}_notices` });
+  const extensions = extensionsFor(tiptap, (tool) => box.querySelector(`[data-tool=${tool}]`));
   const editor = new tiptap.Editor({
     element: box.querySelector(".editor-page"),
-    content: pasting.withPlainCaptions(box.dataset.html),
-    extensions: extensionsFor(tiptap, (tool) => box.querySelector(`[data-tool=${tool}]`)),
+    content: pasting.openStoredText(box, tiptap.getSchema(extensions)),
+    extensions,
     // The Content-Security-Policy forbids Tiptap's own styles.
     injectCSS: false,
     // Typed and pasted characters such as "*" and "1." stay text.
@@ -169,11 +171,11 @@ const start = async (box) => {
   });
   const dialogs = setUpDialogs(box, editor, textarea.form);
   const editorProps = {
-    attributes: attributesFrom(textarea, keys),
+    attributes: attributesFrom(textarea, notices, keys),
     // The cursor keeps clear of the toolbars, which stay on the screen.
     scrollThreshold: TOOLBAR_ROOM,
     scrollMargin: TOOLBAR_ROOM,
-    ...pasting.pastingProps(box, editor, dialogs.picture),
+    ...pasting.pastingProps(tiptap, box, editor, dialogs.picture),
   };
   editor.setOptions({ editorProps });
   sendChanges(editor, textarea, box.querySelector(".editor-memory"));
@@ -195,6 +197,10 @@ const start = async (box) => {
     }
   });
   editor.view.dom.addEventListener("dblclick", ({ target }) => target.matches("img") && use("picture"));
+  box.querySelector(".editor-notice button").addEventListener("click", () => {
+    for (const notice of box.querySelectorAll("[data-loss]")) notice.hidden = true;
+    editor.view.focus();
+  });
 
   textarea.labels[0]?.addEventListener("click", () => editor.view.focus());
   // A link in the summary of errors cannot lead to the hidden textarea.

@@ -13,6 +13,7 @@ from cluster_portal.mail.editor import WORDING
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.words import Words, default_words, example
 from news.text import FULL
+from tests.meanings import as_read
 
 WORDS = ["Žalgiris", "a", "2026", "snake_case", "+370", "„A“", "5*3", "<b>", "<br>", "&amp;", "&", "a|b", "!", "(", "."]
 SIGNS = ["*", "**", "_", "__", "<", ">", "|", "#", "##", "`", "```", "~~~", "\\", "=", "===", ":"]
@@ -165,6 +166,25 @@ def test_the_markdown_is_as_plain_as_the_text_allows(html, markdown):
 def test_html_that_the_editor_would_not_send_is_not_parsed(html):
     with pytest.raises(UnfitHtml):
         FullConverter().markdown(html)
+
+
+def test_the_words_of_a_refused_text_keep_their_meaning():
+    html = "<p><s>12</s>10<sup>6</sup></p><table><tr><td><p>A</p></td><td><p></p></td><td><p>60</p></td></tr></table>"
+    assert SimpleConverter().unformatted(html) == "10^(6)\n\nA | – | 60"
+
+
+@pytest.mark.parametrize(
+    ("html", "read"),
+    [
+        ("<ol><li><p>A</p></li><li><p></p></li><li><p>C</p></li></ol><ol><li><p>D</p></li></ol>", "1. A 3. C 1. D"),
+        ("<ol><li><p>A</p></li></ol><ul><li><p></p></li></ul><ol><li><p>B</p></li></ol>", "1. A 1. B"),
+        ("<p>Ø  40</p><p>–\t5 °C</p>", "Ø 40 – 5 °C"),
+        ('<p><a href="tel:+37061234567">Ona</a>, <a href="tel:112">112</a></p>', "Ona (+37061234567), 112"),
+    ],
+    ids=["empty item", "empty list", "signs like bullets", "phone"],
+)
+def test_no_number_of_a_simple_text_is_changed_or_lost(html, read):
+    assert as_read(SIMPLE.as_html(SimpleConverter().markdown(html))).split() == read.split()
 
 
 def test_the_deepest_list_that_is_accepted_is_rendered_whole():

@@ -1,5 +1,6 @@
 """Tests of serving static files while one release replaces another."""
 
+import re
 import threading
 from pathlib import Path
 
@@ -36,6 +37,16 @@ def test_files_of_a_newer_release_are_given_too(client, db, request):
 @pytest.mark.parametrize("path", ["css", "css/", "%00", "../state.json", "a" * 5000])
 def test_nothing_else_is(path, client, db):
     assert client.get(f"/static/{path}").status_code == 404
+
+
+def test_a_script_imports_the_scripts_of_its_own_release(tmp_path):
+    source = FileSystemStorage(settings.BASE_DIR / "static")
+    storage = ReleaseFilesStorage(tmp_path)
+    scripts = {f"js/{name}": (source, f"js/{name}") for name in source.listdir("js")[1]}
+    list(storage.post_process(scripts))
+    collected = [tmp_path / storage.stored_name(name) for name in scripts]
+    imported = {name for file in collected for name in re.findall(r'"\./(.+\.js)"', file.read_text())}
+    assert set() < imported <= {file.name for file in collected}
 
 
 def test_files_are_whole_while_they_are_collected_again(tmp_path, settings):

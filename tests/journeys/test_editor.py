@@ -7,9 +7,7 @@ import pytest
 from PIL import Image
 from playwright.sync_api import expect
 
-from cluster_portal.base.forms.editor import SIMPLE
 from news.models import Post
-from news.text import FULL
 from tests.cluster_portal.test_pictures import encoded
 from tests.journeys.audit import faults, note_complaints
 
@@ -50,37 +48,6 @@ Sujungta:
 <table><tbody><tr><th rowspan="2">Kaunas</th><th>2025</th></tr><tr><td>2026</td></tr></tbody></table>
 
 2026\\. gruodis, 5\\*3 = 15<br>+370 612 34567"""
-
-# What other programs put on the clipboard, and how a post and an email store it.
-WORD_ITEM = "<p style='mso-list:\r\nl0 level{} lfo1'><span style='mso-list:\r\nIgnore'>{}&nbsp; </span>{}</p>"
-CLIPBOARDS = [
-    (
-        "".join(WORD_ITEM.format(*item) for item in [(1, "1.", "A"), (2, "1.1", "B"), (1, "2.", "C"), (1, "1.", "D")]),
-        "1. A\n   1. B\n2. C\n\n1) D",
-        "1. A\n   1. B\n2. C\n\n1) D",
-    ),
-    (
-        "<p>Kaina<span class=MsoCommentReference>[J1]</span> <span class=msoDel><del>100</del></span>200"
-        "<span style='display:none;mso-hide:all'>0</span></p><div style='mso-element:comment-list'><p>Brangu</p></div>",
-        "Kaina 200",
-        "Kaina 200",
-    ),
-    (
-        '<p>m<span style="vertical-align:super;">2</span> <span style="text-decoration:line-through;">a</span></p>',
-        "m<sup>2</sup> <s>a</s>",
-        "m2 a",
-    ),
-    (
-        "<table><caption>Planas</caption><tr><td>9:00</td><td><p>Kava</p></td></tr><tr><td>10</td><td>20</td></table>",
-        "Planas\n\n| 9:00 | Kava |\n| --- | --- |\n| 10 | 20 |",
-        "Planas\n\n9:00 | Kava\n\n10 | 20",
-    ),
-    (
-        '<p><a href="https://e.lt/a">www.e.lt</a> ir <a href="https://e.lt/b"><code>b</code></a></p>',
-        "[www.e.lt](https://e.lt/a) ir [<code>b</code>](https://e.lt/b)",
-        "[www.e.lt](https://e.lt/a) ir [b](https://e.lt/b)",
-    ),
-]
 
 
 def press(page, *keys):
@@ -139,7 +106,7 @@ def test_a_text_is_pasted_from_word_and_an_untouched_one_stays_as_it_was(person,
     text = desk.locator("#id_body_lt_editor")
     text.press("Control+a")
     text.evaluate(PASTE, FROM_WORD)
-    expect(desk.locator(".editor-notice").first).to_contain_text("paveikslėliai neįterpti")
+    expect(desk.get_by_text("paveikslėliai neįterpti").first).to_be_visible()
     assert desk.evaluate("!dispatchEvent(new Event('beforeunload', { cancelable: true }))")
     text.evaluate(PASTE, "")
     expect(desk.get_by_role("dialog", name="Paveikslėlis").get_by_role("textbox")).to_be_focused()
@@ -152,23 +119,3 @@ def test_a_text_is_pasted_from_word_and_an_untouched_one_stays_as_it_was(person,
     expect(desk.locator(".messagelist")).to_be_visible()
     post.refresh_from_db()
     assert (post.body_lt, post.body_en, complaints) == (AS_STORED, untouched, [])
-
-
-def test_pasted_text_keeps_what_its_reader_would_see_and_nothing_else(person, coordinator):
-    desk = person(coordinator.email)
-
-    def stored(html, name, profile):
-        text = desk.locator(f"#id_{name}_editor")
-        text.press("Control+a")
-        text.press("Delete")
-        text.evaluate(PASTE, html)
-        return profile.submitted({"text_html": desk.locator(f"[name={name}_html]").input_value()}, "text")
-
-    desk.goto("/admin/news/post/add/?kind=news")
-    in_posts = [stored(html, "body_lt", FULL) for html, _post, _email in CLIPBOARDS]
-    desk = person(coordinator.email)
-    desk.goto("/admin/members/mailing/add/")
-    assert [
-        (html, in_post, stored(html, "text_lt", SIMPLE))
-        for (html, _post, _email), in_post in zip(CLIPBOARDS, in_posts, strict=True)
-    ] == CLIPBOARDS

@@ -27,6 +27,16 @@ VOID_TAGS = {"br", "hr", "img"}
 OVERLONG_ENTITY = re.compile(r"&#\w{9,}")
 # The markers of bulleted and numbered lists. Two adjacent lists stay apart only if their markers differ.
 LIST_MARKERS = {"ul": ("-", "*"), "ol": ("{}.", "{})")}
+# How the editor's tags are written out in a text that is too large to parse, so that its numbers keep their meaning.
+WITHOUT_MARKUP = (
+    (r"(?s)<s>.*?(?:</s>|\Z)", ""),
+    ("<sup>", "^("),
+    ("<sub>", "_("),
+    ("</su[bp]>", ")"),
+    (r"(<t[dh]\b[^<>]*>)<p></p>", r"\1–"),
+    (r"(?:</p>)?</t[dh]>(?=<t[dh])", " | "),
+    (r"</(?:p|h\d|pre|tr)>|<br>", "\n"),
+)
 
 
 class UnfitHtml(Exception):
@@ -45,16 +55,20 @@ class SimpleConverter(MarkdownConverter):
         """Return the editor's HTML as Markdown. Raises UnfitHtml if the HTML must not be parsed."""
         _refuse_unfit(html, self.tags)
         soup = BeautifulSoup(html, "html.parser")
-        for paragraph in soup.find_all("p"):
+        for paragraph in soup.select("p, h1, h2, h3, h4, h5, h6"):
             if not paragraph.get_text().strip() and not paragraph.img:
                 paragraph.extract()
+        for element in reversed(soup.find_all(["ul", "ol"])):
+            _drop_empty_items(element, soup)
         for element in soup.find_all(["ul", "ol"]):
             _mark_items(element)
         return self.convert_soup(soup).strip()
 
     def unformatted(self, html: str) -> str:
         """Return only the words of any HTML, as paragraphs of Markdown, without parsing it."""
-        lines = re.sub(r"</(?:p|h\d|pre)>|<br>", "\n", OVERLONG_ENTITY.sub("", html))
+        lines = OVERLONG_ENTITY.sub("", html)
+        for pattern, replacement in WITHOUT_MARKUP:
+            lines = re.sub(pattern, replacement, lines)
         words = unescape(re.sub(r"<[^<>]*>", "", lines))[:HTML_LENGTH_MAX]
         return "\n\n".join(self.as_line(self.escape(line, set())) for line in words.splitlines() if line.strip())
 
@@ -64,7 +78,7 @@ class SimpleConverter(MarkdownConverter):
 
     def as_line(self, text: str) -> str:
         """Keep the start of a line from being read as a marker. This format has no escapes but the no-break space."""
-        return re.sub(r"^([-+*#](?=\s)|\d{1,9}[.)](?=\s)|>)\s*", "\\1\xa0", text.strip())
+        return re.sub(r"^([-+*#](?=\s)|[–—o§Ø](?=\t|\s\s)|\d{1,9}[.)](?=\s)|>)\s*", "\\1\xa0", text.strip())
 
     def convert_br(self, element: Tag, text: str, parent_tags: set[str]) -> str:
         """Return a line break, which `convert_p` completes."""
@@ -82,10 +96,8 @@ class SimpleConverter(MarkdownConverter):
     convert_ol = convert_ul
 
     def convert_li(self, element: Tag, text: str, parent_tags: set[str]) -> str:
-        """Return a list item with its marker, or nothing for an empty one."""
+        """Return a list item with its marker."""
         text = text.strip()
-        if not text:
-            return ""
         if [child.name for child in element.find_all(recursive=False)] in (["p", "ul"], ["p", "ol"]):
             # A blank line before an inner list would space out all items. Only a list from 1 can do without it.
             text = re.sub(r"\A((?:.+\n)+)\n(?=- |1\. )", r"\1", text)
@@ -96,6 +108,8 @@ class SimpleConverter(MarkdownConverter):
         """Return a link. Only its words remain if it shows its own address, or has one that cannot be rendered."""
         url = str(element.get("href", ""))
         before, words, after = _split_spaces(text)
+        if url.startswith("tel:") and not self.accepts(url) and not re.search(r"\d{3}", words):
+            return f"{before}{words} ({self.escape(url.removeprefix('tel:'), parent_tags)}){after}"
         if not words or not self.accepts(url) or _is_own_address(words, url):
             return text
         return before + self.link(element, words, re.sub(r'[\s()<>|\\"]', lambda sign: quote(sign[0]), url)) + after
@@ -143,9 +157,7 @@ class FullConverter(SimpleConverter):
         return _as_block(self.as_line(text))
 
     def convert_hN(self, level: int, element: Tag, text: str, parent_tags: set[str]) -> str:
-        """Return a heading, or nothing for an empty one. An unescaped "#" at its end would be dropped."""
-        if not text.strip():
-            return ""
+        """Return a heading. An unescaped "#" at its end would be dropped."""
         return _as_block("#" * level + " " + re.sub("#$", r"\\#", text.strip()))
 
     def convert_strong(self, element: Tag, text: str, parent_tags: set[str]) -> str:
@@ -246,6 +258,28 @@ def _refuse_unfit(html: str, tags: frozenset[str]) -> None:
             raise UnfitHtml
 
 
+def _numbered_items(element: Tag) -> list[tuple[int, Tag]]:
+    """Return the items of a list, each after the number that it has in the editor."""
+    start = str(element.get("start"))
+    if not re.fullmatch("[0-9]{1,6}", start):
+        start = "1"
+    return list(enumerate(element.find_all("li", recursive=False), int(start)))
+
+
+def _drop_empty_items(element: Tag, soup: BeautifulSoup) -> None:
+    """Remove the empty items of a list. A new list begins after a numbered one, so that the rest keep their numbers."""
+    parts = [element]
+    for number, item in _numbered_items(element):
+        item.extract()
+        if item.contents:
+            parts[-1].append(item)
+        elif element.name == "ol":
+            parts.append(soup.new_tag("ol", start=str(number + 1)))
+    element.insert_after(*(part for part in parts[1:] if part.contents))
+    if not element.contents:
+        element.extract()
+
+
 def _mark_items(element: Tag) -> None:
     """Store the bullet or number of each item of a list in its attribute `data-marker`."""
     marker, other_marker = LIST_MARKERS[element.name]
@@ -253,10 +287,7 @@ def _mark_items(element: Tag) -> None:
     if isinstance(previous, Tag) and previous.get("data-marker") == marker:
         marker = other_marker
     element["data-marker"] = marker
-    start = str(element.get("start"))
-    if not re.fullmatch("[0-9]{1,6}", start):
-        start = "1"
-    for number, item in enumerate(element.find_all("li", recursive=False), int(start)):
+    for number, item in _numbered_items(element):
         item["data-marker"] = marker.format(number)
 
 
