@@ -1,11 +1,11 @@
 // Reads what other programs put on the clipboard. The result is HTML whose tags and characters alone say what it means.
 
-import { HEADINGS, create, hasWords, nodesIn, parse, rename, unwrap } from "./editor-dom.js";
+import { HEADINGS, create, hasWords, inPoints, nodesIn, parse, rename, unwrap } from "./editor-dom.js";
 import { buildWordLists, repairLists } from "./editor-lists.js";
 import { UNREADABLE, withRealSymbols } from "./editor-symbols.js";
 
 // The marker of a list item in text without formatting. Before a number, "Ø" is a diameter and "§" a section.
-const MARKER = /^\s*(?:[•·▪●○◦‣■□\uf0b7]|(?![§Ø\uf0c6]\s*\d)(?:[-–—o§Ø\uf000-\uf0ff]|\d{1,3}[.)])(?=\t|[ \xa0]{2}))\s*/;
+const MARKER = /^\s*(?:[•·▪●○◦‣■\uf0b7]|(?![§Ø\uf0c6]\s*\d)(?:[-–—o§Ø\uf000-\uf0ff]|\d{1,3}[.)])(?=\t|[ \xa0]{2}))\s*/;
 const STYLE_SHEET = /<style\b[^>]*>([^]*?)<\/style>/gi;
 // Comments, tracked deletions and hidden text. WebKit drops Word's own styles, and leaves only its classes.
 const NOT_FOR_READERS = `[class^=MsoCom i], [data-style*='mso-element:comment'], comment,
@@ -53,8 +53,10 @@ const parseWithStyles = (html) => {
 
 const removeHidden = (body, losses) => {
   for (const element of body.querySelectorAll("*")) {
-    const { display, visibility } = element.style;
-    if (!element.matches(NOT_FOR_READERS) && display !== "none" && visibility !== "hidden") continue;
+    const { display, visibility, fontSize } = element.style;
+    const hasNoSize = parseFloat(fontSize) === 0 && !element.firstElementChild;
+    const isHidden = display === "none" || visibility === "hidden" || hasNoSize;
+    if (!isHidden && !element.matches(NOT_FOR_READERS)) continue;
     if (hasWords(element)) losses.add("private");
     // A table keeps its shape, because merged cells count the hidden rows and columns too.
     const cells = element.matches("td, th") ? [element] : element.cells;
@@ -111,11 +113,12 @@ const applyStyles = (text) => {
   }
 };
 
-// Return "sup" or "sub" if a style raises or lowers text. Word also shifts it by points, of which one hardly shows.
-const shiftOf = ({ verticalAlign, position, top }) => {
-  const height = position === "relative" && top.endsWith("pt") ? -parseFloat(top) : parseFloat(verticalAlign);
-  if (verticalAlign === "super" || height >= 2) return "sup";
-  if (verticalAlign === "sub" || height <= -2) return "sub";
+// Return "sup" or "sub" if a style raises or lowers text. A shift by less than two points hardly shows.
+const shiftOf = ({ verticalAlign, fontVariantPosition, position, top, bottom }) => {
+  const offset = position === "relative" ? inPoints(bottom) || -inPoints(top) : 0;
+  const height = inPoints(verticalAlign) + offset;
+  if ([verticalAlign, fontVariantPosition].includes("super") || height >= 2) return "sup";
+  if ([verticalAlign, fontVariantPosition].includes("sub") || height <= -2) return "sub";
 };
 
 const stylesToTags = (body) => {

@@ -2,6 +2,8 @@
 
 export const HEADINGS = "h1, h2, h3, h4, h5, h6";
 export const BLOCKS = `p, div, ul, ol, li, blockquote, pre, hr, table, ${HEADINGS}`;
+// The relative units are those of a text of 12 points.
+const POINTS_IN = { pt: 1, px: 0.75, mm: 2.835, cm: 28.35, in: 72, em: 12, rem: 12, ex: 6, "%": 0.12 };
 
 const inert = document.implementation.createHTMLDocument();
 
@@ -19,6 +21,9 @@ export const rename = (element, name) => element.replaceWith(create(name, elemen
 export const unwrap = (element) => element.replaceWith(...element.childNodes);
 
 export const hasWords = (node) => node.textContent.trim() !== "";
+
+// Return a CSS length in points, or 0 for any other value.
+export const inPoints = (length) => parseFloat(length) * POINTS_IN[length.replace(/^[-\d.]+/, "")] || 0;
 
 export const innermostFirst = (root, selector) => [...root.querySelectorAll(selector)].reverse();
 

@@ -9,6 +9,7 @@ const SHIFTS = {
   sup: { sign: "^", characters: "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻⁻⁼⁽⁾ⁿ®™°*" },
   sub: { sign: "_", characters: "₀₁₂₃₄₅₆₇₈₉₊₋₋₋₌₍₎" },
 };
+const UNDERLINED_SIGNS = new Map(Object.entries({ "+": "±", "<": "≤", ">": "≥" }));
 // A text without the white space around it.
 const WORDS = /\S(?:[^]*\S)?/;
 // These only group their content. Any other tag that the editor does not know counts as lost formatting.
@@ -48,10 +49,21 @@ const fitStruck = (body, isKept, losses) => {
   }
 };
 
+// People underline a sign to make one that their keyboard lacks.
+const fitUnderlinedSigns = (body) => {
+  for (const element of body.querySelectorAll("u")) {
+    const sign = UNDERLINED_SIGNS.get(element.textContent.trim());
+    if (sign && !element.querySelector("s, del, strike, sup, sub")) {
+      element.replaceWith(element.textContent.replace(WORDS, sign));
+    }
+  }
+};
+
 const fitTables = (body, isKept, losses) => {
   for (const table of innermostFirst(body, "table")) {
     if (table.caption) table.before(create("div", table.caption.childNodes));
     table.deleteCaption();
+    if (table.tFoot) table.append(table.tFoot);
     if (isKept(table)) completeGrid(table);
     else if (flattenTable(table)) losses.add("table");
   }
@@ -60,7 +72,9 @@ const fitTables = (body, isKept, losses) => {
 // Keep apart the lines that the editor would run together, and keep each item in its list.
 const fitBlocks = (body, isKept) => {
   for (const block of body.querySelectorAll(GROUPING_BLOCKS)) rename(block, "div");
-  for (const fold of body.querySelectorAll("details")) fold.append(create("div", fold.childNodes));
+  for (const block of body.querySelectorAll("details, option, legend")) {
+    block.append(create("div", block.childNodes));
+  }
   for (const code of body.querySelectorAll("pre")) {
     if (isKept(code)) continue;
     for (const text of nodesIn(code)) {
@@ -84,6 +98,7 @@ export const fitToSchema = (body, schema, losses) => {
   // A block of code holds bare text.
   const isKept = (element) => element.matches(knownTags) && !element.matches("pre :not(code, br)");
   fitStruck(body, isKept, losses);
+  fitUnderlinedSigns(body);
   fitShifts(body, isKept);
   fitBlocks(body, isKept);
   fitTables(body, isKept, losses);

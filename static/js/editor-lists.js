@@ -1,11 +1,10 @@
 // Pasted lists. A stored list can only count 1, 2, 3 from some number, so a marker such as "b." or "2.1" becomes text.
 
-import { HEADINGS, create, hasWords, innermostFirst, nodesIn, rename, unwrap } from "./editor-dom.js";
+import { HEADINGS, create, hasWords, inPoints, innermostFirst, nodesIn, rename, unwrap } from "./editor-dom.js";
 import { UNREADABLE } from "./editor-symbols.js";
 
 // Crosses, boxes and the plus sign say something about their item, so they are not mere bullets.
 const BULLET = /^(?:[^\p{L}\p{N}✗☐☑☒+]|[oØ])?$/u;
-const POINTS_IN = { pt: 1, px: 0.75, mm: 2.835, cm: 28.35, in: 72 };
 const ROMAN = { m: 1000, cm: 900, d: 500, cd: 400, c: 100, xc: 90, l: 50, xl: 40, x: 10, ix: 9, v: 5, iv: 4, i: 1 };
 const STYLE_OF_TYPE = { a: "lower-alpha", A: "upper-alpha", i: "lower-roman", I: "upper-roman" };
 
@@ -54,8 +53,8 @@ export const writeOutMarkers = (list) => {
 export const repairLists = (body) => {
   for (const list of innermostFirst(body, "ol, ul")) {
     // Google Docs and LibreOffice put an inner list between the items of the outer one.
-    for (const stray of list.querySelectorAll(":scope > :not(li)")) {
-      if (stray.previousElementSibling) stray.previousElementSibling.append(stray);
+    for (const stray of [...list.childNodes].filter((node) => node.nodeName !== "LI")) {
+      if (stray.previousSibling) stray.previousSibling.append(" ", stray);
       else list.before(stray);
     }
     const isUsual = ({ marker }, place) => list.start >= 0 && marker === `${list.start + place}.`;
@@ -74,7 +73,7 @@ const asWordItem = (paragraph) => {
   const marker = [...paragraph.childNodes].find(hasWords);
   const isIndented = paragraph.matches("[class^=MsoList]") || parseFloat(textIndent) < 0;
   if (!isIndented || !marker?.firstElementChild || !/^\s*\S{1,12}\s+$/.test(marker.textContent)) return;
-  return { marker, depth: Math.round(parseFloat(marginLeft) * POINTS_IN[marginLeft.slice(-2)]) || 0 };
+  return { marker, depth: Math.round(inPoints(marginLeft)) };
 };
 
 // Return the explanations that stand between a list and a later paragraph, or nothing if a new section lies between.

@@ -25,14 +25,17 @@ export const openStoredText = (box, schema) => {
 
 // Return ProseMirror's handlers for pasting and dropping. `addPicture` opens the dialog, if the text takes pictures.
 export const pastingProps = (tiptap, box, editor, addPicture) => {
-  let isFromEditor = false;
+  // Whether the text on its way in must not join the paragraph at the cursor. The first item of a list would pass its
+  // number on to the second, and a table's row would gain that paragraph's words.
+  let needsOwnLines = false;
 
   const fitted = (html) => {
     const losses = new Set();
     const body = readHtml(html, Boolean(addPicture), losses);
     fitToSchema(body, editor.schema, losses);
     showNotices(box, losses);
-    isFromEditor = Boolean(body.querySelector("[data-pm-slice]"));
+    const isFromEditor = Boolean(body.querySelector("[data-pm-slice]"));
+    needsOwnLines = losses.has("table") || (!isFromEditor && Boolean(body.querySelector("ol")));
     for (const paragraph of body.querySelectorAll(":scope > p")) {
       if (!isFromEditor && !hasWords(paragraph) && !paragraph.querySelector("img")) paragraph.remove();
     }
@@ -54,10 +57,10 @@ export const pastingProps = (tiptap, box, editor, addPicture) => {
       const html = textAsHtml(text);
       return html && tiptap.createDocument(fitted(html), editor.schema).slice(0);
     },
-    // The first item of a list would join the paragraph at the cursor, and pass its number on to the second.
-    transformPasted: (slice, view) => {
-      if (isFromEditor || view.dragging || slice.content.firstChild?.type.name !== "orderedList") return slice;
-      return new slice.constructor(slice.content, 0, slice.openEnd);
+    transformPasted: (slice) => {
+      if (!needsOwnLines) return slice;
+      needsOwnLines = false;
+      return new slice.constructor(slice.content, 0, 0);
     },
     // If nothing is left of what was pasted, the selected text stays.
     handlePaste: (view, { clipboardData }, slice) => takeFiles(clipboardData) || slice.size === 0,

@@ -19,7 +19,15 @@ const TOOLS = {
   undo: { command: "undo" },
 };
 
-const TOOLBAR_ROOM = { top: 96, bottom: 96, left: 0, right: 0 };
+// Return the room in pixels that the cursor leaves for the toolbars and the notices, which stay on the screen.
+const roomAroundCursor = (notices) => ({
+  top: 96,
+  left: 0,
+  right: 0,
+  get bottom() {
+    return 96 + notices.offsetHeight;
+  },
+});
 
 // Return the Tiptap extensions for the buttons that `has` finds. Formatting without an extension cannot be entered.
 const extensionsFor = (tiptap, has) => {
@@ -172,9 +180,8 @@ const start = async (box) => {
   const dialogs = setUpDialogs(box, editor, textarea.form);
   const editorProps = {
     attributes: attributesFrom(textarea, notices, keys),
-    // The cursor keeps clear of the toolbars, which stay on the screen.
-    scrollThreshold: TOOLBAR_ROOM,
-    scrollMargin: TOOLBAR_ROOM,
+    scrollThreshold: roomAroundCursor(notices),
+    scrollMargin: roomAroundCursor(notices),
     ...pasting.pastingProps(tiptap, box, editor, dialogs.picture),
   };
   editor.setOptions({ editorProps });

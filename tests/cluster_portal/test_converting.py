@@ -178,7 +178,7 @@ def test_the_words_of_a_refused_text_keep_their_meaning():
     [
         ("<ol><li><p>A</p></li><li><p></p></li><li><p>C</p></li></ol><ol><li><p>D</p></li></ol>", "1. A 3. C 1. D"),
         ("<ol><li><p>A</p></li></ol><ul><li><p></p></li></ul><ol><li><p>B</p></li></ol>", "1. A 1. B"),
-        ("<p>Ø  40</p><p>–\t5 °C</p>", "Ø 40 – 5 °C"),
+        ("<p>Ø  40</p><p>–\t5 °C</p><p>□ 6</p>", "Ø 40 – 5 °C ☐ 6"),
         ('<p><a href="tel:+37061234567">Ona</a>, <a href="tel:112">112</a></p>', "Ona (+37061234567), 112"),
     ],
     ids=["empty item", "empty list", "signs like bullets", "phone"],

@@ -57,8 +57,6 @@ class OpenEditor:
 
     def notices(self):
         return " ".join(one.get_attribute("data-loss") for one in self.page.locator("[data-loss]:visible").all())
-            "all => all.map(one => one.dataset.loss).join(' ')"
-        )
 
 
 def items(*paragraphs):
@@ -81,9 +79,11 @@ CLIPBOARDS = [
     (styled("font-family:Webdings", "4") + "5 \ue123", "[?]5 [?]", "symbols"),
     ("Po <math><mfrac><mn>1</mn><mn>2</mn></mfrac></math> val.", "Po [?] val.", "symbols"),
     ("S = <!--[if gte msEquation 12]><m:oMath>2</m:oMath><![endif]--><img src=a>", "S = [?]", "symbols pictures"),
+    ("5<u>+</u>1, <u>&lt; </u>7", "5±1, ≤ 7", ""),
     # Raised, lowered and struck-out text.
     ("20" + styled("vertical-align:super", "+0") + styled("VERTICAL-ALIGN: super", ",1"), "20^(+0,1)", ""),
     ("10<sup style='vertical-align:super'>6</sup> H" + styled("vertical-align:sub", "2"), "10⁶ H₂", ""),
+    ("10" + styled("position:relative;top:-.5em", "6") + styled("font-size:0", "1"), "10⁶", "private"),
     ("2<sup>3<sup>2</sup></sup>", "2^(3²)", ""),
     ("<p title='a>b' style='text-decoration-line:line-through'>120</p><p>90</p>", "90", "struck"),
     ("<style>.x{text-decoration:line-through}</style><p class=x style='text-decoration:none'>9</p>", "9", ""),
@@ -101,7 +101,9 @@ CLIPBOARDS = [
     ("<ol><li>A<li value=7>B<li>C</ol><ol reversed><li>D<li>E</ol>", "1. A 7. B 8. C 2. D 1. E", ""),
     ("<ol><li>A<li><s>B</s><li>C</ol>", "1. A 3. C", "struck"),
     ("<ol start=3><li><h3>A</h3><li><ul><li>B</ul><li>C</ol>", "3. A 4. B 5. C", "formatting"),
+    ("<ol> <li>A</li>B<li>C</ol>", "1. A B 2. C", ""),
     # Tables.
+    ("<table><tfoot><tr><td>B<td>9<tbody><tr><td>A<td>1</table>", "A | 1 B | 9", "table"),
     ("<col><tr><td>12<td>500<tr><td><td>7", "12 | 500 – | 7", "table"),
     ("<table><tr><td>A<td>B<tr><td>1<td>2<td>3</table>", "A | B | – 1 | 2 | 3", "table"),
     ("<table><tr><td colspan=2 style='mso-ignore:colspan'>A<td>3</table>", "A | – | 3", "table"),
@@ -197,7 +199,12 @@ def test_a_post_reads_like_an_email(person):
 
 def test_a_row_stays_one_line_whatever_its_cells_contain(person):
     html = "<table><tr><td><p>12</p>\n<p>300<br>A|B</p><td><ol start=4><li>C<li>D</ol><tr><td colspan=2>E</table>"
-    assert OpenEditor(person(), SIMPLE).paste(html) == "12; 300; A¦B | 4. C; 5. D\n\nE"
+    assert OpenEditor(person(), SIMPLE).paste(html, before="5") == "5\n\n12; 300; A¦B | 4. C; 5. D\n\nE"
+
+
+def test_a_quoted_list_keeps_its_numbers_after_other_words(person):
+    html = "<blockquote><ol start=4><li>A<li>B</ol></blockquote>"
+    assert OpenEditor(person(), FULL).paste(html, before="C") == "C\n\n> 4. A\n> 5. B"
 
 
 def test_links_and_a_piece_of_a_line_are_pasted_as_they_were(person):
@@ -252,7 +259,7 @@ def test_a_stored_text_warns_of_what_a_change_would_lose_until_the_notice_is_clo
 
 def test_a_text_that_the_editor_wrote_is_opened_cut_and_pasted_without_a_change_or_a_notice(person):
     stored = (
-        '## A\n\n**B** *C* <s>D</s> 1<sup>2</sup> <span lang="en">E</span> [F](/f)<br>![G](/media/g.webp)\n\n'
+        '## A\n\n**B** *C* <s>D</s> 1<sup>2</sup> <span lang="en">E</span> [F](/f)<br>![G](/media/news/g.webp)\n\n'
         "4. H\n   - I\n\n> J\n\n---\n\n| K | L |\n| --- | ---: |\n|  | 1 |\n\n<pre><code>M&#10;N</code></pre>"
     )
     editor = OpenEditor(person(), FULL, stored)

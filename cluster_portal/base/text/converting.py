@@ -78,6 +78,8 @@ class SimpleConverter(MarkdownConverter):
 
     def as_line(self, text: str) -> str:
         """Keep the start of a line from being read as a marker. This format has no escapes but the no-break space."""
+        # An empty box would become the same bullet as a filled one.
+        text = re.sub(r"^\s*□", "☐", text)
         return re.sub(r"^([-+*#](?=\s)|[–—o§Ø](?=\t|\s\s)|\d{1,9}[.)](?=\s)|>)\s*", "\\1\xa0", text.strip())
 
     def convert_br(self, element: Tag, text: str, parent_tags: set[str]) -> str:
