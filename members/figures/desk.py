@@ -14,13 +14,12 @@ from cluster_portal.desk import paging
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for, submitted_data
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.site import CoordinatorSite
-from cluster_portal.reports.access import selectable_years
 from members.figures.asking import AskForFigures, unanswered
 from members.figures.forms import FiguresForm
 from members.figures.publishing import lock_totals, review_totals
 from members.figures.publishing_steps import PublishTotals, TotalsStep, WithdrawTotals
 from members.figures.rows import stored_rows, submitted_rows
-from members.figures.years import chosen_year, figures_by_member, table_url
+from members.figures.years import chosen_year, figures_by_member, offered_years, table_url
 from members.models import Member, PublishedTotal, YearlyFigures
 
 TITLE = gettext_lazy("Yearly figures")
@@ -91,7 +90,7 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         "admin/members/figures/table.html",
         TITLE,
         year=year,
-        years=selectable_years(),
+        years=offered_years(),
         reviews=reviews,
         can_publish=any(review.is_ready or review.is_correctable for review in reviews),
         can_withdraw=PublishedTotal.objects.filter(year=year, is_withdrawn=False).exists(),

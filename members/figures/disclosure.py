@@ -55,12 +55,13 @@ def rounded(value: int | Decimal) -> Decimal:
 def published_totals(year: int) -> list[PublishedTotal]:
     """Return the year's totals that are shown outside the desk, with one query that reads no answer.
 
-    A total is left out if too many of its members have made their own numbers public since it was published.
+    A total is left out while too many of its members state their own numbers on a page that is public now.
     """
+    stating_now = members_stating_employees().filter(status=Member.Status.ACTIVE)
     stored = PublishedTotal.objects.filter(year=year, is_withdrawn=False)
     shown: list[PublishedTotal] = [
         total
-        for total in stored.annotate(stating_employees=ArraySubquery(members_stating_employees()))
+        for total in stored.annotate(stating_employees=ArraySubquery(stating_now))
         if len(keeping_private(total.name, total.contributors, total.stating_employees)) >= FEWEST_ANSWERS
     ]
     return sorted(shown, key=lambda total: YearlyFigures.FIELDS.index(total.name))

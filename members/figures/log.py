@@ -19,10 +19,11 @@ def describe(row: YearlyFiguresEvent, before: None) -> Words:
 
 def describe_totals(row: PublishedTotalEvent, before: None) -> Words:
     """Return the log's sentence about publishing, correcting or withdrawing totals."""
-    if row.is_withdrawn:
-        message = _("Totals of %(year)s were withdrawn")
-    elif row.is_correction:
+    # A correction may withdraw one total and leave the others.
+    if row.is_correction:
         message = _("A mistake in the totals of %(year)s was corrected")
+    elif row.is_withdrawn:
+        message = _("Totals of %(year)s were withdrawn")
     else:
         message = _("Totals of %(year)s were published")
     return message % {"year": row.year}, []

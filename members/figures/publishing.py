@@ -76,6 +76,18 @@ def totals_once_published(year: int) -> list[PublishedTotal]:
     return [total for total in outcomes if total]
 
 
+def years_awaiting_publication(years: Collection[int]) -> list[int]:
+    """Return the `years` with a total that may leave the desk but has never been published."""
+    published = set(PublishedTotal.objects.filter(year__in=years).values_list("year", "name"))
+    stating_employees = disclosure.members_stating_employees()
+    awaiting = []
+    for year in years:
+        unpublished = [total for total in totals(year) if (year, total.name) not in published]
+        if any(not disclosure.why_withheld(total, set(stating_employees)) for total in unpublished):
+            awaiting.append(year)
+    return awaiting
+
+
 def lock_totals() -> None:
     """Keep the home page's year and all answers as they are until the transaction ends.
 
@@ -106,12 +118,12 @@ def publish_totals(year: int, corrected: Collection[str] = ()) -> None:
             }
             PublishedTotal.objects.update_or_create(year=year, name=name, defaults=snapshot)
         elif is_correction:
-            PublishedTotal.objects.filter(year=year, name=name).update(is_withdrawn=True)
+            PublishedTotal.objects.filter(year=year, name=name).update(is_withdrawn=True, is_correction=True)
 
 
 @transaction.atomic
 def withdraw_totals(year: int) -> None:
     """Take the year's totals off the home page and out of the report."""
     lock_totals()
-    PublishedTotal.objects.filter(year=year).update(is_withdrawn=True)
+    PublishedTotal.objects.filter(year=year).update(is_withdrawn=True, is_correction=False)
     Identity.objects.filter(totals_year=year).update(totals_year=None)

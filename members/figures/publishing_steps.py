@@ -74,8 +74,11 @@ class PublishTotals(TotalsStep):
         return [_outcome(review) for review in self.reviews] or [_("No member has given figures for this year yet.")]
 
     def clean_corrected(self) -> list[str]:
-        """Ask for the confirmation if nothing would be published without it."""
+        """Ask for the confirmation if the step would do nothing without it."""
         corrected: list[str] = self.cleaned_data["corrected"]
+        wants_home_page = "on_home_page" in self.changed_data
+        if wants_home_page and any(review.shown for review in self.reviews):
+            return corrected
         if not corrected and not any(review.is_ready for review in self.reviews):
             raise ValidationError(_("Tick the total that was wrong, or wait for more answers."))
         return corrected

@@ -8,7 +8,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.reports.access import selectable_years
-from members.models import Member, YearlyFigures
+from members.models import Member, PublishedTotal, YearlyFigures
 
 
 def members_of(year: int) -> QuerySet[Member]:
@@ -67,12 +67,20 @@ def usual_year() -> int:
     return last_year
 
 
+def offered_years() -> list[int]:
+    """Return the report's years and those with published totals, newest first.
+
+    Totals can then be withdrawn even after a corrected founding date has taken their year out of the reports.
+    """
+    return sorted({*selectable_years(), *PublishedTotal.objects.values_list("year", flat=True)}, reverse=True)
+
+
 def chosen_year(request: HttpRequest) -> int:
     """Return the year in the query parameter `year`, or else the usual one. Raise Http404 for one not on offer."""
     text = request.GET.get("year")
     if not text:
         return usual_year()
-    if text not in [str(year) for year in selectable_years()]:
+    if text not in [str(year) for year in offered_years()]:
         raise Http404
     return int(text)
 

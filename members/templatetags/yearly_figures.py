@@ -1,14 +1,13 @@
 """Template tags that bring yearly figures to the pages of other packages."""
 
 from django import template
-from django.db.models import Count
 
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.reports.access import selectable_years
-from members.figures.disclosure import FEWEST_ANSWERS
+from members.figures.publishing import years_awaiting_publication
 from members.figures.totals import label_of, write_figure
 from members.figures.years import foremost_figures
-from members.models import Member, PublishedTotal, User, YearlyFigures
+from members.models import Member, User, YearlyFigures
 from members.permissions import roles_of
 
 register = template.Library()
@@ -35,11 +34,8 @@ def figures_card(member: Member) -> dict[str, object]:
 
 @register.inclusion_tag("admin/members/figures/unpublished.html")
 def unpublished_totals(user: User, report_year: int) -> dict[str, object]:
-    """Remind those who may publish totals of the report's years that have answers but were never published."""
+    """Remind those who may publish totals that the report lacks some which are ready."""
     if not works_on(user, DeskArea.MEMBERS):
         return {}
-    years = [year for year in (report_year, report_year - 1) if year in selectable_years()]
-    answers = YearlyFigures.objects.filter(year__in=years).exclude(answered_at=None)
-    unpublished = answers.exclude(year__in=PublishedTotal.objects.values("year"))
-    counted = unpublished.values("year").annotate(answers=Count("pk")).filter(answers__gte=FEWEST_ANSWERS)
-    return {"years": [row["year"] for row in counted.order_by("-year")]}
+    years = [year for year in selectable_years() if year in (report_year, report_year - 1)]
+    return {"years": years_awaiting_publication(years)}

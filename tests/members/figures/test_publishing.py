@@ -1,6 +1,7 @@
 """Tests that totals leave the desk only as the rounded snapshot which the coordinator has published."""
 
 import re
+from datetime import date
 from importlib import import_module
 from pathlib import Path
 
@@ -44,6 +45,13 @@ def choose(year):
     cluster = Identity.objects.get()
     cluster.totals_year = year
     cluster.save()
+
+
+def upgrade():
+    # This manager does not publish, just as the previous version did not.
+    Identity._base_manager.update(totals_year=YEAR)
+    [migration] = Path(settings.BASE_DIR, "members/migrations").glob("*_published_totals.py")
+    import_module(f"members.migrations.{migration.stem}").keep_shown_totals(apps, None)
 
 
 def change(rows, **figures):
@@ -187,6 +195,43 @@ def test_withdrawing_always_works_and_is_no_way_round_the_four_changes(desk, pub
     assert (in_report(), at_home()) == ([160], [])
 
 
+def test_totals_can_be_withdrawn_after_their_year_has_left_the_reports(desk, published):
+    Identity.objects.update(formed_on=date(YEAR + 1, 1, 1))
+    Member.objects.update(joined_on=None)
+    assert f'href="?year={YEAR}"' in desk.get("/admin/figures/").text
+    assert WITHDRAW in desk.get(TABLE).text
+    assert desk.post(WITHDRAW, follow=True).status_code == 200
+    assert (in_report(), at_home()) == ([], [])
+
+
+def test_the_log_does_not_call_the_totals_withdrawn_while_some_are_still_shown(desk, published):
+    change(published[:2], employees=None, turnover=2_000_000)
+    press(desk, PUBLISH, corrected=["employees", "turnover"])
+    assert "Nebeskelbiamos" not in desk.get("/admin/log/").text
+    press(desk, WITHDRAW)
+    assert "Nebeskelbiamos" in desk.get("/admin/log/").text
+
+
+def test_published_totals_go_to_the_home_page_without_calling_a_late_answer_a_mistake(desk, answers):
+    press(desk, PUBLISH)
+    answer(turnover=2_000_000)
+    press(desk, PUBLISH, on_home_page="on")
+    assert at_home() == ["€5.1m"]
+    press(desk, WITHDRAW)
+    change(answers[:1], employees=40)
+    assert press(desk, PUBLISH, on_home_page="on").context["step"].has_error("corrected")
+
+
+def test_the_report_reminds_of_exactly_those_totals_that_await_their_first_publication(desk):
+    report = f"/admin/reports/year/?year={YEAR}"
+    rows = [answer(exports=0) for _ in range(4)]
+    assert PUBLISH not in desk.get(report).text
+    change(rows, employees=10)
+    press(desk, PUBLISH)
+    change(rows, turnover=1_000_000)
+    assert PUBLISH in desk.get(report).text
+
+
 def test_a_total_disappears_everywhere_once_public_numbers_could_be_subtracted_from_it(desk, published):
     assert "workforce" in Client().get("/en/").text
     Member.objects.filter(pk__in=[row.member_id for row in published[:2]]).update(employees=31)
@@ -205,10 +250,7 @@ def test_a_year_chosen_too_early_does_not_appear_by_itself():
 def test_the_upgrade_keeps_what_the_home_page_shows(desk, answers):
     answer(turnover=95_000_000, exports=5)
     answer(member(status="mistake"), turnover=50_000_000)
-    # This manager does not publish, just as the previous version did not.
-    Identity._base_manager.update(totals_year=YEAR)
-    [migration] = Path(settings.BASE_DIR, "members/migrations").glob("*_published_totals.py")
-    import_module(f"members.migrations.{migration.stem}").keep_shown_totals(apps, None)
+    upgrade()
     assert (in_report(), at_home()) == ([160, 100_000_000], ["€100m"])
     change(answers[:3], employees=50)
     press(desk, PUBLISH)
@@ -216,3 +258,9 @@ def test_the_upgrade_keeps_what_the_home_page_shows(desk, answers):
     change(answers[:4], employees=50)
     press(desk, PUBLISH)
     assert in_report() == [230, 100_000_000]
+
+
+def test_the_upgrade_keeps_a_workforce_that_includes_members_without_a_public_page(answers):
+    Member.objects.filter(pk__in=[row.member_id for row in answers[:2]]).update(employees=31, status="suspended")
+    upgrade()
+    assert "workforce" in Client().get("/en/").text
