@@ -1,0 +1,76 @@
+"""Tests that every output gives a stored text the meaning that `tests/meanings.py` expects."""
+
+import pytest
+from bs4 import BeautifulSoup
+from lxml import etree
+
+from cluster_portal.base.forms.changes import in_words, own_field
+from news.mail_kinds import post_summary
+from news.models import Post
+from tests import factories
+from tests.meanings import MEANINGS, Meaning, as_read
+from tests.news.test_invitation_text import invitation
+
+pytestmark = pytest.mark.django_db
+# These are typed as Markdown, without the editor.
+TYPED = [
+    Meaning("tildes", "Kaina ~~120~~ 90 Eur, 10<sup>6</sup> ciklų", (r"Kaina 90 Eur, 10(⁶|\^\(6\))",), ("Kaina ~*120",)),
+    Meaning("asterisks", "Lakštas 2*1250*2500, 3mm*40mm*50mm", (r"2\*1250\*2500, 3mm\*40mm\*50mm",)),
+    Meaning("skipped numbers", "2019. Įkurta\n2023. Plėtra", (r"2019\. Įkurta 2023\. Plėtra",)),
+    Meaning("struck item", "1. Kava\n2. ~~Pietūs~~\n3. Ekskursija", (r"3\. Ekskursija",), ("Pietūs",)),
+]
+
+
+def publish_news(body):
+    Post.objects.create(slug="naujiena", title_lt="Naujiena", body_lt=body, status="published")
+
+
+def element(answer, selector):
+    return BeautifulSoup(answer.text, "html.parser").select_one(selector)
+
+
+@pytest.mark.parametrize("meaning", MEANINGS + TYPED, ids=lambda meaning: meaning.name)
+def test_a_post_means_the_same_in_every_output(client, meaning):
+    event = factories.event(body_lt=f"Žiūrėkite.\n\n{meaning.html}")
+    publish_news(event.body_lt)
+    page = client.get(event.get_absolute_url())
+    mail = invitation(event)
+    feed = etree.fromstring(client.get("/naujienos/atom.xml").content)
+    outputs = {
+        "page": as_read(str(element(page, ".prose[lang]"))),
+        "link preview": element(page, "[property='og:description']")["content"],
+        "card": element(client.get("/naujienos/"), ".summary").text,
+        "feed": as_read(feed.findtext("{*}entry/{*}summary")),
+        "plain invitation": mail.text,
+        # The inbox's preview repeats the plain text, and must not make up for a fault in the body.
+        "HTML invitation": as_read(mail.html.partition("</div>")[2]),
+        "email to subscribers": post_summary({"post": event}),
+        "history": in_words(own_field(Post, "body_lt"), event.body_lt),
+    }
+    assert {name: faults for name, text in outputs.items() if (faults := meaning.faults_in(text))} == {}
+    excerpt = element(client.get("/paieska/", {"q": "žiūrėkite"}), "mark").parent.text
+    assert excerpt.partition("Žiūrėkite.")[2].strip().removesuffix("…") in outputs["card"]
+
+
+def test_a_search_quotes_no_struck_words(client):
+    factories.event(body_lt="<s>Šiais metais visi mūsų nariai ir svečiai dalyvauja nemokamai.</s> Kaina 90 Eur.")
+    assert "svečiai dalyvauja" not in client.get("/paieska/", {"q": "nemokamai"}).text
+
+
+def test_a_card_cuts_no_number(client):
+    publish_news("Žodis " * 32 + "už 12 500 000 Eur per metus.")
+    assert element(client.get("/naujienos/"), ".summary").text.endswith("Žodis už…")
+
+
+def test_typed_signs_reach_the_api_the_calendar_and_the_exports(client):
+    typed = "10⁶ ar 1½ ar 80 µm už ~~120~~ 90"
+    factories.event(summary_lt=typed)
+    member = factories.member(summary_lt=typed, description_lt=typed)
+    api = ["/api/v1/news", "/api/v1/events", f"/api/v1/members/{member.slug}", "/nariai/export.json"]
+    files = ["/renginiai/kalendorius.ics", "/nariai/export.csv", member.get_absolute_url()]
+    assert [url for url in api if typed not in str(client.get(url).json())] == []
+    assert [url for url in files if typed not in client.get(url).getvalue().decode()] == []
+
+
+def test_the_url_of_a_post_joins_no_digits():
+    assert Post.free_slug("10⁶ ciklų, 1½ colio, CO₂") == "10-6-ciklu-1-1-2-colio-co2"
