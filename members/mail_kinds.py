@@ -8,10 +8,10 @@ from django.conf import settings
 from django.urls import reverse
 from django.utils.formats import date_format
 from django.utils.functional import Promise, lazy
-from django.utils.text import Truncator
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import short_date
+from cluster_portal.base.text.shortening import shorten
 from cluster_portal.identity.contact import contact_url
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placeholder
@@ -48,8 +48,8 @@ def changes_placeholder(old_label: str | Promise, new_label: str | Promise) -> P
             if edit.is_picture:
                 blocks.append(edit.logo_notice)
                 continue
-            old = Truncator(edit.old).chars(MAX_VALUE_LENGTH) or "–"
-            new = Truncator(edit.new).chars(MAX_VALUE_LENGTH) or "–"
+            old = shorten(edit.old, MAX_VALUE_LENGTH) or "–"
+            new = shorten(edit.new, MAX_VALUE_LENGTH) or "–"
             blocks.append(f"{edit.label}\n{old_label} {old}\n{new_label} {new}")
         return "\n\n".join(blocks)
 

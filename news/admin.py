@@ -12,6 +12,7 @@ from django.utils import translation
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.steps import Step
 from news import emails
@@ -94,6 +95,12 @@ class PostAdmin(
             for name, step in kind.steps.items():
                 urls.append(path(f"<int:pk>/{name}/", wrap(self.step_view), {"step": step}, name=f"news_post_{name}"))
         return urls + super().get_urls()
+
+    def lock(self, object_id: str | None) -> None:
+        """Render the post's stored texts, which its emails and its form need, and then lock it."""
+        if post := Post.objects.filter(pk=parse_pk(Post, object_id or "")).first():
+            post.render_ahead()
+        super().lock(object_id)
 
     def step_view(self, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
         """Show the confirmation page of an action on the post, or run the action on POST and log who ran it.

@@ -15,7 +15,7 @@ from news.models import Post
 
 # These match what CommonMark treats as markup anywhere, and at the start of a line. Nothing more is escaped, because
 # the coordinator sees the backslashes when editing the text.
-SIGN = re.compile(r"([\\`*_\[\]<@]|:(?=//)|(?<=www)\.|&(?=#?\w+;))")
+SIGN = re.compile(r"([\\`*_\[\]<@]|~(?=~)|(?<=~)~|:(?=//)|(?<=www)\.|&(?=#?\w+;))")
 FIRST_SIGN = re.compile(r"^(\d+(?=[.)])|(?=[#>+~=-]))")
 
 

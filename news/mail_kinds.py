@@ -8,7 +8,7 @@ from django.utils.safestring import mark_safe
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.text import rendering
+from cluster_portal.base.text import plain
 from cluster_portal.mail.kinds import GAVE_ADDRESS, SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import context_value, link_placeholder, main_link, text_placeholder
@@ -77,7 +77,7 @@ def _long_text(summary: str, lead: str, body: str, page_url: str, files_line: st
     if files_line:
         whole += format_html('<p><a href="{}">{}</a></p>', page_url, files_line)
     html = email_text.as_html(whole, page_url)
-    return LongText(summary or rendering.beginning(body_html), text=email_text.as_text(html), html=mark_safe(html))
+    return LongText(summary or plain.beginning(body_html), text=plain.for_email(html), html=mark_safe(html))
 
 
 # Texts that staff have saved use the name {summary}.

@@ -82,6 +82,9 @@ def _selected_posts(request: HttpRequest) -> PostQuerySet:
     """
     posts = Post.objects.filter(pk__in=[parse_pk(Post, value) for value in request.GET.getlist("post")])
     if request.method == "POST":
+        # `all` keeps these rows, which may change before the lock, out of the result.
+        for post in posts.all():
+            post.render_ahead()
         list(posts.order_by("pk").select_for_update().values_list("pk"))
     if not posts:
         raise Http404

@@ -39,9 +39,10 @@ def mail_new_posts() -> int:
     """Email each newly published post once to its chosen recipients, and return the number of posts."""
     fresh = posts_to_mail()
     mailed = 0
-    for pk in fresh.values_list("pk", flat=True):
+    for candidate in fresh:
+        candidate.render_ahead()
         with transaction.atomic():
-            post = fresh.select_for_update(skip_locked=True, of=("self",)).filter(pk=pk).first()
+            post = fresh.select_for_update(skip_locked=True, of=("self",)).filter(pk=candidate.pk).first()
             if post:
                 tell_of_publication(post)
                 for audience in [*audiences.waiting_list(post), audiences.matching_members(post)]:
@@ -50,7 +51,7 @@ def mail_new_posts() -> int:
                     emails.send_post(post, audiences.all_members(post, ordered_by=post.to_members_by))
                 if post.is_mailed:
                     emails.send_post(post, audiences.subscribers(post))
-                Post.objects.filter(pk=pk).update(mailed_at=timezone.now(), to_members_by=None)
+                Post.objects.filter(pk=post.pk).update(mailed_at=timezone.now(), to_members_by=None)
                 mailed += 1
     return mailed
 

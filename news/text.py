@@ -2,10 +2,12 @@
 
 import re
 from collections.abc import Iterable
+from functools import lru_cache
 from typing import NamedTuple
 
 import nh3
 from django.core.exceptions import ValidationError
+from django.db.models import Model
 from django.utils.translation import gettext as _
 from markdown_it import MarkdownIt
 from markdown_it.common.utils import unescapeAll
@@ -14,11 +16,21 @@ from cluster_portal.base.forms.editor import FormattedField, Profile
 from cluster_portal.base.text import rendering
 from cluster_portal.base.text.cleaning import clean_text
 from cluster_portal.base.text.converting import FullConverter
+from cluster_portal.base.text.numbers import literal_signs_rule, typed_numbers_rule
+from cluster_portal.base.text.tables import CELLS_MAX, TooManyCells, limit_html_cells, limit_markdown_cells
 from cluster_portal.base.uploads.photos import source_attributes
 
 # About fifteen pages. A text of this length is rendered within a second, whichever characters it contains.
 LENGTH_MAX = 30_000
-MARKDOWN = rendering.with_addresses(MarkdownIt("commonmark").enable("table"))
+# A text of the allowed length gives far less HTML, unless it repeats a long link by reference.
+HTML_LENGTH_MAX = 400_000
+# An HTML parser repeats such a tag in every later paragraph until it is closed. The group is set for a link.
+REPEATED_TAG = re.compile(
+    r"""<(?:(a)|b|big|code|em|font|i|nobr|s|small|strike|strong|tt|u)[\s/](?:"[^"]*"|'[^']*'|[^>])*""", re.IGNORECASE
+)
+REPEATED_LENGTH_MAX = 2_000_000
+# The start of any tag but those that a text keeps when it is too large to be rendered in full.
+DISPENSABLE_TAG = re.compile(r"<(?!/?(?:s|del|strike|sup|sub|br|strong|em)>)")
 URL_SCHEMES = {"http", "https", "mailto", "tel"}
 
 # The file name of an uploaded picture contains its width and height, so a page is laid out without opening the file.
@@ -37,6 +49,30 @@ TABLE = re.compile(r"<table>.*?</table>", re.DOTALL)
 MAIN_HEADING = re.compile(r"(</?)h1>")
 # The start of a picture in Markdown. The groups are its description and the first two characters of its URL.
 MARKDOWN_PICTURE = re.compile(r"!\[([^\[\]]*)\]\(\s*<?(\S?\S?)")
+
+
+def _parser(*, breaks: bool) -> MarkdownIt:
+    """Return a parser for the Markdown of posts without their tables. With `breaks`, it keeps every line break."""
+    parser = MarkdownIt("commonmark", {"breaks": breaks, "counts_ones": True}).enable("strikethrough")
+    parser.core.ruler.before("block", "cell_limit", limit_markdown_cells)
+    parser.core.ruler.after("block", "typed_numbers", typed_numbers_rule)
+    parser.inline.ruler.before("strikethrough", "literal_signs", literal_signs_rule)
+    return rendering.with_addresses(parser)
+
+
+MARKDOWN = _parser(breaks=False).enable("table")
+OVERSIZE_MARKDOWN = _parser(breaks=True).disable("reference")
+
+
+class TooComplex(Exception):
+    """The markup of a text would multiply into too much HTML."""
+
+
+class Rendered(NamedTuple):
+    """The sanitised HTML of a text, and the limit that the text exceeds, if any."""
+
+    html: str
+    excess: type[Exception] | None = None
 
 
 class ShownPicture(NamedTuple):
@@ -67,9 +103,50 @@ def clean_html(html: str) -> str:
 
 
 def as_html(text: str) -> str:
-    """Render Markdown as sanitised HTML. Each `h1` becomes an `h2`, because the page has its own main heading."""
+    """Render Markdown as sanitised HTML. An oversize text shows its tables and most of its tags as they were typed."""
+    return _rendered(text).html
+
+
+def is_oversize(text: str) -> bool:
+    """Return whether the text has too many cells, or other markup that would make a huge page."""
+    return _rendered(text).excess is not None
+
+
+@lru_cache(maxsize=64)
+def _rendered(text: str) -> Rendered:
+    """Render the text in full if it is within the limits. The cache lets callers do this before they take a lock."""
+    try:
+        return Rendered(_within_limits(text))
+    except (TooManyCells, TooComplex) as excess:
+        html = rendering.render(DISPENSABLE_TAG.sub("&lt;", text), OVERSIZE_MARKDOWN)
+        return Rendered(_sanitised(html), type(excess))
+
+
+def _within_limits(text: str) -> str:
+    """Render the text in full. Raises TooManyCells or TooComplex before the step that would take long."""
+    html = rendering.render(text, MARKDOWN)
+    if len(html) > HTML_LENGTH_MAX or _repeated_length(html) > REPEATED_LENGTH_MAX:
+        raise TooComplex
+    html = _sanitised(html)
+    if len(html) > HTML_LENGTH_MAX:
+        raise TooComplex
+    limit_html_cells(html)
+    return html
+
+
+def _repeated_length(html: str) -> int:
+    """Estimate the characters that unclosed tags could add when the HTML is parsed. Only one link is open at a time."""
+    tags = list(REPEATED_TAG.finditer(html))
+    longest_link = max((len(tag[0]) for tag in tags if tag[1]), default=0)
+    formatting = sum(len(tag[0]) for tag in tags if not tag[1])
+    # Nothing is repeated within the cells of a table.
+    return (longest_link + formatting) * len(re.findall("<(?!/?t[dhr]\\b)", html))
+
+
+def _sanitised(html: str) -> str:
+    """Sanitise the parser's HTML. Each `h1` becomes an `h2`, because the page has its own main heading."""
     # The portal's pages have no inline styles, so table columns are aligned by an attribute.
-    html = rendering.render(text, MARKDOWN).replace(' style="text-align:', ' align="')
+    html = html.replace(' style="text-align:', ' align="')
     return MAIN_HEADING.sub(r"\1h2>", clean_html(html).strip())
 
 
@@ -81,6 +158,7 @@ FULL = Profile(
     render=as_html,
     converter=FullConverter,
     upload_url_name="admin:news_post_picture",
+    is_oversize=is_oversize,
 )
 
 
@@ -88,6 +166,22 @@ class BodyField(FormattedField):
     """A model field for the text of a post, which may have every kind of formatting."""
 
     profile = FULL
+
+    def validate(self, value: str, model_instance: Model | None) -> None:
+        """Refuse an oversize text, unless it is stored already. The rest of an old post can then still be edited."""
+        super().validate(value, model_instance)
+        # A validator refuses a text that is too long.
+        if len(value) > LENGTH_MAX or not is_oversize(value):
+            return
+        if model_instance and self.model._base_manager.filter(pk=model_instance.pk, **{self.name: value}).exists():
+            return
+        if _rendered(value).excess is TooManyCells:
+            message = _(
+                "The tables are too large. A text may have up to %(max)d cells, counting empty and merged ones. Remove"
+                " some rows or columns."
+            )
+            raise ValidationError(message, code="oversize", params={"max": CELLS_MAX})
+        raise ValidationError(_("The formatting is too complex. Remove some HTML tags or links."), code="oversize")
 
 
 def for_page(html: str) -> str:

@@ -338,6 +338,16 @@ def keeping(settings, transactional_db):
 
 
 @pytest.fixture
+def no_rendering_under_locks(monkeypatch):
+    """Fail the test if the portal renders a post's text or converts the editor's HTML while it holds a lock."""
+    from tests.locks import watching_locks
+
+    with watching_locks(monkeypatch) as offences:
+        yield offences
+    assert not offences, f"Call `render_ahead` before the lock:\n{offences[0]}"
+
+
+@pytest.fixture
 def vocabulary(db):
     """Load the default vocabulary, which the test database otherwise lacks."""
     from members.vocabulary.loading import load_vocabulary

@@ -1,5 +1,7 @@
 """Generation and validation of the slugs in the URLs of records."""
 
+import re
+import unicodedata
 from collections.abc import Iterator
 from itertools import count
 from typing import Any
@@ -26,12 +28,18 @@ def free_slug(model: type[Model], text: str, fallback: str, used: set[str] | Non
     each, pass the slugs of all rows as `used`. The new slug is added to that set.
     """
     length = own_field(model, "slug").max_length or 0
-    base = slugify(text)[: length - SUFFIX_LENGTH].strip("-_") or fallback
+    base = slugify(_with_numbers_apart(text))[: length - SUFFIX_LENGTH].strip("-_") or fallback
     if used is None:
         used = set(model._base_manager.filter(slug__startswith=base).values_list("slug", flat=True))
     slug = next(slug for slug in numbered(base) if slug not in used and not is_of_another_page(model, slug))
     used.add(slug)
     return slug
+
+
+def _with_numbers_apart(text: str) -> str:
+    """Put a hyphen wherever `slugify` would join digits into another number, as in "10⁶" and "1½"."""
+    text = re.sub(r"(?<=\d)(?=[¹²³⁰-₎¼-¾⅐-⅞])", "-", text)
+    return unicodedata.normalize("NFKC", text).replace("\N{FRACTION SLASH}", "-")
 
 
 def numbered(base: str) -> Iterator[str]:

@@ -416,6 +416,12 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
             self.lock(object_id)
         return super().delete_view(request, object_id, extra_context)
 
+    def render_ahead(self, request: HttpRequest) -> None:
+        """Convert and render the submitted texts. The site calls this before the transaction of every POST."""
+        for field in self.opts.concrete_fields:
+            if isinstance(field, FormattedField):
+                field.profile.render_ahead(request.POST, field.name)
+
     def lock(self, object_id: str | None) -> None:
         """Lock the record's row, so that concurrent saves run one after the other (see `EditForm`).
 

@@ -318,6 +318,8 @@ class CoordinatorSite(admin.AdminSite):
                     return entrance_response
             if request.method != "POST":
                 return inner(request, *args, **kwargs)
+            if model_admin and request.user.is_authenticated:
+                model_admin.render_ahead(request)
             with transaction.atomic():
                 response = inner(request, *args, **kwargs)
                 if request.user.is_authenticated and not (self.has_permission(request) and keeps_rights(request.user)):

@@ -8,7 +8,7 @@ from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
 from django.core.files.base import File as DjangoFile
 from django.utils import timezone
-from django.utils.text import Truncator, slugify
+from django.utils.text import slugify
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
@@ -17,6 +17,7 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.required import required
 from cluster_portal.base.slugs import numbered
 from cluster_portal.base.text.cleaning import clean_line
+from cluster_portal.base.text.shortening import shorten
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from cluster_portal.identity import totals
 from cluster_portal.identity.cluster_file import Fault, File
@@ -273,7 +274,7 @@ class SetUpForm(Prompts, forms.Form):
                 key = rest.partition(".")[0]
                 if entry := file[table].get(key):
                     name = entry.get("name") or entry["name_lt"]
-                    message = gettext("“%(name)s”: %(fault)s") % {"name": Truncator(name).chars(60), "fault": message}
+                    message = gettext("“%(name)s”: %(fault)s") % {"name": shorten(name, 60), "fault": message}
             if field in self.fields:
                 self.add_error(field, message)
             else:

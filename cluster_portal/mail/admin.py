@@ -28,6 +28,7 @@ from cluster_portal.desk.admin import StaffReads
 from cluster_portal.desk.permissions import Account
 from cluster_portal.mail import outbox
 from cluster_portal.mail.delivery import can_send
+from cluster_portal.mail.editor import WORDING
 from cluster_portal.mail.forms import DefaultWordsForm, WordsForm
 from cluster_portal.mail.kinds import KINDS, EmailKind
 from cluster_portal.mail.models import BadAddress, OutgoingMail, Subscription, Wording
@@ -402,6 +403,7 @@ class WordingAdmin(StaffReads):
         kind = self.email_kind(request, template, language)
         data = None
         if request.method == "POST":
+            WORDING.render_ahead(request.POST, "text")
             lock_table(Wording)
             data = request.POST
         form = WordsForm(kind, language, data)
@@ -455,6 +457,7 @@ class WordingAdmin(StaffReads):
         kind = self.email_kind(request, template, language)
         data = None
         if request.method == "POST":
+            WORDING.render_ahead(request.POST, "text")
             lock_table(Wording)
             data = request.POST
         wording = Wording.objects.filter(template=template, language=language).first()

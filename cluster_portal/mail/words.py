@@ -27,10 +27,11 @@ from django.template.defaultfilters import linebreaksbr
 from django.template.loader import render_to_string
 from django.utils import translation
 from django.utils.safestring import SafeString, mark_safe
-from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.text import plain
 from cluster_portal.base.text.rendering import LINK, as_html, as_markdown, as_text, message
+from cluster_portal.base.text.shortening import shorten
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.kinds import Context, EmailKind
 from cluster_portal.mail.models import LEAVE_MARK, Wording
@@ -189,7 +190,7 @@ def compose(kind: EmailKind, language: str, context: Context, words: Words | Non
         words = words or sendable(kind, [language])[language]
         values = _placeholder_values(kind, words, context)
         # A subject must be one line, even if an organisation's name contains a line break.
-        subject = " ".join(filled(words.subject, values).split())[:SUBJECT_LENGTH]
+        subject = shorten(" ".join(filled(words.subject, values).split()), SUBJECT_LENGTH)
         text = LINE_ENDS.sub("\n", words.text).strip()
         paragraphs = _render_paragraphs(_set_long_texts_apart(text, values), values)
         layout_context = {
@@ -229,10 +230,10 @@ def _placeholder_values(kind: EmailKind, words: Words, context: Context) -> dict
 
 def _inbox_preview(paragraphs: list[Paragraph]) -> str:
     """Return the preview text that an inbox shows after the subject. Large text, such as a code, is left out."""
-    text = " ".join(paragraph.text for paragraph in paragraphs if paragraph.kind != "large")
-    text = " ".join(LINK_TARGET.sub("", text).split())
+    text = "\n".join(paragraph.text for paragraph in paragraphs if paragraph.kind != "large")
+    text = plain.on_one_line(LINK_TARGET.sub("", text))
     # Figure spaces do not collapse. Without this padding, the inbox would add the cluster's name and the subject.
-    return Truncator(text).chars(BEGINNING_LENGTH).ljust(BEGINNING_LENGTH, "\u2007")
+    return shorten(text, BEGINNING_LENGTH).ljust(BEGINNING_LENGTH, "\u2007")
 
 
 def _has_greeting(text: str, values: Mapping[str, str]) -> bool:

@@ -9,10 +9,11 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.template.loader import render_to_string
 from django.utils.safestring import SafeString
-from django.utils.text import Truncator, capfirst
+from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.text.cleaning import lines
+from cluster_portal.base.text.shortening import first_words
 from cluster_portal.identity.current import identity
 from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
@@ -87,7 +88,7 @@ def _parts(*, is_for_member: bool) -> HomeParts:
     groups = _groups(len(members))
     context = {
         "cluster": cluster,
-        "lead": Truncator(first_sentence).words(LEAD_WORDS, truncate="…"),
+        "lead": first_words(first_sentence, LEAD_WORDS),
         "offers": [_capitalised(tags[name]) for name in chips],
         "figures": key_figures(cluster, members),
         "groups": _largest(groups),

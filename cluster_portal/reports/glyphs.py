@@ -18,7 +18,11 @@ HAS_GLYPHS = [
     (0x400, 0x45F),
     (0x1E00, 0x1E99),
     (0x2010, 0x2027),
-    *((ord(sign), ord(sign)) for sign in "‰′″‹›€№™←→↑↓−≤≥≈≠∞"),
+    # These are the raised and lowered digits and signs, and the fractions.
+    (0x2070, 0x2071),
+    (0x2074, 0x208E),
+    (0x2153, 0x215E),
+    *((ord(sign), ord(sign)) for sign in "‰′″‹›€№™←→↑↓−≤≥≈≠∞∅√∆℃ₓ"),
 ]
 # This replaces a character that the fonts lack.
 MARK = "□"
@@ -63,6 +67,8 @@ def replace_unsupported(text: str) -> str:
 @lru_cache(maxsize=1000)
 def shown(character: str) -> str:
     """Return what a PDF shows for a character: itself, "□" if no font has it, or "" if it is invisible."""
+    if character == "\N{DIAMETER SIGN}":
+        return "Ø"
     category = unicodedata.category(character)
     is_variation_selector = "\N{VARIATION SELECTOR-1}" <= character <= "\N{VARIATION SELECTOR-16}"
     # The Unicode categories are Cc for control characters, Cf for format characters and Cn for unassigned code points.

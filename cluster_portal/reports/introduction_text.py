@@ -12,6 +12,7 @@ from cluster_portal.base.forms.editor import FormattedField, Profile
 from cluster_portal.base.text import rendering
 from cluster_portal.base.text.cleaning import clean_text
 from cluster_portal.base.text.converting import FullConverter, SimpleConverter
+from cluster_portal.base.text.numbers import literal_signs_rule
 from cluster_portal.reports.glyphs import settable
 
 TAGS = SimpleConverter.tags | {"strong", "em"}
@@ -45,6 +46,7 @@ def other_tags_as_text(state: StateCore) -> None:
 
 MARKDOWN = rendering.Plain().enable(["emphasis", "escape", "entity", "html_inline"])
 MARKDOWN.options["html"] = True
+MARKDOWN.inline.ruler.before("emphasis", "literal_signs", literal_signs_rule)
 MARKDOWN.core.ruler.push("other_tags", other_tags_as_text)
 MARKDOWN.core.ruler.push("addresses", rendering.autolink_rule)
 

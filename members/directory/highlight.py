@@ -9,6 +9,8 @@ from django.utils.html import conditional_escape
 from django.utils.safestring import SafeString, mark_safe
 
 from cluster_portal.base.text import cleaning as texts
+from cluster_portal.base.text.plain import on_one_line
+from cluster_portal.base.text.shortening import whole_words
 from cluster_portal.country.lt.search import SHORTEST_ROOT, shared_root
 from members.models import Member
 
@@ -63,11 +65,11 @@ class Marker:
 
     def excerpt(self, text: str) -> str:
         """Return a few words around the first match in the text, with "…" where the text goes on."""
-        words = text.split()
+        words = whole_words(on_one_line(text))
         first = next((position for position, word in enumerate(words) if self.words_in(word)), 0)
         start = max(first - WORDS_BEFORE, 0)
         end = first + 1 + WORDS_AFTER
-        excerpt = " ".join(words[start:end])
+        excerpt = "".join(words[start:end]).rstrip()
         if start:
             excerpt = f"…{excerpt}"
         if end < len(words):

@@ -1,6 +1,8 @@
 """The preview image that social media show for a shared link, for a member or for the cluster."""
 
 import io
+import re
+import unicodedata
 from math import sqrt
 from pathlib import Path
 
@@ -15,6 +17,7 @@ from django.views.decorators.http import require_safe
 from PIL import Image, ImageDraw, ImageFont
 
 from cluster_portal.base.concurrency import ConcurrencyLimit, refused_while_busy
+from cluster_portal.base.text.shortening import shorten
 from cluster_portal.identity.current import identity
 from members.models import Member
 
@@ -28,6 +31,9 @@ PAPER = "#fafbf9"
 INK = "#1c211f"
 MUTED = "#545e59"
 FONTS = Path(font_source_sans_pro.__file__).with_name("files")
+TEXT_LINES_MAX = 3
+# The font has raised and lowered digits, but no such plus or minus. So 10⁻³ is drawn as 10^(−3).
+SHIFTED_SIGNS = {"^": re.compile("[⁰¹²³⁴-⁹]*[⁺⁻⁼][⁰¹²³⁴-ⁿ]*"), "_": re.compile("[₀-₉]*[₊₋₌][₀-₎]*")}
 PICTURES = ConcurrencyLimit(at_once=1, waiting=1)
 
 
@@ -81,11 +87,11 @@ def share_picture(member: Member | None) -> bytes:
     top = MARGIN
     size = title_size(draw, title)
     title_font = font("Semibold", size)
-    for line in wrapped(draw, title, title_font)[:3]:
+    for line in first_lines(draw, title, title_font):
         draw.text((MARGIN, top), line, fill=INK, font=title_font)
         top += round(size * 1.15)
     text_font = font("Regular", size=38)
-    for line in wrapped(draw, text, text_font)[:3]:
+    for line in first_lines(draw, text, text_font):
         draw.text((MARGIN, top + 20), line, fill=MUTED, font=text_font)
         top += 50
 
@@ -123,6 +129,19 @@ def draw_notched_lines(picture: Image.Image, colour: str) -> None:
         points = [(0, y), (notch_x - depth, y), (notch_x, y + depth), (notch_x + depth, y), (WIDTH, y)]
         draw.line([(x * scale, y * scale) for x, y in points], fill=255, width=2 * scale)
     picture.paste(colour, (0, LINES_TOP), mask.resize((WIDTH, LINES_HEIGHT), Image.Resampling.BOX))
+
+
+def first_lines(draw: ImageDraw.ImageDraw, text: str, face: ImageFont.FreeTypeFont) -> list[str]:
+    """Wrap the text, and shorten it if it needs more lines than there is room for."""
+    for sign, pattern in SHIFTED_SIGNS.items():
+        for shifted in pattern.findall(text):
+            text = text.replace(shifted, f"{sign}({unicodedata.normalize('NFKC', shifted)})", 1)
+    lines = wrapped(draw, text, face)
+    length = len(" ".join(lines[:TEXT_LINES_MAX]))
+    while len(lines) > TEXT_LINES_MAX:
+        lines = wrapped(draw, shorten(text, length), face)
+        length -= 1
+    return lines
 
 
 def wrapped(draw: ImageDraw.ImageDraw, text: str, face: ImageFont.FreeTypeFont) -> list[str]:

@@ -1,11 +1,14 @@
 """The excerpts that say why a search found something, when its card does not show the words."""
 
+import re
 from collections.abc import Callable, Iterable
+from html import unescape
 from typing import NamedTuple
+from urllib.parse import unquote
 
 from django.utils.safestring import SafeString
 
-from cluster_portal.base.text import rendering
+from cluster_portal.base.text import plain
 from cluster_portal.base.text.bilingual import field_order
 from members.directory.highlight import Marker
 
@@ -62,9 +65,14 @@ def reasons(marker: Marker, shown: set[str], sources: Iterable[SearchedText]) ->
 
 
 def _readable(source: SearchedText, finder: Marker) -> str:
-    """Return the text as a reader sees it, or as it was typed if the words are only in the address of a link."""
-    if source.as_html:
-        text = rendering.without_tags(source.as_html(source.text))
-        if finder.words_in(text):
-            return text
-    return source.text
+    """Return the text as a reader sees it, or else its links' URLs and its pictures' descriptions.
+
+    The markup itself is never quoted, because a part of a struck-out passage would read as valid.
+    """
+    if source.as_html is None:
+        return source.text
+    html = source.as_html(source.text)
+    text = plain.as_lines(html)
+    if finder.words_in(text):
+        return text
+    return unquote(unescape(" ".join(re.findall(r' (?:href|alt)="([^"]*)"', html))))

@@ -22,7 +22,7 @@ from cluster_portal.base.addresses import address
 from cluster_portal.base.dates import day_until_now, year_until_now
 from cluster_portal.base.forms.editor import FormattedField
 from cluster_portal.base.slugs import PageSlugField, free_slug
-from cluster_portal.base.text import rendering
+from cluster_portal.base.text import plain, rendering
 from cluster_portal.base.text.cleaning import AddressField, LineField
 from cluster_portal.base.uploads.files import RowImageField
 from cluster_portal.country.lt.names import LEGAL_FORMS
@@ -377,7 +377,7 @@ class Member(Organisation):
     @property
     def beginning(self) -> str:
         """Return the start of the description as plain text, for the page's meta description."""
-        return rendering.beginning(rendering.render(self.description, rendering.PLAIN))
+        return plain.beginning(rendering.as_html(self.description))
 
     @property
     def logo_url(self) -> str:

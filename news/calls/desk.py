@@ -10,11 +10,11 @@ from django.urls import URLPattern, path
 from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.http import content_disposition_header
-from django.utils.text import Truncator
 from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.required import required
+from cluster_portal.base.text.shortening import shorten
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.reports.pages import FILES
@@ -58,7 +58,7 @@ def as_called(post: Post) -> list[str]:
 
 def _shortened_names(members: Iterable[Member]) -> str:
     """Return the members' names separated by commas, truncated to 600 characters."""
-    return Truncator(", ".join(member.name for member in members)).chars(600)
+    return shorten(", ".join(member.name for member in members), 600)
 
 
 def keep_emails_true(post: Post, before: Post) -> None:

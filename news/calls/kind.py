@@ -10,12 +10,12 @@ from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponseBase
 from django.utils import timezone
 from django.utils.formats import date_format
-from django.utils.text import Truncator
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.required import required
+from cluster_portal.base.text.shortening import shorten
 from members.models import Member, User
 from news.calls import answering, checks, desk, overview
 from news.calls.steps import STEPS
@@ -110,7 +110,7 @@ class CallKind(PostKind):
         if self.post.takes_answers:
             return gettext("Answers until %(day)s") % {"day": short_date(required(self.post.answer_by))}
         if self.post.outcome:
-            return Truncator(self.post.outcome).chars(OUTCOME_LENGTH_IN_LIST)
+            return shorten(self.post.outcome, OUTCOME_LENGTH_IN_LIST)
         return gettext("The partner search is closed")
 
     # Publishing

@@ -17,7 +17,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_or_moment_to_come
 from cluster_portal.base.slugs import PageSlugField, free_slug
-from cluster_portal.base.text import rendering
+from cluster_portal.base.text import plain
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import LineField, LongTextField, bare_words
 from cluster_portal.base.uploads.files import RowFileField
@@ -188,6 +188,11 @@ class Post(EventDetails, CallDetails, PageDetails):
         """Return the text in the current language as sanitised HTML."""
         return mark_safe(text.as_html(self.body))
 
+    def render_ahead(self) -> None:
+        """Render both texts before a lock is taken, so that the code under the lock finds them cached."""
+        for body in (self.body_lt, self.body_en):
+            text.FULL.as_words(body)
+
     @property
     def page_html(self) -> SafeString:
         """Return the post's text as HTML for its own page, with responsive pictures and scrollable tables."""
@@ -201,7 +206,7 @@ class Post(EventDetails, CallDetails, PageDetails):
     @property
     def beginning(self) -> str:
         """Return the first words of the text as plain text, for use as a description."""
-        return rendering.beginning(self.html)
+        return plain.beginning(self.html)
 
     @property
     def lead(self) -> str:

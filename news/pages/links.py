@@ -8,10 +8,10 @@ from dataclasses import dataclass
 
 from django.contrib.postgres.expressions import ArraySubquery
 from django.db.models.functions import JSONObject
-from django.utils.text import Truncator
 from django.utils.translation import get_language
 
 from cluster_portal.base.addresses import address
+from cluster_portal.base.text.shortening import shorten
 from news.models import Post
 from news.pages.kind import PageKind
 
@@ -71,7 +71,7 @@ def _link(row: Mapping[str, object], current_path: str) -> PageLink:
     field = next((name for name in fields if row[name]), "title_lt")
     url = address(PageKind.url_name, row["slug"])
     return PageLink(
-        title=Truncator(str(row[field])).chars(TITLE_LENGTH_MAX),
+        title=shorten(str(row[field]), TITLE_LENGTH_MAX),
         language=field.rpartition("_")[2],
         url=url,
         is_current=url == current_path,

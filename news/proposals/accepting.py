@@ -25,6 +25,8 @@ def find_proposal(pk: int, *, lock: bool = False) -> Proposal | None:
     """
     proposals = Proposal.objects.filter(pk=pk)
     if lock:
+        if unlocked := proposals.first():
+            draft_of(unlocked).render_ahead()
         lock_table(Member)
         lock_table(Representative)
         proposals = proposals.select_for_update()

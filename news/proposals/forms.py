@@ -3,6 +3,7 @@
 import json
 from dataclasses import replace
 from datetime import timedelta
+from functools import lru_cache
 from html import unescape
 from typing import Any, cast
 
@@ -12,6 +13,7 @@ from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.uploadedfile import UploadedFile
 from django.db.models import QuerySet
+from django.http import QueryDict
 from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -21,7 +23,6 @@ from cluster_portal.base.forms.editing import EditForm, digests
 from cluster_portal.base.forms.editor import EditorField
 from cluster_portal.base.requests.rate_limits import HOUR, count_and_allow
 from cluster_portal.base.text.cleaning import clean_text
-from cluster_portal.base.text.rendering import without_tags
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from members.models import Member, User
 from members.organisation.forms import TagsField
@@ -62,29 +63,46 @@ def read_picture(upload: UploadedFile | None, user: User) -> Picture | Validatio
         return refusal
 
 
-def _refuse_pictures(markdown: str) -> None:
-    """Raise ValidationError if the text shows a picture, or contains the file name of a stored one.
+def check_texts_ahead(data: QueryDict, stored: Proposal | None) -> None:
+    """Render and check the form's texts before a lock is taken, so that the form finds the results cached."""
+    texts = [_PROFILE.submitted(data, "body").strip(), data.get("picture_description", "").strip()]
+    if stored:
+        texts.append(stored.body)
+    for markdown in texts:
+        if len(markdown) <= BODY_LENGTH:
+            _has_pictures(markdown)
+            _has_hidden_words(markdown)
+
+
+@lru_cache(maxsize=16)
+def _has_pictures(markdown: str) -> bool:
+    """Return whether the text shows a picture, or contains the file name of a stored one.
 
     Whoever may read a post may open every picture whose file name occurs in its text. The text is also searched as
     cleaned and as rendered, because saving it or editing it at the desk would turn a disguised name into a plain one.
     """
     html = _PROFILE.as_html(markdown)
-    readings = [markdown, clean_text(unescape(markdown)), html, without_tags(html)]
-    if "<img" in html or text.pictures_in(readings):
-        message = gettext("Pictures and links to the portal’s pictures cannot go here. Use “Add a picture” instead.")
-        raise ValidationError(message, code="picture")
+    all_characters = BeautifulSoup(html, "html.parser").get_text()
+    readings = [markdown, clean_text(unescape(markdown)), html, all_characters, _PROFILE.as_words(markdown)]
+    return "<img" in html or bool(text.pictures_in(readings))
 
 
-def _refuse_hidden_words(markdown: str) -> None:
-    """Raise ValidationError if the text has HTML that could hide words from the coordinator who reviews it.
+@lru_cache(maxsize=16)
+def _has_hidden_words(markdown: str) -> bool:
+    """Return whether the text has HTML that could hide words from the coordinator who reviews it.
 
     A browser hides or folds the content of tags such as `rp` and `details`, but emails and link previews show it. A
     link's title appears only under the pointer.
     """
-    for tag in BeautifulSoup(_PROFILE.as_html(markdown), "html.parser").find_all():
-        if tag.name not in _VISIBLE_TAGS or tag.has_attr("title"):
-            message = gettext("The text has formatting that cannot go here. Remove its HTML tags and links’ titles.")
-            raise ValidationError(message, code="hidden")
+    tags = BeautifulSoup(_PROFILE.as_html(markdown), "html.parser").find_all()
+    return any(tag.name not in _VISIBLE_TAGS or tag.has_attr("title") for tag in tags)
+
+
+def _refuse_pictures(markdown: str) -> None:
+    """Raise ValidationError if the text shows or names a picture."""
+    if _has_pictures(markdown):
+        message = gettext("Pictures and links to the portal’s pictures cannot go here. Use “Add a picture” instead.")
+        raise ValidationError(message, code="picture")
 
 
 class ProposalForm(EditForm):
@@ -199,7 +217,9 @@ class ProposalForm(EditForm):
     def clean_body(self) -> str:
         """Return the text unless it has pictures or hidden words. A validator would also render an overlong text."""
         _refuse_pictures(self.cleaned_data["body"])
-        _refuse_hidden_words(self.cleaned_data["body"])
+        if _has_hidden_words(self.cleaned_data["body"]):
+            message = gettext("The text has formatting that cannot go here. Remove its HTML tags and links’ titles.")
+            raise ValidationError(message, code="hidden")
         return self.cleaned_data["body"]
 
     def clean_picture_description(self) -> str:

@@ -16,9 +16,9 @@ from members.people.represented import represented_by
 from members.permissions import has_member_access, members_only_refusal, signed_in
 from news import text
 from news.models import CallAnswer, Post, Proposal
-from news.models.proposal import ProposalQuerySet
+from news.models.proposal import BODY_LENGTH, ProposalQuerySet
 from news.proposals.discarding import discard
-from news.proposals.forms import ProposalForm, read_picture
+from news.proposals.forms import ProposalForm, check_texts_ahead, read_picture
 from news.proposals.permissions import own_proposals
 from news.proposals.sending import TooManyWaiting, limit_message, lock_members_of, members_at_limit, send_proposal
 
@@ -96,6 +96,7 @@ def _send(request: HttpRequest, pk: int | None) -> HttpResponse:
     if not has_member_access(author):
         return _refusal_page(request)
     upload = read_picture(request.FILES.get("picture_file"), author)
+    check_texts_ahead(request.POST, _find(own_proposals(author), pk))
     with transaction.atomic():
         members = lock_members_of(author)
         if not members:
@@ -136,10 +137,11 @@ def _form_page(request: HttpRequest, form: ProposalForm, *, is_gone: bool) -> Ht
 
 def _refusal_page(request: HttpRequest) -> HttpResponse:
     """Return a 403 page with the posted text, for a user who has lost their access while they were writing."""
-    context = {
-        "title": request.POST.get("title", ""),
-        "body": text.FULL.as_words(text.FULL.submitted(request.POST, "body")),
-    }
+    body = text.FULL.submitted(request.POST, "body").strip()
+    # Anybody with an account can reach this page, so it renders no more than a proposal may have.
+    if len(body) <= BODY_LENGTH:
+        body = text.FULL.as_words(body)
+    context = {"title": request.POST.get("title", ""), "body": body}
     return render(request, "news/proposals/refused.html", context, status=403)
 
 

@@ -8,7 +8,7 @@ from bs4 import BeautifulSoup
 
 from cluster_portal.base.forms.editor import SIMPLE
 from cluster_portal.base.text.converting import FullConverter, SimpleConverter, UnfitHtml
-from cluster_portal.base.text.rendering import beginning, without_tags
+from cluster_portal.base.text.plain import beginning
 from cluster_portal.mail.editor import WORDING
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.words import Words, default_words, example
@@ -211,8 +211,8 @@ def test_signs_that_are_typed_at_the_start_of_a_paragraph_stay_text_in_an_email(
     kind = KINDS["news/emails/news_post"]
     text = WORDING.submitted({"text_html": "<p>&gt; 5</p><p># 6</p><p>2027. gegužė</p>"}, "text")
     html = example(kind, "lt", Words("Tema", text))["html"]
-    assert {"> 5", "# 6", "2027. gegužė"} <= {" ".join(line.split()) for line in without_tags(html).splitlines()}
+    assert {"> 5", "# 6", "2027. gegužė"} <= {" ".join(line.split()) for line in as_read(html).splitlines()}
 
 
 def test_the_beginning_of_a_text_keeps_its_lines_and_cells_apart():
-    assert beginning("<p>a<br><strong>b</strong>c</p><table><tr><td>d</td><td>e</td></tr></table>") == "a bc d e"
+    assert beginning("<p>a<br><strong>b</strong>c</p><table><tr><td>d</td><td>e</td></tr></table>") == "a bc; d | e"

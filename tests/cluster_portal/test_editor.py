@@ -8,7 +8,7 @@ from news.models import Post
 from tests import factories
 from tests.forms import filled_in
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("no_rendering_under_locks")]
 # The editor would write each part of this text differently.
 STORED = "Planas\n======\n\n* __vienas__\n* du\n"
 CHANGED = "<p>Tai <strong>svarbu</strong></p>"

@@ -300,7 +300,7 @@ def test_a_dry_run_shows_what_would_change_from_what_to_what(tmp_path):
     csv = "name,website,areas,summary_lt\nAlfa,https://b.example.org/,bendradarbiavimas,Nauja\n"
     out, _err = load(tmp_path, csv, dry_run=True)
     change = (
-        f"~ Alfa: website “https://a.example.org/” → “https://b.example.org/”, summary_lt “{'x' * 60}…” → “Nauja”,"
+        f"~ Alfa: website “https://a.example.org/” → “https://b.example.org/”, summary_lt “{'x' * 59}…” → “Nauja”,"
         " areas"
     )
     assert out.startswith(change)

@@ -1,7 +1,9 @@
 """Tests that a short text cannot grow into a huge page."""
 
 import pytest
+from django.db import transaction
 
+from cluster_portal.base.database import lock_table
 from news.models import Post, Proposal
 from tests import factories
 from tests.forms import filled_in
@@ -73,3 +75,14 @@ def test_the_desk_saves_an_oversize_text_only_while_it_is_unchanged(desk, name):
     refused = desk.post(url, fields | {name: MERGED * 2})
     assert refused.context["adminform"].form.has_error(name, "oversize")
     assert desk.post(url, fields | {"title_lt": "Kitas"}).status_code == 302
+
+
+def test_rendering_under_a_lock_is_noticed(no_rendering_under_locks):
+    early = Post(body_lt="Anksti")
+    early.render_ahead()
+    with transaction.atomic():
+        lock_table(Post)
+        assert (early.beginning, Post(body_lt="Vėlai").beginning) == ("Anksti", "Vėlai")
+    assert Post(body_lt="Po to").beginning == "Po to"
+    assert len(no_rendering_under_locks) == 1
+    no_rendering_under_locks.clear()

@@ -3,6 +3,7 @@
 import pytest
 from lxml import html
 
+from cluster_portal.base.text import plain
 from cluster_portal.mail.models import OutgoingMail, Wording
 from cluster_portal.mail.outbox import Recipient
 from news import email_text, emails, text
@@ -35,7 +36,7 @@ def buttons(mail: OutgoingMail) -> list[str]:
     ids=["paragraphs", "lists", "loose list", "table", "links", "picture", "deep"],
 )
 def test_the_plain_text_is_readable(markdown, expected):
-    assert email_text.as_text(email_text.as_html(text.as_html(markdown), PAGE)) == expected
+    assert plain.for_email(email_text.as_html(text.as_html(markdown), PAGE)) == expected
 
 
 def test_the_html_keeps_the_structure_without_pictures_and_with_absolute_links():

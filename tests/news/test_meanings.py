@@ -1,5 +1,7 @@
 """Tests that every output gives a stored text the meaning that `tests/meanings.py` expects."""
 
+import json
+
 import pytest
 from bs4 import BeautifulSoup
 from lxml import etree
@@ -14,7 +16,9 @@ from tests.news.test_invitation_text import invitation
 pytestmark = pytest.mark.django_db
 # These are typed as Markdown, without the editor.
 TYPED = [
-    Meaning("tildes", "Kaina ~~120~~ 90 Eur, 10<sup>6</sup> ciklų", (r"Kaina 90 Eur, 10(⁶|\^\(6\))",), ("Kaina ~*120",)),
+    Meaning(
+        "tildes", "Kaina ~~120~~ 90 Eur, 10<sup>6</sup> ciklų", (r"Kaina 90 Eur, 10(⁶|\^\(6\))",), ("Kaina ~*120",)
+    ),
     Meaning("asterisks", "Lakštas 2*1250*2500, 3mm*40mm*50mm", (r"2\*1250\*2500, 3mm\*40mm\*50mm",)),
     Meaning("skipped numbers", "2019. Įkurta\n2023. Plėtra", (r"2019\. Įkurta 2023\. Plėtra",)),
     Meaning("struck item", "1. Kava\n2. ~~Pietūs~~\n3. Ekskursija", (r"3\. Ekskursija",), ("Pietūs",)),
@@ -31,7 +35,7 @@ def element(answer, selector):
 
 @pytest.mark.parametrize("meaning", MEANINGS + TYPED, ids=lambda meaning: meaning.name)
 def test_a_post_means_the_same_in_every_output(client, meaning):
-    event = factories.event(body_lt=f"Žiūrėkite.\n\n{meaning.html}")
+    event = factories.event(venue="Utena", body_lt=f"Žiūrėkite.\n\n{meaning.html}")
     publish_news(event.body_lt)
     page = client.get(event.get_absolute_url())
     mail = invitation(event)
@@ -68,7 +72,7 @@ def test_typed_signs_reach_the_api_the_calendar_and_the_exports(client):
     member = factories.member(summary_lt=typed, description_lt=typed)
     api = ["/api/v1/news", "/api/v1/events", f"/api/v1/members/{member.slug}", "/nariai/export.json"]
     files = ["/renginiai/kalendorius.ics", "/nariai/export.csv", member.get_absolute_url()]
-    assert [url for url in api if typed not in str(client.get(url).json())] == []
+    assert [url for url in api if typed not in str(json.loads(client.get(url).getvalue()))] == []
     assert [url for url in files if typed not in client.get(url).getvalue().decode()] == []
 
 

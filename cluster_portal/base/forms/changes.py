@@ -18,6 +18,8 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.dates import short_date
+from cluster_portal.base.text import plain
+from cluster_portal.base.text.shortening import word_start
 
 # The number of unchanged characters that are shown around a difference.
 CONTEXT_LENGTH = 60
@@ -123,10 +125,10 @@ class Change:
 
         Lists truncate long texts, which would otherwise hide the change.
         """
-        old = self.old
-        new = self.new
+        old = plain.on_one_line(self.old)
+        new = plain.on_one_line(self.new)
         common_length = _common_prefix_length(old, new)
-        start = old.rfind(" ", 0, max(0, common_length - CONTEXT_LENGTH)) + 1
+        start = word_start(old, common_length - CONTEXT_LENGTH)
         if start == 0:
             return old, new
         return f"… {old[start:]}", f"… {new[start:]}"
@@ -164,8 +166,8 @@ def shortened(text: str) -> str:
     """Replace the middle of a long text with an ellipsis, cutting between words."""
     if len(text) <= 3 * CONTEXT_LENGTH:
         return text
-    beginning = text[:CONTEXT_LENGTH].rpartition(" ")[0]
-    end = text[-CONTEXT_LENGTH:].partition(" ")[2]
+    beginning = text[: word_start(text, CONTEXT_LENGTH)].rstrip()
+    end = text[word_start(text, len(text) - CONTEXT_LENGTH) :]
     return f"{beginning} … {end}"
 
 

@@ -18,6 +18,7 @@ from django.utils.translation import gettext
 from cluster_portal.base.forms.changes import Change, changes, comparable, in_words, last_editor, own_field, values
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.required import required
+from cluster_portal.base.text.shortening import shorten
 
 # The number of characters of a stored value that the message about an edit conflict quotes.
 QUOTED_LENGTH = 200
@@ -209,9 +210,7 @@ class EditForm(OpenedForm):
         text = self.stored_in_words(name)
         if not text:
             return gettext("empty")
-        if len(text) > QUOTED_LENGTH:
-            text = f"{text[:QUOTED_LENGTH]}…"
-        return f"„{text}“"
+        return f"„{shorten(text, QUOTED_LENGTH)}“"
 
     def edits(self) -> list[Change]:
         """Return the changes that `save` has made to the record. Call it after saving."""

@@ -7,17 +7,19 @@ converted. The widget loads its own script and styles, on a page of the desk or 
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import Any
 
 from django import forms
 from django.core.exceptions import ValidationError
+from django.forms.renderers import BaseRenderer
 from django.utils.functional import cached_property
 from django.utils.html import linebreaks
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.text import rendering
+from cluster_portal.base.text import plain, rendering
 from cluster_portal.base.text.cleaning import LongTextField, clean_text
 from cluster_portal.base.text.converting import SimpleConverter, UnfitHtml
 
@@ -51,6 +53,8 @@ class Profile:
     converter: type[SimpleConverter]
     # The name of the URL that stores an uploaded picture, if the tools include pictures.
     upload_url_name: str = ""
+    # Tells whether `render` leaves a part of the text's markup as it was typed, because there is too much of it.
+    is_oversize: Callable[[str], bool] = lambda text: False
 
     def as_html(self, text: str) -> SafeString:
         """Render a submitted text of any length as safe HTML."""
@@ -60,17 +64,27 @@ class Profile:
 
     def as_words(self, text: str) -> str:
         """Return a text without its markup."""
-        return rendering.without_tags(self.as_html(text))
+        return plain.as_lines(self.as_html(text))
 
     def submitted(self, data: Mapping[str, Any], name: str) -> str:
         """Return the Markdown that a form's `data` has for the field `name`, whether from the editor or as typed."""
         html = data.get(f"{name}_html")
         if html is None:
             return data.get(name) or ""
-        try:
-            return clean_text(self.converter().markdown(html))
-        except UnfitHtml:
-            return _Unformatted(self.converter().unformatted(html))
+        return _converted(html, self.converter)
+
+    def render_ahead(self, data: Mapping[str, object], name: str) -> None:
+        """Convert and render a submitted text before a lock is taken, so that its form finds the results cached."""
+        self.as_words(self.submitted(data, name).strip())
+
+
+@lru_cache(maxsize=8)
+def _converted(html: str, converter: type[SimpleConverter]) -> str:
+    """Return the editor's HTML as Markdown, or only its words if the HTML is refused."""
+    try:
+        return clean_text(converter().markdown(html))
+    except UnfitHtml:
+        return _Unformatted(converter().unformatted(html))
 
 
 # For emails and descriptions.
@@ -90,6 +104,14 @@ class Editor(forms.Textarea):
         """Set up an editor with the tools of `profile`."""
         super().__init__(attrs)
         self.profile = profile
+
+    def render(
+        self, name: str, value: str | None, attrs: dict[str, object] | None = None, renderer: BaseRenderer | None = None
+    ) -> SafeString:
+        """Show only the textarea for an oversize text. The editor would take the markup of its tables for words."""
+        if value and len(value) <= RENDERED_LENGTH_MAX and self.profile.is_oversize(value):
+            return forms.Textarea(self.attrs).render(name, value, attrs, renderer)
+        return super().render(name, value, attrs, renderer)
 
     def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
         """Add the text as HTML, the buttons, and the name of the URL for uploads."""

@@ -2,21 +2,21 @@
 
 Paragraphs and lists may be typed or pasted from Word. `[words](https://…)` makes a link, and bare URLs and email
 addresses become links too. Everything else is shown as it was typed. Only posts support the rest of Markdown (see
-`news/text.py`).
+`news/text.py`). `plain.py` turns the HTML into plain text.
 """
 
 import re
 from collections.abc import Sequence
-from html import unescape
 
-from django.utils.html import escape, format_html, strip_tags
+from django.utils.html import escape, format_html
 from django.utils.safestring import SafeString, mark_safe
-from django.utils.text import Truncator
 from markdown_it import MarkdownIt
 from markdown_it.renderer import RendererHTML
 from markdown_it.rules_core import StateCore
 from markdown_it.token import Token
 from markdown_it.utils import EnvType, OptionsDict
+
+from cluster_portal.base.text.numbers import typed_numbers_rule
 
 # A list marker pasted from Word: a bullet, or else a dash, a letter from a symbol font or a number that is followed by
 # a tab or several spaces.
@@ -128,6 +128,7 @@ class Plain(MarkdownIt):
         """Set up a Markdown parser that recognises only paragraphs, line breaks, lists and links."""
         super().__init__("zero", {"breaks": True}, renderer_cls=renderer)
         self.enable(["newline", "list", "link"])
+        self.core.ruler.after("block", "typed_numbers", typed_numbers_rule)
 
     def validateLink(self, url: str) -> bool:
         """Accept only HTTP, HTTPS and mailto URLs."""
@@ -161,18 +162,6 @@ def as_html(text: str, markdown: MarkdownIt = PLAIN) -> SafeString:
     The result has no newlines, because the style of some pages would display them.
     """
     return mark_safe(render(PLUS.sub("+\xa0", text), markdown).replace("\n", ""))
-
-
-def without_tags(html: str) -> str:
-    """Return the text of rendered HTML, with a line for each paragraph, list item and table cell."""
-    lines = re.sub(r"<br>|</(?:p|li|h\d|th|td)>", "\n", html)
-    return "\n".join(line for line in unescape(strip_tags(lines)).splitlines() if line)
-
-
-def beginning(html: str) -> str:
-    """Strip the HTML's tags and return its first 200 characters, as the description in a link preview."""
-    text = " ".join(without_tags(html).split())
-    return Truncator(text).chars(200)
 
 
 def as_text(text: str) -> str:

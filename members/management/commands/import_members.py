@@ -12,6 +12,7 @@ from django.urls import reverse
 from django.utils import translation
 
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.text.shortening import shorten
 from members.files.importing import Importer, RowEffect
 from members.files.reading import MemberTable, read_table
 from members.files.titles import recognised
@@ -117,6 +118,4 @@ def quoted(value: object) -> str:
     else:
         text = str(value)
     text = " ".join(text.split())
-    if len(text) > QUOTED_LENGTH_MAX:
-        text = text[:QUOTED_LENGTH_MAX] + "…"
-    return f"“{text}”"
+    return f"“{shorten(text, QUOTED_LENGTH_MAX)}”"

@@ -1,0 +1,46 @@
+"""Rules for markdown-it that keep Markdown from changing the numbers in a text."""
+
+import re
+
+from markdown_it.rules_core import StateCore
+from markdown_it.rules_inline import StateInline
+from markdown_it.token import Token
+
+_LITERAL_SIGNS = re.compile(r"(?<=[^\W_])\*(?=\d)|(?<=\d)\*\*(?=\d)|~{3,}")
+
+
+def literal_signs_rule(state: StateInline, silent: bool) -> bool:
+    """Read the asterisks of "2*1250*2500" as text. As emphasis they would vanish, and leave "212502500".
+
+    A run of more than two tildes is text too, and strikes nothing out.
+    """
+    sign = _LITERAL_SIGNS.match(state.src, state.pos)
+    if sign is None:
+        return False
+    if not silent:
+        state.pending += sign[0]
+    state.pos = sign.end()
+    return True
+
+
+def typed_numbers_rule(state: StateCore) -> None:
+    """Start a new list wherever the typed numbers do not count on. Markdown would turn "2019. 2023." into "2019. 2020."
+
+    With the parser's option `counts_ones`, a list whose items are all typed as "1." is numbered as usual in Markdown.
+    """
+    tokens = []
+    # The typed number of the latest item in the open list at each level.
+    latest: dict[int, int] = {}
+    for token in state.tokens:
+        if token.type == "ordered_list_open":
+            latest.pop(token.level + 1, None)
+        elif token.type == "list_item_open" and token.info:
+            number = int(token.info)
+            previous = latest.get(token.level, number - 1)
+            is_counted = number == previous == 1 and state.md.options.get("counts_ones")
+            if number != previous + 1 and not is_counted:
+                tokens.append(Token("ordered_list_close", "ol", -1, block=True))
+                tokens.append(Token("ordered_list_open", "ol", 1, attrs={"start": number}, block=True))
+            latest[token.level] = number
+        tokens.append(token)
+    state.tokens = tokens

@@ -1,0 +1,136 @@
+"""Places the cells of tables in their columns, and limits how many cells a text may have."""
+
+import re
+from html.parser import HTMLParser
+
+from markdown_it.rules_core import StateCore
+from markdown_it.token import Token
+
+from cluster_portal.base.text.shortening import shorten
+
+# All tables of a text together, counted as rows times columns. It allows for a dozen facts about each of 300 members.
+CELLS_MAX = 4000
+CELLS = {"th", "td"}
+ROW_GROUPS = {"thead", "tbody"}
+# A merged cell is repeated in each place that it covers, so a long one would multiply the size of the text.
+_REPEATED_LENGTH = 60
+_EMPTY_CELL = "–"
+
+Attributes = list[tuple[str, str | None]]
+
+
+class TooManyCells(Exception):
+    """The tables of a text have more than `CELLS_MAX` cells."""
+
+
+class Grid:
+    """The texts of one table's cells, in the rows and columns where a browser shows them."""
+
+    def __init__(self) -> None:
+        """Start with no rows."""
+        self.rows: list[dict[int, str]] = []
+        self.width = 0
+        self._next_column = 0
+        # For each column, the text of its latest cell and the number of the last row that this cell covers.
+        self._above: dict[int, tuple[str, int]] = {}
+
+    @property
+    def size(self) -> int:
+        """The number of cells once short rows are padded."""
+        return len(self.rows) * self.width
+
+    def start_group(self) -> None:
+        """Start the table's head or body, into which no earlier cell reaches."""
+        self._above = {}
+
+    def start_row(self) -> None:
+        """Add a row with the merged cells that reach into it from above."""
+        self.rows.append({column: text for column, (text, last) in self._above.items() if last > len(self.rows)})
+        self._next_column = 0
+
+    def add_cell(self, text: str, attributes: Attributes) -> None:
+        """Put a cell into the first free column of the last row."""
+        row = self.rows[-1]
+        first = self._next_column
+        while first in row:
+            first += 1
+        self._next_column = first + (_span(attributes, "colspan") or 1)
+        # A `rowspan` of 0 means all remaining rows.
+        last_row = len(self.rows) + (_span(attributes, "rowspan") or CELLS_MAX) - 1
+        repeated = shorten(text, _REPEATED_LENGTH)
+        for column in range(first, self._next_column):
+            row[column] = repeated
+            self._above[column] = (repeated, last_row)
+        row[first] = text
+        self.width = max(self.width, self._next_column)
+
+    def lines(self) -> list[str]:
+        """Return a line for each row that has any text. Every line has every column, with bars between them."""
+        filled_rows = [row for row in self.rows if any(row.values())]
+        return [" | ".join(row.get(column) or _EMPTY_CELL for column in range(self.width)) for row in filled_rows]
+
+
+def _span(attributes: Attributes, name: str) -> int:
+    """Read a cell's `colspan` or `rowspan` as leniently as a browser does. Five digits are enough to pass the limit."""
+    number = re.match(r"\s*\+?0*([0-9]{1,5})", dict(attributes).get(name) or "")
+    if number is None:
+        return 1
+    return int(number[1])
+
+
+def limit_markdown_cells(state: StateCore) -> None:
+    """Make the parser raise TooManyCells at the first cell past the limit. This is a markdown-it core rule."""
+    state.tokens = _CountedTokens()
+
+
+class _CountedTokens(list[Token]):
+    """The parser's output. Counting here is exact, because the parser itself finds the tables and pads their rows."""
+
+    cells = 0
+
+    def append(self, token: Token) -> None:
+        """Add the token, or raise TooManyCells."""
+        if token.type in ("th_open", "td_open"):
+            self.cells += 1
+            if self.cells > CELLS_MAX:
+                raise TooManyCells
+        super().append(token)
+
+
+def limit_html_cells(html: str) -> None:
+    """Raise TooManyCells if the tables of the sanitised HTML are past the limit."""
+    if "<table" in html:
+        _CellCounter().feed(html)
+
+
+class _CellCounter(HTMLParser):
+    """Lays out the tables of sanitised HTML, and stops as soon as they are past the limit."""
+
+    def __init__(self) -> None:
+        """Start outside any table."""
+        super().__init__()
+        self.cells = 0
+        self.open_tables: list[Grid] = []
+
+    def handle_starttag(self, tag: str, attrs: Attributes) -> None:
+        """Add a table or a part of one, and count the cells that it brings."""
+        if tag == "table":
+            self.open_tables.append(Grid())
+        if not self.open_tables:
+            return
+        grid = self.open_tables[-1]
+        size_before = grid.size
+        if tag in ROW_GROUPS:
+            grid.start_group()
+        elif tag == "tr":
+            grid.start_row()
+        elif tag in CELLS:
+            grid.add_cell("", attrs)
+        self.cells += grid.size - size_before
+        if self.cells > CELLS_MAX:
+            raise TooManyCells
+
+    def handle_endtag(self, tag: str) -> None:
+        """Close a table."""
+        if tag == "table":
+            self.open_tables.pop()

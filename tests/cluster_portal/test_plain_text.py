@@ -1,0 +1,107 @@
+"""Tests that a text keeps its meaning when it loses its markup or is shortened."""
+
+import re
+
+import pytest
+from django.conf import settings
+from hypothesis import given
+from hypothesis import strategies as st
+from PIL import Image, ImageDraw
+
+from cluster_portal.base.text import plain, rendering
+from cluster_portal.base.text.shortening import shorten, word_start
+from cluster_portal.reports.glyphs import settable
+from members.directory.picture import first_lines, font
+from news import email_text, text
+from tests.meanings import as_read, each_meaning
+
+
+@pytest.mark.parametrize(
+    ("typed", "expected"),
+    [
+        ("Salė 12<br>300 vietų", "Salė 12; 300 vietų"),
+        ("<figure>12</figure><center>300</center>", "12; 300"),
+        ("- 5 °C\n- 8 °C", "• 5 °C • 8 °C"),
+        ("1. a\n1. b\n1. c", "1. a 2. b 3. c"),
+        ("2. a\n   1. b\n   5. c\n2. d", "2. a 1. b 5. c 2. d"),
+        ("Kaina<s> 120</s>90, 10<sup>6 </sup>ciklų", "Kaina 90, 10⁶ ciklų"),
+        ("2<sup>3<sup>4</sup></sup>, 10<sup><s>5</s>6</sup>, Alfa<sup>®</sup>", "2^(3⁴), 10⁶, Alfa®"),
+        ("[~~Registracija~~](https://a.lt/) baigta", "baigta"),
+        ("<div><del><table><td>1</table></del>Nėra", "Nėra"),
+        ("|a|b|\n|-|-|\n|1\\|2|\n||3|", "a | b; 1¦2 | –; – | 3"),
+        ("<table><td>a<td rowspan=0>b<tr><td>c<tbody><td>d<td>e", "a | b; c | b; d | e"),
+        ("<table><td rowspan=2 colspan=2>a<td>b<tr><td>c", "a | a | b; a | a | c"),
+        ("<table><td><table><td>1<td>2</table><td>3", "1 ¦ 2 | 3"),
+    ],
+)
+def test_a_card_and_a_plain_email_read_like_the_page(typed, expected):
+    html = text.as_html(typed)
+    assert plain.beginning(html) == expected
+    assert plain.on_one_line(plain.for_email(email_text.as_html(html, "https://example.org/"))) == expected
+
+
+TAGS = [
+    "table",
+    "tr",
+    "td",
+    "th",
+    "tfoot",
+    "caption",
+    "ol",
+    "li",
+    "s",
+    "sup",
+    "a",
+    "p",
+    "pre",
+    "svg",
+    "math",
+    "template",
+    "select",
+    "details",
+    "object",
+]
+
+
+@pytest.mark.slow
+@given(st.lists(st.sampled_from(["1", "\n\n", *(f"<{slash}{tag}>" for tag in TAGS for slash in ("", "/"))])))
+def test_no_typed_html_breaks_the_plain_text(parts):
+    assert plain.beginning(text.as_html("Pradžia\n\n" + "".join(parts))).startswith("Pradžia")
+
+
+@pytest.mark.parametrize("typed", ["1. a\n3. b\n7. c", "1. a\n1. b", "Kaina ~~120~~ 90, 2*3*4"])
+def test_both_parts_of_a_typed_email_read_alike(typed):
+    assert as_read(rendering.as_html(typed)).strip() == rendering.as_text(typed) == typed
+
+
+@each_meaning
+def test_the_fonts_of_a_pdf_keep_the_meaning(meaning):
+    assert meaning.faults_in(settable(plain.as_lines(meaning.html))) == []
+
+
+@pytest.mark.parametrize(
+    "whole", ["12 500 000 Eur", "1,5 mln.", "10⁶ ciklų", "20 × 30 mm", "– 5 °C", "+370 612 34567.", "~~tik 120 Eur~~"]
+)
+def test_a_number_is_quoted_whole_or_not_at_all(whole):
+    typed = f"Yra {whole} pabaigoje"
+    assert {shorten(typed, length) for length in range(4, len(typed) + 1)} == {"Yra…", f"Yra {whole}…", typed}
+    assert {typed[word_start(typed, index) :] for index in range(len(typed))} == {typed, typed[4:], "pabaigoje"}
+
+
+def test_the_picture_of_a_link_preview_cuts_no_number():
+    draw = ImageDraw.Draw(Image.new("RGB", (1, 1)))
+    lines = first_lines(draw, "10⁻³ bar " + "12 500 000 Eur " * 20, font("Regular", 38))
+    assert len(lines) == 3
+    assert re.fullmatch(r"10\^\(−3\) bar( 12 500 000 Eur)+…", " ".join(lines))
+
+
+def test_nothing_else_shortens_a_text_or_strips_its_tags():
+    careless = re.compile(r"Truncator|truncatechars|truncatewords|strip_tags|striptags|textwrap\.shorten")
+    found = [
+        path.name
+        for folder in ("applications", "cluster_portal", "members", "news", "templates")
+        for path in (settings.BASE_DIR / folder).rglob("*")
+        if path.suffix in (".py", ".html", ".txt") and careless.search(path.read_text())
+    ]
+    # That template strips the links from the portal's own error messages.
+    assert found == ["error_summary.html"]
