@@ -135,12 +135,12 @@ def _within_limits(text: str) -> str:
 
 
 def _repeated_length(html: str) -> int:
-    """Estimate the characters that unclosed tags could add when the HTML is parsed. Only one link is open at a time."""
+    """Estimate how much unclosed tags could add when the HTML is parsed. Only one link is open at a time."""
     tags = list(REPEATED_TAG.finditer(html))
     longest_link = max((len(tag[0]) for tag in tags if tag[1]), default=0)
     formatting = sum(len(tag[0]) for tag in tags if not tag[1])
-    # Nothing is repeated within the cells of a table.
-    return (longest_link + formatting) * len(re.findall("<(?!/?t[dhr]\\b)", html))
+    # One long URL costs far less than many short tags. Nothing is repeated within the cells of a table.
+    return (longest_link // 10 + formatting) * len(re.findall("<(?!/?t[dhr]\\b)", html))
 
 
 def _sanitised(html: str) -> str:
