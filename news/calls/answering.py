@@ -165,6 +165,7 @@ def answer(
     represented = represented_by(person.email)
     member = next((one for one in represented if str(one.pk) == data.get("member")), None)
     if is_sent and member:
+        post.render_ahead()
         # Lock the member before the post. A merge locks them in this order, so the two cannot deadlock.
         if not lock_for_share(represented.filter(pk=member.pk)):
             member = None
