@@ -22,7 +22,7 @@ HAS_GLYPHS = [
     (0x2070, 0x2071),
     (0x2074, 0x208E),
     (0x2153, 0x215E),
-    *((ord(sign), ord(sign)) for sign in "‰′″‹›€№™←→↑↓−≤≥≈≠∞∅√∆℃ₓ"),
+    *((ord(sign), ord(sign)) for sign in "‰′″‹›€№™←→↑↓−≤≥≈≠∞"),
 ]
 # This replaces a character that the fonts lack.
 MARK = "□"
@@ -67,7 +67,8 @@ def replace_unsupported(text: str) -> str:
 @lru_cache(maxsize=1000)
 def shown(character: str) -> str:
     """Return what a PDF shows for a character: itself, "□" if no font has it, or "" if it is invisible."""
-    if character == "\N{DIAMETER SIGN}":
+    # Both signs are typed for a diameter, and the font has only the letter that looks like them.
+    if character in "⌀∅":
         return "Ø"
     category = unicodedata.category(character)
     is_variation_selector = "\N{VARIATION SELECTOR-1}" <= character <= "\N{VARIATION SELECTOR-16}"

@@ -7,6 +7,7 @@ _NUMBER = r"(?:[-–−+±<>≤≥~≈]\s+)?(?:(?=\S*\d)\S+(?<![.,;:!?])\s+(?:[-
 # Only a post shows words between typed tildes as struck out. Elsewhere the reader needs to see both ends.
 _BETWEEN_TILDES = r"\S*?~~[^~]{1,300}~~\S*"
 _PIECE = re.compile(rf"(?:{_BETWEEN_TILDES}|{_NUMBER}\S+|(?:[-–−+±<>≤≥~≈]\s+(?=\d))?\S+)\s*")
+_ENDLESS_WORD = re.compile(r"\S{60}")
 
 
 def whole_words(text: str) -> list[str]:
@@ -23,8 +24,8 @@ def shorten(text: str, length: int) -> str:
         if len(kept + piece[0].rstrip()) >= length:
             break
         kept += piece[0]
-    if not kept:
-        # The first word is too long, so it is cut before any number at the end.
+    if not kept or _ENDLESS_WORD.match(text, len(kept)):
+        # Leaving out this word would leave too little, so it is cut, but not within a number.
         kept = re.sub(r"\d[\d\W]*$", "", text[: length - 1])
     return f"{kept.rstrip()}…"
 
