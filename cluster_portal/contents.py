@@ -20,6 +20,7 @@ import applications.desk.start_page
 import applications.erasure
 import applications.mail_kinds
 import applications.member_facts
+import applications.recalling
 import applications.retention
 import applications.tasks
 import cluster_portal.desk.notes
@@ -68,6 +69,7 @@ import members.fees.leaving
 import members.fees.mail_kinds
 import members.fees.permissions
 import members.fees.privacy
+import members.fees.redirecting
 import members.fees.reports
 import members.fees.upgrading
 import members.figures.desk
@@ -80,6 +82,7 @@ import members.files.admin
 import members.mail_kinds
 import members.mailings
 import members.organisation.views
+import members.passing_on
 import members.people.addresses
 import members.people.shutting_out
 import members.privacy.erasure
@@ -88,7 +91,6 @@ import members.privacy.tables
 import members.retention
 import members.vocabulary.loading
 import news.admin
-import news.calls.forwarding
 import news.calls.leaving
 import news.calls.mail_kinds
 import news.calls.reports
@@ -120,7 +122,7 @@ from applications.models import Application, DecisionRule
 from cluster_portal.desk import entrance, navigation, rows, site, start_page
 from cluster_portal.desk.log import trails
 from cluster_portal.desk.navigation import Page
-from cluster_portal.desk.permissions import DeskArea, is_coordinator, works_on
+from cluster_portal.desk.permissions import DeskArea, is_coordinator, is_lead, works_on
 from cluster_portal.identity import cluster_file, current
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail import files, kinds, topics
@@ -132,6 +134,7 @@ from cluster_portal.page_cache import generation
 from cluster_portal.reports import building, tables
 from members.models import Area, FeeClass, Mailing, Member, Tag, User
 from members.models.mailings import MEMBERS_OF_EVENT
+from members.people import recalling
 from members.permissions import roles_of
 from news.models import Post
 
@@ -152,6 +155,7 @@ def register_all() -> None:
     register_emails()
     register_public_pages()
     register_account_hooks()
+    register_recalling()
     register_personal_data()
     register_operations()
 
@@ -380,6 +384,7 @@ def register_emails() -> None:
     }
     files.NEEDED_ELSEWHERE += [members.mailings.files_of_drafts]
     topics.KEPT_ON_FAILURE |= news.mail_kinds.KEPT_ON_FAILURE | news.calls.mail_kinds.KEPT_ON_FAILURE
+    topics.RESTRICTED["colleagues"] = lambda user: user.is_superuser or is_lead(user)
     topics.RESTRICTED["fee"] = lambda user: works_on(user, DeskArea.FEES)
     topics.RESTRICTED["proposal"] = lambda user: works_on(user, DeskArea.NEWS)
     topics.TOPICS |= {
@@ -416,7 +421,7 @@ def register_account_hooks() -> None:
     """Register the page that each role sees after logging in, and what happens when an account changes.
 
     Subscriptions, event registrations and answers to calls follow a changed email address. A person who loses access
-    also loses proposals, places at events and queued members-only emails.
+    also loses proposals and places at events.
     """
     members.accounts.adapter.PAGE_AFTER_LOG_IN |= {
         "admin:index": is_coordinator,
@@ -440,10 +445,31 @@ def register_account_hooks() -> None:
         news.proposals.upkeep.carry_out,
         news.calls.leaving.close_calls,
         news.events.freeing.free_places,
-        news.recalling.recall_mails_for_members,
-        news.calls.forwarding.recall_from_former_author,
-        members.fees.billing.forget_removed_person,
     ]
+
+
+def register_recalling() -> None:
+    """Register which waiting emails of each topic a person keeps after leaving a member, and which go to others."""
+    members.people.shutting_out.ADDRESS_PREVIEWS += [members.fees.billing.preview]
+    members.people.shutting_out.ADDRESS_CONSEQUENCES += [members.fees.billing.stop_billing_person]
+    recalling.KEEPS |= {
+        "": recalling.keeps_email_without_topic,
+        "account": recalling.always,
+        "subscription": recalling.always,
+        "registration": recalling.always,
+        "colleagues": recalling.while_staff,
+        "month": recalling.while_staff,
+        "test": recalling.while_staff,
+        "member": recalling.keeps_email_about_member,
+        "fee": members.fees.redirecting.keeps_email_about_fee,
+        "mailing": news.recalling.keeps_mailing,
+        "post": news.recalling.keeps_email_about_post,
+        "answer": news.recalling.keeps_answer,
+        "proposal": news.recalling.keeps_email_about_proposal,
+        "application": applications.recalling.keeps_email_about_application,
+        "rule": applications.recalling.while_voter,
+    }
+    recalling.PASSED_ON += [members.passing_on.pass_on_message, members.passing_on.pass_on_mandatory_notice]
 
 
 def register_personal_data() -> None:

@@ -8,15 +8,18 @@ from django.conf import settings
 from django.db.models import Q, QuerySet
 from django.urls import translate_url
 from django.utils import timezone
+from django.utils.functional import Promise
 from django.utils.translation import get_language
+from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.changes import Change
 from cluster_portal.base.history import user_key
-from cluster_portal.desk.permissions import DeskArea, staff
+from cluster_portal.desk.permissions import DeskArea, is_lead, staff
 from cluster_portal.mail.outbox import Recipient, queue_mails, queue_notification
 from members.models import (
     Access,
     AccessRequest,
+    Billing,
     Departure,
     ErasureRequest,
     Invitation,
@@ -31,6 +34,8 @@ from members.models import (
 
 # This is the `OutgoingMail.kind` of the email that confirms an erasure.
 ERASED = "erased"
+# This is the `OutgoingMail.series` of the email that tells a person of their own removal, which is never recalled.
+REMOVAL = "removal"
 
 
 def notify(
@@ -167,6 +172,17 @@ def colleague(person: User, by: User) -> None:
     notify("colleague", staff().exclude(pk=person.pk), person=person, by=by)
 
 
+def own_access(person: User, access: list[tuple[Member, str | Promise]]) -> None:
+    """Email the other administrators that one of the staff gave themselves these roles or addresses in members.
+
+    If the portal has no administrator, the other lead coordinators get the email.
+    """
+    everybody = list(staff())
+    readers = [one for one in everybody if one.is_superuser] or [one for one in everybody if is_lead(one)]
+    others = to_people(one for one in readers if one != person)
+    queue_notification("members/emails/own_access", others, {"person": person, "access": access}, topic="colleagues")
+
+
 def erasure_asked(request: ErasureRequest) -> None:
     """Email a user who asked for their data to be erased, with the due date and a link for cancelling the request."""
     notify("erasure_asked", [request.user], request=request)
@@ -266,11 +282,14 @@ def invited(invitation: Invitation, person: User | None, token: str) -> None:
     )
 
 
-def people_changed(access: Access, changes: list[tuple[User, list[Any]]], by: User | None) -> None:
+def people_changed(
+    access: Access, changes: list[tuple[User, list[Any]]], by: User | None, *, had_billing_email: bool = False
+) -> None:
     """Email the people whose roles in an organisation changed, and those who manage access to it.
 
     `access` is an invitation or access request, which identifies the organisation. `changes` pairs each person with the
-    labels of their new roles. A person who has no role left gets no link to the organisation's page.
+    labels of their new roles. A person who has no role left gets no link to the organisation's page. If the member
+    `had_billing_email` before the change, those who remain are told what became of it.
     """
     remaining = {host.pk: host for host in access.hosts()}
     remaining.update({person.pk: person for person, _roles in changes})
@@ -278,12 +297,21 @@ def people_changed(access: Access, changes: list[tuple[User, list[Any]]], by: Us
     for person, roles in changes:
         if not roles:
             removed.append(remaining.pop(person.pk))
-    for people, page in ((remaining.values(), access.people_page), (removed, None)):
+    note: str | Promise = ""
+    if had_billing_email and Billing.objects.filter(member=access.organisation.pk, email="").exists():
+        note = _("The billing email was cleared. A main representative can enter a new one on the page “Fees”.")
+    elif had_billing_email and removed:
+        note = _("The billing email stays. Check on the page “Fees” that it does not belong to anybody who has left.")
+    for people, series, details in (
+        (remaining.values(), "", {"page": access.people_page, "note": note}),
+        (removed, REMOVAL, {"page": None}),
+    ):
         queue_mails(
             key=f"{topic_of(access.organisation)}:people:{timezone.now().isoformat()}",
             recipients=to_people(people),
             template=f"{access._meta.app_label}/emails/people_changed",
-            context={"organisation": access.organisation, "changes": changes, "by": by, "page": page},
+            context={"organisation": access.organisation, "changes": changes, "by": by, **details},
+            series=series,
             topic=topic_of(access.organisation),
         )
 

@@ -104,6 +104,8 @@ def role_changes(context: Context) -> str:
     for person, roles in context["changes"]:
         description = ", ".join(map(str, roles)) or _("no longer has access")
         lines.append(f"{name_and_email(person)}: {description}")
+    if note := context.get("note"):
+        lines.append(str(note))
     return "\n".join([*lines, changed_by(context)])
 
 
@@ -314,6 +316,25 @@ KINDS = [
         ),
         Placeholder("by", _("who did it"), _("The coordinator"), lambda context: name_and_email(context["by"])),
         DESK_WORK,
+    ),
+    kind(
+        "members/emails/own_access",
+        _("To administrators: a colleague gave themselves access to a member"),
+        main_link(_("link: the colleague’s account"), view_path("admin:members_user_change", "person.pk")),
+        Placeholder(
+            "person",
+            _("who did it"),
+            "Vardenė Pavardenė",
+            lambda context: name_and_email(context["person"]),
+            required=True,
+        ),
+        Placeholder(
+            "access",
+            _("the members, each with the role or address"),
+            _("Example"),
+            lambda context: "\n".join(f"{member}: {way}" for member, way in context["access"]),
+            required=True,
+        ),
     ),
     kind(
         "members/emails/member_edited",
@@ -531,6 +552,7 @@ KINDS = [
 ]
 TOPICS: Topics = {
     "account": (_("Account"), None),
+    "colleagues": (_("Colleagues"), None),
     "member": (_("Member"), Member),
     "mailing": (_("Email to members"), Mailing),
 }

@@ -1,31 +1,61 @@
-"""Cancels unsent emails that are meant for members when their recipient loses access."""
+"""The rules for which waiting emails about posts a person keeps after losing access (`members/people/recalling.py`)."""
 
-from django.db.models import Q
-from django.db.models.functions import Lower
+from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
+from members.people import recalling
+from members.people.recalling import Leaver
+from news.calls import emails as call_emails
+from news.events import emails as event_emails
+from news.models import CallAnswer, Post, Proposal
+from news.proposals.emails import ACCEPTED
 
-from cluster_portal.mail.models import LETTER, TEST, Announcement, OutgoingMail
-from members.people.represented import represented_by
-from members.people.shutting_out import Loss
-from news.emails import recall_and_free_keys
-from news.models import Post
+# Without these emails, a person would come to an event at which they have no place.
+CANCELLATIONS = ("place_withdrawn", "registration_cancelled", "event_cancelled")
 
 
-def recall_mails_for_members(loss: Loss) -> None:
-    """Cancel the unsent members-only emails and mailings to people who are losing their access to a member.
+def keeps_email_about_post(leaver: Leaver, mail: OutgoingMail) -> bool:
+    """Keep what the person still gets as a participant, a subscriber, one of the staff or for another member."""
+    post = Post.objects.filter(pk=mail.topic_pk).first()
+    if mail.kind in CANCELLATIONS:
+        return True
+    if post is None:
+        return False
+    if mail.series == event_emails.key_of(post):
+        as_guest = post.registrations.filter(email=leaver.address, member=None)
+        return post.admits_guests or bool(leaver.member_pks) or as_guest.exists()
+    if not mail.series or mail.kind == "closes":
+        return leaver.works_on(DeskArea.NEWS)
+    if mail.series == call_emails.key_of(post):
+        return post.answers.filter(member__in=leaver.member_pks).exists()
+    if leaver.member_pks:
+        return True
+    return not post.members_only and (mail.announcement == Announcement.NEWS or is_subscriber(leaver))
 
-    `loss` names the member and these people's email addresses. People who still represent another member keep their
-    emails. Emails to an event's participants are handled by `events/freeing.py` instead.
-    """
-    without_access = []
-    for address in loss.addresses:
-        if not represented_by(address).exclude(pk=loss.member.pk).exists():
-            without_access.append(address)
-    members_only_topics = [post.topic for post in Post.objects.filter(members_only=True).only("pk")]
-    for_members = (
-        Q(announcement=Announcement.MAILINGS)
-        | Q(topic__startswith="mailing:")
-        | Q(announcement=Announcement.NEWS, topic__in=members_only_topics)
-        | Q(series__startswith="call:", kind=LETTER)
-    )
-    theirs = OutgoingMail.objects.alias(address=Lower("to")).filter(for_members, address__in=without_access)
-    recall_and_free_keys(theirs.exclude(kind=TEST))
+
+def keeps_mailing(leaver: Leaver, mail: OutgoingMail) -> bool:
+    """Also keep a public post that was mailed to members, if it takes the place of the subscriber's own email."""
+    if recalling.keeps_mailing(leaver, mail):
+        return True
+    public_posts = Post.objects.published().only("pk")
+    return is_subscriber(leaver) and mail.occasion in {post.topic for post in public_posts}
+
+
+def is_subscriber(leaver: Leaver) -> bool:
+    """Return whether the person has subscribed to the public news."""
+    return Subscription.objects.wanting(Announcement.NEWS).filter(address=leaver.address).exists()
+
+
+def keeps_answer(leaver: Leaver, mail: OutgoingMail) -> bool:
+    """Keep an answer to a call while its author acts for the member that proposed the call."""
+    return CallAnswer.objects.filter(pk=mail.topic_pk, post__member__in=leaver.member_pks).exists()
+
+
+def keeps_email_about_proposal(leaver: Leaver, mail: OutgoingMail) -> bool:
+    """Keep the decision on a proposal while its author acts for the member that proposed it."""
+    if not mail.topic.startswith(ACCEPTED):
+        return Proposal.objects.filter(pk=mail.topic_pk, member__in=leaver.member_pks).exists()
+    post = Post.objects.filter(pk=mail.topic_pk).first()
+    if post is None:
+        # The draft was deleted, so its member is no longer known.
+        return bool(leaver.member_pks)
+    return post.member_id in leaver.member_pks

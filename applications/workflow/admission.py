@@ -15,7 +15,10 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.mail.words import Words
 from members.fees.joining import FirstFees
+from members.fees.redirecting import redirect_emails
 from members.models import Member, Representative, User
+from members.people.own_access import reporting_own_access
+from members.people.shutting_out import loss_of_person, stop_emails
 from news.announcement import announce
 
 
@@ -49,20 +52,30 @@ def admit(
     else:
         outside_decision = ""
     member = member_to_be(application)
-    member.save()
+    with reporting_own_access(by):
+        member.save()
+        _replace_representatives(member, application)
     member.areas.set(application.areas.all())
+    FirstFees(member, application.employees).charge()
+    set_status(application, Status.ADMITTED, member=member, outside_decision=outside_decision)
+    issue_admission(application)
+    emails.member_admitted(application, member, announce(member), words)
+    return application
+
+
+def _replace_representatives(member: Member, application: Application) -> None:
+    """Make the applicant and the editing colleagues the member's only representatives."""
     # A returning member may still have representatives from its earlier membership.
+    earlier = set(User.objects.filter(representations__member=member))
     member.representatives.all().delete()
     Representative.objects.create(member=member, user=application.applicant, role=Representative.Role.OWNER)
     for editor in User.objects.filter(pk__in=Colleague.objects.editors_of(application).values("accepted_by")):
         Representative.objects.create(member=member, user=editor, role=Representative.Role.EDITOR)
     for person in User.objects.filter(representations__member=member):
         person.ask_again_about_contacts()
-    FirstFees(member, application.employees).charge()
-    set_status(application, Status.ADMITTED, member=member, outside_decision=outside_decision)
-    issue_admission(application)
-    emails.member_admitted(application, member, announce(member), words)
-    return application
+    for person in earlier - {application.applicant}:
+        stop_emails(loss_of_person(member, person))
+    redirect_emails(member)
 
 
 def member_to_be(application: Application) -> Member:

@@ -4,6 +4,8 @@ Every email is a row that is written in the transaction that causes it and deliv
 store subscriptions, permanently rejected email addresses, customised texts and the state of delivery.
 """
 
+from collections.abc import Iterable
+
 import pghistory
 from django.conf import settings
 from django.core import signing
@@ -104,6 +106,11 @@ def _of_same_topic_and_person() -> "OutgoingMailQuerySet":
 
 
 class OutgoingMailQuerySet(models.QuerySet):
+    def unsent(self) -> "OutgoingMailQuerySet":
+        """Filter to the emails that can still be sent or resent."""
+        status = OutgoingMail.Status
+        return self.filter(recalled=False, status__in=[status.QUEUED, status.SENDING, status.FAILED, status.UNCERTAIN])
+
     def recall(self) -> int:
         """Cancel these emails because they are out of date, and return how many were not already sent or discarded.
 
@@ -252,6 +259,19 @@ class OutgoingMail(models.Model):
     def is_expired(self) -> bool:
         """Whether the email's code or link no longer works."""
         return self.valid_for is not None and self.created_at + self.valid_for <= timezone.now()
+
+    @property
+    def topic_pk(self) -> int:
+        """The primary key in a topic such as "member:12", or 0 if the topic has none."""
+        pk = self.topic.rpartition(":")[2]
+        if not pk.isdecimal():
+            return 0
+        return int(pk)
+
+    def reaches_any(self, addresses: Iterable[str]) -> bool:
+        """Return whether one of these addresses has its own copy of this email, which was not discarded."""
+        copies = OutgoingMail.objects.filter(occasion=self.occasion).exclude(status=self.Status.DISCARDED)
+        return copies.alias(address=Lower("to")).filter(address__in=[one.lower() for one in addresses]).exists()
 
     @property
     def full_subject(self) -> str:

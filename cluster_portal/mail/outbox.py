@@ -216,6 +216,25 @@ def queue_notification(
     put(key=key, recipients=recipients, template=template, context=context, topic=topic, series=series, **options)
 
 
+def queue_copies(mail: OutgoingMail, recipients: Iterable[Recipient]) -> None:
+    """Queue an email, as it was written, for those of the recipients who lack it. It must have no personal link."""
+    if mail.content_id is None:
+        return
+    same = ("topic", "occasion", "series", "kind", "language", "subject", "content_id", "announcement", "confidential")
+    copies = [
+        OutgoingMail(
+            key=f"{mail.occasion}:{recipient.email.lower()}",
+            to=recipient.email,
+            message_id=f"<{uuid4().hex}@{mail.message_id.rpartition('@')[2]}",
+            due_at=timezone.now(),
+            **{name: getattr(mail, name) for name in same},
+        )
+        for recipient in deliverable_recipients(mail.announcement, recipients)
+    ]
+    OutgoingMail.objects.bulk_create(copies, ignore_conflicts=True)
+    wake_up_after_commit()
+
+
 def _no_attachment(_language: str) -> AttachedFile:
     """Return an empty attachment, which stands for an email without one."""
     return AttachedFile(name="", content=b"")

@@ -33,7 +33,8 @@ from members.organisation.photo_forms import GalleryForm, scale_photos
 from members.people.access_list import everybody_with_access, losses_on_removal
 from members.people.access_pages import revoke
 from members.people.contact_persons import invite_contacts, outdated, unrepresented
-from members.people.shutting_out import contact_replaced
+from members.people.own_access import reporting_own_access
+from members.people.shutting_out import contact_replaced, public_email_replaced
 from members.permissions import signed_in
 
 MERGE_CANDIDATES_SHOWN = 20
@@ -232,7 +233,8 @@ class MemberAdmin(MemberList, CertificateSteps):
 
     def save_model(self, request: HttpRequest, obj: Member, form: forms.ModelForm, change: bool) -> None:
         """Save the member. If the contact's email address changed, revoke the invitations sent to the old one."""
-        super().save_model(request, obj, form, change)
+        with reporting_own_access(signed_in(request)):
+            super().save_model(request, obj, form, change)
         if "contact_email" in form.changed_data:
             for invitation in outdated({obj.pk: form.initial["contact_email"]}):
                 revoke(request, invitation)
@@ -249,6 +251,8 @@ class MemberAdmin(MemberList, CertificateSteps):
         if "contact_email" in form.changed_data:
             consequences = contact_replaced(form.instance, form.initial["contact_email"], form.initial["contact_name"])
             show_consequences(request, consequences)
+        if "email" in form.changed_data:
+            public_email_replaced(form.instance, form.initial["email"])
 
     def photos_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Show or save the form of the member's photographs, which its representatives use too."""

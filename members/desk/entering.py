@@ -16,6 +16,7 @@ from members.desk.duplicates import resembling
 from members.fees.joining import FirstFees
 from members.models import Member, MembershipStep, User
 from members.people.contact_persons import invite_contacts
+from members.people.own_access import reporting_own_access
 
 
 class EntryForm(Prompts, forms.ModelForm):
@@ -86,7 +87,8 @@ class EntryForm(Prompts, forms.ModelForm):
         member.joined_on = member.joined_on or decided_on
         member.number = number_after_the_last(Member)
         member.slug = Member.free_slug(member.name)
-        member.save()
+        with reporting_own_access(by):
+            member.save()
         MembershipStep.objects.create(
             member=member, kind=MembershipStep.Kind.ADMIT, day=decided_on, reason=self.cleaned_data["decision"], by=by
         )

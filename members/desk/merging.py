@@ -28,6 +28,7 @@ from members.certificates import revoke
 from members.directory.export import PRIVATE_COLUMNS
 from members.fees import corrections, notices
 from members.fees.desk.membership import TouchesFees
+from members.fees.redirecting import redirect_emails
 from members.models import (
     Certificate,
     Departure,
@@ -43,6 +44,7 @@ from members.models import (
     YearlyConfirmation,
 )
 from members.organisation.forms import TAGS_MAX, refuse_joining_too_late
+from members.people.own_access import reporting_own_access
 from members.people.shutting_out import contact_replaced
 
 FIELDS = (
@@ -313,7 +315,7 @@ def merge(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> list
     The caller must lock the tables of members and roles before loading the two records, and check `obstacles`.
     """
     previous_contacts = [(member.contact_email, member.contact_name) for member in (kept, other)]
-    with transaction.atomic():
+    with transaction.atomic(), reporting_own_access(by):
         now = timezone.now()
         _mark_as_merged(kept, other, now, gives_up_logo="logo" in chosen)
         _remove_conflicting_rows(kept, other, by, now)
@@ -328,6 +330,7 @@ def merge(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> list
         if areas is not None:
             kept.areas.set(areas)
         notices.renew_unsent(kept, by)
+        redirect_emails(kept)
 
         consequences = []
         for email, name in previous_contacts:

@@ -33,7 +33,8 @@ from members.desk.representatives import RepresentativeInline, show_consequences
 from members.models import Member, Representative, User
 from members.people.addresses import may_be_corrected
 from members.people.forms import PersonForm
-from members.people.shutting_out import account_closed
+from members.people.own_access import reporting_own_access
+from members.people.shutting_out import Loss, account_closed, stop_emails
 from members.permissions import signed_in
 from members.privacy.download import data_of
 from members.privacy.erasure import obstacles, open_request
@@ -216,10 +217,14 @@ class UserAdmin(DeskAdmin):
         if "email" in form.changed_data:
             # The new address may be another person's, who has not agreed to be listed in the contacts.
             obj.in_contacts = None
-        super().save_model(request, obj, form, change)
+        with reporting_own_access(signed_in(request)):
+            super().save_model(request, obj, form, change)
         if "email" in form.changed_data:
             EmailAddress.objects.filter(user=obj).delete()
             EmailAddress.objects.create(user=obj, email=obj.email, primary=True)
+            # The mistyped address may be a stranger's.
+            for member in Member.objects.filter(pk__in=obj.representations.values("member")):
+                stop_emails(Loss(member, {form.initial["email"].lower()}))
             emails.account_made(obj)
             message = gettext("An email that explains how to log in is on its way to %(address)s.")
             messages.success(request, message % {"address": obj.email})
@@ -235,7 +240,7 @@ class UserAdmin(DeskAdmin):
         for formset in formsets:
             show_consequences(request, formset.consequences)
         if not form.instance.is_active:
-            show_consequences(request, account_closed(form.instance))
+            show_consequences(request, account_closed(form.instance, signed_in(request)))
             form.instance.representations.filter(role=Representative.Role.VOTER).delete()
 
     def change_view(

@@ -2,12 +2,18 @@
 
 from typing import ClassVar
 
+from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm
-from members.models import Billing, Member
-from members.people.represented import was_removed
+from cluster_portal.base.history import user_key
+from members.fees.permissions import sees_fees
+from members.fees.redirecting import redirect_emails
+from members.models import Billing, BillingEvent, Member, Representative
+from members.people.addresses import people_with
+from members.people.represented import listed_address
 from members.people.shutting_out import Loss
+from members.permissions import is_owner
 
 ENTER_EMAIL = _("Enter an email address, such as name@example.org.")
 
@@ -35,14 +41,63 @@ def change_address(old: str, new: str) -> None:
     Billing.objects.filter(email__iexact=old).update(email=new)
 
 
-def forget_removed_person(loss: Loss) -> None:
-    """Clear the billing email if it belongs to a representative who was removed, or whose account was closed.
+def preview(loss: Loss) -> list[str]:
+    """Return the sentence that says whether a person's loss clears the billing email, if the member has one.
+
+    Only a reader who may see the member's fees is shown the address.
+    """
+    if not _concerns_billing(loss):
+        return []
+    billing = billing_of(loss.member)
+    if not billing.email:
+        return []
+    if _goes_with_person(billing, loss):
+        message = _("The billing email of “%(member)s” is cleared, because it is this person’s or was entered by them.")
+    else:
+        message = _("The billing email of “%(member)s” stays. Check that it is not this person’s own.")
+    sentence = message % {"member": loss.member}
+    if loss.reader and (sees_fees(loss.reader) or is_owner(loss.reader, loss.member)):
+        sentence += " " + _("The address is %(email)s.") % {"email": billing.email}
+    return [sentence]
+
+
+def stop_billing_person(loss: Loss) -> None:
+    """Clear the billing email if it goes with the person, and move the waiting emails to those who remain.
 
     A replaced contact address stays, because it may be the accounting office's. A former member may still owe.
     """
-    billing = billing_of(loss.member)
-    if loss.is_whole_membership or billing.email.lower() not in loss.addresses:
+    if loss.is_whole_membership:
         return
-    if was_removed(billing.email, loss.member):
+    billing = billing_of(loss.member)
+    if billing.email and _concerns_billing(loss) and _goes_with_person(billing, loss):
         billing.email = ""
         billing.save(update_fields=["email"])
+    redirect_emails(loss.member)
+
+
+def _concerns_billing(loss: Loss) -> bool:
+    """Return whether a person with an account leaves the member, or is no longer its main representative."""
+    return loss.person is not None and (not loss.keeps_access or Representative.Role.OWNER in loss.roles)
+
+
+def _goes_with_person(billing: Billing, loss: Loss) -> bool:
+    """Return whether the billing email is the person's, or was entered by them and may thus be a private address."""
+    if billing.email.lower() in loss.addresses:
+        return True
+    if loss.person is None or _entered_by(loss.member) != loss.person.pk:
+        return False
+    is_colleagues = people_with(billing.email).filter(representations__member=loss.member).exists()
+    return not is_colleagues and billing.email.lower() != listed_address(loss.member).lower()
+
+
+def _entered_by(member: Member) -> int | None:
+    """Return the primary key of the representative who entered the billing email, or None if the desk did."""
+    change = BillingEvent._default_manager.filter(member=member, pgh_label="email").order_by("pgh_id").last()
+    if change is None or change.pgh_context is None:
+        return None
+    # A merge copies the duplicate's billing email.
+    if duplicate := member.merged.filter(events__pgh_context=change.pgh_context).first():
+        return _entered_by(duplicate)
+    if change.pgh_context.metadata.get("url", "").startswith(reverse("admin:index")):
+        return None
+    return user_key(change)

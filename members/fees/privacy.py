@@ -1,5 +1,6 @@
 """The personal data in the tables about fees, and a member's fees in its data download."""
 
+from django.db import transaction
 from django.db.models import Q
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -7,14 +8,22 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.operations.retention import Rule
 from members.fees import payers
 from members.fees.account import visible_fees
-from members.models import Billing, FeeSettings, Payment, User
+from members.fees.ledger import lock_ledger
+from members.fees.redirecting import redirect_emails
+from members.models import Billing, FeeSettings, Member, Payment, User
 from members.permissions import owning
 from members.privacy.excerpts import RECORD, Excerpt, PersonalDataTable, addressed
 
 
+@transaction.atomic
 def forget_address(address: str) -> int:
     """Clear this billing email wherever a member has given it, and return for how many members."""
-    return Billing.objects.filter(email__iexact=address).update(email="")
+    lock_ledger()
+    members = list(Member.objects.filter(billing__email__iexact=address))
+    count = Billing.objects.filter(email__iexact=address).update(email="")
+    for member in members:
+        redirect_emails(member)
+    return count
 
 
 def paid_by(user: User) -> Q:

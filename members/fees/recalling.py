@@ -50,30 +50,25 @@ def recall_emails(fees: Iterable[Fee]) -> None:
     emails_about(member_pks).recall()
 
 
-def _unsent(emails: OutgoingMailQuerySet) -> OutgoingMailQuerySet:
-    """Return those of the emails that can still be sent or resent."""
-    return emails.filter(recalled=False).exclude(status__in=[OutgoingMail.Status.SENT, OutgoingMail.Status.DISCARDED])
-
-
 def unsent_notices(member_pk: int) -> list[tuple[OutgoingMailQuerySet, set[int]]]:
     """Return each unsent email with notices of the member: its copy for each recipient, and the keys of its fees."""
-    unsent = _unsent(emails_about([member_pk]).filter(kind=NOTICE))
+    unsent = emails_about([member_pk]).filter(kind=NOTICE).unsent()
     return [
-        (unsent.filter(occasion=occasion), _read_fee_pks(occasion))
+        (unsent.filter(occasion=occasion), read_fee_pks(occasion))
         for occasion in set(unsent.values_list("occasion", flat=True))
     ]
 
 
 def find_waiting_fees(member_pks: Collection[int]) -> set[int]:
     """Return the primary keys of these members' fees whose notices can still be sent or resent."""
-    occasions = _unsent(emails_about(member_pks).filter(kind=NOTICE)).values_list("occasion", flat=True)
-    return {fee_pk for occasion in occasions for fee_pk in _read_fee_pks(occasion)}
+    occasions = emails_about(member_pks).filter(kind=NOTICE).unsent().values_list("occasion", flat=True)
+    return {fee_pk for occasion in occasions for fee_pk in read_fee_pks(occasion)}
 
 
 def has_notice_left_since(fee: Fee, moment: datetime) -> bool:
     """Return whether an email with a notice of this fee was queued since the moment, and may have reached somebody."""
     gone = emails_about([fee.member_id]).filter(kind=NOTICE, status__in=GONE, created_at__gte=moment)
-    return any(fee.pk in _read_fee_pks(occasion) for occasion in gone.values_list("occasion", flat=True))
+    return any(fee.pk in read_fee_pks(occasion) for occasion in gone.values_list("occasion", flat=True))
 
 
 def notice_known_to_member(fee: Fee) -> PaymentNotice:
@@ -94,7 +89,7 @@ def fees_of_recalled_debt_email(member_pk: int, since: datetime) -> set[int]:
     from_then_on = emails.filter(Q(occasion=last.occasion) | Q(pk__gt=last.pk))
     if from_then_on.filter(Q(recalled=False) | Q(status__in=GONE)).exists():
         return set()
-    return _read_fee_pks(last.occasion)
+    return read_fee_pks(last.occasion)
 
 
 def recall_failed_copies(member_pk: int, fee_pks: set[int]) -> set[int]:
@@ -121,8 +116,8 @@ def recall_wrong_nothing_left(member_pks: Collection[int]) -> list[Fee]:
     """
     emails = emails_about(member_pks).filter(kind=NOTHING_LEFT)
     fees = []
-    for occasion in set(_unsent(emails).values_list("occasion", flat=True)):
-        fee = Fee._base_manager.get(pk__in=_read_fee_pks(occasion))
+    for occasion in set(emails.unsent().values_list("occasion", flat=True)):
+        fee = Fee._base_manager.get(pk__in=read_fee_pks(occasion))
         # Version 1.2.0 did not note the balance.
         stated = re.search(r"balance:(\S+)", occasion)
         if fee.left or (stated and Decimal(stated[1]) != account_of(fee.member).balance):
@@ -134,7 +129,7 @@ def recall_wrong_nothing_left(member_pks: Collection[int]) -> list[Fee]:
     return fees
 
 
-def _read_fee_pks(occasion: str) -> set[int]:
+def read_fee_pks(occasion: str) -> set[int]:
     """Return the primary keys of the fees that `new_occasion` has listed."""
     return {int(pk) for pk in re.findall(r"fee:(\d+)", occasion)}
 

@@ -93,6 +93,10 @@ def _resume_cancelled_notices(member_pks: Collection[int], by: User | None) -> N
             unasked[fee.member_id].append(fee)
     for member_pk, payer in payers(unasked.keys()).items():
         fee_pks = [fee.pk for fee in unasked[member_pk]]
+        if not payer.recipients:
+            # The desk's to-do list keeps showing these fees.
+            Fee.objects.filter(pk__in=fee_pks).update(is_notice_cancelled=True)
+            continue
         Fee.objects.filter(pk__in=fee_pks).update(due_on=last_day_to_pay())
         issuer = by or required(unasked[member_pk][0].notice).issued_by
         queue_notices(payer, [renew_notice(fee_pk, issuer) for fee_pk in fee_pks], issuer)

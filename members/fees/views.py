@@ -12,6 +12,7 @@ from cluster_portal.desk.admin import submitted_data
 from members.fees.account import account_of
 from members.fees.billing import BillingEmailForm, billing_of
 from members.fees.notice_pdf import pdf_response
+from members.fees.redirecting import redirect_emails
 from members.models import FeeSettings, Member, PaymentNotice
 from members.organisation.confirming import may_act_as_owner
 from members.organisation.views import for_its_people
@@ -28,7 +29,9 @@ def organisation_fees(request: HttpRequest, member: Member) -> HttpResponse:
         raise Http404
     form = BillingEmailForm(submitted_data(request), instance=billing_of(member))
     if form.is_valid():
-        if email := form.save().email:
+        email = form.save().email
+        redirect_emails(member)
+        if email:
             messages.success(request, _("Payment notices will go to %(email)s.") % {"email": email})
         else:
             messages.success(request, _("Payment notices will go to the main representatives."))

@@ -29,6 +29,7 @@ from members.files.titles import recognised
 from members.models import Member, Tag, Transfer, Upload
 from members.people.contact_persons import outdated, to_invite
 from members.people.invitations import revoke
+from members.people.own_access import reporting_own_access
 from members.permissions import signed_in
 
 BYTES_MAX = 10 * 1024 * 1024
@@ -297,7 +298,8 @@ def write(upload: Upload) -> bool:
     importer = check(upload)
     if reviewed_changes != upload.outcome["changes"]:
         return False
-    importer.write()
+    with reporting_own_access(upload.person):
+        importer.write()
 
     old_contact_emails = {}
     for effect in importer.effects:

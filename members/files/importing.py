@@ -18,7 +18,7 @@ from members.adding import BATCH_SIZE, NewMember, add_members
 from members.files.rows import Cells, Line, split_member_rows
 from members.models import Area, Member
 from members.organisation.forms import refuse_joining_too_late
-from members.people.shutting_out import contact_replaced
+from members.people.shutting_out import contact_replaced, public_email_replaced
 
 
 @dataclass(frozen=True)
@@ -256,6 +256,7 @@ class Importer:
             old_values = {column: old for column, (old, _new) in effect.changes.items()}
             old_name = old_values.get("contact_name", effect.member.contact_name)
             contact_replaced(effect.member, old_values.get("contact_email", ""), old_name)
+            public_email_replaced(effect.member, old_values.get("email", ""))
 
     def _create_members(self) -> None:
         """Save the new members with their areas."""

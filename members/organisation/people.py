@@ -201,7 +201,7 @@ def remove_person(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
         "leaves": leaves,
         "is_last_owner": is_last_owner(member, person),
         "voterless": left_without_voter(member.representatives.filter(user=person).values_list("pk", flat=True)),
-        "consequences": preview_of_removal(member, person),
+        "consequences": preview_of_removal(member, person, signed_in(request)),
         "why": why,
     }
     return render(request, "members/people/remove.html", context, status=422 if why else 200)

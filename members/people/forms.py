@@ -174,7 +174,7 @@ class RepresentativeFormSet(RecordRows, forms.BaseInlineFormSet):
         """
         roles = Representative.objects.filter(**{self.fk.name: self.instance})
         before = set(roles.values_list("member", "user"))
-        with announcing(roles, self.by), removing(roles) as self.consequences:
+        with announcing(roles, self.by), removing(roles, self.by) as self.consequences:
             saved = super().save(commit)
         for role in saved:
             if (role.member_id, role.user_id) not in before:

@@ -16,13 +16,27 @@ from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.database import lock_table
 from cluster_portal.base.requests.rate_limits import count_and_allow
 from cluster_portal.base.text.cleaning import ascii_address, mailbox
 from cluster_portal.desk.permissions import keeps_rights, works_on
 from cluster_portal.mail.models import OutgoingMail
 from members import emails
-from members.models import Access, AccessRequest, Invitation, Member, MemberAccessRequest, User
+from members.models import (
+    Access,
+    AccessRequest,
+    Billing,
+    Invitation,
+    Member,
+    MemberAccessRequest,
+    MemberInvitation,
+    Representative,
+    User,
+)
+from members.models.invitations import MemberRole
 from members.people.addresses import people_with
+from members.people.own_access import reporting_own_access
+from members.people.shutting_out import removing
 
 # Invitations go to strangers, so each user may send only this many a day. Staff have no limit.
 INVITED_A_DAY = 20
@@ -183,16 +197,25 @@ def accept(invitation: Invitation, person: User) -> bool:
     Return False instead if the invitation is not valid, is for someone else, or offers a role that the person cannot
     get. Raises PermissionDenied if the account has lost its rights during the request.
     """
+    handed_over = Representative.objects.none()
+    if isinstance(invitation, MemberInvitation) and invitation.role == MemberRole.SUCCESSOR:
+        # Waiting notices move to the successor, and the members table is always locked before the roles table.
+        lock_table(Member)
+        handed_over = invitation.organisation.representatives.filter(user=invitation.invited_by)
     invitation = invitation.locked()
     if refusal(invitation) or not is_for(invitation, person) or invitation.obstacle(person):
         return False
-    invitation.take_in(person)
+    had_billing_email = Billing.objects.filter(member__in=handed_over.values("member")).exclude(email="").exists()
+    with reporting_own_access(invitation.invited_by), removing(handed_over):
+        invitation.take_in(person)
     invitation.accepted_by = person
     invitation.accepted_at = timezone.now()
     invitation.save(update_fields=["accepted_by", "accepted_at"])
     if not keeps_rights(person):
         raise PermissionDenied
-    emails.people_changed(invitation, invitation.outcome(person), invitation.invited_by)
+    emails.people_changed(
+        invitation, invitation.outcome(person), invitation.invited_by, had_billing_email=had_billing_email
+    )
     return True
 
 
@@ -274,7 +297,8 @@ def answer(request: AccessRequest, by: User, role: str) -> bool:
     if role:
         if obstacle := request.obstacle(request.person):
             raise ValidationError(obstacle)
-        request.take_in(request.person)
+        with reporting_own_access(by):
+            request.take_in(request.person)
     request.save()
     if role:
         emails.people_changed(request, request.outcome(request.person), by)

@@ -21,8 +21,9 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.desk.permissions import keeps_rights
 from cluster_portal.mail.models import BadAddress
 from members import emails
-from members.models import Member, MemberInvitation, Representative, User
-from members.people.shutting_out import removing
+from members.models import Billing, Member, MemberInvitation, Representative, User
+from members.people.own_access import reporting_own_access
+from members.people.shutting_out import loss_of_person, members_naming, removing, stop_emails
 from members.people.voters import ask_about_voters, left_without_voter, tell_of_changes
 from members.permissions import is_owner
 
@@ -69,7 +70,9 @@ def announcing(roles: QuerySet[Representative], by: User | None) -> Iterator[Non
         return {(row.member, row.user, row.role) for row in roles.select_related("member", "user")}
 
     before = current()
-    yield
+    billed_pks = set(Billing.objects.exclude(email="").values_list("member", flat=True))
+    with reporting_own_access(by):
+        yield
     after = current()
     changes: dict[Member, dict[User, list[StrOrPromise]]] = defaultdict(dict)
     added_or_removed = before ^ after
@@ -77,15 +80,21 @@ def announcing(roles: QuerySet[Representative], by: User | None) -> Iterator[Non
         if changed_role != Role.VOTER:
             changes[member][person] = [role.label for role in Role if (member, person, role) in after]
     for member, people in changes.items():
-        emails.people_changed(MemberInvitation(organisation=member), list(people.items()), by)
+        access = MemberInvitation(organisation=member)
+        emails.people_changed(access, list(people.items()), by, had_billing_email=member.pk in billed_pks)
 
 
 def end_roles(person: User, by: User | None) -> None:
-    """Delete the person's roles in all members, and notify those members' main representatives by email.
+    """Before an erasure, close the account, delete its roles and email its members' main representatives.
 
-    If the person was a founder's voter, the founders are notified too. The caller must lock the roles table.
+    If the person was a founder's voter, the founders are notified too. The caller must lock the tables of members and
+    roles.
     """
     with announcing(person.representations.exclude(member__status=Member.Status.FORMER), by):
+        # Once the account is closed, its waiting emails can go to those who remain.
+        User.objects.filter(pk=person.pk).update(is_active=False)
+        for member in members_naming(person):
+            stop_emails(loss_of_person(member, person))
         person.representations.all().delete()
     # Notify now, because the caller may be about to erase the person's name.
     tell_of_changes()

@@ -1,26 +1,28 @@
 """The consequences when someone loses access for a member (see `represented.py`).
 
 That happens when a membership stops being active, a representative is removed, or the contact email address is
-replaced. Higher apps then free event places, delete proposed posts and recall emails, through the two lists of hooks
-that `contents.py` fills.
+replaced. Higher apps then free event places and delete proposed posts, through the lists of hooks that `contents.py`
+fills. `recalling.py` takes back the waiting emails, also from a person who only loses one of their roles.
 
 Callers must lock the members table before they call a function here that changes data.
 """
 
-from collections.abc import Callable, Iterator
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.db.models.functions import Lower
 from django.utils import timezone
-from django.utils.translation import gettext as _
 
 from cluster_portal.base.text.cleaning import bare_words
 from cluster_portal.mail.models import OutgoingMail
 from members.emails import invitation_key
-from members.models import Member, MemberInvitation, Representative, User
+from members.models import Billing, Member, MemberInvitation, Representative, User
 from members.people.addresses import addresses_ever
+from members.people.named_fields import clear_fields, describe_fields
+from members.people.recalling import Leaver, recall_emails
 from members.people.represented import listed_address
 
 
@@ -39,12 +41,21 @@ class Loss:
     is_whole_membership: bool = False
     member_leaves: bool = False
     new_address: str = ""
+    # The person's account and the roles that it loses. With `keeps_access`, it has another role in the member.
+    person: User | None = None
+    roles: Collection[str] = ()
+    keeps_access: bool = False
+    # The user who is shown the sentences about the loss.
+    reader: User | None = None
 
 
 # Hooks that return sentences about what a loss will do. They change nothing.
 PREVIEWS: list[Callable[[Loss], list[str]]] = []
 # Hooks that apply a loss, in the transaction that causes it.
 CONSEQUENCES: list[Callable[[Loss], None]] = []
+# The same two kinds of hook for where the member's emails go. They also run for a person who keeps another role.
+ADDRESS_PREVIEWS: list[Callable[[Loss], list[str]]] = []
+ADDRESS_CONSEQUENCES: list[Callable[[Loss], None]] = []
 
 
 def loss_of_membership(member: Member, *, leaves: bool = False) -> Loss:
@@ -63,7 +74,7 @@ def loss_of_person(member: Member, person: User) -> Loss:
 
     It lists all email addresses that the person has or had. Nothing is changed.
     """
-    return Loss(member, addresses_ever(person), person.get_full_name())
+    return Loss(member, addresses_ever(person), person.get_full_name(), person=person)
 
 
 def preview(loss: Loss) -> list[str]:
@@ -74,26 +85,18 @@ def preview(loss: Loss) -> list[str]:
     return [sentence for describe in PREVIEWS for sentence in describe(loss)]
 
 
-def preview_of_removal(member: Member, person: User) -> list[str]:
-    """Return sentences that describe what removing the person from the member will do."""
-    loss = loss_of_person(member, person)
-    sentences = preview(loss)
-    if member.contact_email.lower() in loss.addresses:
-        sentences.insert(0, contact_cleared(member))
-    return sentences
+def preview_of_removal(member: Member, person: User, reader: User | None = None) -> list[str]:
+    """Return sentences that tell `reader` what removing the person from the member will do."""
+    loss = replace(loss_of_person(member, person), reader=reader)
+    return [*describe_fields(member, person), *_preview_of_addresses(loss), *preview(loss)]
 
 
-def contact_cleared(member: Member) -> str:
-    """Return the sentence for users that says a person's details are cleared from the member's contact fields.
-
-    Nothing is changed.
-    """
-    message = _("This person’s name, email address and phone are cleared from the contact entry of “%(member)s”.")
-    return message % {"member": member}
+def _preview_of_addresses(loss: Loss) -> list[str]:
+    return [sentence for describe in ADDRESS_PREVIEWS for sentence in describe(loss)]
 
 
 def shut_out(loss: Loss) -> None:
-    """Free the event places and cancel the unsent members-only emails of people who have lost access.
+    """Free the event places and recall the waiting emails of people who have lost access.
 
     `loss` names the member and their email addresses. The hooks in CONSEQUENCES do the work.
     """
@@ -101,17 +104,32 @@ def shut_out(loss: Loss) -> None:
     Member.objects.select_for_update().get(pk=loss.member.pk)
     for carry_out in CONSEQUENCES:
         carry_out(loss)
+    stop_emails(loss)
 
 
-def _person_removed(member: Member, person: User) -> list[str]:
+def stop_emails(loss: Loss) -> None:
+    """Keep the member's waiting and future emails from those who are no longer entitled to them."""
+    for carry_out in ADDRESS_CONSEQUENCES:
+        carry_out(loss)
+    addresses = set(loss.addresses)
+    if loss.is_whole_membership:
+        for person in User.objects.filter(representations__member=loss.member):
+            addresses |= addresses_ever(person)
+        invited = loss.member.memberinvitations.filter(accepted_at=None)
+        addresses.update(invited.values_list(Lower("email"), flat=True))
+    for address in addresses:
+        recall_emails(Leaver(address, loss.member, loss.roles, loss.is_whole_membership, loss.member_leaves))
+
+
+def _person_removed(member: Member, person: User, reader: User | None, roles: Collection[str] = ()) -> list[str]:
     """Clean up after a person's removal from a member, and return sentences that say what was done.
 
     This clears their details from the member's contact fields, revokes the pending invitations to them, frees their
     event places and cancels their unsent members-only emails.
     """
-    sentences = preview_of_removal(member, person)
-    clear_contact(with_contact_person(person).filter(pk=member.pk))
-    loss = loss_of_person(member, person)
+    sentences = preview_of_removal(member, person, reader)
+    clear_fields(member, person)
+    loss = replace(loss_of_person(member, person), roles=roles)
     # An invitation from before the removal would let the person back in.
     invitations = MemberInvitation.objects.filter(organisation=member, accepted_at=None, revoked_at=None)
     theirs = invitations.alias(address=Lower("email")).filter(address__in=loss.addresses)
@@ -122,29 +140,49 @@ def _person_removed(member: Member, person: User) -> list[str]:
 
 
 @contextmanager
-def removing(roles: QuerySet[Representative]) -> Iterator[list[str]]:
-    """Wrap a `with` block that changes `roles`, and clean up after people who lose their last role in a member.
+def removing(roles: QuerySet[Representative], reader: User | None = None) -> Iterator[list[str]]:
+    """Wrap a `with` block that changes `roles`, and clean up after people who lose any.
 
-    Their contact details are cleared, their pending invitations are revoked and their event places are freed. The
-    yielded list is filled on exit with sentences that say what was done.
+    Whoever loses their last role in a member is removed from it. The others lose only the emails of the lost role. The
+    yielded list is filled on exit with sentences that tell `reader` what was done.
     """
     done: list[str] = []
-    before = {(role.member, role.user) for role in roles.select_related("member", "user")}
+    before = _group_roles(roles)
     yield done
-    remaining = set(roles.values_list("member", "user"))
-    for member, person in before:
-        if (member.pk, person.pk) not in remaining:
-            done += _person_removed(member, person)
+    after = _group_roles(roles)
+    for (member, person), old_roles in before.items():
+        remaining = after.get((member, person), set())
+        lost = old_roles - remaining
+        if not remaining:
+            done += _person_removed(member, person, reader, lost)
+        elif lost:
+            loss = replace(loss_of_person(member, person), roles=lost, keeps_access=True, reader=reader)
+            done += _preview_of_addresses(loss)
+            stop_emails(loss)
 
 
-def account_closed(person: User) -> list[str]:
-    """Clean up after a closed account in every member that has it as a representative or contact person.
+def _group_roles(roles: QuerySet[Representative]) -> dict[tuple[Member, User], set[str]]:
+    """Read the roles from the database, and group them by member and person."""
+    grouped = defaultdict(set)
+    for row in roles.select_related("member", "user"):
+        grouped[row.member, row.user].add(row.role)
+    return grouped
+
+
+def members_naming(person: User) -> QuerySet[Member]:
+    """Return the members that have the person as a representative, as their contact person or in the billing email."""
+    billed = Billing.objects.alias(address=Lower("email")).filter(address__in=addresses_ever(person))
+    named = Q(pk__in=person.representations.values("member")) | Q(pk__in=billed.values("member"))
+    return Member.objects.filter(named) | with_contact_person(person)
+
+
+def account_closed(person: User, reader: User | None = None) -> list[str]:
+    """Clean up after a closed account in every member that names it.
 
     The person's contact details are cleared, their pending invitations are revoked and their event places are freed.
     Return sentences that say what was done.
     """
-    members = Member.objects.filter(pk__in=person.representations.values("member")) | with_contact_person(person)
-    return [sentence for member in members for sentence in _person_removed(member, person)]
+    return [sentence for member in members_naming(person) for sentence in _person_removed(member, person, reader)]
 
 
 def contact_replaced(member: Member, address: str, name: str) -> list[str]:
@@ -152,10 +190,15 @@ def contact_replaced(member: Member, address: str, name: str) -> list[str]:
 
     `address` and `name` are the previous contact details. Return sentences that say what the person lost.
 
-    The list is empty in two further cases. If `address` still has access through the member, nothing happens. If only
+    The list is empty in two further cases. If `address` still has access through the member, its places stay. If only
     the address has changed and the name is the same, the places move to the new address.
     """
-    if not address or _still_belongs_to(member, address):
+    if not address:
+        return []
+    if _still_belongs_to(member, address):
+        # An editor gets the payment notices only as the contact person.
+        for carry_out in ADDRESS_CONSEQUENCES:
+            carry_out(Loss(member, {address.lower()}, keeps_access=True))
         return []
     is_same_person = name and member.contact_email and bare_words(name) == bare_words(member.contact_name)
     if is_same_person:
@@ -165,6 +208,12 @@ def contact_replaced(member: Member, address: str, name: str) -> list[str]:
     sentences = preview(loss)
     shut_out(loss)
     return sentences
+
+
+def public_email_replaced(member: Member, address: str) -> None:
+    """Recall the waiting emails to a previous public address, which got them while the member had no other."""
+    if address and address.lower() != member.email.lower() and not _still_belongs_to(member, address):
+        stop_emails(Loss(member, {address.lower()}))
 
 
 def _still_belongs_to(member: Member, address: str) -> bool:

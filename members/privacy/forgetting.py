@@ -13,6 +13,7 @@ from cluster_portal.base.requests.sessions import end_sessions
 from cluster_portal.mail import outbox
 from members.models import Member, User
 from members.people import shutting_out
+from members.people.named_fields import contact_cleared
 from members.privacy.excerpts import about, addressed, addresses, named_in_public
 
 
@@ -71,7 +72,7 @@ def clear_contact(user: User) -> None:
 
 def contact_effects(user: User) -> list[str]:
     """Return sentences that name the members whose contact person or public email an erasure of the user clears."""
-    sentences = [shutting_out.contact_cleared(member) for member in shutting_out.with_contact_person(user)]
+    sentences = [contact_cleared(member) for member in shutting_out.with_contact_person(user)]
     message = _("The public email of “%(member)s” is cleared, because the address is this person’s.")
     for member in Member.objects.filter(addressed("email")(user)):
         sentences.append(message % {"member": member})

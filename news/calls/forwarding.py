@@ -8,7 +8,6 @@ which is still stored can be deleted with the answer.
 from collections.abc import Iterable
 from datetime import timedelta
 
-from django.db.models.functions import Lower
 from django.db.models.signals import post_delete
 from django.dispatch import receiver
 from django.utils import timezone
@@ -17,7 +16,6 @@ from cluster_portal.mail.models import OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import queue_notification
 from members.emails import to_people
 from members.models import User
-from members.people.shutting_out import Loss
 from news.calls.emails import key_of
 from news.models import CallAnswer
 
@@ -70,12 +68,6 @@ def erase(answers: Iterable[CallAnswer]) -> None:
 def _erase_with_answer(instance: CallAnswer, **kwargs: object) -> None:
     """Erase the emails of an answer that the coordinator has removed, or that went with its post or in a merge."""
     erase([instance])
-
-
-def recall_from_former_author(loss: Loss) -> None:
-    """Cancel the unsent answers to a member's calls that are addressed to people who lose their access to it."""
-    mails = _mails_with(CallAnswer.objects.filter(post__member=loss.member).only("pk"))
-    _cancel(mails.alias(address=Lower("to")).filter(address__in=loss.addresses))
 
 
 def _mails_with(answers: Iterable[CallAnswer]) -> OutgoingMailQuerySet:

@@ -15,12 +15,12 @@ from cluster_portal.mail.placeholders import lazy_url
 from members.emails import to_people
 from news.models import Post, PostQuerySet, Proposal
 
-_ACCEPTED = "proposal:post:"
+ACCEPTED = "proposal:post:"
 
 
 def topic_of_accepted(post: Post) -> str:
     """Return the topic of the emails that tell the author what became of the post that they proposed."""
-    return f"{_ACCEPTED}{post.pk}"
+    return f"{ACCEPTED}{post.pk}"
 
 
 def tell_of_return(proposal: Proposal, note: str, put: Callable[..., None] = queue_mails) -> None:
@@ -40,7 +40,7 @@ def tell_of_return(proposal: Proposal, note: str, put: Callable[..., None] = que
 
 def with_untold_author() -> PostQuerySet:
     """Return the proposed posts whose author has not been emailed that they have appeared."""
-    topic = Concat(Value(_ACCEPTED), Cast(OuterRef("pk"), CharField()))
+    topic = Concat(Value(ACCEPTED), Cast(OuterRef("pk"), CharField()))
     return Post.objects.filter(~Exists(_emails_with_topic(topic)), author__isnull=False)
 
 

@@ -7,13 +7,11 @@ and the desk neither lists nor publishes them.
 from django.db.models.functions import Lower
 from django.utils.translation import ngettext
 
-from cluster_portal.mail.models import OutgoingMail
 from members.models import Member
 from members.people.shutting_out import Loss
 from news.models import Post, Proposal
 from news.models.proposal import ProposalQuerySet
 from news.proposals.discarding import discard
-from news.proposals.emails import topic_of_accepted
 
 
 def preview(loss: Loss) -> list[str]:
@@ -70,14 +68,13 @@ def describe_deletion_for_author(proposals: ProposalQuerySet) -> list[str]:
 
 
 def carry_out(loss: Loss) -> None:
-    """Delete the proposals of those who lose access for good, and cancel the unsent emails about their proposals.
+    """Delete the proposals of those who lose access for good.
 
     A contact person who only gets a new email address keeps them, and sees them again once their account has it.
     """
     is_suspension = loss.is_whole_membership and not loss.member_leaves
     if not is_suspension and not loss.new_address:
         discard(_concerned(loss))
-    _recall_mails(loss)
 
 
 def discard_if_merged_into_former(kept: Member, other: Member) -> None:
@@ -92,11 +89,3 @@ def _concerned(loss: Loss) -> ProposalQuerySet:
     if loss.is_whole_membership:
         return proposals
     return proposals.alias(address=Lower("author__email")).filter(address__in=loss.addresses)
-
-
-def _recall_mails(loss: Loss) -> None:
-    """Cancel the unsent emails that tell those who lose access about the decisions on the member's proposals."""
-    topics = [proposal.topic for proposal in Proposal.objects.filter(member=loss.member).only("pk")]
-    topics += [topic_of_accepted(post) for post in Post.objects.filter(member=loss.member).only("pk")]
-    decisions = OutgoingMail.objects.filter(topic__in=topics)
-    decisions.alias(address=Lower("to")).filter(address__in=loss.addresses).recall()

@@ -18,6 +18,7 @@ from members.fees.billing import ENTER_EMAIL, billing_of
 from members.fees.classes import described_classes
 from members.fees.desk.base import YEARS
 from members.fees.ledger import lock_ledger
+from members.fees.redirecting import redirect_emails
 from members.models import Billing, Fee, FeeSettings, Member, User
 
 
@@ -72,8 +73,12 @@ class ChangeBilling(Step[Member]):
         return f"{self.billing.fee_class_id}:{self.billing.email}"
 
     def preview(self) -> Preview:
-        """Explain that later notices and reminders go only to the billing email, and that nothing is sent now."""
-        return Preview([_("The next notices and reminders go only to the billing email. Nothing is sent now.")])
+        """Explain that later notices and reminders go only to the billing email, as do waiting ones."""
+        sentence = _(
+            "The next notices and reminders go only to the billing email. So do those that have not yet reached the"
+            " previous billing email."
+        )
+        return Preview([sentence])
 
     def take(self, by: User) -> str:
         """Save the member's billing email and class. The table's history records the change."""
@@ -81,6 +86,7 @@ class ChangeBilling(Step[Member]):
         if "fee_class" in self.fields:
             self.billing.fee_class_id = self.cleaned_data["fee_class"]
         self.billing.save()
+        redirect_emails(self.record)
         return _("The billing details are saved: %(member)s.") % {"member": self.record}
 
     def back_url(self) -> str:

@@ -16,6 +16,7 @@ from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source, Urgency, facts
 from cluster_portal.desk.start_page import FigureSource
+from members.fees.asking import fees_to_ask_for
 from members.fees.notices import to_send
 from members.fees.proposals import to_propose
 from members.fees.reminders import not_reminded_lately, sums_to_remind_of
@@ -114,6 +115,18 @@ WAITING = [
         describe=lambda row: members_and_sum(sums_to_send(int(row.key))),
         icon="euro",
         button=pgettext_lazy("to do", "Send…"),
+        area=DeskArea.FEES,
+    ),
+    Source(
+        name="fees-recalled",
+        title=_("Send the recalled payment notices again"),
+        records=lambda person: fees_to_ask_for().filter(is_notice_cancelled=True),
+        only_if=lambda: Fee.objects.unpaid().filter(is_notice_cancelled=True),
+        page=FEE_PAGE,
+        label="member__name",
+        row_title=_("Send the payment notice of %(name)s again"),
+        hint=_("It was not sent, because its recipient had left and the member had no other address"),
+        icon="euro",
         area=DeskArea.FEES,
     ),
     Source(
