@@ -8,10 +8,11 @@ from collections.abc import Callable, Collection
 from dataclasses import dataclass
 from functools import cached_property
 
+from django.db.models import Q
 from django.db.models.functions import Lower
 
 from cluster_portal.desk.permissions import DeskArea, works_on
-from cluster_portal.mail.models import TEST, OutgoingMail
+from cluster_portal.mail.models import LETTER, TEST, OutgoingMail
 from members.emails import REMOVAL
 from members.models import Mailing, Member, Representative, User
 from members.people.addresses import people_with
@@ -88,8 +89,9 @@ def recall_emails(leaver: Leaver) -> None:
         return
     recalled = OutgoingMail.objects.filter(pk__in=[mail.pk for mail in lost])
     recalled.recall()
-    # A person who comes back can then be sent the same email again.
-    recalled.filter(status=OutgoingMail.Status.DISCARDED).free_keys()
+    # A person who comes back can then be sent the same post, message or mailing again.
+    repeatable = ~Q(announcement="") | Q(kind=LETTER) | Q(topic__startswith="mailing:")
+    recalled.filter(repeatable, status=OutgoingMail.Status.DISCARDED).free_keys()
     if not leaver.is_whole_membership:
         for mail in lost:
             for pass_on in PASSED_ON:
