@@ -46,12 +46,11 @@ def preview(loss: Loss) -> list[str]:
 
     Only a reader who may see the member's fees is shown the address.
     """
-    if not _concerns_billing(loss):
-        return []
     billing = billing_of(loss.member)
-    if not billing.email:
+    is_replaced_contact = loss.person is None and billing.email.lower() in loss.addresses
+    if not billing.email or not (is_replaced_contact or _concerns_billing(loss)):
         return []
-    if _goes_with_person(billing, loss):
+    if not is_replaced_contact and _goes_with_person(billing, loss):
         message = _("The billing email of “%(member)s” is cleared, because it is this person’s or was entered by them.")
     else:
         message = _("The billing email of “%(member)s” stays. Check that it is not this person’s own.")

@@ -205,7 +205,7 @@ def contact_replaced(member: Member, address: str, name: str) -> list[str]:
         shut_out(Loss(member, addresses={address.lower()}, name=name, new_address=member.contact_email.lower()))
         return []
     loss = Loss(member, addresses={address.lower()}, name=name)
-    sentences = preview(loss)
+    sentences = [*_preview_of_addresses(loss), *preview(loss)]
     shut_out(loss)
     return sentences
 

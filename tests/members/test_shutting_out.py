@@ -214,6 +214,13 @@ def test_a_notice_follows_a_replaced_address_there_and_back(alfa, field):
     assert waiting(kind="notice") == ["old"]
 
 
+def test_replacing_the_contact_points_out_that_their_address_stays_the_billing_email(alfa):
+    Member.objects.update(contact_name="Petras", contact_email="old@example.org")
+    Billing.objects.create(member=alfa, email="old@example.org")
+    desk = edit_member(alfa, {"contact_name": "Rūta", "contact_email": "new@example.org"})
+    assert "adresas mokėjimo pranešimams nesikeičia" in desk.get(reverse("admin:index")).text
+
+
 def queue(topic: str, kind: str, to: str = "ona") -> None:
     content = Content.objects.create(text="Labas")
     key = str(uuid4())
