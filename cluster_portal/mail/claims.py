@@ -41,7 +41,8 @@ def due() -> QuerySet[OutgoingMail]:
     An email of a series is left out while an earlier one on the same topic to the same person is unsent. Emails whose
     times lie in the future only because the clock was set back are included.
     """
-    ready = Q(due_at__lte=Now()) | Q(created_at__gt=Now(), attempts=0) | Q(due_at__gt=Now() + MAX_DELAY)
+    clock_was_set_back = Q(created_at__gt=Now(), attempts=0, claimed_at=None) | Q(due_at__gt=Now() + MAX_DELAY)
+    ready = Q(due_at__lte=Now()) | clock_was_set_back
     return OutgoingMail.objects.filter(ready, status=Status.QUEUED).in_turn()
 
 

@@ -38,7 +38,6 @@ class Refusal(Exception):
         `about` says what the server rejected.
         """
         self.about = about
-        self.closes_connection = code == 421
         super().__init__(format_reply(code, answer))
 
 
@@ -86,9 +85,6 @@ def converse(
         expect(250, About.SESSION, *server.mail(sender))
         expect(250, About.ADDRESS, *server.rcpt(recipient))
         expect(354, About.MAIL, *server.docmd("DATA"))
-    except Refusal:
-        quietly_reset(server)
-        raise
     except (OSError, smtplib.SMTPException) as error:
         raise NotDelivered(error) from error
     try:
@@ -162,15 +158,17 @@ def expect(wanted: int, stage: About, code: int, answer: bytes | str) -> None:
     raise Refusal(classify_refusal(stage, reply, names_sender=names_sender), code, answer)
 
 
-def quietly_reset(server: smtplib.SMTP) -> None:
-    """Send RSET after a rejected command, so that the connection can be used for the next email.
+def reset_or_close(smtp: EmailBackend | None) -> None:
+    """Prepare the connection for the next email after a refusal, or close it so that a new one is opened.
 
-    Errors are only logged. If the server has disconnected, sending the next email detects that.
+    Many servers hang up after a refusal, and the next email must not take the blame for that.
     """
     try:
-        server.rset()
+        if smtp and smtp.connection and smtp.connection.rset()[0] == 250:
+            return
     except (OSError, smtplib.SMTPException) as error:
         logger.info("mail server gone after a refusal: %s", error)
+    close(smtp)
 
 
 def close(smtp: EmailBackend | None) -> None:

@@ -38,6 +38,7 @@ from cluster_portal.mail.conversation import (
     close,
     converse,
     reason,
+    reset_or_close,
 )
 from cluster_portal.mail.files import EncodedFiles, UnreadableFile
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
@@ -158,7 +159,9 @@ class DeliveryRun:
                 if attempt.status == Status.SENT:
                     self.note_success(mail)
                 self.last_was_sent = attempt.status == Status.SENT
-                if attempt.refused is About.SESSION:
+                if attempt.refused is About.SENDER and self.is_main and not stoppage.is_confirmed():
+                    stoppage.suspect(attempt.fields["error"], mail)
+                elif attempt.refused in (About.SESSION, About.SENDER):
                     self.report_outage(attempt.fields["error"], mail)
                     break
         finally:
@@ -389,8 +392,7 @@ def send(
     except UnreadableFile as error:
         return result_of_unreadable_file(mail, error)
     except Refusal as refusal:
-        if refusal.closes_connection:
-            close(smtp)
+        reset_or_close(smtp)
         return result_of_refusal(mail, refusal.about, str(refusal))
     except NotDelivered as error:
         close(smtp)
@@ -414,10 +416,10 @@ def result_of_refusal(mail: OutgoingMail, about: About, answer: str) -> Attempt:
     """Return the result for an email that the server did not accept. Only its address or its size fails it at once."""
     if about in (About.ADDRESS, About.SIZE):
         return Attempt(mail, Status.FAILED, {"error": answer}, about)
-    if about is About.LIMIT and retry_on_disconnect(lambda _is_retry: stoppage.is_singled_out(mail)):
+    if about is About.SENDER and retry_on_disconnect(lambda _is_retry: stoppage.is_singled_out(mail)):
         about = About.MAIL
-    if about in (About.SESSION, About.LIMIT):
-        return Attempt(mail, Status.QUEUED, {"error": answer, "attempts": mail.attempts - 1}, About.SESSION)
+    if about in (About.SESSION, About.SENDER):
+        return Attempt(mail, Status.QUEUED, {"error": answer, "attempts": mail.attempts - 1}, about)
     return retry_later(mail, answer, about)
 
 

@@ -14,7 +14,7 @@ class About(Enum):
     """What a server's error reply applies to."""
 
     SESSION = "all our emails"
-    LIMIT = "the number of our emails, to judge by its words"
+    SENDER = "all our emails, but only to judge by its words"
     ADDRESS = "the recipient's address, for good"
     MAILBOX = "the recipient's mailbox, for now"
     SIZE = "the size of this email"
@@ -38,12 +38,16 @@ _BUSY_MAILBOX = re.compile(r"\b[45]\.2\.[12]\b|gr[ae]y ?list|over ?quota|mailbox
 _ABOUT_US = re.compile(
     r"\b[45]\.1\.[78]\b|\b(sender|from|return.path|outgoing|outbound|submission|client|ip|helo|ehlo|spf|dkim|dmarc)\b"
     r"|\b(relay(?! recipient table)|auth|spam|bl[ao]ck ?list|your (\w+ )?(account|mailbox|address|domain)|siuntėj)"
-    r"|\bsending (user|account|mailbox|address|domain)"
+    r"|\b(sending(?! again)|log.?in)\b"
 )
+# A server may report a fault of its own, such as a failed look-up, as an unknown address.
+_PASSING = re.compile(r"\btemporar|\blater\b")
+# The size must be that of the message, because a full account or folder is refused in similar words.
 _TOO_LARGE = re.compile(
-    r"\b5\.(2\.3|3\.4)\b|(^5\d\d|message|mail|attachment|file) (size |is |was )*too (big|large)"
-    r"|\b(message|e?mail) (size|length)\b.*(exceed|limit)|(exceed|larger than).*\bsize\b|\bsize limit exceeded"
-    r"|too much mail data|max submission exceeded"
+    r"\b5\.(2\.3|3\.4)\b|too much mail data|max submission exceeded"
+    r"|(^[\d. ]+|(message|mail|attachment|file) )(size |is |was )*(too (big|large|long)|size limit exceeded)"
+    r"|\b(message|e?mail) (size|length)\b.*(exceed|limit|more than)|exceed.*\b(message|e?mail) size\b"
+    r"|\b(message|e?mail|attachment) (exceed|(is )?larger than).*\bsize\b"
 )
 _STORAGE_OR_VOLUME = re.compile(r"mailbox|quota|storage|\b(disk|queue|spool|daily|day|today|hour\w*|month\w*)\b")
 _TOO_MANY = re.compile(r"too (many|fast|often)|limit|quota|throttl|exceed|reached")
@@ -57,21 +61,26 @@ def classify_refusal(stage: About, reply: str, *, names_sender: bool = False) ->
     `stage` is what the refused command was about: SESSION up to MAIL FROM, ADDRESS for RCPT TO, and MAIL for the
     message. Pass `names_sender` if the reply quotes the sender's email address.
     """
-    if stage is About.SESSION or reply.startswith(_LOG_IN_CODES) or cause_of(reply):
+    if stage is About.SESSION:
         return About.SESSION
     text = _normalised(reply)
     is_permanent = reply.startswith("5")
     if is_permanent and stage is About.MAIL and _TOO_LARGE.search(text) and not _STORAGE_OR_VOLUME.search(text):
         return About.SIZE
-    if is_sending_limit(reply):
-        return About.LIMIT
+    if blames_sender(reply):
+        return About.SENDER
     if stage is not About.ADDRESS or names_sender or _ABOUT_US.search(text):
         return About.MAIL
-    if _BAD_ADDRESS.search(text):
+    if _BAD_ADDRESS.search(text) and not _PASSING.search(text):
         return About.ADDRESS if is_permanent else About.MAILBOX
     if _BUSY_MAILBOX.search(text):
         return About.MAILBOX
     return About.MAIL
+
+
+def blames_sender(reply: str) -> bool:
+    """Return whether an SMTP reply seems to refuse our log-in, our mailbox or the number of our emails."""
+    return reply.startswith(_LOG_IN_CODES) or cause_of(reply) is not None or is_sending_limit(reply)
 
 
 def is_sending_limit(reply: str) -> bool:

@@ -1,9 +1,12 @@
 """Records an SMTP outage. While it lasts, the desk and the doctor show the server's words, and no email gives up.
 
-An outage is noticed in two ways. If the server is out of reach, or refuses our log-in, our sender or the number of our
-emails, all emails pause and a single one is tried after each pause (`stop`). Any other refusal may concern only its
-email, so the others carry on, and it counts as an outage only if none gets through (`note_refusal`). The first email
-that the server accepts ends the outage.
+- If the server is out of reach, or refuses us before it knows the recipient, all emails pause and a single one is tried
+  after each pause (`stop`).
+- If it refuses an email in words that blame us, such as a sending limit, only that email pauses (`suspect`). Words can
+  deceive, so the others pause only when it has happened for several recipients in a row (`is_confirmed`).
+- After any other refusal the others carry on, and it counts as an outage only if none gets through (`note_refusal`).
+
+The first email that the server accepts ends the outage.
 """
 
 import logging
@@ -11,12 +14,12 @@ import random
 from datetime import datetime, timedelta
 
 from django.db import transaction
-from django.db.models import Case, F, Max, Q, When
+from django.db.models import Case, Max, Q, When
 from django.db.models.functions import Lower, Now
 
 from cluster_portal.mail.claims import due
 from cluster_portal.mail.models import OutgoingMail, Stoppage
-from cluster_portal.mail.refusals import About
+from cluster_portal.mail.refusals import About, blames_sender
 
 logger = logging.getLogger(__name__)
 
@@ -40,12 +43,7 @@ def stop(answer: str, refused: OutgoingMail | None = None) -> None:
     """
     logger.warning("the mail server takes nothing: %s", answer)
     with transaction.atomic():
-        stoppage, is_new = Stoppage.objects.select_for_update().get_or_create(pk=1, defaults={"answer": answer})
-        tries = stoppage.tries
-        if not is_new:
-            Stoppage.objects.update(answer=answer, tries=F("tries") + 1)
-            tries += 1
-        pause = growing_pause(tries, LONGEST_STOP)
+        pause = _record_try(answer)
         # Emails that would become due during the pause wait too, so that the server is contacted once per pause.
         queued = OutgoingMail.objects.filter(status=OutgoingMail.Status.QUEUED)
         soon = queued.filter(Q(due_at__lt=Now() + pause) | Q(pk__in=due().values("pk")))
@@ -56,6 +54,32 @@ def stop(answer: str, refused: OutgoingMail | None = None) -> None:
             default=Now() + pause,
         )
         OutgoingMail.objects.filter(pk__in=waiting).update(due_at=due_at, error=answer)
+
+
+@transaction.atomic
+def suspect(answer: str, refused: OutgoingMail) -> None:
+    """Record an SMTP outage with the server's reply `answer`, but postpone only the email that was `refused`."""
+    pause = _record_try(answer)
+    OutgoingMail.objects.filter(pk=refused.pk).update(due_at=Now() + pause)
+
+
+def is_confirmed() -> bool:
+    """Return whether the server has blamed us in its replies for many recipients since it last accepted an email."""
+    tried = OutgoingMail.objects.filter(status=OutgoingMail.Status.QUEUED, claimed_at__isnull=False)
+    if last_accepted := _last_accepted():
+        tried = tried.filter(claimed_at__gt=last_accepted)
+    recipients = {to.lower() for to, answer in tried.values_list("to", "error") if blames_sender(answer)}
+    return len(recipients) >= MANY_RECIPIENTS
+
+
+def _record_try(answer: str) -> timedelta:
+    """Begin an outage or count another try of it, in the caller's transaction, and return the pause before the next."""
+    stoppage, is_new = Stoppage.objects.select_for_update().get_or_create(pk=1, defaults={"answer": answer})
+    if not is_new:
+        stoppage.answer = answer
+        stoppage.tries += 1
+        stoppage.save()
+    return growing_pause(stoppage.tries, LONGEST_STOP)
 
 
 def note_refusal(mail: OutgoingMail, about: About, answer: str) -> None:
@@ -80,9 +104,9 @@ def count_refused_recipients(since: datetime | None = None) -> int:
 
 
 def is_singled_out(mail: OutgoingMail) -> bool:
-    """Return whether the server has refused this claimed email before, although it accepts others."""
-    # On a claimed email, `claimed_at` is still that of the previous attempt.
-    if mail.claimed_at is None or Stoppage.objects.exists():
+    """Return whether the server has blamed us for this claimed email before, although it accepts others."""
+    # On a claimed email, `claimed_at` and `error` are still those of the previous attempt.
+    if mail.claimed_at is None or not blames_sender(mail.error) or Stoppage.objects.exists():
         return False
     last_accepted = _last_accepted()
     return last_accepted is not None and last_accepted > mail.created_at
@@ -96,8 +120,10 @@ def _last_accepted() -> datetime | None:
 @transaction.atomic(savepoint=False)
 def end() -> None:
     """End the outage, if there is one. Emails whose pauses have grown long meanwhile are retried soon."""
-    deleted, _by_model = Stoppage.objects.all().delete()
-    if deleted:
-        distant = OutgoingMail.objects.awaiting_retry().filter(due_at__gt=Now() + LONGEST_STOP)
+    if stoppage := Stoppage.objects.first():
+        stoppage.delete()
+        # The other emails keep their pauses, or every short outage would cost them an attempt.
+        tried = OutgoingMail.objects.awaiting_retry().filter(claimed_at__gte=stoppage.since)
+        distant = tried.filter(due_at__gt=Now() + LONGEST_STOP)
         unlocked = distant.select_for_update(skip_locked=True).values("pk")
         OutgoingMail.objects.filter(pk__in=unlocked).update(due_at=Now() + FIRST_RETRY)

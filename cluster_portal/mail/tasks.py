@@ -16,7 +16,7 @@ def deliver(sweep: bool = False) -> int:
     joins_others = sweep and claims.others_at_work()
     began = timezone.now()
     sent = delivery.deliver_due(once_connected=None if joins_others else _call_helper_if_needed)
-    refused = OutgoingMail.objects.awaiting_retry().filter(claimed_at__range=(began, timezone.now()))
+    refused = OutgoingMail.objects.filter(status__in=["queued", "failed"], claimed_at__range=(began, timezone.now()))
     # A run that tried nothing must end the chain, which would otherwise spin.
     if (sent or refused.exists()) and not joins_others and claims.due().exists():
         outbox.wake_up(after=pace.interval())

@@ -1,5 +1,6 @@
 """An SMTP server with configurable replies, and helpers for queued emails."""
 
+import asyncio
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
@@ -8,6 +9,7 @@ from aiosmtpd.smtp import SMTP, Envelope, Session
 from django.template.loader import render_to_string
 from django.utils import timezone, translation
 
+from cluster_portal.base.required import required
 from cluster_portal.mail.models import Content, OutgoingMail
 from cluster_portal.mail.start_page import delivery_problems
 from tests.processes import MailServer
@@ -23,6 +25,13 @@ class Sink:
         self.greetings: list[str] = []
         self.received: list[tuple[list[str], bytes]] = []
         self.connections = 0
+        self.hangs_up_after_refusal = False
+
+    def refuse(self, server: SMTP, answer: str) -> str:
+        """Return the answer for a refused recipient or content, and hang up after it if that is configured."""
+        if self.hangs_up_after_refusal:
+            asyncio.get_running_loop().call_soon(required(server.transport).close)
+        return answer
 
     async def handle_EHLO(
         self, server: SMTP, session: Session, envelope: Envelope, hostname: str, responses: list[str]
@@ -43,7 +52,7 @@ class Sink:
         self, server: SMTP, session: Session, envelope: Envelope, address: str, options: list[str]
     ) -> str:
         if address in self.refused_recipients:
-            return self.refused_recipients[address]
+            return self.refuse(server, self.refused_recipients[address])
         if self.at_recipient.startswith("250"):
             envelope.rcpt_tos.append(address)
         return self.at_recipient
@@ -52,7 +61,7 @@ class Sink:
         content = envelope.content
         assert isinstance(content, bytes)
         if any(words in content for words in self.refused_contents):
-            return "554 5.7.1 it looks like spam"
+            return self.refuse(server, "554 5.7.1 it looks like spam")
         if self.at_data.startswith("250"):
             self.received.append((envelope.rcpt_tos, content))
         return self.at_data

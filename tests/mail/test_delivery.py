@@ -428,11 +428,12 @@ def test_at_a_set_rate_one_run_follows_the_other_and_none_spins(sink, settings, 
     assert (tasks.deliver(), woken) == (1, [10, 10])
 
 
-def test_refused_emails_do_not_slow_the_rate_for_those_behind_them(sink, settings, woken):
+@pytest.mark.parametrize("answer", ["554 No", "550 5.1.1 No such user", "451 Rate limit exceeded"])
+def test_refused_emails_do_not_slow_the_rate_for_those_behind_them(sink, settings, woken, answer):
     from cluster_portal.mail import tasks
 
     settings.MAIL_RATE = 1
-    sink.refused_recipients = {queued().to: "554 No"}
+    sink.refused_recipients = {queued().to: answer}
     queued("kita@example.org")
     assert (tasks.deliver(), tasks.deliver(), woken) == (0, 0, [60])
 

@@ -36,6 +36,9 @@ TOO_LARGE = [
     "552 Message exceeds the maximum size that you may send",
     "550 Maximum message size exceeded",
     "554 Message too large",
+    "552 Message is too long",
+    "554 Transaction failed: Message length is more than 10485760 bytes long",
+    "552 Size limit exceeded",
     "554 5.2.0 STOREDRV.Submission.Exception:MessageSubmissionExceededException.MapiExceptionMaxSubmissionExceeded",
 ]
 SENDING_LIMIT = [
@@ -83,6 +86,13 @@ OTHER = [
     "552 Requested mail action aborted: exceeded storage allocation",
     "552 Spam score too large",
     "552 No credits left",
+    "552 Sent Items folder size limit exceeded",
+    "554 This account exceeds its maximum size",
+    "554 Message not saved: the archive exceeds its size",
+    "550 5.2.1 Sending is disabled for this account",
+    "550 5.7.1 Unknown user, log in first",
+    "550 5.1.2 Temporary DNS failure",
+    "550 User not found: the directory is down, try again later",
     "452 4.3.4 Message too big for now",
     "451 4.3.0 Try again later",
     "421 Closing",
@@ -136,11 +146,11 @@ def test_after_any_other_refusal_the_email_waits(sink, answer):
 @pytest.mark.parametrize("answer", SENDING_LIMIT)
 def test_a_sending_limit_pauses_all_emails_and_costs_no_attempt(sink, stage, answer):
     setattr(sink, stage, answer)
-    refused = queued()
-    other = queued("kita@example.org")
+    mails = [queued(f"g{number}@example.org") for number in range(4)]
     delivery.deliver_due()
-    assert [state(refused), state(other)] == [("queued", 0), ("queued", 0)]
-    assert refused.due_at > other.due_at
+    assert {state(mail) for mail in mails} == {("queued", 0)}
+    next_to_try = min(mails, key=lambda mail: mail.due_at)
+    assert (next_to_try.claimed_at, delivery.due().count()) == (None, 0)
     assert Stoppage.objects.get().is_sending_limit
 
 

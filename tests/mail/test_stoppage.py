@@ -110,10 +110,59 @@ def test_a_refused_recipient_holds_up_nobody_and_leaves_no_alarm(sink, settings,
     assert UNKNOWN in desk_alarm()  # It explains why an email is late.
 
 
-def test_recipients_whose_refusals_only_sound_like_a_limit_do_not_stop_the_others(sink):
-    sink.refused_recipients = {mail.to: LIMIT for mail in batch(4)[:2]}
-    run(5)
-    assert (statuses(), Stoppage.objects.count()) == ({"sent": 2, "queued": 2}, 0)
+@pytest.mark.parametrize("answer", [LIMIT, FULL_MAILBOX, "530 5.7.0 This recipient requires TLS"])
+def test_refusals_that_only_sound_like_an_outage_hold_up_nobody(sink, answer):
+    refused = [queued(f"{name}@example.org") for name in ("ona", "Ona", "ona", "jonas")]
+    sink.refused_recipients = {mail.to: answer for mail in refused}
+    batch(2)
+    assert delivery.deliver_due() == 2
+    run(2)
+    assert ({state(mail) for mail in refused}, Stoppage.objects.count()) == ({("queued", 2)}, 0)
+
+
+def test_a_limit_pauses_an_email_also_after_the_clock_was_set_back(sink):
+    queued()
+    sink.at_data = LIMIT
+    run(every=-timedelta(hours=1))
+    assert (Stoppage.objects.get().tries, delivery.due().count()) == (1, 0)
+
+
+def test_a_limit_is_an_outage_also_for_an_email_that_was_put_off_before(sink):
+    mail, _other = batch(2)
+    sink.refused_recipients = {mail.to: "450 4.2.0 Greylisted"}
+    run()
+    sink.refused_recipients = {mail.to: LIMIT}
+    run(2)
+    assert (state(mail), is_reported(LIMIT)) == (("queued", 1), True)
+
+
+@pytest.mark.parametrize("answer", [UNKNOWN, "550 5.1.1 No such user"])
+def test_hanging_up_after_a_refusal_does_not_delay_the_next_email(sink, answer):
+    refused, other = batch(2)
+    sink.hangs_up_after_refusal = True
+    sink.refused_recipients = {refused.to: answer}
+    run()
+    assert state(other) == ("sent", 1)
+
+
+def test_hanging_up_after_a_refusal_does_not_hide_the_servers_words(sink):
+    batch(2)
+    sink.hangs_up_after_refusal = True
+    sink.refused_contents = {b"Laba diena"}
+    run()
+    assert is_reported("it looks like spam")
+
+
+def test_short_outages_do_not_use_up_the_attempts_of_an_email_that_waits_for_another_reason(sink):
+    mail = queued("pilna@example.org", attempts=20)
+    sink.refused_recipients = {mail.to: "452 4.2.2 Over quota"}
+    run()
+    queued()
+    sink.at_data = "451 Later"
+    run()
+    sink.at_data = "250 OK"
+    run(2)
+    assert state(mail) == ("queued", 21)
 
 
 def test_emails_that_are_refused_while_others_leave_fail_in_the_end_and_can_be_sent_again(sink, settings):
