@@ -31,6 +31,6 @@ def keeps_email_about_application(leaver: Leaver, mail: OutgoingMail) -> bool:
         return leaver.member.pk in leaver.member_pks
     if application.applicant == leaver.account or application.contact_email.lower() == leaver.address:
         return True
-    return mail.kind in ("invitation", "people_changed") or (
-        Colleague.objects.filter(organisation=application, email__iexact=leaver.address).exists()
-    )
+    if mail.kind in ("invitation", "people_changed", "access_declined"):
+        return True
+    return Colleague.objects.filter(organisation=application, email__iexact=leaver.address).exists()

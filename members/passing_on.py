@@ -5,14 +5,17 @@ Emails about fees are passed on by `fees/redirecting.py`.
 
 from datetime import timedelta
 
-from django.utils import timezone
+from django.db.models import Q
+from django.utils import timezone, translation
+from django.utils.translation import gettext as _
 
 from cluster_portal.desk.permissions import DeskArea, staff
-from cluster_portal.mail.models import TEST, OutgoingMail
+from cluster_portal.mail.models import TEST, Content, OutgoingMail
 from cluster_portal.mail.outbox import deliverable_recipients, queue_copies
+from cluster_portal.mail.words import SUBJECT_LENGTH
 from members.directory.writing import recipients
 from members.emails import to_people
-from members.mailings import people_by_member
+from members.mailings import departed_members, people_by_member
 from members.models import Mailing, Member
 
 # A mandatory notice that failed longer ago may be about a meeting that is over.
@@ -21,9 +24,20 @@ STALE_AFTER = timedelta(days=7)
 
 def pass_on_message(member: Member, mail: OutgoingMail) -> None:
     """Pass on a message that somebody wrote to the member. If nobody remains, the staff get it."""
-    if mail.topic.startswith("member:") and mail.kind == "message":
-        people = recipients(member) or to_people(staff(DeskArea.MEMBERS))
+    if not mail.topic.startswith("member:") or mail.kind != "message":
+        return
+    # A worker may have delivered the message, and deleted its body, just before the recall.
+    mail.refresh_from_db(fields=["content"])
+    if mail.content is None:
+        return
+    if people := recipients(member):
         queue_copies(mail, people)
+        return
+    # The text is addressed to the member, so only the subject can tell the staff what to do with it.
+    with translation.override(mail.language):
+        subject = _("Please pass on to the member – %(subject)s") % {"subject": mail.full_subject}
+    Content.objects.filter(pk=mail.content.pk).update(subject=subject[:SUBJECT_LENGTH])
+    queue_copies(mail, to_people(staff(DeskArea.MEMBERS)))
 
 
 def pass_on_mandatory_notice(member: Member, mail: OutgoingMail) -> None:
@@ -32,8 +46,9 @@ def pass_on_mandatory_notice(member: Member, mail: OutgoingMail) -> None:
         return
     if mail.status != OutgoingMail.Status.QUEUED and mail.created_at < timezone.now() - STALE_AFTER:
         return
-    mailing = Mailing.objects.exclude(duty="").filter(pk=mail.topic_pk).first()
-    if mailing is None:
+    for_member = Mailing.objects.filter(Q(members=member) | Q(members__merged_into=member))
+    mailing = for_member.exclude(duty="").filter(pk=mail.topic_pk).first()
+    if mailing is None or member in departed_members(mailing):
         return
     candidates = people_by_member(Member.objects.filter(pk=member.pk), mailing.roles)[member]
     people = deliverable_recipients("", candidates)

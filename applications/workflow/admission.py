@@ -15,6 +15,7 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.mail.words import Words
 from members.fees.joining import FirstFees
+from members.fees.recalling import recall_reminders
 from members.fees.redirecting import redirect_emails
 from members.models import Member, Representative, User
 from members.people.own_access import reporting_own_access
@@ -54,6 +55,8 @@ def admit(
     member = member_to_be(application)
     with reporting_own_access(by):
         member.save()
+        # An email about a returning member's debt would still say that the membership has ended.
+        recall_reminders([member.pk])
         _replace_representatives(member, application)
     member.areas.set(application.areas.all())
     FirstFees(member, application.employees).charge()

@@ -12,7 +12,7 @@ from django.db.models import Q
 from django.db.models.functions import Lower
 
 from cluster_portal.desk.permissions import DeskArea, works_on
-from cluster_portal.mail.models import LETTER, TEST, OutgoingMail
+from cluster_portal.mail.models import LETTER, TEST, OutgoingMail, OutgoingMailQuerySet
 from members.emails import REMOVAL
 from members.models import Mailing, Member, Representative, User
 from members.people.addresses import people_with
@@ -22,7 +22,7 @@ Role = Representative.Role
 # These are values of `OutgoingMail.kind` within the topic "member". Versions before 1.2.0 left most of them empty.
 FOR_STAFF = {"member_edited", "record_change_asked", "departure_waiting", "departure_taken_back", ""}
 ABOUT_LEAVING = {"step", "departure_waiting", "voters_changed"}
-FOR_EVERY_ROLE = {*ABOUT_LEAVING, "departure_taken_back", "people_changed", "invitation"}
+FOR_EVERY_ROLE = {*ABOUT_LEAVING, "departure_taken_back", "people_changed"}
 FOR_EDITORS = {"message", "record_change_accepted", "record_change_refused"}
 
 
@@ -77,23 +77,30 @@ class Leaver:
 
 # This maps the name of a topic to the rule that says whether the person keeps an email. `contents.py` fills it.
 KEEPS: dict[str, Callable[[Leaver, OutgoingMail], bool]] = {}
-# These hooks get each email that was recalled from a person, as it was before, and may queue it for other people.
+# These hooks get each email that the member may now miss, as it was before the recall, and may queue it for others.
 PASSED_ON: list[Callable[[Member, OutgoingMail], None]] = []
+
+
+def unsent_to(address: str) -> OutgoingMailQuerySet:
+    """Return the emails that can still be sent or resent to this address."""
+    return OutgoingMail.objects.unsent().alias(address=Lower("to")).filter(address=address.lower())
 
 
 def recall_emails(leaver: Leaver) -> None:
     """Recall the unsent emails to which the person is no longer entitled, including those that staff could resend."""
-    theirs = OutgoingMail.objects.unsent().alias(address=Lower("to")).filter(address=leaver.address)
-    lost = [mail for mail in theirs.order_by("pk") if not _keeps(leaver, mail)]
-    if not lost:
+    theirs = list(unsent_to(leaver.address).order_by("pk"))
+    if not theirs:
         return
-    recalled = OutgoingMail.objects.filter(pk__in=[mail.pk for mail in lost])
+    lost_pks = {mail.pk for mail in theirs if not _keeps(leaver, mail)}
+    recalled = OutgoingMail.objects.filter(pk__in=lost_pks)
     recalled.recall()
     # A person who comes back can then be sent the same post, message or mailing again.
     repeatable = ~Q(announcement="") | Q(kind=LETTER) | Q(topic__startswith="mailing:")
     recalled.filter(repeatable, status=OutgoingMail.Status.DISCARDED).free_keys()
     if not leaver.is_whole_membership:
-        for mail in lost:
+        # One copy of a mailing serves all of a person's members, so this member also misses one that is kept.
+        missed = [mail for mail in theirs if mail.pk in lost_pks or mail.topic.startswith("mailing:")]
+        for mail in missed:
             for pass_on in PASSED_ON:
                 pass_on(leaver.member, mail)
     needed = OutgoingMail.objects.unsent().exclude(content=None).values("content")
@@ -134,10 +141,13 @@ def keeps_email_about_member(leaver: Leaver, mail: OutgoingMail) -> bool:
     if leaver.is_whole_membership:
         # The people of a suspended member still look after its record.
         return not leaver.member_leaves or mail.kind in ABOUT_LEAVING
-    if mail.kind in ("voter_appointed", "voters_changed") and leaver.is_voter:
+    if mail.kind == "invitation":
+        # It needs no role. Revoking the invitation, as a removal does, recalls its email.
         return True
     if mail.kind == "voter_appointed":
-        return False
+        return leaver.is_voter
+    if mail.kind == "voters_changed" and leaver.is_voter:
+        return True
     roles = leaver.roles_in([leaver.member.pk])
     if mail.kind in FOR_EVERY_ROLE:
         return bool(roles)

@@ -22,7 +22,7 @@ from members.emails import invitation_key
 from members.models import Billing, Member, MemberInvitation, Representative, User
 from members.people.addresses import addresses_ever
 from members.people.named_fields import clear_fields, describe_fields
-from members.people.recalling import Leaver, recall_emails
+from members.people.recalling import Leaver, recall_emails, unsent_to
 from members.people.represented import listed_address
 
 
@@ -212,7 +212,10 @@ def contact_replaced(member: Member, address: str, name: str) -> list[str]:
 
 def public_email_replaced(member: Member, address: str) -> None:
     """Recall the waiting emails to a previous public address, which got them while the member had no other."""
-    if address and address.lower() != member.email.lower() and not _still_belongs_to(member, address):
+    if not address or address.lower() == member.email.lower():
+        return
+    # An import calls this for each row, so the cheap question comes first.
+    if unsent_to(address).exists() and not _still_belongs_to(member, address):
         stop_emails(Loss(member, {address.lower()}))
 
 

@@ -10,6 +10,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
+from applications.workflow.admission import admit
 from cluster_portal.mail.models import Content, OutgoingMail, Subscription
 from cluster_portal.mail.outbox import resendable
 from cluster_portal.mail.topics import TOPICS
@@ -17,13 +18,16 @@ from members import emails, mailings
 from members.desk.merging import merge
 from members.desk.steps import STEPS
 from members.desk.steps.applying import apply_step
+from members.fees.emails import email_remaining_debt
 from members.fees.notices import send_again, send_notices
+from members.fees.recipients import payer_of
 from members.fees.reminders import send_reminders
-from members.models import Billing, Fee, Member, MemberInvitation, PaymentNotice, Representative, User
+from members.models import Billing, Fee, FeeSettings, Member, MemberInvitation, PaymentNotice, Representative, User
 from members.people import invitations
 from members.people.named_fields import NAMING_FIELDS
 from members.people.recalling import KEEPS
 from members.people.roles import set_roles
+from members.people.shutting_out import public_email_replaced
 from members.privacy.erasure import anonymise
 from news.audiences import all_members
 from news.emails import send_post
@@ -283,7 +287,93 @@ def test_a_mandatory_notice_and_a_buyers_message_go_to_whoever_remains(alfa, coo
     remove(alfa)
     assert waiting(kind="notice") == waiting(kind="message") == ["jonas"]
     edit_person("jonas", {"is_active": None})
-    assert OutgoingMail.objects.unsent().get(kind="message", content__isnull=False).to == coordinator.email
+    passed_on = OutgoingMail.objects.unsent().get(kind="message")
+    assert (passed_on.to, passed_on.content.reply_to) == (coordinator.email, applicant.email)
+    assert passed_on.full_subject == "Please pass on to the member – Message through the portal: Užsakymas"
+    assert Content.objects.filter(reply_to=applicant.email).count() == 1
+
+
+def test_a_buyers_message_survives_a_replaced_contact_that_is_put_back(coordinator, applicant):
+    beta = factories.member("Beta", contact_email="old@example.org")
+    emails.message(beta, emails.to_people([account("old")]), applicant, None, "Užsakymas", "Tekstas", "1")
+    edit_member(beta, {"contact_email": "new@example.org"})
+    edit_member(beta, {"contact_email": "old@example.org"})
+    assert waiting(kind="message") == ["old"]
+
+
+@pytest.mark.parametrize(
+    ("chosen", "is_suspended", "left"),
+    [(["Alfa", "Beta"], False, ["jonas", "ona"]), (["Beta"], False, ["ona"]), (["Alfa", "Beta"], True, ["ona"])],
+)
+def test_a_member_does_not_miss_a_mandatory_notice_that_she_keeps_for_another(
+    alfa, coordinator, chosen, is_suspended, left
+):
+    represent(factories.member("Beta"), "ona")
+    members = Member.objects.filter(name__in=chosen)
+    mailings.send(
+        mailings.new_mailing(members, coordinator, subject_lt="Tema", text_lt="Tekstas", duty="įstatai"), coordinator
+    )
+    if is_suspended:
+        apply_step(STEPS["suspend"], alfa, coordinator, reason="Skola")
+    assert waiting(kind="notice") == ["ona"]
+    remove(alfa)
+    assert waiting(kind="notice") == left
+
+
+def test_a_valid_invitation_still_goes_to_a_replaced_public_email(alfa):
+    Member.objects.update(email="petras@example.org")
+    invitations.invite(MemberInvitation(organisation=alfa, email="petras@example.org", role="editor"), account("ona"))
+    edit_member(alfa, {"email": "info@example.org"})
+    assert waiting(kind="invitation") == ["petras"]
+
+
+def test_a_replaced_public_email_costs_an_import_one_query_if_nothing_waits(alfa, django_assert_num_queries):
+    with django_assert_num_queries(1):
+        public_email_replaced(alfa, "old@example.org")
+
+
+def test_she_keeps_the_answer_to_her_request_to_help_with_an_application(alfa, applicant):
+    queue(factories.application(applicant).topic, "access_declined")
+    remove(alfa)
+    assert waiting(kind="access_declined") == ["ona"]
+
+
+def test_a_notice_follows_the_correction_of_a_mistyped_account(alfa):
+    beta = factories.member("Beta")
+    User.objects.create_user("rtua@example.org")
+    represent(beta, "rtua")
+    send_notice(beta)
+    queue(f"member:{beta.pk}", "figures_asked", to="rtua")
+    edit_person("rtua", {"email": "ruta@example.org"})
+    assert waiting(kind="notice") == ["ruta"]
+    assert waiting(to="rtua@example.org") == []
+
+
+def readmit(member: Member, founders: list[Member]) -> None:
+    """Admit the member again on Jonas's application."""
+    application = factories.approved(account("jonas"), fees.staff_member(), founders)
+    Member.objects.filter(pk=member.pk).update(company_code=application.company_code)
+    admit(application, fees.staff_member())
+
+
+def test_a_readmission_shuts_out_those_who_do_not_come_back(alfa, coordinator, founders):
+    enter_billing_email(alfa, "ona", "private@example.net")
+    send_notice(alfa)
+    apply_step(STEPS["end"], alfa, coordinator, reason="Išstojo", tells=True)
+    readmit(alfa, founders)
+    assert waiting(kind="notice") == ["jonas"]
+    assert waiting(to="ona@example.org") == []
+    assert Billing.objects.get().email == ""
+
+
+@pytest.mark.parametrize("who", ["ona", "jonas"])
+def test_a_readmitted_member_is_not_told_that_it_owes_as_a_former_one(alfa, coordinator, founders, who):
+    enter_billing_email(alfa, who, "private@example.net")
+    fee = fees.notice(fees.fee(alfa)).fee
+    apply_step(STEPS["end"], alfa, coordinator, reason="Išstojo")
+    email_remaining_debt(payer_of(alfa.pk), [fee], FeeSettings.objects.get())
+    readmit(alfa, founders)
+    assert waiting(topic=f"fee:{fee.pk}") == []
 
 
 def test_a_lowered_role_loses_only_its_own_emails(founders, applicant, coordinator):
