@@ -9,7 +9,7 @@ from django.utils import formats, timezone, translation
 from cluster_portal.base.database import lock_table
 from cluster_portal.country.lt.names import membership_noun, one_line, quoted_name
 from cluster_portal.identity.current import identity
-from members.directory.tags import shown_tags
+from members.directory.tags import once_each, shown_tags
 from members.models import Kind, Member
 from news.models import Post
 
@@ -73,11 +73,13 @@ def tags_as_markdown(tags: list[str]) -> str:
     A name that exists only in the other language is wrapped in a span with a `lang` attribute.
     """
     names = []
-    for tag in shown_tags(tags):
+    for tag in once_each(shown_tags(tags)):
         name = escape_markdown(tag.name)
         if tag.language:
             # This is Markdown source and the name is escaped for that, so `format_html` would escape it twice.
             name = f'<span lang="{tag.language}">{name}</span>'
+        if tag.note:
+            name += f" ({escape_markdown(tag.note)})"
         names.append(name)
     return ", ".join(names)
 

@@ -23,7 +23,7 @@ from ninja.errors import HttpError
 from cluster_portal.base.text.cleaning import clean_line
 from members.directory.export import dialled, with_parts
 from members.directory.query import PAGE_SIZE, DirectoryQuery
-from members.directory.tags import shown_tags
+from members.directory.tags import once_each, shown_tags
 from members.models import Member, MemberPhoto
 
 router = Router(tags=["members"])
@@ -145,13 +145,13 @@ def as_list(members: Iterable[Member], schema: type[MemberOut] = MemberOut) -> l
     """Serialise the members as dictionaries with the fields of `schema`, in the active language."""
     members = list(members)
     tags = shown_tags({tag for member in members for tag in (*member.offers, *member.seeks)})
-    names = {tag.value: tag.name for tag in tags}
+    shown = {tag.value: tag for tag in tags}
     results = []
     for member in members:
         computed = {
             "former_names": member.former_names.splitlines(),
-            "offers": [names[tag] for tag in member.offers],
-            "seeks": [names[tag] for tag in member.seeks],
+            "offers": [tag.name for tag in once_each(shown[name] for name in member.offers)],
+            "seeks": [tag.name for tag in once_each(shown[name] for name in member.seeks)],
             "municipality": member.municipality and member.municipality.name,
             "municipality_code": member.municipality_id,
             "areas": [area.slug for area in member.areas.all()],

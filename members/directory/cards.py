@@ -16,13 +16,13 @@ from django.utils.translation import get_language, gettext
 from cluster_portal.base.text.bilingual import field_order
 from cluster_portal.base.text.cleaning import bare, bare_words
 from cluster_portal.base.text.rendering import as_html
+from members.directory.descriptions import Mention, mentions, quote_mentions
 from members.directory.highlight import WORD, Marker, former_name
 from members.directory.reasons import Reason, SearchedText, in_both_languages, reasons
-from members.directory.tags import english_names, shown_tags
+from members.directory.tags import EnglishNames, english_names, once_each, shown_tags
 from members.models import Area, Member, Tag
 
 OFFERS_SHOWN = 4
-NEAREST_SHOWN = 6
 # A card shows these fields of a member.
 SHOWN_FIELDS = (
     "name",
@@ -71,6 +71,7 @@ class Card:
     seeks: SafeString
     certificates: list[SafeString]
     reasons: list[Reason]
+    lacking: Collection[str] = ()  # What a partial match lacks of the search.
 
 
 class Chosen(NamedTuple):
@@ -101,29 +102,11 @@ def cards(members: Iterable[Member], words: list[str], chosen: Chosen | None = N
     needs are shown only if they were found or chosen.
     """
     members = list(members)
-    maker = _CardMaker(members, Marker(words), chosen or Chosen())
-    return [maker.card(member, with_reasons=True) for member in members]
+    maker = CardMaker(members, Marker(words), chosen or Chosen())
+    return [maker.card(member) for member in members]
 
 
-def nearest_cards(candidates: Iterable[Member], words: list[str]) -> list[Card]:
-    """Return cards for the few candidates that show the most of the words, in any form with the same root.
-
-    Only a member's name, offers, certificates and summary count. Being in the same town, or needing a similar thing,
-    does not make it a possible supplier.
-    """
-    candidates = list(candidates)
-    # A single short word may still be being typed, so the words that begin with it are near too.
-    is_begun = len(words) == 1 and len(words[0]) <= 3
-    maker = _CardMaker(candidates, Marker(words, by_roots=not is_begun), Chosen())
-    counts = {member: len(maker.words_of_supplier(member)) for member in candidates}
-    most = max(counts.values(), default=0)
-    if not most:
-        return []
-    nearest = [member for member in candidates if counts[member] == most]
-    return [maker.card(member, with_reasons=False) for member in nearest[:NEAREST_SHOWN]]
-
-
-class _CardMaker:
+class CardMaker:
     """Makes the cards of one page. It reads what it must know about all their tags in at most two queries."""
 
     def __init__(self, members: list[Member], marker: Marker, chosen: Chosen) -> None:
@@ -133,7 +116,7 @@ class _CardMaker:
         self.chosen = chosen
         self.example = gettext("example")
         names = {name for member in members for name in (*member.offers, *member.seeks)}
-        self.english: dict[str, str] = {}
+        self.english: EnglishNames = {}
         # A search matches the English names, and English pages show them.
         if names and (marker.words or get_language() != settings.LANGUAGE_CODE):
             self.english = english_names()
@@ -146,15 +129,15 @@ class _CardMaker:
         # Two letters also find the beginning of an offer in the other language, which the vocabulary does not tell.
         begun = Marker(word for word in marker.words if len(word) == 2)
         for name in names:
-            self.need_words[name] |= begun.words_in(f"{name} {self.english.get(name, '')}")
+            self.need_words[name] |= begun.words_in(f"{name} {self._english_name(name)}")
         # As an offer, it is also found by the words of all that it covers.
         self.offer_words = {name: set(words) for name, words in self.need_words.items()}
         for name, findings in self.findings.items():
             self.need_words[name] |= {finding.word for finding in findings if finding.is_own_name}
             self.offer_words[name] |= {finding.word for finding in findings}
 
-    def card(self, member: Member, *, with_reasons: bool) -> Card:
-        """Return the member's card. `with_reasons` adds excerpts for the words that the card would not show."""
+    def card(self, member: Member) -> Card:
+        """Return the member's card, with excerpts for the words that it would not show otherwise."""
         mark = self.marker.mark
         former = former_name(member, self.marker.words)
         place = ""
@@ -162,14 +145,18 @@ class _CardMaker:
             place = member.municipality.name
         found_offers, found_needs = self._found_tags(member)
         offers = sorted(member.offers, key=lambda name: (name not in found_offers, name not in self.chosen.offers))
-        offers = offers[: max(OFFERS_SHOWN, len(found_offers))]
-        needs = [name for name in member.seeks if name in found_needs or name in self.chosen.seeks]
+        all_offers = self._once_each(offers)
+        offers = all_offers[: max(OFFERS_SHOWN, len(found_offers))]
+        needs = self._once_each(name for name in member.seeks if name in found_needs or name in self.chosen.seeks)
 
         excerpts = []
-        if with_reasons and self.marker.words:
+        if self.marker.words:
             shown = self._words_outside_tags(member) | self.marker.words_in(f"{former} {place}")
             shown.update(*found_offers.values(), *found_needs.values())
             excerpts = reasons(self.marker, shown, self._hidden_texts(member))
+            shown.update(*(self.marker.words_in(excerpt.html) for excerpt in excerpts))
+            if unexplained := set(self.marker.words) - shown:
+                excerpts += quote_mentions(self._mentions[member.pk], unexplained)
         return Card(
             member=member,
             name=self._mark_compound(member.name, self._words_for_whole_name(member)),
@@ -178,7 +165,7 @@ class _CardMaker:
             place=mark(place),
             is_unmarked_example=member.is_example and self.example not in member.name,
             offers=_listed(self._tag_html(name, found_offers.get(name)) for name in offers),
-            more_offers=len(member.offers) - len(offers),
+            more_offers=len(all_offers) - len(offers),
             seeks=_listed(self._tag_html(name, found_needs.get(name)) for name in needs),
             certificates=[
                 self._mark_compound(name, self._words_for_certificate(name)) for name in member.certifications
@@ -189,6 +176,20 @@ class _CardMaker:
     def words_of_supplier(self, member: Member) -> set[str]:
         """Return those words of the search that the member's name, offers, certificates or summary have."""
         return self._words_outside_tags(member).union(*(self.offer_words[name] for name in member.offers))
+
+    def words_in_description(self, member: Member) -> set[str]:
+        """Return those words of the search that the member's descriptions have, or that find a term in them."""
+        words = self.marker.words_in(f"{member.description_lt} {member.description_en}")
+        return words.union(*(mention.words for mention in self._mentions[member.pk]))
+
+    def _once_each(self, names: Iterable[str]) -> list[str]:
+        """Return the names of tags without those that the page would show like an earlier one."""
+        return [tag.value for tag in once_each(self.shown[name] for name in names)]
+
+    def _english_name(self, name: str) -> str:
+        """Return the English name of a tag, which may be empty."""
+        name_en, _terms = self.english.get(name, ("", ""))
+        return name_en
 
     def _words_outside_tags(self, member: Member) -> set[str]:
         """Return those words of the search that the member's name, certificates or summary have."""
@@ -235,19 +236,19 @@ class _CardMaker:
         tag = self.shown[name]
         if not words:
             return tag.html
-        html = tag._replace(name=self._mark_compound(tag.name, words)).html
+        marked = tag._replace(name=self._mark_compound(tag.name, words))
         lacking = words - self.marker.words_in(tag.name)
         if not lacking:
-            return html
+            return marked.html
         _own_field, other_field = field_order("name")
         other_name = name
         if other_field == "name_en":
-            other_name = self.english.get(name, "")
+            other_name = self._english_name(name)
         if self.marker.words_in(other_name) & lacking:
-            return format_html('{} (<span lang="{}">{}</span>)', html, other_field.removeprefix("name_"), other_name)
-        if terms := self._unseen_terms(name, lacking):
-            return format_html("{} ({})", html, ", ".join(terms))
-        return html
+            note = format_html('<span lang="{}">{}</span>', other_field.removeprefix("name_"), other_name)
+            return marked._replace(note=note).html
+        terms = [*filter(None, tag.note.split(", ")), *self._unseen_terms(name, lacking)]
+        return marked._replace(note=", ".join(dict.fromkeys(terms))).html
 
     def _unseen_terms(self, name: str, words: set[str]) -> list[str]:
         """Return the names of the terms through which these words found a tag, unless the tag's name shows them."""
@@ -258,7 +259,7 @@ class _CardMaker:
             parts = WORD.findall(finding.term)
             if Marker(parts).words_in(self.shown[name].name) != set(parts):
                 terms.append(finding.term)
-        return list(dict.fromkeys(terms))
+        return terms
 
     def _hidden_texts(self, member: Member) -> Iterator[SearchedText]:
         """Yield the texts that the search reads (`member_lay_out` in SQL) and a card hides, the clearest first."""
@@ -275,6 +276,11 @@ class _CardMaker:
                 language = field.removeprefix("name_")
                 yield SearchedText(gettext("Interests in the cluster"), getattr(area, field), language)
         yield SearchedText(gettext("Website"), member.website)
+
+    @cached_property
+    def _mentions(self) -> dict[int, list[Mention]]:
+        """Return the terms that the search finds in the descriptions of the page's members. Few searches need this."""
+        return mentions(self.members, self.marker.words)
 
     @cached_property
     def _areas(self) -> dict[int, list[Area]]:

@@ -9,7 +9,7 @@ from cluster_portal.country.lt.sorting import sort_key
 from cluster_portal.page_cache.parts import cached_part
 from members.directory.partners import Partner, list_url, write_url
 from members.directory.query import DirectoryQuery
-from members.directory.tags import ShownTag, join_html, shown_tags
+from members.directory.tags import ShownTag, join_html, shown_tags, told_apart
 from members.models import Member, Tag
 
 SIDES = ("offers", "seeks")
@@ -114,4 +114,6 @@ def matches(wanted: DirectoryQuery) -> list[Match]:
         offers = [offer for offer in (name, *sorted(covering.get(name, ()))) if offer in offering]
         suppliers = list(dict.fromkeys(member for offer in offers for member in offering[offer]))
         rows.append(Match(tags[name], suppliers, seeking[name], covering={offer: tags[offer] for offer in offers}))
+    titles = told_apart([row.tag for row in rows])
+    rows = [row._replace(tag=title) for row, title in zip(rows, titles, strict=True)]
     return sorted(rows, key=lambda row: (-row.pairs, -len(row.offers) - len(row.seeks), sort_key(row.tag.name)))

@@ -12,7 +12,7 @@ from django.utils.safestring import SafeString, mark_safe
 from cluster_portal.country.lt.sorting import sort_key
 from members.directory.facets import Facets
 from members.directory.query import TITLES, DirectoryQuery
-from members.directory.tags import ShownTag, shown_tags
+from members.directory.tags import ShownTag, shown_tags, told_apart
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -61,21 +61,17 @@ def checkbox(name: str, choice: ShownTag, is_checked: bool, count: int) -> SafeS
     A page has about a hundred checkboxes. Rendering them on every request, with a template or with `format_html`, would
     take a quarter of the page's time. The HTML depends only on the arguments, so it is cached.
     """
-    lang_attribute = ""
-    if choice.language:
-        lang_attribute = format_html(' lang="{}"', choice.language)
     return format_html(
         '<div class="form-check">'
         '<input class="form-check-input" type="checkbox" name="{name}" id="{id}" value="{value}"{checked}>'
         '<label class="form-check-label d-flex justify-content-between align-items-baseline gap-2" for="{id}">'
-        '<span{lang}>{label}</span> <span class="meta text-nowrap">{count}</span></label>'
+        '<span>{label}</span> <span class="meta text-nowrap">{count}</span></label>'
         "</div>\n",
         name=name,
         id=f"{name}-{quote(choice.value, safe='')}",
         value=choice.value,
         checked=" checked" if is_checked else "",
-        lang=lang_attribute,
-        label=choice.name,
+        label=choice.html,
         count=count,
     )
 
@@ -152,6 +148,6 @@ def labelled_values(wanted: DirectoryQuery, name: str, values: list[str]) -> lis
     if not values:
         return []
     if name in ("offers", "seeks"):
-        return shown_tags(values, wanted.translated_tags)
+        return told_apart(shown_tags(values, wanted.translated_tags))
     labels = wanted.labels(name)
     return [ShownTag(value=value, name=str(labels[value])) for value in values]

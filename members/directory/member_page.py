@@ -20,7 +20,7 @@ from members.directory import schema_org
 from members.directory.gallery import gallery
 from members.directory.partners import Partner, partners_of
 from members.directory.picture import SIZE
-from members.directory.tags import ShownTag
+from members.directory.tags import ShownTag, once_each
 from members.models import Member, MemberPhoto
 from members.permissions import may_read_for_members, roles_of
 
@@ -166,12 +166,12 @@ def sides(member: Member) -> list[ExchangeSection]:
     customers, suppliers, tags = partners_of(member, PARTNERS_SHOWN)
     return [
         ExchangeSection(
-            tags=[tags[name] for name in member.offers],
+            tags=once_each(tags[name] for name in member.offers),
             why=_("looks for:"),
             partners=customers,
         ),
         ExchangeSection(
-            tags=[tags[name] for name in member.seeks],
+            tags=once_each(tags[name] for name in member.seeks),
             why=_("offers:"),
             partners=suppliers,
         ),

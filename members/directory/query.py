@@ -1,6 +1,5 @@
 """The directory's search, filter and sort parameters. The page and the API share them."""
 
-import re
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
@@ -14,21 +13,14 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.country.lt.places import Places
-from cluster_portal.country.lt.search import query_words, searched, shared_root, without_vague
+from cluster_portal.country.lt.search import query_words, searched
 from members.directory.facets import Facets, facets_of_members, groups_by_slug, stored_labels
-from members.directory.tags import english_names
+from members.directory.tags import EnglishNames, english_names
 from members.models import Kind, Member, Municipality, Tag, TagGroup
-from members.models.member import MemberQuerySet
 from members.models.organisation import TAG_LENGTH
 
 PAGE_SIZE = 24
 VALUES_MAX = 20  # The most values of one parameter that are used. Further ones are ignored.
-# A standard, such as "LST EN ISO 9001:2015". Only its number tells it from others: many share a prefix or a year.
-STANDARD = re.compile(
-    r"\b(?:(?:aisi|ansi|api|aqap|as|asme|astm|bs|din|en|fssc|gost|iatf|iec|ipc|iso|lst|ohsas|sa|ts|ul|vda)[ /-]*)+"
-    r"(?P<number>\d+)(?::\d{4})?",
-    re.IGNORECASE,
-)
 # The label of each parameter.
 TITLES = {
     "group": gettext_lazy("What members make"),
@@ -166,7 +158,7 @@ class DirectoryQuery:
         return facets_of_members()
 
     @cached_property
-    def translated_tags(self) -> dict[str, str]:
+    def translated_tags(self) -> EnglishNames:
         """Return the English names of tags for `shown_tags`. A Lithuanian page needs none."""
         if get_language() == settings.LANGUAGE_CODE:
             return {}
@@ -221,17 +213,6 @@ class DirectoryQuery:
         if self.seeks:
             conditions["seeks"] = Q(seeks__overlap=self.seeks)
         return conditions
-
-    def nearest(self) -> tuple[list[str], MemberQuerySet]:
-        """Run a looser search, for use when the normal search finds nobody, and return `(words, members)`.
-
-        `words` are the typed words that say something. `members` pass the filters and may have a word with the root of
-        one of them. Those with the most roots come first.
-        """
-        typed = query_words(STANDARD.sub(r"\g<number>", self.q))
-        words = [word for word in without_vague(typed) if len(word) > 1]
-        members = Member.objects.public().nearest([shared_root(word) for word in words])
-        return words, members.filter(*self.conditions.values())
 
     def query_string(self, without: tuple[str, str] | None = None, **changes: Any) -> str:
         """Return this query as a URL query string with its "?", or an empty string if nothing is set.

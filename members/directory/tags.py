@@ -1,5 +1,6 @@
 """Tags of offers and needs, prepared for display in the active language."""
 
+from collections import Counter
 from collections.abc import Iterable
 from typing import NamedTuple
 
@@ -9,34 +10,44 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import get_language
 
 from cluster_portal.page_cache.parts import cached_part
-from members.models import Tag
+from members.models import Tag, TagCoverage
 
 
 class ShownTag(NamedTuple):
     """A tag for display. `value` is its Lithuanian name, which members store, and `name` is the text to show.
 
-    `language` is "lt" on an English page if the tag has no English name. Otherwise it is empty.
+    `language` is "lt" on an English page if the tag has no English name. Otherwise it is empty. A `note` is shown in
+    brackets after the name, such as the English terms that an untranslated tag covers.
     """
 
     value: str
     name: str
     language: str = ""
+    note: str = ""
 
     @property
     def html(self) -> SafeString:
-        """Return the escaped name, in a span with a `lang` attribute if it is not in the page's language."""
+        """Return the escaped name and note. A name that is not in the page's language has a `lang` attribute."""
+        html = conditional_escape(self.name)
         if self.language:
-            return format_html('<span lang="{}">{}</span>', self.language, self.name)
-        return conditional_escape(self.name)
+            html = format_html('<span lang="{}">{}</span>', self.language, html)
+        if self.note:
+            html = format_html("{} ({})", html, self.note)
+        return html
+
+
+# Each Lithuanian name of a tag has its English name and the English terms that it covers. Either may be empty.
+EnglishNames = dict[str, tuple[str, str]]
 
 
 @cached_part
-def english_names() -> dict[str, str]:
-    """Return the English name of every tag, which may be empty, by its Lithuanian name."""
-    return dict(Tag.objects.order_by().values_list("name_lt", "name_en"))
+def english_names() -> EnglishNames:
+    """Return what English pages know of every tag."""
+    rows = TagCoverage.objects.values_list("tag__name_lt", "tag__name_en", "english_terms")
+    return {name_lt: (name_en, terms) for name_lt, name_en, terms in rows}
 
 
-def shown_tags(names: Iterable[str], english: dict[str, str] | None = None) -> list[ShownTag]:
+def shown_tags(names: Iterable[str], english: EnglishNames | None = None) -> list[ShownTag]:
     """Translate Lithuanian tag names into the active language, keeping their order.
 
     To save a query, pass `english_names()` as `english`, which knows no aliases. Lithuanian pages need no query.
@@ -45,16 +56,33 @@ def shown_tags(names: Iterable[str], english: dict[str, str] | None = None) -> l
     if get_language() == settings.LANGUAGE_CODE:
         return [ShownTag(name, name) for name in names]
     if english is None:
-        english = {name: tag.name_en for name, tag in Tag.meant_by(names).items()}
+        english = {name: (tag.name_en, tag.english_terms or "") for name, tag in Tag.meant_by(names).items()}
     tags = []
     for name in names:
-        if english.get(name):
-            tags.append(ShownTag(value=name, name=english[name]))
-        else:
-            tags.append(ShownTag(value=name, name=name, language=settings.LANGUAGE_CODE))
+        name_en, terms = english.get(name, ("", ""))
+        if name_en:
+            tags.append(ShownTag(value=name, name=name_en))
+            continue
+        # An offer that was typed in English may show its terms already.
+        note = ", ".join(term for term in terms.split(", ") if f" {term.lower()} " not in f" {name.lower()} ")
+        tags.append(ShownTag(value=name, name=name, language=settings.LANGUAGE_CODE, note=note))
     return tags
 
 
+def once_each(tags: Iterable[ShownTag]) -> list[ShownTag]:
+    """Return the tags without those that read like an earlier one. Two wordings may share their English name."""
+    by_name: dict[str, ShownTag] = {}
+    for tag in tags:
+        by_name.setdefault(tag.name.casefold(), tag)
+    return list(by_name.values())
+
+
+def told_apart(tags: list[ShownTag]) -> list[ShownTag]:
+    """Add the Lithuanian wording to the tags that read alike, for a list in which each leads to other members."""
+    counts = Counter(tag.name.casefold() for tag in tags)
+    return [tag._replace(note=tag.value) if counts[tag.name.casefold()] > 1 else tag for tag in tags]
+
+
 def join_html(tags: Iterable[ShownTag]) -> SafeString:
-    """Return the tags' names as escaped HTML, separated by commas."""
-    return mark_safe(", ".join(tag.html for tag in tags))
+    """Return the tags' names, once each, as escaped HTML that is separated by commas."""
+    return mark_safe(", ".join(tag.html for tag in once_each(tags)))

@@ -21,17 +21,17 @@ from cluster_portal.country.lt import outlines
 from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
 from members.directory.api import json_file
-from members.directory.cards import Chosen, cards, for_cards, members_for_cards, nearest_cards
+from members.directory.cards import Chosen, cards, members_for_cards
 from members.directory.exchange import OFFERS_SHOWN, Match, commonest, has_needs_met, matches
 from members.directory.export import csv_file, member_rows
 from members.directory.filters import FILTERS, filters, labelled_values, members_by_choice, members_by_group
+from members.directory.partial_matches import partial_cards
 from members.directory.query import CHOICES, PAGE_SIZE, DirectoryQuery
-from members.directory.tags import shown_tags
+from members.directory.tags import shown_tags, told_apart
 from members.export_limit import EXPORTS
 from members.models import Member, TagGroup
 
 FEW = 20  # A directory with at most this many members has no filters, sort links or map.
-NEAREST_TRIED = 60  # When a search finds nobody, the near matches are chosen from so many members.
 MATCHES_NEEDED = 3  # The table of offers and needs is linked once members can meet this many needs.
 
 
@@ -81,16 +81,18 @@ def _listing(parameters: QueryDict) -> SafeString:
     count = page.paginator.count
 
     shown_cards = []
+    partial = []
     coordinator = None
     if not count:
         # Show the nearest members instead, and offer to write to the coordinator.
-        words, candidates = wanted.nearest()
-        shown_cards = nearest_cards(for_cards(candidates, is_search=False)[:NEAREST_TRIED], words)
+        shown_cards = partial_cards(wanted)
         coordinator = Member.objects.public().filter(is_coordinator=True, takes_messages=True).first()
     elif not wanted.view:
         chosen = Chosen(offers=wanted.offers or wanted.offers_in_groups, seeks=wanted.seeks)
         members = members_for_cards(cast(list[int], list(page)), is_search=bool(wanted.q))
         shown_cards = cards(members, wanted.words, chosen)
+        if not page.has_next():
+            partial = partial_cards(wanted)
 
     corrected = ""
     if count and wanted.words != wanted.typed_words:
@@ -109,6 +111,7 @@ def _listing(parameters: QueryDict) -> SafeString:
         "page_obj": page,
         "parameters": parameters,
         "cards": shown_cards,
+        "partial_cards": partial,
         "count": count,
         "count_in_words": count_in_words(count, wanted.view),
         "clear_url": address("members:list"),
@@ -145,7 +148,8 @@ def offers_within_groups(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]
 def offer_links(wanted: DirectoryQuery, names: list[str]) -> list[tuple[SafeString, str]]:
     """Return a (label, URL) pair for each of the first few offers. The URL narrows the list down to that offer."""
     path = address("members:list")
-    return [(tag.html, path + wanted.query_string(offers=[tag.value])) for tag in shown_tags(names[:OFFERS_SHOWN])]
+    tags = told_apart(shown_tags(names[:OFFERS_SHOWN]))
+    return [(tag.html, path + wanted.query_string(offers=[tag.value])) for tag in tags]
 
 
 def count_in_words(count: int, view: str) -> str:

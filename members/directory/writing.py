@@ -33,7 +33,7 @@ from cluster_portal.country.lt.search import searched
 from cluster_portal.mail.models import BadAddress
 from cluster_portal.mail.outbox import Recipient, deliverable_recipients
 from members import emails
-from members.directory.tags import shown_tags
+from members.directory.tags import once_each, shown_tags
 from members.models import Member, ReceivedMessage, Representative, User
 from members.people.represented import listed_address
 from members.permissions import acting_for
@@ -252,7 +252,7 @@ def subject_about(member: Member, asked: QueryDict) -> str:
     ):
         tags = [tag for tag in getattr(member, side) if tag in asked.getlist(side)][:TAGS_NAMED]
         if tags:
-            return subject % {"tags": ", ".join(tag.name for tag in shown_tags(tags))}
+            return subject % {"tags": ", ".join(tag.name for tag in once_each(shown_tags(tags)))}
     return ""
 
 

@@ -1,7 +1,7 @@
 """Tags for members' offers and needs, their groups, and the word list for correcting typos in searches.
 
 A tag with a group is a term of the vocabulary. An offer covers its own tag, the terms that it names in other words, and
-their broader terms. `members/sql/vocabulary.sql` holds that rule.
+their broader terms. `members/sql/wordings.sql` holds that rule, and `needs.sql` says which offers meet a need.
 """
 
 import re
@@ -11,7 +11,7 @@ from typing import NamedTuple, Self
 import pghistory
 from django.contrib.postgres.fields import ArrayField
 from django.contrib.postgres.indexes import GinIndex
-from django.contrib.postgres.search import SearchVectorField
+from django.contrib.postgres.search import SearchQueryField, SearchVectorField
 from django.db import connection, models, transaction
 from django.db.models import F, Func, OuterRef, Value
 from django.utils.translation import gettext_lazy as _
@@ -133,13 +133,16 @@ class Tag(models.Model):
     is_placed_by_hand = models.BooleanField(default=False, db_default=False, editable=False)
 
     name = Bilingual()
-    # The word that led to this tag. Only the query in `meant_by` sets it.
+    # Only the query in `meant_by` sets these: the word that led to this tag, and the field of its `TagCoverage`.
     typed: str
+    english_terms: str | None
 
     class Meta:
         verbose_name = _("tag")
         verbose_name_plural = _("tags")
         ordering = ["sort_key"]
+        # A related wording can be part of a text only if its first stem is, and this index finds such wordings.
+        indexes = [GinIndex(Func("related_stems", function="first_stems"), name="tag_first_stems", fastupdate=False)]
 
     def __str__(self) -> str:
         """Return the tag's name in the active language."""
@@ -155,7 +158,9 @@ class Tag(models.Model):
         if not words:
             return {}
         query = """
-            SELECT typed, tag.id, tag.name_lt, tag.name_en FROM unnest(%s::text[]) AS typed
+            SELECT typed, tag.id, tag.name_lt, tag.name_en,
+                (SELECT english_terms FROM members_tagcoverage WHERE tag_id = tag.id)
+            FROM unnest(%s::text[]) AS typed
             JOIN members_tagname AS name ON name.key = tag_key(typed) JOIN members_tag AS tag ON tag.id = name.tag_id
         """
         return {tag.typed: tag for tag in cls.objects.raw(query, [words])}
@@ -171,22 +176,13 @@ class Tag(models.Model):
         offers = list(and_covered_by)
         if not names and not offers:
             return {}
-        # A tag can mean a covered one only if it has all the stems of one of its names. `covering` then decides.
-        # The steps are materialised, because one join of them all takes minutes if the tables' statistics are stale.
+        # The steps are arrays, because one join of them all takes minutes if the tables' statistics are stale.
         query = """
-            WITH covered AS MATERIALIZED (
-                SELECT tag_id, stems FROM members_tagname WHERE tag_id = ANY (ARRAY(
-                    SELECT unnest(covers) FROM members_tagcoverage
-                    WHERE tag_id = ANY (ARRAY(SELECT id FROM members_tag WHERE name_lt = ANY (%(offers)s::text[])))))
-            ), outside_vocabulary AS MATERIALIZED (
-                SELECT tag_id, stems FROM members_tagname
-                WHERE tag_id = ANY (ARRAY(SELECT id FROM members_tag WHERE group_id IS NULL))
-            )
             SELECT sought, array_agg(offer) FROM covering(%(names)s::text[] || ARRAY(
                 SELECT name_lt::text FROM members_tag WHERE id = ANY (ARRAY(
-                    SELECT tag_id FROM covered
-                    UNION
-                    SELECT alike.tag_id FROM covered JOIN outside_vocabulary AS alike ON alike.stems @> covered.stems))
+                    SELECT tag_id FROM members_tagcoverage WHERE as_need @@ ANY (ARRAY(
+                        SELECT as_offer FROM members_tagcoverage WHERE tag_id = ANY (ARRAY(
+                            SELECT id FROM members_tag WHERE name_lt = ANY (%(offers)s::text[])))))))
             )) GROUP BY sought
         """
         with connection.cursor() as cursor:
@@ -263,8 +259,8 @@ class Tag(models.Model):
     def place(self, group: TagGroup | None, broader: "Iterable[Tag]") -> None:
         """Give the tag a group and broader terms.
 
-        With a group it is a term, and covers only `broader` and their broader terms. Without one, it also covers the
-        terms that it names.
+        With a group it is a term, is in no other group, and covers only `broader` and their broader terms. Without one,
+        it also covers the terms that it names.
         """
         lock_table(Member)
         self.group = group
@@ -350,9 +346,19 @@ class TagCoverage(models.Model):
         output_field=SearchVectorField(),
         db_persist=True,
     )
+    # The primary keys of the groups under which the offer is listed.
+    groups = ArrayField(models.BigIntegerField(), db_default=[])
+    # English pages show these names of terms beside a tag that has no English name.
+    english_terms = models.TextField(db_default="")
+    # An offer meets a need if `as_offer @@ as_need`.
+    as_offer = SearchVectorField(null=True)
+    as_need = SearchQueryField(null=True)
 
     class Meta:
-        indexes = [GinIndex(fields=["covers"], name="coverage_covers", fastupdate=False)]
+        indexes = [
+            GinIndex(fields=["covers"], name="coverage_covers", fastupdate=False),
+            GinIndex(fields=["as_offer"], name="coverage_as_offer", fastupdate=False),
+        ]
 
     def __str__(self) -> str:
         """Return the words that find the tag."""

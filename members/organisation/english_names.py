@@ -14,12 +14,8 @@ class EnglishNameField(forms.CharField):
     def __init__(self, tag: Tag) -> None:
         """Create the field for this tag, with its present English name."""
         self.tag = tag
-        help_text = ""
-        if not tag.name_en:
-            help_text = _("This term is not in our vocabulary. Foreign buyers will see the name that you enter.")
         super().__init__(
             label=_("“%(name)s” in English") % {"name": tag.name_lt},
-            help_text=help_text,
             initial=tag.name_en,
             # The page sends back the name that it showed, so an untouched field never undoes somebody else's change.
             show_hidden_initial=True,

@@ -60,13 +60,13 @@ def open_calls_for(user: User, members: Sequence[Member]) -> list[OpenCall]:
         wanted = shared.wanted
         candidates = [member for member in members if member != post.source]
         matching = [member for member in candidates if any(name in wanted for name in member.offers)]
-        offered = dict.fromkeys(name for member in matching for name in member.offers if name in wanted)
+        offered = dict.fromkeys(wanted[name] for member in matching for name in member.offers if name in wanted)
         rows.append(
             OpenCall(
                 post=post,
                 sign=shared.sign,
                 heading=shared.heading,
-                offered=[wanted[name] for name in offered],
+                offered=list(offered),
                 # An answer for another of the user's members does not settle a call that one of them matches.
                 has_answered=any((post.pk, member.pk) in answered for member in matching or candidates),
                 is_own=post.source in members,

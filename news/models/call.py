@@ -97,7 +97,7 @@ class CallDetails(models.Model):
         if known is None:
             known = Tag.meant_by(self.offers)
         tags = (known.get(name, Tag(name_lt=name)) for name in self.offers)
-        return list({tag.name_lt: tag for tag in tags}.values())
+        return list({tag.name.casefold(): tag for tag in tags}.values())
 
     def matching_members(self) -> models.QuerySet[Member]:
         """Return the active members with an offer that covers any of the products or services that the call seeks."""

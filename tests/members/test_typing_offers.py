@@ -4,13 +4,14 @@ import pytest
 from django.urls import reverse
 
 from members.models import Member, Representative, Tag, TagGroup
+from members.vocabulary.loading import load_vocabulary
 from tests import factories
 from tests.desk_pages import waits
 from tests.forms import filled_in
 
 pytestmark = pytest.mark.django_db
 PAGE = "/mano-organizacija/alfa/"
-QUESTION = "Kaip tai vadinama angliškai?"
+QUESTION = "Kol neįrašysite angliškų pavadinimų"
 
 
 @pytest.fixture
@@ -54,7 +55,7 @@ def test_suggestions_come_from_the_vocabulary_in_the_language_of_the_page(owner,
 
 def test_a_member_is_asked_for_the_english_name_of_what_the_vocabulary_lacks(owner, vocabulary):
     page = save(owner, offers="CNC frezavimas, varpų liežuviai")
-    assert QUESTION in page.text
+    assert page.text.count(QUESTION) == 1
     assert list(page.context["form"].english_names) == [field_of("varpų liežuviai")]
 
     page = save(owner, **{field_of("varpų liežuviai"): " bell  clapers "})
@@ -124,3 +125,14 @@ def test_the_coordinator_places_a_tag_under_terms_and_in_a_group(client, coordin
     assert client.post(page, form | {"broader": "milling", "group": group.pk}).status_code == 302
     assert found("milling") == found("turning") == ["Alfa"]
     assert "varpų tekinimas" in TagGroup.objects.with_offers().get(pk=group.pk).offers
+
+
+@pytest.mark.parametrize("name", ["medus", "ąžuolo gilės", "fanera"])
+def test_a_tag_is_only_in_the_group_that_the_coordinator_chose(client, coordinator, vocabulary, name):
+    factories.member("Alfa", offers=[name, f"{name} urmu"])
+    client.force_login(coordinator)
+    page = reverse("admin:members_tag_change", args=[Tag.objects.get(name_lt=name).pk])
+    group = TagGroup.objects.last()
+    client.post(page, filled_in(client.get(page), "name_lt") | {"group": group.pk})
+    load_vocabulary()
+    assert list(TagGroup.objects.with_members()) == [group]

@@ -68,12 +68,19 @@ SMALL_WORDS = frozenset(
 # Words that buyers add to what they need, as in "CNC milling services in Lithuania". They are ignored in the same way.
 GENERAL_WORD = re.compile(
     r"(service|supplier|manufacturer|producer|provider|maker|subcontractor|vendor)s?|compan(y|ies)|lithuanian?|"
-    r"with|from|paslaug(a|os|as|ų|u)|(tiek[ėe]j|gamintoj)(as|ai|o|ų|u)|[įi]mon[ėe]s?|lietuvoje"
+    r"with|from|looking|ie[šs]k(au|ome)|reikia|pagal|paslaug(a|os|as|ų|u)|(tiek[ėe]j|gamintoj)(as|ai|o|ų|u)|[įi]mon[ėe]s?|lietuvoje"
 )
 # Words that say little about what is wanted. They are dropped if nothing has them together with the other words.
 VAGUE_WORD = re.compile(
     r"(part|product|component|solution|work|system)s?|custom|industrial|precision|manufacturing|production|printed|"
-    r"gamyb(a|os|ą)|(gamini|darb|sprendim)(ai|ų|u|us)"
+    r"gamyb(a|os|ą)|(gamini|darb|sprendim)(ai|ų|u|us)|certifi(ed|cates?)|sertifi(kat|kuot)\w+|standar[dt](s|as|ą|a)?"
+)
+# A standard, such as "LST EN ISO 3834-2:2021". Its `name` lacks the bodies that only adopted it, and its edition.
+_BODY = "(?:aisi|ansi|api|aqap|as|asme|astm|bs|din|en|fssc|gost|iatf|iec|ipc|iso|lst|ohsas|sa|ts|ul|vda)[ /-]*"
+STANDARD = re.compile(
+    rf"\b(?:(?:lst|bs|din|en)[ /-]*)*(?P<name>(?:{_BODY})+(?P<number>\d+)(?:-\d\d?\b)?)"
+    r"(?:[ :/-]+(?:19|20)\d\d\b(?:[+/]a\w+(?::\d{4})?)*)?",
+    re.IGNORECASE,
 )
 # A complete company code (nine digits, or seven in old ones) or Lithuanian VAT code.
 CODE = re.compile(r"[0-9]{7}|[0-9]{9}|lt[0-9]{9}|lt[0-9]{12}")
@@ -102,12 +109,13 @@ def searched(text: str) -> tuple[str, str]:
 
 
 def query_words(query: str) -> list[str]:
-    """Split a query into at most QUERY_WORDS lower-case words, without stop words and general words.
+    """Split a query into at most QUERY_WORDS lower-case words, without stop words, general words and editions.
 
     If the query contains company or VAT codes, only those are returned.
     """
     # A "mould maker" becomes one word, because "mould" alone also finds everybody who does moulding.
     text = re.sub(r"\b(mou?ld)[ -]maker", r"\1maker", query[:QUERY_LENGTH].lower())
+    text = STANDARD.sub(r"\g<name>", text)
     # "R&D" stays one word, because each of its letters alone would match every word that begins with it.
     words = re.findall(r"[a-z]&[a-z]\b|[^\W_]+", text)
     # A code identifies an organisation, so the words around it ("įmonės kodas", "PVM") do not matter.

@@ -1,0 +1,75 @@
+"""The members that match only a part of a search. Pages show them after the full matches. The API does not."""
+
+import re
+from dataclasses import replace
+
+from cluster_portal.base.text.cleaning import bare
+from cluster_portal.country.lt.search import STANDARD, query_words, shared_root, without_vague
+from members.directory.cards import Card, CardMaker, Chosen, for_cards
+from members.directory.highlight import Marker
+from members.directory.query import PAGE_SIZE, DirectoryQuery
+from members.models import Member
+
+CANDIDATES_TRIED = 60
+WEAK_SHOWN = 6
+# A verb or a worker, such as „suvirinti“ or "welders". Suppliers are more likely to use the name of the process.
+DERIVED_WORD = re.compile(r"\w{3,}(ti|[ao]me|toj\w+|ed|ers?)")
+
+
+def partial_cards(wanted: DirectoryQuery) -> list[Card]:
+    """Return cards for the members that pass the filters and nearly match the search, the closest first.
+
+    These offer what the search would ask for as a need, or have all its essential words in some form. If there is no
+    full match, a few of those with the most words follow.
+    """
+    found = wanted.member_keys()
+    words = _essential_words(wanted)
+    if not words or (found and len(wanted.words) == 1 and not DERIVED_WORD.fullmatch(words[0])):
+        return []
+    others = Member.objects.public().filter(*wanted.conditions.values()).exclude(pk__in=found)
+    suppliers = list(for_cards(others.offering([wanted.q]), is_search=True)[:CANDIDATES_TRIED])
+    with_roots = others.nearest([shared_root(word) for word in words])
+    candidates = list(dict.fromkeys([*for_cards(with_roots, is_search=True)[:CANDIDATES_TRIED], *suppliers]))
+
+    # A single short word may still be being typed, so the words that begin with it are near too.
+    is_begun = len(words) == 1 and len(words[0]) <= 3
+    maker = CardMaker(candidates, Marker(words, by_roots=not is_begun), Chosen())
+    matched = {member: _words_of(member, maker) for member in candidates}
+    candidates.sort(key=lambda member: (member not in suppliers, -len(matched[member])))
+    shown = [member for member in candidates if member in suppliers or matched[member] == set(words)][:PAGE_SIZE]
+    most = max(map(len, matched.values()), default=0)
+    if most and not found:
+        shown += [member for member in candidates if member not in shown and len(matched[member]) == most][:WEAK_SHOWN]
+    return [replace(maker.card(member), lacking=_lacking(wanted.q, member, matched[member])) for member in shown]
+
+
+def _essential_words(wanted: DirectoryQuery) -> list[str]:
+    """Return the words that say what is wanted. Of a standard only the number does, because many share the rest."""
+    words = query_words(STANDARD.sub(r"\g<number>", wanted.q))
+    return [word for word in without_vague(words) if len(word) > 1]
+
+
+def _words_of(member: Member, maker: CardMaker) -> set[str]:
+    """Return those words of the search that make the member a possible supplier.
+
+    Being in the same town or needing a similar thing does not. Nor does one of several words in a long description.
+    """
+    words = maker.words_of_supplier(member)
+    described = maker.words_in_description(member)
+    if words or len(described) > 1 or len(maker.marker.words) == 1:
+        return words | described
+    return set()
+
+
+def _lacking(query: str, member: Member, matched: set[str]) -> list[str]:
+    """Return the words and the standards of the query that the member lacks. It is known to have those `matched`."""
+    texts = [member.name, member.summary_lt, member.summary_en, member.description_lt, member.description_en]
+    if town := member.municipality:
+        texts += [town.name_lt, town.name_en, town.county.name_lt, town.county.name_en]
+    text = " ".join([*texts, *member.offers, *member.seeks, *member.certifications])
+    words = query_words(STANDARD.sub("", query))
+    present = matched | Marker(words).words_in(text)
+    glued = bare(text).replace(" ", "")
+    standards = [standard["name"] for standard in STANDARD.finditer(query)]
+    lacking = [word for word in words if word not in present]
+    return lacking + [name for name in standards if bare(name).replace(" ", "") not in glued]

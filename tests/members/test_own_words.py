@@ -1,0 +1,182 @@
+"""Tests that naturally worded needs and searches reach the right suppliers, and nobody else.
+
+Each test tries a whole table, because loading the vocabulary takes longer than the cases do.
+"""
+
+import re
+
+import pytest
+
+from members.directory.partners import partners_of
+from members.models import Member, Tag, TagGroup
+from news.models import Post
+from tests import factories
+from tests.markup import markup
+
+pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("vocabulary")]
+OFFERS = {
+    "Alfa": ["miltelinis dažymas"],
+    "Beta": ["metalo gaminių dažymas milteliniu būdu"],
+    "Gama": ["šlapiasis dažymas", "baldų dažymas"],
+    "Delta": ["suvirinimas"],
+    "Epsilon": ["Lakštų pjovimas lazeriu"],
+    "Dzeta": ["plazminis pjovimas"],
+    "Eta": ["aliuminio liejimas"],
+    "Teta": ["CNC frezavimas"],
+    "Jota": ["medienos frezavimas", "medžio gaminiai"],
+    "Kapa": ["metalo konstrukcijos"],
+    "Lambda": ["spyruoklių gamyba"],
+    "Miu": ["medus"],
+    "Niu": ["siurblių remontas"],
+    "Ksi": ["kartoninės dėžės"],
+    "Omikron": ["varpų derinimas", "ISO 14001 diegimas"],
+    "Rho": ["tekinimas"],
+    "Sigma": ["sūriai", "padėklai"],
+}
+# A partner search for each of these is emailed to exactly these members.
+NEEDS = {
+    "Rėmų miltelinis dažymas": "Alfa Beta",
+    "powder coating of frames": "Alfa Beta",
+    "metalinių rėmų miltelinis dažymas": "Alfa Beta",
+    "metalinių baldų miltelinis dažymas": "Alfa Beta",
+    "ieškome miltelinio dažymo paslaugų Kaune": "Alfa Beta",
+    "miltelinis dažymas RAL spalvomis": "Alfa Beta",
+    "looking for a powder coater for steel frames": "Alfa Beta",
+    "reikia nudažyti rėmus milteliniu būdu": "Alfa Beta",
+    "aliuminio suvirinimas": "Delta",
+    "plieno ir aliuminio suvirinimo darbai": "Delta",
+    "metalo konstrukcijų suvirinimas pagal EN 1090-2": "Delta",
+    "welding aluminium frames": "Delta",
+    "metalo pjovimas lazeriu iki 20 mm": "Epsilon",
+    "laser cutting stainless steel": "Epsilon",
+    "aliuminio detalių CNC frezavimas mažomis serijomis": "Teta",
+    "stambių detalių frezavimas": "Teta",
+    "frezavimo ir tekinimo paslaugos": "Teta Rho",
+    "milling and turning of shafts": "Teta Rho",
+    "ąžuolo medienos frezavimas": "Jota",
+    "stainless steel springs": "Lambda",
+    "kartoninės dėžės baldams": "Ksi",
+    "supplier of printed cardboard boxes": "Ksi",
+    "mediniai padėklai 1200x800": "Sigma",
+    "pump repair": "Niu",
+    "liepų medaus tiekėjas": "Miu",
+    "medis": "Gama Jota",
+    "bažnyčios varpų derinimas": "Omikron",
+    "ISO 14001:2015 diegimas": "Omikron",
+    "ISO 45001 diegimas": "",
+    "pianinų derinimas": "",
+    "miltelinio dažymo įranga": "",
+    "įranga milteliniam dažymui": "",
+    "powder coating equipment": "",
+    "suvirinimo dujos": "",
+    "plastikinių detalių suvirinimas": "",
+    "stogų remontas": "",
+    "batų remontas": "",
+    "šokoladas": "",
+    "paslaugos": "",
+    "' & !(:* \\": "",
+}
+PROFILES = {
+    "Alfa": {"description_en": "Every customer matters.", "certifications": ["ISO 9001"]},
+    "Delta": {"certifications": ["LST EN ISO 9001:2015", "EN 1090"]},
+    "Kapa": {"certifications": ["EN 1090-2"]},
+    "Tau": {"description_lt": "Dirbame seniai. Atliekame **nerūdijančio plieno** pjovimą lazeriu."},
+    "Fi": {"description_lt": "Cinkuojame ir poliruojame. Galime suvirinti."},
+}
+# Each search has its full matches, and then its partial ones.
+SEARCHES = {
+    "custom powder coating": ("Alfa", "Beta"),
+    "powder coating": ("Alfa Beta", ""),
+    "rėmų miltelinis dažymas": ("", "Alfa Beta"),
+    "laser cutting stainless steel": ("Tau", "Epsilon"),
+    "laser cutting": ("Epsilon Tau", ""),
+    "galvanizing": ("Fi", ""),
+    "frezuoti": ("Teta", "Jota"),
+    "ISO 9001": ("Alfa Delta", ""),
+    "ISO 9001:2015": ("Alfa Delta", ""),
+    "LST EN ISO 9001:2015 sertifikatas": ("Alfa Delta", ""),
+    "EN 1090": ("Delta Kapa", ""),
+    "EN 1090-2:2018": ("Kapa", "Delta"),
+    "ISO 45001:2015": ("", ""),
+    "medus": ("Miu", ""),
+    "honey": ("Miu", ""),
+    "medis": ("Gama Jota", ""),
+    "wood": ("Gama Jota", ""),
+}
+
+
+@pytest.fixture
+def suppliers():
+    for name in OFFERS | PROFILES:
+        factories.member(name, offers=OFFERS.get(name, []), **PROFILES.get(name, {}))
+
+
+def test_a_partner_search_reaches_exactly_those_who_offer_what_it_asks_for(suppliers):
+    mistakes = {}
+    for need, expected in NEEDS.items():
+        reached = {member.name for member in Post(is_call=True, offers=[need]).matching_members()}
+        if reached != set(expected.split()):
+            mistakes[need] = reached
+    assert mistakes == {}
+
+
+def test_a_need_and_its_suppliers_are_shown_to_each_other(suppliers):
+    buyer = factories.member("Pirkėjas", seeks=["metalinių rėmų miltelinis dažymas"])
+    assert [partner.member.name for partner in partners_of(buyer, 9).suppliers] == ["Alfa", "Beta"]
+    assert [member.name for member in Member.objects.all() if partners_of(member, 9).customers] == ["Alfa", "Beta"]
+
+
+def test_a_search_shows_partial_matches_after_the_full_ones_and_the_api_has_only_the_full_ones(client, suppliers):
+    mistakes = {}
+    for query, (full, partial) in SEARCHES.items():
+        shown = re.findall(r'class="cover" translate="no">(\w+)', markup(client.get("/en/members/", {"q": query})))
+        listed = [member["name"] for member in client.get("/api/v1/members", {"q": query}).json()["results"]]
+        if sorted(listed) != full.split() or shown != listed + partial.split():
+            mistakes[query] = (listed, shown)
+    assert mistakes == {}
+
+
+def test_a_card_says_what_it_lacks_and_quotes_the_description_that_the_vocabulary_found(client, suppliers):
+    page = re.sub("</?span[^>]*>", "", markup(client.get("/en/members/?q=laser+cutting+stainless+steel")))
+    full, partial = page.split("Partial matches")
+    assert "Description (laser cutting, stainless steel): Atliekame nerūdijančio plieno pjovimą lazeriu" in full
+    assert "Not mentioned: stainless, steel" in partial
+
+
+def test_a_word_that_only_shares_its_stem_with_a_term_is_not_in_its_group():
+    false_friends = {
+        "medus": "medžio drožiniai",
+        "medaus gaminiai": "medis",
+        "medus ir jo gaminiai": "gaminiai iš medžio",
+        "dowel pins": "pine",
+        "loviai": "lovų gamyba",
+        "kedai": "kėdžių gamyba",
+        "siūlių sandarinimas": "siūlų gamyba",
+        "ekskursijos po Vilnių": "vilnos karšimas",
+        "radijo laidos": "laidų gamyba",
+        "lawn care": "cars",
+    }
+    factories.member("Alfa", offers=[*false_friends, *false_friends.values()])
+    groups = list(TagGroup.objects.with_offers())
+    for other_word, name in false_friends.items():
+        assert [other_word in group.offers for group in groups if name in group.offers] == [False], other_word
+
+
+def test_an_english_page_has_the_term_beside_an_untranslated_offer(client):
+    factories.member("Alfa", offers=["Lakštų pjovimas lazeriu"])
+    for path in ("/en/members/alfa/", "/en/members/", "/en/"):
+        assert '<span lang="lt">Lakštų pjovimas lazeriu</span> (laser cutting)' in markup(client.get(path)), path
+    assert "laser cutting" not in client.get("/nariai/alfa/").text
+    assert client.get("/api/v1/members/alfa?lang=en").json()["offers"] == ["Lakštų pjovimas lazeriu"]
+
+
+def test_two_wordings_with_one_english_name_are_shown_once(client):
+    factories.member("Alfa", offers=["suvirinimas", "virinimas"], seeks=["suvirinimas", "virinimas"])
+    Tag.objects.filter(name_lt="virinimas").update(name_en="Welding")
+    for path in ("/en/members/alfa/", "/en/members/", "/en/members/?q=welding", "/en/search/?q=alfa", "/en/"):
+        text = re.sub("<[^>]*>", " ", client.get(path).text).lower()
+        assert "welding" in text
+        assert not re.search(r"welding\W+(welding|and 1 more)", text), path
+    answer = client.get("/api/v1/members/alfa?lang=en").json()
+    assert answer["offers"] == answer["seeks"] == ["welding"]
+    assert client.get("/api/v1/members/alfa?lang=lt").json()["offers"] == ["suvirinimas", "virinimas"]
