@@ -107,7 +107,7 @@ def cards(members: Iterable[Member], words: list[str], chosen: Chosen | None = N
 
 
 class CardMaker:
-    """Makes the cards of one page. It reads what it must know about all their tags in at most two queries."""
+    """Makes the cards of one page. Each of its few queries serves them all."""
 
     def __init__(self, members: list[Member], marker: Marker, chosen: Chosen) -> None:
         """Load the names of the members' tags, and find out which words of the search lead to each tag."""
@@ -154,7 +154,7 @@ class CardMaker:
             shown = self._words_outside_tags(member) | self.marker.words_in(f"{former} {place}")
             shown.update(*found_offers.values(), *found_needs.values())
             excerpts = reasons(self.marker, shown, self._hidden_texts(member))
-            shown.update(*(self.marker.words_in(excerpt.html) for excerpt in excerpts))
+            shown.update(*(excerpt.words for excerpt in excerpts))
             if unexplained := set(self.marker.words) - shown:
                 excerpts += quote_mentions(self._mentions[member.pk], unexplained)
         return Card(

@@ -5,10 +5,10 @@ from typing import NamedTuple
 
 from django.db import connection
 from django.utils.html import escape
-from django.utils.text import Truncator
 from django.utils.translation import get_language, gettext
 
-from cluster_portal.base.text import rendering
+from cluster_portal.base.text import plain, rendering
+from cluster_portal.base.text.shortening import first_words
 from members.directory.reasons import Reason
 from members.models import Member
 
@@ -63,6 +63,6 @@ def quote_mentions(found: list[Mention], words: set[str]) -> list[Reason]:
     quotes = []
     for clause, terms in terms_by_clause.items():
         label = gettext("Description")
-        text = Truncator(rendering.without_tags(rendering.as_html(clause))).words(WORDS_QUOTED)
+        text = first_words(plain.as_lines(rendering.as_html(clause)), WORDS_QUOTED)
         quotes.append(Reason(f"{label} ({', '.join(terms)})", escape(text), "lt"))
     return quotes

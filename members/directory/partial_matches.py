@@ -28,7 +28,7 @@ def partial_cards(wanted: DirectoryQuery) -> list[Card]:
         return []
     others = Member.objects.public().filter(*wanted.conditions.values()).exclude(pk__in=found)
     suppliers = list(for_cards(others.offering([wanted.q]), is_search=True)[:CANDIDATES_TRIED])
-    with_roots = others.nearest([shared_root(word) for word in words])
+    with_roots = others.nearest([shared_root(word) for word in words], has_all=bool(found))
     candidates = list(dict.fromkeys([*for_cards(with_roots, is_search=True)[:CANDIDATES_TRIED], *suppliers]))
 
     # A single short word may still be being typed, so the words that begin with it are near too.

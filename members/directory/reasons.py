@@ -1,7 +1,7 @@
 """The excerpts that say why a search found something, when its card does not show the words."""
 
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from html import unescape
 from typing import NamedTuple
 from urllib.parse import unquote
@@ -28,6 +28,7 @@ class Reason(NamedTuple):
     label: str
     html: SafeString
     language: str
+    words: Collection[str] = ()  # The words of the search that it marks, and that no earlier excerpt did.
 
 
 def in_both_languages(
@@ -54,8 +55,8 @@ def reasons(marker: Marker, shown: set[str], sources: Iterable[SearchedText]) ->
         text = _readable(source, finder)
         while finder.words_in(text):
             excerpt = finder.excerpt(text)
-            found.append(Reason(source.label, marker.mark(excerpt), source.language))
             explained = finder.words_in(excerpt)
+            found.append(Reason(source.label, marker.mark(excerpt), source.language, explained))
             lacking = [word for word in lacking if word not in explained]
             finder = Marker(lacking, by_roots=marker.by_roots)
         # The next source may need a query.

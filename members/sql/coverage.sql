@@ -8,7 +8,8 @@ DECLARE
     terms bigint[] := named || public.with_broader(ARRAY(
         SELECT id FROM public.members_tag WHERE id = ANY (named) AND NOT (is_placed_by_hand AND group_id IS NOT NULL)));
 BEGIN
-    RETURN ARRAY(SELECT DISTINCT group_id FROM public.members_tag WHERE id = ANY (terms) AND group_id IS NOT NULL ORDER BY 1);
+    RETURN ARRAY(
+        SELECT DISTINCT group_id FROM public.members_tag WHERE id = ANY (terms) AND group_id IS NOT NULL ORDER BY 1);
 END $$;
 
 -- The offers in any of the groups with these slugs.
@@ -26,7 +27,9 @@ AS $$
 DECLARE
     typed text[] := public.name_stems(phrase || ' ' || public.with_process_nouns(phrase));
 BEGIN
-    RETURN EXISTS (SELECT FROM unnest(wordings) AS wording WHERE string_to_array(wording, ' ') <@ typed);
+    RETURN EXISTS (
+        SELECT FROM unnest(wordings) AS wording
+        WHERE split_part(wording, ' ', 1) = ANY (typed) AND string_to_array(wording, ' ') <@ typed);
 END $$;
 
 -- Bring the coverage up to date after these tags or their names have changed, and then the members that it concerns.
@@ -37,7 +40,6 @@ AS $$
 DECLARE
     affected bigint[] := changed || ARRAY(SELECT tag_id FROM public.members_tagcoverage WHERE covers && changed);
     renewed varchar[];
-    marks tsquery[] := ARRAY(SELECT public.mentions_of(id) FROM unnest(affected) AS id);
     wordings text[] := ARRAY(
         SELECT unnest(related_stems || ARRAY(
             SELECT array_to_string(stems, ' ') FROM public.members_tagname WHERE tag_id = term.id))
@@ -47,8 +49,11 @@ BEGIN
     -- Other tags may now name a changed term, in their own wording or among their broader terms.
     IF wordings <> '{}' THEN
         affected := affected || ARRAY(
-            SELECT id FROM public.members_tag
-            WHERE broader <> '{}' OR public.may_name(name_lt, wordings));
+            SELECT id FROM public.members_tag WHERE group_id IS NULL AND public.may_name(name_lt, wordings)
+            UNION
+            SELECT tag_id FROM public.members_tagcoverage WHERE covers && ARRAY(
+                SELECT id FROM public.members_tag, unnest(broader) AS wider
+                WHERE public.tag_key(wider) IN (SELECT key FROM public.members_tagname WHERE tag_id = ANY (changed))));
     END IF;
     -- A tag without names is about to be deleted.
     DELETE FROM public.members_tagcoverage AS coverage WHERE tag_id = ANY (changed)
@@ -82,7 +87,8 @@ BEGIN
     -- Deeper in triggers, the tag has just been made for a member that is being saved, and no other member has it.
     IF pg_trigger_depth() <= 1 THEN
         UPDATE public.members_member SET search_vector = NULL
-        WHERE offers && renewed OR seeks && renewed OR search_vector @@ ANY (marks)
+        WHERE offers && renewed OR seeks && renewed
+            OR search_vector @@ ANY (ARRAY(SELECT public.mentions_of(id) FROM unnest(affected) AS id))
             OR (wordings <> '{}' AND public.may_name(summary_lt || ' ' || description_lt, wordings));
     END IF;
 END $$;

@@ -58,6 +58,7 @@ CREATE FUNCTION need_by_terms(need text) RETURNS tsquery LANGUAGE plpgsql STABLE
 AS $$
 DECLARE
     typed text[] := public.name_stems(array_to_string(public.telling_words(need), ' '));
+    items text[] := regexp_split_to_array(need, ' (ir|bei|and|&) ');
     main record;
     wanted tsquery;
     alternatives tsquery[];
@@ -72,9 +73,14 @@ BEGIN
             ) THEN
                 wanted := public.fact('tag', main.term_id::text);
             END IF;
-        ELSIF NOT typed <@ main.stems
-            AND cardinality(array_remove(array_remove(main.stems, 'techn'), 'paslaug')) = 1 THEN
-            -- The wording lacks its object, so the offer must have one of the need's. Without any, `wanted` is NULL.
+            -- A method may belong to only one item of a list, so "laser cutting and welding" asks for any welding.
+            alternatives := alternatives || ARRAY(
+                SELECT public.fact('tag', alone.term_id::text) FROM unnest(items) AS item, public.main_wordings(item) AS alone
+                WHERE cardinality(public.main_words(need)) > 1 AND alone.word = main.word AND alone.kind IS NULL
+                    AND alone.term_id = ANY (public.with_broader(ARRAY[main.term_id])));
+        ELSIF NOT typed <@ main.stems AND cardinality(array_remove(array_remove(main.stems, 'techn'), 'paslaug')) = 1 THEN
+            -- A wording such as „remontas“ or „techninė priežiūra“ lacks its object, so the offer must have one of the
+            -- need's. If the vocabulary knows none of these, `wanted` is NULL.
             wanted := wanted && (
                 SELECT public.any_of(coalesce(public.fact('kind', kind), public.fact('tag', term_id::text)))
                 FROM public.wordings_in(need)

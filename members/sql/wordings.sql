@@ -45,6 +45,13 @@ BEGIN
     RETURN own_id || ARRAY(SELECT DISTINCT term_id FROM public.wordings_in(own_name));
 END $$;
 
+-- The kinds of these terms that a tag names, as one text. Their words find only such tags, because copper is not brass.
+CREATE OR REPLACE FUNCTION kind_words(own_name text, terms bigint[]) RETURNS text LANGUAGE plpgsql STABLE
+AS $$
+BEGIN
+    RETURN (SELECT string_agg(DISTINCT kind, ' ' ORDER BY kind) FROM public.wordings_in(own_name) WHERE term_id = ANY (terms));
+END $$;
+
 -- The wordings in a phrase that have one of its main words. Where several share it, the most exact term counts:
 -- „metalo pjovimas lazeriu“ is about laser cutting, and not about all cutting of metal.
 CREATE FUNCTION main_wordings(phrase text) RETURNS TABLE (word text, term_id bigint, stems text[], kind text)

@@ -174,3 +174,16 @@ def test_no_two_default_terms_have_a_name_with_the_same_stems(vocabulary):
     assert list(shared) == []
     factories.member("A", offers=["langų furnitūra"])
     assert offering("baldai") == []
+
+
+def test_descriptions_and_needs_follow_the_changes_of_a_term():
+    factories.member("A", description_lt="Atliekame drožimą. Turime lazerį, o pjovimas vyksta kitur.")
+    factories.member("B", offers=["drožimas"], status="former")
+    factories.member("C", seeks=["skutimas pagal brėžinius"])
+    tag("drožimas").rename("drožimas", "slotting")
+    assert found("slotting") == ["B"]
+    tag("drožimas").place(TagGroup.objects.get(slug="metalas"), [])
+    tag("drožimas").known_as("skutimas")
+    assert (found("slotting"), offering("skutimas pagal brėžinius")) == (["B", "A"], ["B"])
+    tag("drožimas").place(None, [])
+    assert (found("slotting"), found("laser cutting")) == (["B"], [])

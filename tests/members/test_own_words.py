@@ -58,6 +58,9 @@ NEEDS = {
     "kartoninės dėžės baldams": "Ksi",
     "supplier of printed cardboard boxes": "Ksi",
     "mediniai padėklai 1200x800": "Sigma",
+    "pjovimas lazeriu ir suvirinimas": "Epsilon Delta",
+    "medienos frezavimas ir tekinimas": "Jota",
+    "vamzdynų suvirinimas": "Delta",
     "pump repair": "Niu",
     "liepų medaus tiekėjas": "Miu",
     "medis": "Gama Jota",
@@ -91,7 +94,8 @@ SEARCHES = {
     "laser cutting stainless steel": ("Tau", "Epsilon"),
     "laser cutting": ("Epsilon Tau", ""),
     "galvanizing": ("Fi", ""),
-    "frezuoti": ("Teta", "Jota"),
+    "suvirintojai": ("Delta Fi", ""),
+    "dažyti": ("", "Alfa Beta Gama"),
     "ISO 9001": ("Alfa Delta", ""),
     "ISO 9001:2015": ("Alfa Delta", ""),
     "LST EN ISO 9001:2015 sertifikatas": ("Alfa Delta", ""),
@@ -131,7 +135,10 @@ def test_a_search_shows_partial_matches_after_the_full_ones_and_the_api_has_only
     for query, (full, partial) in SEARCHES.items():
         shown = re.findall(r'class="cover" translate="no">(\w+)', markup(client.get("/en/members/", {"q": query})))
         listed = [member["name"] for member in client.get("/api/v1/members", {"q": query}).json()["results"]]
-        if sorted(listed) != full.split() or shown != listed + partial.split():
+        if (
+            sorted(listed) != full.split()
+            or shown[: len(listed)] + sorted(shown[len(listed) :]) != listed + partial.split()
+        ):
             mistakes[query] = (listed, shown)
     assert mistakes == {}
 

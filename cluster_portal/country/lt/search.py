@@ -286,22 +286,24 @@ class SearchQuerySet(models.QuerySet):
         ordering = self.model._meta.ordering or ()
         return self.filter(Found(F("search_vector"), query)).order_by(rank.desc(), *ordering)
 
-    def nearest(self, roots: list[str]) -> Self:
+    def nearest(self, roots: list[str], *, has_all: bool = False) -> Self:
         """Return the rows that have a word that begins with any of these roots. Those with more roots come first.
 
         In a tie, later roots count more, because the last word of a Lithuanian phrase is usually its main noun.
+        `has_all` leaves only the rows with every root.
         """
         if not roots:
             return self.none()
         queries = [f"'{root}':*" for root in roots]
-        any_of_them = Cast(Value(" | ".join(queries)), SearchQueryField())
+        operator = " & " if has_all else " | "
+        wanted = Cast(Value(operator.join(queries)), SearchQueryField())
         score: Value | CombinedExpression = Value(0)
         for position, query in enumerate(queries):
             has_root = Found(F("search_vector"), Cast(Value(query), SearchQueryField()))
             score += Cast(has_root, IntegerField()) * (100 + position)
-        rank = Func(F("search_vector"), any_of_them, function="ts_rank", output_field=FloatField())
+        rank = Func(F("search_vector"), wanted, function="ts_rank", output_field=FloatField())
         ordering = self.model._meta.ordering or ()
-        return self.filter(Found(F("search_vector"), any_of_them)).order_by(score.desc(), rank.desc(), *ordering)
+        return self.filter(Found(F("search_vector"), wanted)).order_by(score.desc(), rank.desc(), *ordering)
 
     def corrected(self, words: list[str]) -> list[str]:
         """Correct typos in search words by replacing each unknown word with the most similar known one.

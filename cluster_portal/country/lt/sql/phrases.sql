@@ -30,7 +30,8 @@ END $$;
 CREATE FUNCTION telling_words(phrase text) RETURNS text[] LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE
 AS $$
 DECLARE
-    general CONSTANT text := '^((iesk|reik|paslaug|partner|tiekej|tiekim|subrangov|gamyb|gaminim|skub)\w*|darb(ai|u|us)'
+    general CONSTANT text := '^((iesk|reik|paslaug|partner|tiekej|tiekim|subrangov|gamyb|gaminim|skub|sprendim)\w*'
+        '|darb(ai|u|us)|irengim(as|o)|solutions?'
         '|(service|supplier|manufacturer|producer|provider|maker|subcontractor|vendor|work|need)s?|compan(y|ies)|imones?'
         '|manufactur(e|ing)|production|making|supply|looking|seeking|needed|wanted|required|urgent(ly)?|we|an?|the)$';
 BEGIN
@@ -81,7 +82,8 @@ DECLARE
     -- English has no case that tells "welding frames" from "welding gas", so the means of work are listed.
     means CONSTANT text := '^(equipment|machine(ry)?|line|robot|tool|cutter|insert|wheel|disc|wire|gas(es)?|material'
         '|consumable|supplie|booth|oven|gun|software|system|table|fixture|helmet|electrode|fluid|oil|ink|powder|paste)s?$';
-    words text[] := ARRAY(SELECT word FROM unnest(public.core_words(phrase)) AS word WHERE word !~ '\d|^([cm]?m|kg|t|x|vnt)$');
+    words text[] := ARRAY(
+        SELECT word FROM unnest(public.core_words(phrase)) AS word WHERE word !~ '\d|^([cm]?m|kg|t|x|vnt)$');
     last_word text := words[cardinality(words)];
     word text;
     ends_item boolean;
