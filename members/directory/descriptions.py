@@ -64,5 +64,5 @@ def quote_mentions(found: list[Mention], words: set[str]) -> list[Reason]:
     for clause, terms in terms_by_clause.items():
         label = gettext("Description")
         text = first_words(plain.as_lines(rendering.as_html(clause)), WORDS_QUOTED)
-        quotes.append(Reason(f"{label} ({', '.join(terms)})", escape(text), "lt"))
+        quotes.append(Reason(f"{label} ({', '.join(sorted(terms))})", escape(text), "lt"))
     return quotes

@@ -5,8 +5,10 @@
 CREATE FUNCTION groups_of_tags(named bigint[]) RETURNS bigint[] LANGUAGE plpgsql STABLE
 AS $$
 DECLARE
-    terms bigint[] := named || public.with_broader(ARRAY(
-        SELECT id FROM public.members_tag WHERE id = ANY (named) AND NOT (is_placed_by_hand AND group_id IS NOT NULL)));
+    placed bigint[] := ARRAY(
+        SELECT id FROM public.members_tag WHERE id = ANY (named) AND is_placed_by_hand AND group_id IS NOT NULL);
+    terms bigint[] := placed
+        || public.with_broader(ARRAY(SELECT unnest(named) EXCEPT SELECT unnest(public.with_broader(placed))));
 BEGIN
     RETURN ARRAY(
         SELECT DISTINCT group_id FROM public.members_tag WHERE id = ANY (terms) AND group_id IS NOT NULL ORDER BY 1);
@@ -62,14 +64,14 @@ BEGIN
         INSERT INTO public.members_tagcoverage
                 (tag_id, covers, direct_words, all_words, groups, english_terms, as_offer, as_need)
             SELECT tag.id, covers,
-                concat_ws(' ', public.tag_words(named, false), public.kind_words(tag.name_lt, covers)),
+                array_to_string(public.tag_words(named, false) || kinds, ' '),
                 public.tag_words(covers, true),
                 public.groups_of_tags(named),
                 CASE WHEN tag.name_en = '' THEN public.english_terms(tag.name_lt, named, tag.broader) ELSE '' END,
-                public.offer_facts(tag.id, tag.name_lt, tag.group_id IS NOT NULL, covers),
+                public.offer_facts(tag.id, tag.group_id IS NOT NULL, covers, kinds),
                 public.need_query(tag.id, tag.name_lt, tag.group_id IS NOT NULL)
             FROM public.members_tag AS tag, public.named_tags(tag.id, tag.name_lt, tag.group_id IS NOT NULL) AS named,
-                public.with_broader(named) AS covers
+                public.with_broader(named) AS covers, public.named_kinds(tag.name_lt, covers) AS kinds
             WHERE tag.id = ANY (affected) AND EXISTS (SELECT FROM public.members_tagname WHERE tag_id = tag.id)
             EXCEPT
             SELECT tag_id, covers, direct_words, all_words, groups, english_terms, as_offer, as_need

@@ -21,7 +21,7 @@ BEGIN
     RETURN array_to_string(public.name_stems(array_to_string(words, ' ')), ' ');
 END $$;
 
-CREATE FUNCTION offer_facts(own_id bigint, own_name text, is_term boolean, covers bigint[]) RETURNS tsvector
+CREATE FUNCTION offer_facts(own_id bigint, is_term boolean, covers bigint[], kinds text[]) RETURNS tsvector
 LANGUAGE plpgsql STABLE
 AS $$
 BEGIN
@@ -34,7 +34,7 @@ BEGIN
             ) AS called (name)
         )
         SELECT 'tag:' || unnest(covers)
-        UNION ALL SELECT 'kind:' || kind FROM public.wordings_in(own_name) WHERE kind IS NOT NULL
+        UNION ALL SELECT 'kind:' || unnest(kinds)
         UNION ALL SELECT 'word:' || unnest(words) FROM names
         UNION ALL SELECT 'stem:' || string_to_table(public.joined_stems(words), ' ') FROM names
         UNION ALL SELECT 'main:' || string_to_table(public.joined_stems(public.main_words(name)), ' ') FROM names
@@ -68,7 +68,7 @@ BEGIN
         wanted := coalesce(public.fact('kind', main.kind), public.fact('tag', main.term_id::text));
         IF NOT public.needs_an_object(main.word) THEN
             -- A kind of the same work, such as the milling of large parts, is worth asking every miller about.
-            IF main.word ~ '([iy]m(as|o)|ing)$' AND EXISTS (
+            IF main.word ~ '([iy]m(as|o|ui)|ing)$' AND EXISTS (
                 SELECT FROM public.members_tagname WHERE tag_id = main.term_id AND stems && public.name_stems(main.word)
             ) THEN
                 wanted := public.fact('tag', main.term_id::text);

@@ -45,11 +45,21 @@ BEGIN
     RETURN own_id || ARRAY(SELECT DISTINCT term_id FROM public.wordings_in(own_name));
 END $$;
 
--- The kinds of these terms that a tag names, as one text. Their words find only such tags, because copper is not brass.
-CREATE OR REPLACE FUNCTION kind_words(own_name text, terms bigint[]) RETURNS text LANGUAGE plpgsql STABLE
+-- The kinds of these terms that a tag names, also within a longer wording: pallet racking is racking too.
+DROP FUNCTION kind_words;
+CREATE FUNCTION named_kinds(own_name text, terms bigint[]) RETURNS text[] LANGUAGE plpgsql STABLE
 AS $$
+DECLARE
+    typed text[] := public.name_stems(own_name);
 BEGIN
-    RETURN (SELECT string_agg(DISTINCT kind, ' ' ORDER BY kind) FROM public.wordings_in(own_name) WHERE term_id = ANY (terms));
+    RETURN ARRAY(
+        WITH contained AS MATERIALIZED (
+            SELECT related, split_part(array_to_string(related, ' = '), ' = ', place::int) AS wording
+            FROM public.members_tag, unnest(related_stems) WITH ORDINALITY AS listed (joined, place)
+            WHERE id = ANY (terms) AND string_to_array(joined, ' ') <@ typed
+        )
+        SELECT DISTINCT kind FROM contained, unnest(related) AS kind
+        WHERE kind LIKE '% = %' AND wording = ANY (string_to_array(kind, ' = ')) ORDER BY kind);
 END $$;
 
 -- The wordings in a phrase that have one of its main words. Where several share it, the most exact term counts:
@@ -62,7 +72,7 @@ BEGIN
     RETURN QUERY
     SELECT word, term_id, stems, kind FROM (
         SELECT word, term_id, stems, kind, rank() OVER (PARTITION BY word ORDER BY is_name DESC, (
-            SELECT count(*) FROM public.members_tag AS narrower WHERE term.name_lt = ANY (narrower.broader)))
+            SELECT count(*) FROM public.members_tag AS narrower WHERE is_name AND term.name_lt = ANY (narrower.broader)))
         FROM unnest(public.main_words(phrase)) AS word
             JOIN public.wordings_in(phrase) ON stems && public.name_stems(word)
             JOIN public.members_tag AS term ON term.id = term_id

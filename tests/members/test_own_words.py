@@ -4,8 +4,10 @@ Each test tries a whole table, because loading the vocabulary takes longer than 
 """
 
 import re
+from importlib import import_module
 
 import pytest
+from django.db import connection
 
 from members.directory.partners import partners_of
 from members.models import Member, Tag, TagGroup
@@ -61,6 +63,11 @@ NEEDS = {
     "pjovimas lazeriu ir suvirinimas": "Epsilon Delta",
     "medienos frezavimas ir tekinimas": "Jota",
     "vamzdynų suvirinimas": "Delta",
+    "welding before painting": "Delta",
+    "who can weld aluminium": "Delta",
+    "reikalingas partneris milteliniam dažymui": "Alfa Beta",
+    "plieninių konstrukcijų gamyba ir montavimas": "Kapa",
+    "frezavimas, tekinimas ir gręžimas": "Teta Rho",
     "pump repair": "Niu",
     "liepų medaus tiekėjas": "Miu",
     "medis": "Gama Jota",
@@ -83,7 +90,7 @@ PROFILES = {
     "Alfa": {"description_en": "Every customer matters.", "certifications": ["ISO 9001"]},
     "Delta": {"certifications": ["LST EN ISO 9001:2015", "EN 1090"]},
     "Kapa": {"certifications": ["EN 1090-2"]},
-    "Tau": {"description_lt": "Dirbame seniai. Atliekame **nerūdijančio plieno** pjovimą lazeriu."},
+    "Tau": {"description_lt": "Dirbame seniai. Atliekame [nerūdijančio plieno](https://example.org/) pjovimą lazeriu."},
     "Fi": {"description_lt": "Cinkuojame ir poliruojame. Galime suvirinti."},
 }
 # Each search has its full matches, and then its partial ones.
@@ -95,7 +102,7 @@ SEARCHES = {
     "laser cutting": ("Epsilon Tau", ""),
     "galvanizing": ("Fi", ""),
     "suvirintojai": ("Delta Fi", ""),
-    "dažyti": ("", "Alfa Beta Gama"),
+    "dažyti": ("Alfa Beta Gama", ""),
     "ISO 9001": ("Alfa Delta", ""),
     "ISO 9001:2015": ("Alfa Delta", ""),
     "LST EN ISO 9001:2015 sertifikatas": ("Alfa Delta", ""),
@@ -135,10 +142,8 @@ def test_a_search_shows_partial_matches_after_the_full_ones_and_the_api_has_only
     for query, (full, partial) in SEARCHES.items():
         shown = re.findall(r'class="cover" translate="no">(\w+)', markup(client.get("/en/members/", {"q": query})))
         listed = [member["name"] for member in client.get("/api/v1/members", {"q": query}).json()["results"]]
-        if (
-            sorted(listed) != full.split()
-            or shown[: len(listed)] + sorted(shown[len(listed) :]) != listed + partial.split()
-        ):
+        first, rest = shown[: len(listed)], shown[len(listed) :]
+        if first != listed or (sorted(first), sorted(rest)) != (full.split(), partial.split()):
             mistakes[query] = (listed, shown)
     assert mistakes == {}
 
@@ -167,6 +172,23 @@ def test_a_word_that_only_shares_its_stem_with_a_term_is_not_in_its_group():
     groups = list(TagGroup.objects.with_offers())
     for other_word, name in false_friends.items():
         assert [other_word in group.offers for group in groups if name in group.offers] == [False], other_word
+
+
+def test_the_upgrade_removes_a_broader_term_that_came_from_a_mere_stem():
+    names = ["liepų medus", "medžio drožiniai"]
+    factories.member("Alfa", offers=names)
+    wood = Tag.objects.get(name_lt="mediena")
+    group = TagGroup.objects.last()
+    tags = Tag.objects.filter(name_lt__in=names)
+    for tag in tags:
+        tag.place(group, [wood])
+    migration = import_module("members.migrations.0027_own_words")
+    with connection.cursor() as cursor:
+        cursor.execute(migration.NOTE_NAMED_TERMS)
+        # Version 1.2.0 took both for wood.
+        cursor.execute("UPDATE placed SET named_before = %s", [[wood.pk]])
+        cursor.execute(migration.RECOMPUTE)
+    assert list(tags.values_list("group", "broader")) == [(group.pk, []), (group.pk, ["mediena"])]
 
 
 def test_an_english_page_has_the_term_beside_an_untranslated_offer(client):

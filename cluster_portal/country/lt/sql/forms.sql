@@ -9,7 +9,7 @@ DECLARE
     -- These are the endings of Lithuanian nouns and adjectives, and of English plurals. The last line has those of
     -- definite adjectives, so that „minkštieji baldai“ are „minkšti baldai“.
     ending CONSTANT text := '(?<=\w{3})(i?(uose|omis|ams|ais|oms|ose|oje|aus|umi|uje|ai|as|os|us|ui|a|o|u)'
-        '|[ei]mis|i?ems|ims|[ey]se|[ey]je|i?es|is|ys|ei|[eiys]'
+        '|[ei]mis|i?ems|ims|iam|[ey]se|[ey]je|i?es|is|ys|ei|[eiys]'
         '|ieji|[au]sis|i?(oji|ojo|osios|uju|uoju))\M';
     words text := public.bare($1);
 BEGIN

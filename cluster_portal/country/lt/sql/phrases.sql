@@ -12,6 +12,9 @@ DECLARE
     root text;
 BEGIN
     FOR place IN 1..cardinality(words) LOOP
+        IF words[place - 1] IN ('can', 'to') AND words[place] = ANY ('{weld,mill,turn,bend,paint,grind,drill}') THEN
+            words[place] := words[place] || 'ing';
+        END IF;
         CONTINUE WHEN words[place] !~ '(ti|[ao]me|toj\w{1,3})$';
         -- In „cinkuoti varžtai“, what looks like a verb only describes the next word.
         CONTINUE WHEN words[place] LIKE '%ti' AND words[place + 1] LIKE '%ai';
@@ -31,7 +34,7 @@ CREATE FUNCTION telling_words(phrase text) RETURNS text[] LANGUAGE plpgsql IMMUT
 AS $$
 DECLARE
     general CONSTANT text := '^((iesk|reik|paslaug|partner|tiekej|tiekim|subrangov|gamyb|gaminim|skub|sprendim)\w*'
-        '|darb(ai|u|us)|irengim(as|o)|solutions?'
+        '|darb(ai|u|us)|irengim(as|o)|cech(as|o)|solutions?|shops?'
         '|(service|supplier|manufacturer|producer|provider|maker|subcontractor|vendor|work|need)s?|compan(y|ies)|imones?'
         '|manufactur(e|ing)|production|making|supply|looking|seeking|needed|wanted|required|urgent(ly)?|we|an?|the)$';
 BEGIN
@@ -55,7 +58,7 @@ CREATE FUNCTION core_words(phrase text) RETURNS text[] LANGUAGE plpgsql IMMUTABL
 AS $$
 DECLARE
     prepositions CONSTANT text[] :=
-        '{is,su,be,i,iki,nuo,pagal,ant,per,po,prie,of,for,in,on,to,up,with,from,by,at,near,according}';
+        '{is,su,be,i,iki,nuo,pagal,ant,per,po,prie,pries,before,after,without,of,for,in,on,to,up,with,from,by,at,near,according}';
     -- Some English plurals look like Lithuanian datives.
     oblique CONSTANT text := '^(?!systems|programs|\w*(ea|oo)ms)\w{3,}([aeo]ms|ais|[eo]mis|[eouy]je|uose|iam|ui)$';
     word text;
@@ -63,11 +66,13 @@ DECLARE
 BEGIN
     -- A remark after a bracket or a dash, and a closing name such as „Kaune“ or "EPAL", are circumstances too.
     phrase := regexp_replace(phrase, '(?<=\w)( ?\(| [-–—] ).*|(?<= [[:lower:]]{3,})( [[:upper:]]\S*)+$', '');
-    FOREACH word IN ARRAY public.telling_words(replace(replace(phrase, '&', ' and '), '/', ' or ')) LOOP
-        IF word <> ALL (prepositions) AND word !~ oblique THEN
+    FOREACH word IN ARRAY public.telling_words(regexp_replace(phrase, '[&/]|, (?=[[:lower:]])', ' and ', 'g')) LOOP
+        IF word = ANY (prepositions) THEN
+            EXIT WHEN core <> '{}';
+        ELSE
+            -- Of „partneris milteliniam dažymui“, only oblique words are left.
+            EXIT WHEN word ~ oblique AND core[cardinality(core)] !~ oblique;
             core := core || word;
-        ELSIF core <> '{}' THEN
-            EXIT;
         END IF;
     END LOOP;
     RETURN core;
@@ -102,6 +107,9 @@ BEGIN
         CONTINUE WHEN NOT ends_item;
         IF work IS NOT NULL THEN
             works := works || work;
+        -- In „rėmų gamyba ir dažymas“, making the frames is work too.
+        ELSIF strpos(public.bare(phrase), word || ' gamyba ') > 0 THEN
+            works := works || word;
         -- „Varžtai ir veržlės“ are two things, but „plieno ir vario lakštai“ only one.
         ELSIF word LIKE '%ai' OR word LIKE '%es' OR right(word, 1) = right(last_word, 1) THEN
             things := things || word;
