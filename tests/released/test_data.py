@@ -116,14 +116,16 @@ PAGES = {"1.0.0": PAGES_1_0_0, "1.1.0": PAGES_1_1_0, "1.2.0": PAGES_1_2_0}
 BEFORE_FEES = {"1.0.0", "1.1.0"}
 # The payments of this bank statement are recorded in the archive of 1.2.0.
 STATEMENT = Path(__file__).with_name("statement.xml")
+# The database derives these columns for the search, and an upgrade may work them out differently.
+DERIVED = ["search_vector", "stems", "related_stems", "direct_words", "all_words"]
 
 
 def contents() -> dict[str, list[dict]]:
-    """Return the rows of each table, without the search vectors that triggers derive."""
+    """Return the rows of each table, without the derived columns."""
     found = {}
     with connection.cursor() as cursor:
         for table in connection.introspection.table_names(cursor):
-            cursor.execute(f"SELECT to_jsonb(t) - 'search_vector' FROM {table} t")
+            cursor.execute(f"SELECT to_jsonb(t) - %s::text[] FROM {table} t", [DERIVED])
             found[table] = [json.loads(row) for (row,) in cursor.fetchall()]
     return found
 
@@ -171,6 +173,15 @@ def _expect_fees_area(people: list[dict]) -> None:
     assert leads
     for lead in leads:
         lead["desk_areas"] = DeskArea.values
+
+
+def _expect_newer_wordings(before: list[dict], now: list[dict]) -> None:
+    """Let the archive's terms have more related wordings, which a newer vocabulary brings, but lose none."""
+    related = {tag["id"]: tag["related"] for tag in now}
+    for tag in before:
+        if tag.get("related"):
+            assert set(" = ".join(tag["related"]).split(" = ")) <= set(" = ".join(related[tag["id"]]).split(" = "))
+            tag["related"] = related[tag["id"]]
 
 
 def _check_that_the_vocabulary_came(before: dict[str, list[dict]], now: dict[str, list[dict]]) -> None:
@@ -249,6 +260,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             del before["operations_heartbeat"], before["public_mark"]
             if version in BEFORE_FEES:
                 _expect_fees_area(before["members_user"])
+            _expect_newer_wordings(before["members_tag"], now["members_tag"])
             assert {table: rows for table in before if (rows := lost(before[table], now[table]))} == {}
             _check_that_the_vocabulary_came(before, now)
             files = {name: sha256(uploads().read(name) or b"").hexdigest() for name in manifest.parts if name != DUMP}
