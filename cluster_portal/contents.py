@@ -216,7 +216,7 @@ def register_desk_navigation() -> None:
         "members": [Member, Page(_("Fees"), "admin:fees", members.fees.permissions.may_open_fees), User],
         "events": [
             Page(_("Events"), "admin:news_post_events", news.permissions.may_manage_posts),
-            Page(_("Calls"), "admin:news_post_calls", news.permissions.may_manage_posts),
+            Page(_("Partner searches"), "admin:news_post_calls", news.permissions.may_manage_posts),
         ],
         "news": [Post, Page(_("Pages"), "admin:news_post_pages", news.permissions.may_manage_posts)],
         "mail": [Mailing, OutgoingMail],

@@ -82,9 +82,9 @@ class PostAdmin(
             return None
         return post.published_at
 
-    @admin.display(description=_("event or call"), ordering="starts_at")
+    @admin.display(description=_("event or partner search"), ordering="starts_at")
     def event_day(self, post: Post) -> str | datetime | None:
-        """Return the value of the list's "event or call" column, such as an event's start or a call's last day."""
+        """Return what the list says about the post's kind, such as an event's start or a call's last day."""
         return post.kind.desk_summary()
 
     def get_urls(self) -> list[URLPattern]:

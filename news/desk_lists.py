@@ -66,9 +66,11 @@ class KindLists(DeskAdmin):
         counted = _found_posts(request).annotate(answer_count=Count("answers", filter=Q(answers__is_withdrawn=False)))
         calls = cast(PostQuerySet, counted).filter(is_call=True).order_by("answer_by", "pk")
         announced = calls.exclude(IS_DRAFT)
-        current = {_("Open calls"): announced.open_calls(), _("Drafts"): calls.filter(IS_DRAFT)}
+        current = {_("Open partner searches"): announced.open_calls(), _("Drafts"): calls.filter(IS_DRAFT)}
         past = announced.closed_calls()
-        return self.show_list(request, "admin/news/post/calls.html", _("Calls"), current, _("Closed calls"), past)
+        return self.show_list(
+            request, "admin/news/post/calls.html", _("Partner searches"), current, _("Closed partner searches"), past
+        )
 
     def pages_view(self, request: HttpRequest) -> HttpResponse:
         """List the pages of the menu and those of the footer in their order, and then the other pages."""

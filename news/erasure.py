@@ -81,7 +81,7 @@ TABLES = [
     PersonalDataTable(
         key="call_answers",
         model="news.CallAnswer",
-        title=_("Your answers to calls"),
+        title=_("Your answers to partner searches"),
         fields="changed_at post__title_lt member__name name email text is_shared is_for_author is_withdrawn",
         of=addressed("email"),
         erase=lambda user: upkeep.erase(CallAnswer.objects.filter(addressed("email")(user))),
@@ -91,14 +91,14 @@ OF_MEMBER = [
     Excerpt(
         key="call_answers",
         model="news.CallAnswer",
-        title=_("Answers to calls"),
+        title=_("Answers to partner searches"),
         fields="changed_at post__title_lt text is_shared is_for_author is_withdrawn",
         of="member",
     ),
     Excerpt(
         key="call_outcomes",
         model="news.CallPartner",
-        title=_("Outcomes of calls in which the member took part"),
+        title=_("Outcomes of partner searches in which the member took part"),
         fields="post__outcome_on post__title_lt post__outcome post__is_joint_project",
         of="member",
     ),
@@ -110,10 +110,10 @@ WITHOUT_PERSONAL_DATA = {
 RULES = [
     Rule(
         name="registrations",
-        title=_("Registrations for events and answers to calls"),
+        title=_("Registrations for events and answers to partner searches"),
         effect=_(
-            "Counted from the end of the event or call. Names, addresses and answers are erased; which members took"
-            " part stays."
+            "Counted from the end of the event or partner search. Names, addresses and answers are erased; which"
+            " members took part stays."
         ),
         days=730,
         least=30,

@@ -73,11 +73,12 @@ class PostForm(EditForm):
             "title_lt": _("Title"),
             "summary_lt": _("Summary"),
             "body_lt": _("Text"),
+            "slug": _("End of the link"),
             "is_event": _("People can come: an event with registration"),
-            "is_call": _("Members can answer: a call for partners"),
+            "is_call": _("Members can answer: a partner search"),
             "is_page": _("It has no date: a page of the website"),
             "short_title_lt": _("Short title"),
-            "is_closed_early": _("Close the call before its last day"),
+            "is_closed_early": _("Close the partner search before its last day"),
         }
         widgets = {
             name: forms.Textarea(attrs={"rows": 3})
@@ -90,8 +91,8 @@ class PostForm(EditForm):
             "is_closed_early": _("Another last day opens it again."),
             "shares_answers": _("They are told so before they answer. Answers that were given earlier stay private."),
             "outcome": _(
-                "The joint project, bid or stand. Writing it closes the call; members read it there, and the reports"
-                " list it. Leave it empty if nothing came of it."
+                "The joint project, bid or stand. Writing it closes the partner search; members read it there, and"
+                " the reports list it. Leave it empty if nothing came of it."
             ),
             "venue": _("The address and the room. Leave it empty if the event is online only."),
             "online_url": _(
@@ -211,7 +212,9 @@ class PostForm(EditForm):
         """Add form errors if the post has more than one kind, or if the fields of its kind are invalid."""
         ticked = [kind for kind in self.kinds if data[kind.flag]]
         if len(ticked) > 1:
-            self.add_error(ticked[-1].flag, gettext("A post is an event, a call or a page. Tick only one of them."))
+            self.add_error(
+                ticked[-1].flag, gettext("A post is an event, a partner search or a page. Tick only one of them.")
+            )
         for kind in self.kinds:
             if self.errors.keys().isdisjoint(kind.form_fields):
                 for name, message in kind.validate(data, self.instance).items():

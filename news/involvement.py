@@ -64,7 +64,8 @@ def _call_entries(member: Member) -> list[Entry]:
     """Return an entry for each call that the member answered."""
     answers = member.call_answers.standing().select_related("post")
     return [
-        _entry(answer.post, answer.changed_at, "megaphone", _("Answered the call"), answer.name) for answer in answers
+        _entry(answer.post, answer.changed_at, "megaphone", _("Answered the partner search"), answer.name)
+        for answer in answers
     ]
 
 
@@ -125,7 +126,7 @@ ACTIVITIES = [
     ),
     Activity(
         name="calls",
-        title=gettext_lazy("Calls"),
+        title=gettext_lazy("Partner searches"),
         area=DeskArea.NEWS,
         signs=_answers,
         relation="call_answers",

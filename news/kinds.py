@@ -144,7 +144,7 @@ class PostKind:
         return _("Everyone")
 
     def desk_summary(self) -> str | datetime | None:
-        """Return the value for the "event or call" column in the admin's list of posts, or None for plain news."""
+        """Return the value for the list's column "event or partner search", or None for plain news."""
         return None
 
     # Publishing

@@ -101,7 +101,7 @@ NEW = [
 SEARCHED = [
     Source(
         name="posts",
-        title=_("News, calls, events and pages"),
+        title=_("News, partner searches, events and pages"),
         records=search_posts,
         page=POST_PAGE,
         label=TITLE,

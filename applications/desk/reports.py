@@ -118,7 +118,7 @@ def evidence(year: int) -> list[ReportRow]:
 def member_rows() -> list[ReportRow]:
     """Return report rows that count the active members, those of each kind, and the counties in which they are."""
     members = Member.objects.public()
-    rows = [count_row(_("Committed members"), members, status__exact="active")]
+    rows = [count_row(_("Full members"), members, status__exact="active")]
     for kind, label in Kind.choices:
         rows.append(count_row(str(label), members, status__exact="active", kind__exact=kind))
     counties = members.values("municipality__county").exclude(municipality=None).distinct().count()
@@ -169,7 +169,7 @@ READINESS = [
     ReportTable(
         name="label",
         title=gettext_lazy("Evidence for a cluster management label"),
-        columns=[gettext_lazy("On record")],
+        columns=[gettext_lazy("Now")],
         rows=evidence,
         hint=gettext_lazy("Prepare separately any details that are not in the portal."),
     ),

@@ -227,7 +227,7 @@ FIGURES = [FigureSource(open_ballots, DeskArea.APPLICATIONS)]
 
 CHECKLIST = [
     Item(
-        title=_("The decision rule"),
+        title=_("Adopt the decision rule"),
         why=_("How many founders must vote, and how many must agree: keep the default or change it."),
         is_done=lambda: Exists(DecisionRule.objects.all()),
         page="admin:applications_decisionrule_changelist",

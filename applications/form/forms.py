@@ -301,7 +301,7 @@ class ActivityForm(SectionForm):
     """The section on what the organisation does and why it wants to join. It asks for texts in one language."""
 
     offers = TagsField(label=_("What you offer"), required=False, help_text=_("Separate with commas."))
-    seeks = TagsField(label=_("What you look for"), required=False, help_text="")
+    seeks = TagsField(label=_("What you are looking for"), required=False, help_text="")
 
     class Meta:
         model = Application

@@ -31,21 +31,21 @@ def states_fee_and_duties() -> ExpressionWrapper:
 
 CHECKLIST = [
     Item(
-        title=_("The fee and the members’ duties"),
+        title=_("Describe the terms of membership"),
         why=_("Applicants look for them first."),
         is_done=states_fee_and_duties,
         page=f"{PAGE}?part=joining#id_fee_lt",
         area=DeskArea.SETTINGS,
     ),
     Item(
-        title=_("The cluster’s contact details"),
+        title=_("Enter the cluster’s contact details"),
         why=_("Applicants and visitors write to them; the postal address is at the foot of every email."),
         is_done=lambda: filled_in("contact_email", "postal_address"),
         page=f"{PAGE}?part=names#id_contact_email",
         area=DeskArea.SETTINGS,
     ),
     Item(
-        title=_("What the cluster is"),
+        title=_("Describe your cluster"),
         why=_("The home page begins with it."),
         is_done=lambda: filled_in("headline_lt", "introduction_lt"),
         page=f"{PAGE}?part=texts#id_headline_lt",

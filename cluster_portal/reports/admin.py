@@ -37,8 +37,8 @@ class IntroductionAdmin(DeskAdmin):
     section = "reports"
     form = IntroductionForm
     fields = ("text_lt", "text_en")
-    list_title = _("Introductions to reports")
-    change_title = _("Introduction")
+    list_title = _("Reviews of the years")
+    change_title = _("The year in review")
 
     def has_view_permission(self, request: HttpRequest, obj: ReportIntroduction | None = None) -> bool:
         """Allow those who may see the report."""
@@ -77,5 +77,5 @@ class IntroductionAdmin(DeskAdmin):
 
     def response_change(self, request: HttpRequest, obj: ReportIntroduction) -> HttpResponse:
         """Return to the report, which shows the saved text."""
-        messages.success(request, gettext("The introduction has been saved."))
+        messages.success(request, gettext("The review of the year has been saved."))
         return redirect(report_url(obj.year))

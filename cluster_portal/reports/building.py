@@ -92,7 +92,9 @@ class FigureComparison:
             return None
         columns = [str(self.year)]
         rows = self.rows
+        title = _("In figures")
         if any(row.label in self.earlier for row in self.rows):
+            title = _("Compared with the previous year")
             columns.append(str(self.year - 1))
             rows = [self._with_previous_year(row) for row in self.rows]
 
@@ -100,7 +102,7 @@ class FigureComparison:
         if int(columns[-1]) <= self.began.year:
             note = _("The portal has kept records since %(day)s. Figures for earlier times may be incomplete.")
             notes.append(note % {"day": date_format(self.began)})
-        return Chapter(_("In figures"), [Listing(_("In figures"), _("Indicator"), columns, rows)], notes)
+        return Chapter(title, [Listing(title, _("Indicator"), columns, rows)], notes)
 
     def _with_previous_year(self, row: ReportRow) -> ReportRow:
         """Return the row with the previous year's value after its own."""

@@ -59,7 +59,7 @@ def pdf(report: Report) -> bytes:
     introduction = None
     if report.introduction:
         introduction = {
-            "title": _("Introduction"),
+            "title": _("The year in review"),
             "language": report.introduction.language,
             "blocks": [asdict(block) for block in as_blocks(report.introduction.html)],
         }

@@ -238,7 +238,7 @@ class MemberList(AdminWithOverview[Member]):
         return self.show(
             request,
             "admin/members/member/download.html",
-            _("Download this list"),
+            _("Download for Excel"),
             form=form,
             count=changelist.result_count,
             chosen=filters,

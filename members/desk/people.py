@@ -51,7 +51,7 @@ def inviting_member(request: HttpRequest) -> Member | None:
 class RoleInline(RepresentativeInline):
     """The inline that lists a person's roles on that person's page."""
 
-    verbose_name = _("add a member")
+    verbose_name = _("add a represented organisation")
     verbose_name_plural = _("acts for")
     autocomplete_fields = ["member"]
 
@@ -189,6 +189,8 @@ class UserAdmin(DeskAdmin):
         context = dict(extra_context or {})
         if member := inviting_member(request):
             context["back_link"] = Link(member.name, Subject(Member, member.pk).address)
+            context["title"] = gettext("Invite a representative")
+            context["is_invitation"] = True
         return super().add_view(request, form_url, context)
 
     def get_formset_kwargs(self, request: HttpRequest, obj: User, inline: Any, prefix: str) -> dict[str, Any]:

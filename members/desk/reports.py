@@ -106,10 +106,10 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     active, count = _turnout(year)
     if active:
         sentence = ngettext(
-            "%(active)s of %(count)s member (%(percent)s%%) took part in something: came to an event, answered a call"
-            " for partners or joined a project.",
-            "%(active)s of %(count)s members (%(percent)s%%) took part in something: came to an event, answered a call"
-            " for partners or joined a project.",
+            "%(active)s of %(count)s member (%(percent)s%%) took part in something: came to an event, answered a"
+            " partner search or joined a project.",
+            "%(active)s of %(count)s members (%(percent)s%%) took part in something: came to an event, answered a"
+            " partner search or joined a project.",
             count,
         )
         percent = round(100 * len(active) / count)
@@ -158,9 +158,9 @@ def platform_criteria(year: int) -> list[ReportRow]:
     kind_count = Member.objects.public().order_by().values("kind").distinct().count()
     has_description = _("yes") if identity().introduction_en else None
     return [
-        _criterion_row(_("Committed members"), actual=member_count, target=MIN_MEMBERS, url=members_url),
+        _criterion_row(_("Full members"), actual=member_count, target=MIN_MEMBERS, url=members_url),
         _criterion_row(
-            _("Kinds of members (companies, research, others)"),
+            _("Types of members (companies, research, others)"),
             actual=kind_count,
             target=MIN_KINDS_OF_MEMBERS,
             url=reverse("admin:report-year"),
@@ -229,7 +229,7 @@ READINESS = [
     ReportTable(
         name="platform",
         title=gettext_lazy("European Cluster Collaboration Platform"),
-        columns=[gettext_lazy("On record"), gettext_lazy("Asked for")],
+        columns=[gettext_lazy("Now"), gettext_lazy("Asked for")],
         rows=platform_criteria,
     ),
 ]

@@ -45,6 +45,7 @@ class RepresentativeInline(StaffOnly, admin.TabularInline):
     # grammatical case.
     verbose_name = _("add a representative")
     verbose_name_plural = _("representatives")
+    delete_label = _("No longer represents")
     extra = 0
     autocomplete_fields = ["user"]
     # The annotation is needed because Django's type stubs do not allow functions here.

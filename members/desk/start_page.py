@@ -103,7 +103,7 @@ WAITING = [
         page="admin:members_member_record_change",
         moment="recordchanges__asked_at",
         row_title=_("Approve a change for %(name)s"),
-        hint=_("A new name, code, kind, municipality or logo"),
+        hint=_("A new name, code, type, municipality or logo"),
         icon="file-pen",
         urgency=Urgency.DECISION,
         button=pgettext_lazy("to do", "Review"),
@@ -255,14 +255,14 @@ NEW = [
 
 FOUNDERS_CHECKLIST = [
     Item(
-        title=_("The founders’ company codes"),
+        title=_("Enter the founders’ company codes"),
         why=_("The portal uses the code to recognise applicants that are already members."),
         is_done=lambda: ~Exists(Member.objects.founders().filter(company_code="")),
         page=FOUNDER_LIST,
         area=DeskArea.MEMBERS,
     ),
     Item(
-        title=_("A voter for each founder"),
+        title=_("Appoint a voter for each founder"),
         why=_("Founders decide on every application; one without a voter cannot vote."),
         is_done=lambda: ~Exists(Member.objects.founders().lacking("voter")),
         page=FOUNDER_LIST,
@@ -271,13 +271,13 @@ FOUNDERS_CHECKLIST = [
 ]
 LOG_IN_CHECKLIST = [
     Item(
-        title=_("Your two-factor authentication"),
+        title=_("Set up two-factor authentication"),
         why=_("A stolen password is then not enough to log in."),
         is_done=lambda: Exists(Authenticator.objects.filter(user=OuterRef("pk"), type__in=FACTORS)),
         page="mfa_index",
     ),
     Item(
-        title=_("Your password or passkey"),
+        title=_("Set a password or a passkey"),
         why=_("You can then log in even if no email arrives."),
         is_done=lambda: (
             ~Q(password__startswith=UNUSABLE_PASSWORD_PREFIX)

@@ -104,7 +104,7 @@ class TagAdmin(DeskAdmin):
     area = DeskArea.MEMBERS
     purpose = _("What members offer and look for: names, and merging those that mean the same")
     form = TagForm
-    list_title = _("Tags")
+    list_title = _("Vocabulary of products and services")
     change_title = _("Edit the tag")
     list_display = ["name_lt", "name_en", "group_name", "members_with"]
     list_select_related = ["group"]

@@ -6,6 +6,7 @@ from decimal import Decimal
 
 from django.db.models import Subquery
 from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
 
 from members.models import FeeClass, FeeSettings
 
@@ -64,20 +65,20 @@ def public_fees() -> PublicFees | None:
 
 
 def _range_in_words(first: int | None, limits: Sequence[int]) -> str:
-    """Describe the numbers of employees from `first` up to the next of the `limits`.
-
-    The noun comes before the numbers, because in Lithuanian it would otherwise have to agree with them.
-    """
+    """Describe the numbers of employees from `first` up to the next of the `limits`."""
     if first is None:
         return ""
     last = min((limit - 1 for limit in limits if limit > first), default=None)
     if last is None and first <= 1:
         return ""
     if last is None:
-        return _("employees: %(first)d or more") % {"first": first}
+        return _("%(first)d or more employees") % {"first": first}
     if first == last:
-        return _("employees: %(number)d") % {"number": first}
-    return _("employees: %(first)d–%(last)d") % {"first": first, "last": last}
+        return ngettext("%(number)d employee", "%(number)d employees", first) % {"number": first}
+    if first == 0:
+        return ngettext("up to %(last)d employee", "up to %(last)d employees", last) % {"last": last}
+    message = ngettext("%(first)d–%(last)d employee", "%(first)d–%(last)d employees", last)
+    return message % {"first": first, "last": last}
 
 
 def depends_on_size(classes: Sequence[FeeClass]) -> bool:

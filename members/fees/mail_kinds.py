@@ -41,7 +41,7 @@ TRANSFER = (
     Placeholder("amount", _("the amount to pay"), _("€600"), lambda context: euros(context["amount"]), required=True),
     text_placeholder("payee", _("payee’s legal name"), _("Example"), "account.payee", required=True),
     text_placeholder("iban", _("account (IBAN)"), "LT12 1000 0111 0100 1000", "account.iban_in_groups", required=True),
-    text_placeholder("purpose", _("purpose of the payment"), EXAMPLE_NUMBER, "numbers", required=True),
+    text_placeholder("purpose", _("payment reference"), EXAMPLE_NUMBER, "numbers", required=True),
 )
 
 _KINDS = [

@@ -114,7 +114,7 @@ RULES = [
     Rule(
         name="payers",
         title=_("Payers’ details in bank payments"),
-        effect=_("The payer’s name and account, and the purpose. The amount and the day stay."),
+        effect=_("The payer’s name and account, and the reference. The amount and the day stay."),
         # A known account suggests the payer of the next year's fee, and a debt can be disputed for some years.
         days=1095,
         least=90,

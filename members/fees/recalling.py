@@ -9,7 +9,8 @@ from datetime import datetime
 from decimal import Decimal
 from uuid import uuid4
 
-from django.db.models import Q
+from django.db.models import OuterRef, Q, Subquery, TextField, Value
+from django.db.models.functions import Concat
 
 from cluster_portal.mail.models import REMINDER, OutgoingMail, OutgoingMailQuerySet
 from members.fees.account import account_of
@@ -69,6 +70,20 @@ def has_notice_left_since(fee: Fee, moment: datetime) -> bool:
     """Return whether an email with a notice of this fee was queued since the moment, and may have reached somebody."""
     gone = emails_about([fee.member_id]).filter(kind=NOTICE, status__in=GONE, created_at__gte=moment)
     return any(fee.pk in read_fee_pks(occasion) for occasion in gone.values_list("occasion", flat=True))
+
+
+def last_emailed_at() -> Subquery:
+    """Return an annotation for notices: when an email last brought the notice to somebody, or NULL if none has."""
+    fees_of_member = Fee._base_manager.filter(member=OuterRef(OuterRef("fee__member")))
+    emails = OutgoingMail.objects.filter(
+        # The topic has an index, but names only the first fee of an email.
+        topic__in=fees_of_member.values(topic=Concat(Value("fee:"), "pk", output_field=TextField())),
+        occasion__contains=Concat(Value("fee:"), OuterRef("fee"), Value(" "), output_field=TextField()),
+        kind=NOTICE,
+        status=OutgoingMail.Status.SENT,
+        created_at__gte=OuterRef("issued_at"),
+    )
+    return Subquery(emails.order_by("-sent_at").values("sent_at")[:1])
 
 
 def notice_known_to_member(fee: Fee) -> PaymentNotice:

@@ -65,7 +65,7 @@ TITLES = {
         "juridinis pavadinimas, juridinio asmens pavadinimas, pilnas pavadinimas, visas pavadinimas, oficialus"
         " pavadinimas, legal name, registered name"
     ),
-    "kind": "tipas, nario tipas, organizacijos tipas, type",
+    "kind": "rusis, tipas, nario tipas, organizacijos tipas, type",
     "company_code": (
         "kodas, i k, registracijos code, juridinio asmens kodas, ja kodas, j a kodas, jar kodas, organizacijos kodas,"
         " istaigos kodas, registracijos kodas, imones registracijos kodas, legal entity code, registro kodas,"

@@ -129,7 +129,7 @@ class Organisation(models.Model):
 
     name = LineField(_("name"), max_length=120)
     legal_name = LineField(_("full legal name"), max_length=200, blank=True)
-    kind = models.CharField(_("kind"), max_length=12, choices=Kind, default=Kind.COMPANY)
+    kind = models.CharField(_("type of organisation"), max_length=12, choices=Kind, default=Kind.COMPANY)
     company_code = CodeField(
         _("company code"),
         max_length=9,

@@ -144,7 +144,9 @@ class User(AbstractBaseUser, PermissionsMixin):
         """
         if not is_coordinator(self):
             return ""
-        if len(self.desk_areas) == len(DeskArea):
+        if self.is_superuser:
+            work = gettext("everything, as an administrator of the portal")
+        elif len(self.desk_areas) == len(DeskArea):
             work = gettext("everything")
         else:
             work = ", ".join(str(DeskArea(area).label) for area in self.desk_areas)

@@ -123,8 +123,8 @@ class MemberForm(EditForm):
     }
 
     # Subclasses remove a field by setting it to None.
-    offers: TagsField | None = TagsField(label=_("We offer"), required=False)
-    seeks: TagsField | None = TagsField(label=_("We are looking for"), required=False)
+    offers: TagsField | None = TagsField(label=_("Products and services"), required=False)
+    seeks: TagsField | None = TagsField(label=_("Looking for"), required=False)
     certifications: PhrasesField | None = PhrasesField(
         label=_("Certificates"),
         required=False,

@@ -83,7 +83,7 @@ def revoke(request: HttpRequest, invitation: MemberInvitation) -> None:
     if "again" in request.POST:
         send_again(request, invitation)
     elif invitations.revoke(invitation, signed_in(request)):
-        messages.success(request, _("Revoked: %(address)s.") % {"address": invitation.email})
+        messages.success(request, _("The invitation to %(address)s has been revoked.") % {"address": invitation.email})
     else:
         messages.warning(
             request, _("The invitation was accepted before you revoked it. Remove the person below if you must.")

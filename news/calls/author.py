@@ -30,7 +30,7 @@ def close(request: HttpRequest, slug: str) -> HttpResponse:
         _close_as_author(post, user)
     elif post.takes_answers:
         return render(request, "news/calls/close.html", {"post": post})
-    messages.success(request, _("The call is closed."))
+    messages.success(request, _("The partner search is closed."))
     return redirect(post)
 
 

@@ -20,7 +20,9 @@ def call_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
         return {"answer_by": fault}
     if not typed["is_call"]:
         if CallAnswer.objects.standing().filter(post=stored.pk).exists():
-            return {"is_call": _("Members have answered, so the post stays a call. You can close it instead.")}
+            return {
+                "is_call": _("Members have answered, so the post stays a partner search. You can close it instead.")
+            }
         return {}
     if not day:
         return {"answer_by": _("Enter the last day to answer.")}

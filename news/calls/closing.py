@@ -51,16 +51,16 @@ class CallStep(Step[Post]):
     def obstacle(cls, record: Post) -> str:
         """Return an error message unless the post is a published call for partners, or else an empty string."""
         if record.is_hidden or not record.is_call:
-            return gettext("This post is not a published call.")
+            return gettext("This post is not a published partner search.")
         return ""
 
 
 class ChangeDeadline(CallStep):
     """Closes the call now, or gives it another last day, which opens a closed call again."""
 
-    title = _("Close or extend the call")
+    title = _("Close or extend the partner search")
     template = "admin/news/call/deadline.html"
-    stale = _("The call was closed or extended after you opened this page. Check it and try again.")
+    stale = _("The partner search was closed or extended after you opened this page. Check it and try again.")
     prompts = {"answer_by": _("Enter the last day to answer.")}
 
     answer_by = forms.DateField(label=_("Last day to answer"), widget=forms.DateInput({"type": "date"}, "%Y-%m-%d"))
@@ -80,7 +80,7 @@ class ChangeDeadline(CallStep):
         """Return a title that says whether the step can close the call or only open it again."""
         if record.takes_answers:
             return str(cls.title)
-        return gettext("Open the call again")
+        return gettext("Open the partner search again")
 
     def state(self) -> str:
         """Return the call's last day and whether it is closed, to notice a colleague's change."""
@@ -109,7 +109,7 @@ class ChangeDeadline(CallStep):
         day = self.cleaned_data["answer_by"]
         if day is None:
             close_call(self.record)
-            return gettext("The call is closed.")
+            return gettext("The partner search is closed.")
         save_call(self.record, answer_by=day, is_closed_early=False)
         return gettext("Members can answer until %(day)s.") % {"day": date_format(day, "DATE_FORMAT")}
 
@@ -188,11 +188,11 @@ class RecordOutcome(CallStep):
     def preview(self) -> Preview:
         """Say who reads the outcome, where it is counted, and whether the call closes."""
         sentences = [
-            _("Members read the text on the call’s page. Nobody is emailed."),
+            _("Members read the text on the partner search’s page. Nobody is emailed."),
             _("The yearly report lists a joint project and its members in the year of the outcome."),
         ]
         if self.closes_call():
-            sentences.insert(0, _("The call closes, so nobody can answer any more."))
+            sentences.insert(0, _("The partner search closes, so nobody can answer any more."))
         return Preview(sentences)
 
     def take(self, by: User) -> str:

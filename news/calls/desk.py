@@ -36,7 +36,7 @@ def as_called(post: Post) -> list[str]:
     only a warning.
     """
     if not post.takes_answers:
-        return [gettext("The call is closed, so nobody can answer. Check its last day.")]
+        return [gettext("The partner search is closed, so nobody can answer. Check its last day.")]
     deadline = date_format(required(post.answer_by), "DATE_FORMAT")
     sentences = [gettext("Members can answer until %(day)s.") % {"day": deadline}]
     if post.acting_author():
@@ -44,7 +44,7 @@ def as_called(post: Post) -> list[str]:
 
     matching = post.matching_members()
     if matching:
-        message = gettext("It is emailed to the members whose offers match (%(count)d): %(names)s")
+        message = gettext("Members whose offers match (%(count)d): %(names)s")
         sentences.append(message % {"count": len(matching), "names": _shortened_names(matching)})
 
     offered = {name for member in matching for name in member.offers}

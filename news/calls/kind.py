@@ -40,8 +40,8 @@ class CallKind(PostKind):
 
     # The form at the desk
 
-    add_title = _("New call")
-    change_title = _("Edit the call")
+    add_title = _("New partner search")
+    change_title = _("Edit the partner search")
     saved_message = _("The partner search was saved.")
     form_fields = ("is_call", "answer_by", "offers", "shares_answers")
     later_form_fields = ("is_closed_early", "outcome")
@@ -78,8 +78,8 @@ class CallKind(PostKind):
 
     desk_section = "events"
     desk_list_url_name = "admin:news_post_calls"
-    desk_list_title = _("Calls")
-    desk_filter = ("calls", _("calls for partners"))
+    desk_list_title = _("Partner searches")
+    desk_filter = ("calls", _("partner searches"))
     steps = STEPS
     overview_template = "admin/news/call/overview.html"
 
@@ -93,11 +93,11 @@ class CallKind(PostKind):
         who_reads = _("The coordinator only")
         has_author = post.acting_author() is not None
         if post.shares_answers and has_author:
-            who_reads = _("The coordinator, the call’s author and the members")
+            who_reads = _("The coordinator, the partner search’s author and the members")
         elif post.shares_answers:
             who_reads = _("The coordinator and the members")
         elif has_author:
-            who_reads = _("The coordinator and the call’s author")
+            who_reads = _("The coordinator and the partner search’s author")
         return [
             (_("last day to answer"), date_format(required(post.answer_by), "DATE_FORMAT")),
             (_("offers that it concerns"), ", ".join(str(tag) for tag in post.tags())),
@@ -124,7 +124,7 @@ class CallKind(PostKind):
         if at < required(self.post.closes_at):
             return ""
         message = gettext(
-            "The call “%(title)s” would be closed by then. Choose an earlier time, or change its last day."
+            "The partner search “%(title)s” would be closed by then. Choose an earlier time, or change its last day."
         )
         return message % {"title": self.post.title}
 

@@ -13,8 +13,8 @@ def preview(loss: Loss) -> list[str]:
     if not count:
         return []
     sentence = ngettext(
-        "The member’s %(count)d open call for partners is closed.",
-        "The member’s %(count)d open calls for partners are closed.",
+        "The member’s %(count)d open partner search is closed.",
+        "The member’s %(count)d open partner searches are closed.",
         count,
     )
     return [sentence % {"count": count}]

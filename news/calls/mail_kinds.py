@@ -61,19 +61,19 @@ def _answers_url(context: Context) -> str:
     return context["post"].url_by_log_in + quote("#answer")
 
 
-TITLE = text_placeholder("title", _("the call’s title"), _("A joint stand at the fair"), "post.title")
+TITLE = text_placeholder("title", _("the partner search’s title"), _("A joint stand at the fair"), "post.title")
 DAY = text_placeholder("day", _("its last day"), _("10 May 2027"), "post.answer_by")
-PAGE = link_placeholder("post", _("link: the call’s page"), post_url)
+PAGE = link_placeholder("post", _("link: the partner search’s page"), post_url)
 
 KINDS = [
     EmailKind(
         "news/emails/call",
-        _("Call for partners: who is interested?"),
+        _("Partner search: who is interested?"),
         (
             TITLE,
             Placeholder(
                 "source",
-                _("the member that is looking for a partner, if a member proposed the call"),
+                _("the member that is looking for a partner, if a member proposed the partner search"),
                 _("Alfa, a member of the cluster, is looking for a partner."),
                 _who_is_looking,
             ),
@@ -99,7 +99,7 @@ KINDS = [
     ),
     EmailKind(
         "news/emails/call_answer",
-        _("Call for partners: an answer, to the person who proposed the call"),
+        _("Partner search: an answer, to the person who proposed the partner search"),
         (
             TITLE,
             text_placeholder("member", _("the member that answered"), "Alfa", "answer.member.name"),
@@ -117,13 +117,13 @@ KINDS = [
                 _writer,
                 required=True,
             ),
-            main_link(_("link: the answers on the call’s page"), _answers_url),
+            main_link(_("link: the answers on the partner search’s page"), _answers_url),
         ),
         reason=_("You received this email because you proposed this partner search."),
     ),
     EmailKind(
         "news/emails/call_message",
-        _("Call for partners: the coordinator writes to those who answered"),
+        _("Partner search: the coordinator writes to those who answered"),
         (
             TITLE,
             PAGE,
@@ -133,12 +133,12 @@ KINDS = [
     ),
     EmailKind(
         "news/emails/call_closes",
-        _("To the coordinator: a call closes soon"),
+        _("To the coordinator: a partner search closes soon"),
         (
             TITLE,
             DAY,
             text_placeholder("count", _("how many members are interested"), "3", "count"),
-            link_placeholder("link", _("link: the call at the desk"), LINK),
+            link_placeholder("link", _("link: the partner search at the desk"), LINK),
         ),
     ),
 ]

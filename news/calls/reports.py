@@ -20,7 +20,7 @@ def figures(year: int) -> list[ReportRow]:
         return []
     published = [pk for pk, published_in in years.items() if published_in == year]
     return [
-        ReportRow(_("Calls for partners published"), [len(published)], list_url(Post, id__in=published)),
+        ReportRow(_("Partner searches published"), [len(published)], list_url(Post, id__in=published)),
         ReportRow(_("Joint projects"), [len(projects)], list_url(Post, id__in=projects), is_key=True),
     ]
 
@@ -63,6 +63,6 @@ YEAR = [
         title=gettext_lazy("Joint projects of members"),
         columns=[gettext_lazy("What came of it"), gettext_lazy("Members that took part")],
         rows=joint_projects,
-        subject=gettext_lazy("Call for partners"),
+        subject=gettext_lazy("Partner search"),
     )
 ]

@@ -59,7 +59,7 @@ def _describe_answered(row: Row) -> str:
 WAITING = [
     Source(
         name="calls-answered",
-        title=_("Read the answers to the calls"),
+        title=_("Read the answers to the partner searches"),
         records=lambda user: calls_with_answers(),
         only_if=lambda: CallAnswer.objects.filter(post__outcome=""),
         page=POST_PAGE,
@@ -75,12 +75,12 @@ WAITING = [
 DATES = [
     Source(
         name="calls",
-        title=_("Call closes"),
+        title=_("Partner search closes"),
         records=lambda user: Post.objects.live().open_calls(),
         page=POST_PAGE,
         label=TITLE,
         moment="answer_by",
-        row_title=_("Call closes"),
+        row_title=_("Partner search closes"),
         describe=lambda row: facts(row.label, _answers(row.details["answers"])),
         details={"answers": ANSWER_COUNT},
     )
@@ -93,7 +93,7 @@ def open_calls() -> Figure | None:
     if not answers_of_each:
         return None
     return Figure(
-        label=gettext("Open calls"),
+        label=gettext("Open partner searches"),
         number=len(answers_of_each),
         url=reverse("admin:news_post_calls"),
         line=capfirst(_answers(sum(answers_of_each))),
@@ -103,7 +103,7 @@ def open_calls() -> Figure | None:
 FIGURES = [FigureSource(open_calls, DeskArea.NEWS)]
 NEW = [
     NewEntry(
-        title=pgettext_lazy("something new", "Call"),
+        title=pgettext_lazy("something new", "Partner search"),
         hint=_("Look for partners"),
         icon="megaphone",
         page="admin:news_post_add?kind=call",

@@ -47,7 +47,9 @@ class AddAnswer(CallStep):
         """Explain on the confirmation page who will see the answer, and that nobody is emailed."""
         sentences = [_("The member’s representatives see the answer; other members do not. Nobody is emailed.")]
         if self.record.acting_author():
-            sentences.append(_("The call’s author does not see it either. If the member agrees, pass it on yourself."))
+            sentences.append(
+                _("The partner search’s author does not see it either. If the member agrees, pass it on yourself.")
+            )
         return Preview(sentences)
 
     def take(self, by: User) -> str:

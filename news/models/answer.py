@@ -27,7 +27,7 @@ class CallAnswer(models.Model):
     `name` and `email` identify the person who last wrote it. They are empty if the coordinator entered it.
     """
 
-    post = models.ForeignKey("news.Post", models.CASCADE, related_name="answers", verbose_name=_("call for partners"))
+    post = models.ForeignKey("news.Post", models.CASCADE, related_name="answers", verbose_name=_("partner search"))
     member = models.ForeignKey(Member, models.CASCADE, related_name="call_answers", verbose_name=_("member"))
     name = LineField(_("first and last name"), max_length=320, blank=True)
     email = AddressField(_("email address"), blank=True)  # Stored in lower case.
@@ -35,15 +35,15 @@ class CallAnswer(models.Model):
     # Whether the call shared its answers when this one was written. Changing the call later does not reveal it.
     is_shared = models.BooleanField(_("other members may see it"), default=False)
     # Whether the writer was told that the person who proposed the call gets the answer. Only then does that happen.
-    is_for_author = models.BooleanField(_("the call’s author may see it"), default=False, db_default=False)
+    is_for_author = models.BooleanField(_("the partner search’s author may see it"), default=False, db_default=False)
     is_withdrawn = models.BooleanField(_("answer withdrawn"), default=False)
     changed_at = models.DateTimeField(_("changed"), default=timezone.now)
 
     objects = CallAnswerQuerySet.as_manager()
 
     class Meta:
-        verbose_name = _("answer to a call")
-        verbose_name_plural = _("answers to calls")
+        verbose_name = _("answer to a partner search")
+        verbose_name_plural = _("answers to partner searches")
         ordering = ["pk"]
         constraints = [UniqueConstraint(fields=["post", "member"], name="member_answers_once")]
 
@@ -60,12 +60,12 @@ class CallAnswer(models.Model):
 class CallPartner(models.Model):
     """A member that took part in the outcome of a call. It need not have answered the call."""
 
-    post = models.ForeignKey("news.Post", models.CASCADE, related_name="partners", verbose_name=_("call for partners"))
+    post = models.ForeignKey("news.Post", models.CASCADE, related_name="partners", verbose_name=_("partner search"))
     member = models.ForeignKey(Member, models.CASCADE, related_name="partnerships", verbose_name=_("member"))
 
     class Meta:
-        verbose_name = _("part in the outcome of a call")
-        verbose_name_plural = _("parts in the outcomes of calls")
+        verbose_name = _("part in the outcome of a partner search")
+        verbose_name_plural = _("parts in the outcomes of partner searches")
         ordering = ["pk"]
         constraints = [UniqueConstraint(fields=["post", "member"], name="member_takes_part_once")]
 

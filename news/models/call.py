@@ -23,7 +23,7 @@ class CallDetails(models.Model):
     The fields have no effect unless `is_call` is set. The properties can be read on a post of any kind.
     """
 
-    is_call = models.BooleanField(_("call for partners"), default=False, db_default=False)
+    is_call = models.BooleanField(_("partner search"), default=False, db_default=False)
     # A constraint requires the last day on a call.
     answer_by = models.DateField(_("last day to answer"), null=True, blank=True)
     # Tags are stored by name instead of by primary key. A name still finds its tag after a renaming or a merge, and

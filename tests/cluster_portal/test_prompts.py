@@ -37,7 +37,7 @@ PAGES = [
         {
             "name": ("Įrašykite organizacijos pavadinimą.", "Enter the name of the organisation."),
             "legal_name": ("Įrašykite visą juridinio asmens pavadinimą.", "Enter the full legal name."),
-            "kind": ("Pasirinkite organizacijos rūšį.", "Choose the type of organisation."),
+            "kind": ("Pasirinkite organizacijos tipą.", "Choose the type of organisation."),
             "municipality": ("Pasirinkite savivaldybę.", "Choose the municipality."),
             "website": WEBSITE,
         },
@@ -157,7 +157,7 @@ PAGES = [
         {"name": "", "kind": ""},
         {
             "name": ("Įrašykite organizacijos pavadinimą.", "Enter the name of the organisation."),
-            "kind": ("Pasirinkite organizacijos rūšį.", "Choose the type of organisation."),
+            "kind": ("Pasirinkite organizacijos tipą.", "Choose the type of organisation."),
         },
     ),
     (

@@ -37,7 +37,7 @@ def test_twenty_members_get_notices_in_eight_presses_then_pay_or_are_reminded(pe
     assert faults(desk) == []
     hand.press("button", "Išsaugoti mokesčius")
     hand.press("link", "Siųsti pranešimus 20")
-    hand.press("button", "Siųsti pranešimus")
+    hand.press("button", "Siųsti mokėjimo pranešimus")
     expect(desk.get_by_role("link", name="Įkelti banko išrašą")).to_be_visible()
     assert hand.presses <= 8
 

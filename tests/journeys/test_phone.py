@@ -163,7 +163,7 @@ def test_the_way_in_and_an_application(visitor, coordinator, founders):
     factories.member("Alfa", company_code=CODE).representatives.create(user=factories.person(), role="owner")
     way = visitor()
     way.open("/kaip-prisijungti/")
-    way.follow("Pradėti prašymą")
+    way.follow("Pildyti prašymą")
     way.fill("El. paštas", NEW)
     way.press("Atsiųsti kodą")
     way.fill("Kodas", code_for(NEW))
@@ -318,7 +318,7 @@ def test_a_message_and_ones_own_account(visitor):
     way.press("Pakeisti slaptažodį")
     way.follow("Prisijungimai")
     way.reads("Šis įrenginys")
-    way.follow("Dviejų veiksnių autentifikavimas")
+    way.follow("Prisijungimas dviem žingsniais")
     way.follow("Pridėti prieigos raktą")
     if isinstance(way, ByKeyboard):
         expect(way.main.get_by_role("button", name="Sukurti prieigos raktą")).to_be_visible()

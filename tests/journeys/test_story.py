@@ -27,7 +27,7 @@ def test_from_application_to_announcement(person, inbox, founders, coordinator, 
     # A new user enters only an email address, and then the code in the same tab.
     page = person()
     page.goto("/")
-    page.get_by_role("link", name="Pradėti prašymą").first.click()
+    page.get_by_role("link", name="Pildyti prašymą").first.click()
     page.fill("main [name=email]", LEZ)
     page.get_by_role("button", name="Atsiųsti kodą").click()
     (mail,) = eventually(lambda: inbox.to(LEZ))

@@ -44,7 +44,7 @@ def test_from_the_home_page_to_a_submitted_application(person, coordinator, foun
     page = person()
     page.goto("/")
     way = Counted(page)
-    way.press("link", "Pradėti prašymą")
+    way.press("link", "Pildyti prašymą")
     way.fill("email", NEW)
     way.press("button", "Atsiųsti kodą")
     page.wait_for_url("**/confirm/**")

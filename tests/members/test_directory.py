@@ -75,7 +75,7 @@ def test_garbage_in_the_address_is_answered_readably(client, three, query):
     ("name", "title"),
     [
         ("area", "Interesai klasteryje"),
-        ("kind", "Organizacijos rūšis"),
+        ("kind", "Organizacijos tipas"),
         ("role", "Vaidmuo klasteryje"),
         ("county", "Vieta"),
         ("municipality", "Savivaldybė"),

@@ -70,7 +70,7 @@ def test_staff_set_a_second_factor_up_before_the_desks_first_page(real, coordina
     for path in ("/admin/", DESK, reverse("admin:jsi18n")):
         assert client.get(path)["Location"] == reverse("mfa_index")
     page = client.get(reverse("mfa_index")).content.decode()
-    assert "Įjunkite dviejų veiksnių autentifikavimą" in page
+    assert "Įjunkite prisijungimą dviem žingsniais" in page
     client.post("/paskyra/reauthenticate/", {"password": factories.PASSWORD})
     form = client.get(reverse("mfa_activate_totp")).context["form"]
     code = format_hotp_value(hotp_value(form.secret, next(iter(yield_hotp_counters_from_time()))))
@@ -78,7 +78,7 @@ def test_staff_set_a_second_factor_up_before_the_desks_first_page(real, coordina
     assert 'href="/admin/"' in codes.content.decode()
     assert client.get("/admin/").status_code == 200  # The session that set it up is not asked for a code again.
     assert other.get(reverse("my-details")).status_code == 302  # Other sessions have ended.
-    assert OutgoingMail.objects.get().subject == "Įjungtas dviejų veiksnių autentifikavimas"
+    assert OutgoingMail.objects.get().subject == "Įjungtas prisijungimas dviem žingsniais"
 
 
 def test_a_log_in_without_the_second_factor_that_one_has_does_not_open_the_desk(coordinator):
@@ -230,7 +230,7 @@ def test_a_lost_second_factor_is_reset_by_a_superuser_and_the_person(client, coo
     assert (stranger.get(address, follow=True).status_code, stranger.post(address).status_code) == (404, 404)
     assert Authenticator.objects.count() == 2
     shown = client.get(f"/admin/members/user/{coordinator.pk}/change/").content.decode()
-    assert "dviejų veiksnių autentifikavimas nustatytas iš naujo" in shown.lower()
+    assert "prisijungimas dviem žingsniais nustatytas iš naujo" in shown.lower()
 
 
 def test_one_person_alone_resets_no_second_factor(client, coordinator, superuser):

@@ -92,8 +92,8 @@ def test_neither_the_text_nor_to_whom_somebody_wrote_is_kept_once_it_is_sent(cli
         assert deliver_due() == 3
     assert Content.objects.count() == 0
     assert {mail.subject for mail in OutgoingMail.objects.all()} == {
-        "Žinutė per portalą",
-        "Message through the portal",
+        "Nauja užklausa",
+        "New enquiry",
         "Jūsų žinutės kopija",
     }
     kept = str([*OutgoingMail.objects.values(), *ReceivedMessage.objects.values()])

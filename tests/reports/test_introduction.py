@@ -109,4 +109,4 @@ def test_no_text_that_can_be_typed_prevents_the_pdf():
         "0. nulis\n\n999999999) daug",
     ]
     for text in awkward:
-        assert "Įžanga" in reading.text(as_pdf(text)), text
+        assert "Metų apžvalga" in reading.text(as_pdf(text)), text

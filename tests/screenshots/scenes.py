@@ -59,7 +59,7 @@ def scenes(page: Page, language: str) -> Iterator[tuple[str, int]]:
     coordinator.follow("Open the door list")
     yield "event", 782
 
-    coordinator.follow("Events", "Calls", CALL[language])
+    coordinator.follow("Events", "Partner searches", CALL[language])
     yield "call", 790
 
     coordinator.follow("Emails", "Write to members")

@@ -106,7 +106,7 @@ def empty_line(trail: Trail, row: Any, model_admin: DeskAdmin, records: Records)
     return LogLine(
         at=getattr(row, trail.at),
         by=user,
-        manner=anonymous_origin(row),
+        manner=anonymous_origin(trail, row),
         record=subject,
         kind=str(model_admin.opts.verbose_name),
         name=name,
@@ -168,12 +168,14 @@ def historical_name(row: Any, model_admin: DeskAdmin) -> str:
     return model_admin.label(model(**old_values))
 
 
-def anonymous_origin(row: Model) -> str:
+def anonymous_origin(trail: Trail, row: Model) -> str:
     """Return the text that the audit log shows as the author of a change when nobody was logged in.
 
     It says whether the change came from an anonymous visitor or from outside any web request.
     """
     context = getattr(row, "pgh_context", None)
-    if context and context.metadata.get("url"):
-        return _("a visitor who was not logged in")
-    return _("outside the portal’s pages")
+    if not context or not context.metadata.get("url"):
+        return _("on the server")
+    if trail.record is get_user_model() and getattr(row, "pgh_label", "") == "insert":
+        return _("at the first log-in")
+    return _("a visitor who was not logged in")

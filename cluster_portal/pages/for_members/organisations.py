@@ -29,7 +29,7 @@ def own_organisations(user: User, members: list[Member]) -> list[OwnOrganisation
     for member in members:
         if roles.may_edit(member):
             url = reverse("edit-organisation", args=[member.slug])
-            rows.append(OwnOrganisation(member, url, _("Its page and representatives")))
+            rows.append(OwnOrganisation(member, url, _("Public page and colleagues")))
         elif member.status == Member.Status.ACTIVE:
             rows.append(OwnOrganisation(member, member.get_absolute_url(), _("Its page in the directory")))
     return rows

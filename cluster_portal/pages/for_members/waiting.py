@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 
 from applications.ballot.waiting import waiting_for_vote_of
 from applications.models import Ballot
+from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import ZERO, euros
 from cluster_portal.pages.for_members.proposals import proposals_of
 from members.fees.account import payable_fees
@@ -72,7 +73,7 @@ def _payment(member: Member, fees: list[Fee]) -> WaitingItem:
     if any(fee.state == Fee.Standing.OVERDUE for fee in fees):
         overdue = _("The last day to pay was %(day)s") % {"day": date_format(min(due_days))}
     elif due_days:
-        details.append(_("due by %(day)s") % {"day": date_format(min(due_days), "MONTH_DAY_FORMAT")})
+        details.append(_("due by %(day)s") % {"day": day_in_words(min(due_days))})
     return WaitingItem(
         icon="euro",
         title=_("Pay %(amount)s") % {"amount": euros(sum((fee.left for fee in fees), ZERO))},
@@ -137,7 +138,7 @@ def _returned_proposals(user: User) -> list[WaitingItem]:
             title=_("Correct the returned post"),
             detail=proposal.title,
             url=reverse("proposals:edit", args=[proposal.pk]),
-            action=_("Correct"),
+            action=_("Edit and resend"),
             member=proposal.member,
             is_excerpt=True,
         )

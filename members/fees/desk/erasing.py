@@ -43,7 +43,7 @@ class ErasePayer(Step[Fee]):
 
     def preview(self) -> Preview:
         """Describe which of the payer's details are erased, and what stays."""
-        message = _("The payer’s name, account and purpose are erased from all of this payer’s payments (%(count)d).")
+        message = _("The payer’s name, account and reference are erased from all of this payer’s payments (%(count)d).")
         return Preview(
             [
                 message % {"count": self.entries.count()},

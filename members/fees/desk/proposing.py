@@ -22,7 +22,7 @@ from members.models import Fee, FeeClass, Member, User
 class ProposeFees(YearStep):
     """The step that gives each active member its yearly fee. It has a field `amount_<pk>` for each member."""
 
-    title = gettext_lazy("Propose fees")
+    title = gettext_lazy("Calculate the fees")
     button = gettext_lazy("Save the fees")
     stale = gettext_lazy(
         "The list of members without a fee has changed, so nothing was saved. Check it and save again."
@@ -125,7 +125,7 @@ class AddFee(YearStep):
         super().__init__(*args, **kwargs)
         self.fields["member"] = MemberWithStatusField(Member.objects.unmerged(), label=_("Member"))
         self.fields["kind"] = forms.ChoiceField(
-            label=_("What it is for"),
+            label=_("Description"),
             choices=[(kind, capfirst(label)) for kind, label in Fee.Reason.choices],
             initial=Fee.Reason.YEARLY,
             widget=forms.RadioSelect,

@@ -76,7 +76,7 @@ def balance_cells(members: Sequence[Member]) -> dict[int, str]:
         elif balance < 0:
             cells[pk] = _("%(amount)s overpaid") % {"amount": euros(-balance)}
         else:
-            cells[pk] = _("Nothing to pay")
+            cells[pk] = _("Nothing owed")
     return cells
 
 

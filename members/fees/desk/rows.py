@@ -3,6 +3,7 @@
 from collections import defaultdict
 from collections.abc import Collection
 from dataclasses import dataclass
+from datetime import datetime
 from functools import cached_property
 from typing import NamedTuple
 
@@ -15,6 +16,7 @@ from cluster_portal.base.addresses import address
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import euros
 from cluster_portal.desk.navigation import Link
+from members.fees.recalling import last_emailed_at
 from members.models import Fee, Member, Payment, PaymentNotice
 
 
@@ -37,6 +39,7 @@ class FeeRow:
     # Both lists have the oldest first.
     notices: list[PaymentNotice]
     payments_and_reversals: list[Payment]
+    notice_emailed_at: datetime | None
 
     @cached_property
     def state(self) -> Fee.Standing:
@@ -108,8 +111,10 @@ class FeeRow:
             return _("Received %(day)s") % {"day": day_in_words(self.payments[-1].day)}
 
         # Each step has the moment by which it is sorted, its text and the day that the text names.
-        if self.notice:
-            # The notice of a member without an address is issued but not sent.
+        if self.notice_emailed_at:
+            steps = [(self.notice_emailed_at, _("Notice sent %(day)s"), timezone.localdate(self.notice_emailed_at))]
+        elif self.notice:
+            # The member has no address, or the email has not left the outbox.
             steps = [(self.notice.issued_at, _("Notice issued %(day)s"), timezone.localdate(self.notice.issued_at))]
         else:
             steps = [(fee.created_at, _("Added %(day)s"), timezone.localdate(fee.created_at))]
@@ -167,9 +172,11 @@ def rows_of(fees: Collection[Fee]) -> list[FeeRow]:
     """Return a row for each fee, using two queries. Prefetching would be slower, as it builds querysets per fee."""
     pks = [fee.pk for fee in fees]
     notices = defaultdict(list)
-    for notice in PaymentNotice.objects.filter(fee__in=pks):
+    emailed_at = {}
+    for notice in PaymentNotice.objects.filter(fee__in=pks).annotate(emailed_at=last_emailed_at()):
+        emailed_at[notice.fee_id] = notice.emailed_at
         notices[notice.fee_id].append(notice)
     payments = defaultdict(list)
     for payment in Payment.objects.filter(fee__in=pks):
         payments[payment.fee_id].append(payment)
-    return [FeeRow(fee, notices[fee.pk], payments[fee.pk]) for fee in fees]
+    return [FeeRow(fee, notices[fee.pk], payments[fee.pk], emailed_at.get(fee.pk)) for fee in fees]

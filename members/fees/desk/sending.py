@@ -53,7 +53,7 @@ class SendNotices(YearStep):
     """Send the first notice of every fee of the year that has none."""
 
     title = gettext_lazy("Send the payment notices")
-    button = gettext_lazy("Send the notices")
+    button = gettext_lazy("Send payment notices")
     stale = gettext_lazy("The fees or their settings have just changed, so nothing was sent. Check the page again.")
     template = "admin/members/fee/send_notices.html"
 

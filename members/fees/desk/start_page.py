@@ -90,14 +90,14 @@ FIGURES = [FigureSource(unpaid_fees, DeskArea.FEES)]
 WAITING = [
     Source(
         name="fees-to-propose",
-        title=_("Propose fees"),
+        title=_("Calculate the fees"),
         records=lambda person: year_without_fees(),
         only_if=settings_if_not_proposed,
         page="admin:fees-propose",
         key="year",
         label="year",
         moment="since",
-        row_title=_("Propose the fees for %(name)s"),
+        row_title=_("Calculate the fees for %(name)s"),
         describe=lambda row: gettext("You can check and change each amount before any notice is sent."),
         icon="euro",
         button=pgettext_lazy("to do", "Propose"),

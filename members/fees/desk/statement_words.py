@@ -16,16 +16,16 @@ from members.models import Fee
 
 # A credit without a notice's number is explained by its ground, and any other by its doubt.
 REASONS = {
-    Ground.LIKE_A_NOTICE: gettext_lazy("The purpose has something like the number of a notice."),
-    Ground.INVOICE: gettext_lazy("The purpose has the number of the accountant’s invoice."),
+    Ground.LIKE_A_NOTICE: gettext_lazy("The reference has something like the number of a notice."),
+    Ground.INVOICE: gettext_lazy("The reference has the number of the accountant’s invoice."),
     Ground.ON_BEHALF: gettext_lazy("The payer says that it pays on behalf of this member."),
-    Ground.CODE: gettext_lazy("The company code is this member’s, but the purpose names no known notice."),
+    Ground.CODE: gettext_lazy("The company code is this member’s, but the reference names no known notice."),
     Ground.IBAN: gettext_lazy("This member’s fee has been paid from this account before."),
-    Ground.NAME: gettext_lazy("The payer has this member’s name, but the purpose names no known notice."),
+    Ground.NAME: gettext_lazy("The payer has this member’s name, but the reference names no known notice."),
     Doubt.LOOKS_RECORDED: gettext_lazy("A similar one is already recorded. Record this only if there were two."),
     Doubt.UNDONE: gettext_lazy("This was recorded before, and undone as a mistake."),
     Doubt.LUMP: gettext_lazy("The bank may have added up several payments here."),
-    Doubt.SEVERAL_MEMBERS: gettext_lazy("The payer and the purpose point to more than one member."),
+    Doubt.SEVERAL_MEMBERS: gettext_lazy("The payer and the reference point to more than one member."),
     Doubt.NO_FEE: gettext_lazy("This member has no fee yet. To record this, add one and upload the statement again."),
     Doubt.PAID_BY_HAND: gettext_lazy("This member has a payment recorded by hand that no statement has confirmed."),
     Doubt.MAY_BE_REVERSED: gettext_lazy(
@@ -82,7 +82,7 @@ class ReviewWords:
         elif reason:
             notes.append(str(REASONS[reason]))
         if len(finding.members) > 1 and finding.clues.fees:
-            notes.append(_("The number in the purpose belongs to %(fee)s.") % {"fee": self._fees(finding.clues.fees)})
+            notes.append(_("The number in the reference belongs to %(fee)s.") % {"fee": self._fees(finding.clues.fees)})
         if finding.reversal:
             message = _("The bank reversed it on %(day)s, so it pays nothing.")
             notes.append(message % {"day": self.day(finding.reversal.day)})

@@ -106,7 +106,7 @@ def _payment_rows(year: int) -> SheetRows:
             _("Why it was undone"),
             capfirst(_("payer")),
             capfirst(_("payer’s account")),
-            capfirst(_("purpose of the payment")),
+            capfirst(_("payment reference")),
         ]
     ]
     payments = Payment.objects.filter(Q(fee__year=year) | Q(day__year=year), fee__in=Fee.objects.all())

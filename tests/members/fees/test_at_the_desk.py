@@ -41,7 +41,7 @@ def test_the_list_of_members_shows_balances_and_filters_by_them(desk):
     payment(paid)
     html = markup(desk.get(MEMBERS))
     cells = [cell.partition("</td>")[0] for cell in html.split('<td class="field-balance">')[1:]]
-    for cell in ('<span class="late">€500 left, overdue</span>', "€600 left", "€50 overpaid", "Nothing to pay"):
+    for cell in ('<span class="late">€500 left, overdue</span>', "€600 left", "€50 overpaid", "Nothing owed"):
         assert cells.count(cell) == 1
     assert list(desk.get(MEMBERS, {"fees": "unpaid"}).context["cl"].result_list) == [late.member, unsent.member]
     assert list(desk.get(MEMBERS, {"fees": "overdue"}).context["cl"].result_list) == [late.member]

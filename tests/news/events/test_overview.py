@@ -97,11 +97,11 @@ def test_a_scheduled_event_offers_no_invitation(desk):
 def test_an_open_event_asks_for_its_invitation_and_for_its_missing_link(desk, coordinator):
     factories.member("Alfa", contact_email="ona@example.org")
     event = factories.event(venue="")
-    assert offered(desk, event) == (["Vyksta registracija"], ["Siųsti kvietimą"], ["change/#id_online_url"])
+    assert offered(desk, event) == (["Galima registruotis"], ["Siųsti kvietimą"], ["change/#id_online_url"])
     assert texts(desk.get(url(event)), "//*[@class='figures']") == []
     emails.send_post(event, audiences.all_members(event, coordinator))
     Post.objects.update(online_url="https://example.org/meet")
-    assert offered(desk, event) == (["Vyksta registracija"], [], ["invite/"])
+    assert offered(desk, event) == (["Galima registruotis"], [], ["invite/"])
 
 
 def test_an_invitation_ordered_with_the_publication_is_not_asked_for(desk, coordinator):
