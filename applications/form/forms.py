@@ -300,7 +300,7 @@ class OrganisationForm(CodeForm):
 class ActivityForm(SectionForm):
     """The section on what the organisation does and why it wants to join. It asks for texts in one language."""
 
-    offers = TagsField(label=_("What you offer"), required=False, help_text=_("Separate with commas."))
+    offers = TagsField(label=_("What you offer"), required=False)
     seeks = TagsField(label=_("What you are looking for"), required=False, help_text="")
 
     class Meta:

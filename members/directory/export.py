@@ -9,8 +9,8 @@ from typing import Any
 from django.db.models import QuerySet
 from phonenumber_field.phonenumber import PhoneNumber
 
+from cluster_portal.base.text.typed_lists import join_phrases
 from members.models import Member
-from members.models.tags import join_tags
 
 # These columns are a released file format. `members.files.reading` reads them back.
 CSV_COLUMNS = (
@@ -71,8 +71,8 @@ def member_rows(members: QuerySet[Member]) -> Iterator[list[str]]:
             "municipality": member.municipality and member.municipality.name_lt,
             "areas": "|".join(area.slug for area in member.areas.all()),
             "phone": dialled(member.phone),
-            "offers": join_tags(member.offers, "|"),
-            "seeks": join_tags(member.seeks, "|"),
+            "offers": join_phrases(member.offers, "|"),
+            "seeks": join_phrases(member.seeks, "|"),
         }
         row = []
         for column in CSV_COLUMNS:

@@ -14,11 +14,11 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.changes import own_field
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.text.typed_lists import join_phrases
 from cluster_portal.desk.filters import TextFilter
 from cluster_portal.reports.documents import text_cells
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS, csv_file, dialled, member_rows, with_parts
 from members.models import Member, Representative, Transfer, User
-from members.models.tags import join_tags
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -91,8 +91,8 @@ def translated_member_rows(members: QuerySet[Member]) -> Iterator[list[Any]]:
             "kind": member.get_kind_display(),
             "municipality": member.municipality and member.municipality.name,
             "areas": "; ".join(area.name for area in member.areas.all()),
-            "offers": join_tags(member.offers),
-            "seeks": join_tags(member.seeks),
+            "offers": join_phrases(member.offers),
+            "seeks": join_phrases(member.seeks),
             "phone": dialled(member.phone),
             "contact_phone": dialled(member.contact_phone),
         }

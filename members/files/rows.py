@@ -258,8 +258,7 @@ def plain_integer(cell: str) -> str:
 
 def parse_tags(cell: str) -> list[str]:
     """Split a cell into tags, removing any bullets or list numbers."""
-    without_bullets = re.sub(r"(?:^|(?<=[;,\n])) ?(?:[•·▪]|[0-9]{1,2}\)) ?", "", cell)
-    return TagsField(required=False).clean(without_bullets)
+    return TagsField(required=False).clean(cell)
 
 
 class Cells:

@@ -4,7 +4,6 @@ A tag with a group is a term of the vocabulary. An offer covers its own tag, the
 their broader terms. `members/sql/wordings.sql` holds that rule, and `needs.sql` says which offers meet a need.
 """
 
-import re
 from collections.abc import Iterable
 from typing import NamedTuple, Self
 
@@ -18,37 +17,10 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import count_of, lock_table
 from cluster_portal.base.text.bilingual import Bilingual, field_order
-from cluster_portal.base.text.cleaning import LineField, clean_line
+from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.country.lt.sorting import sort_key_field
 from members.models.member import Member, OffersInGroups
 from members.models.organisation import TAG_LENGTH
-
-# A decimal comma, as in „2,5 m“, separates nothing. More than two digits after it are another item: "ISO 9001,14001".
-SEPARATOR = r"(?:[;\n|]|(?<!\d),|,(?!\d{1,2}(?!\d)))"
-# One tag in a typed list. It is either plain, or in double quotes if it contains a separator.
-LISTED = re.compile(rf'\s*(?:"((?:[^"]|"")*)"\s*|(.*?))(?:{SEPARATOR}|\Z)')
-NEEDS_QUOTES = re.compile(rf'"|.*{SEPARATOR}')
-
-
-def split_tags(text: str) -> list[str]:
-    """Split a text into tags at semicolons, line breaks, vertical bars and commas other than decimal ones.
-
-    A tag in double quotes may contain these separators.
-    """
-    tags = (clean_line(quoted.replace('""', '"') or plain) for quoted, plain in LISTED.findall(text))
-    return [tag for tag in tags if tag]
-
-
-def join_tags(tags: Iterable[str], mark: str = ", ") -> str:
-    """Join tags with the separator `mark`, quoting them where needed so that `split_tags` restores them."""
-    items = []
-    for tag in tags:
-        if NEEDS_QUOTES.match(tag):
-            escaped = tag.replace('"', '""')
-            items.append(f'"{escaped}"')
-        else:
-            items.append(tag)
-    return mark.join(items)
 
 
 def tag_key(name: str) -> Func:

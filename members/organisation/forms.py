@@ -15,10 +15,10 @@ from cluster_portal.base.dates import short_date
 from cluster_portal.base.forms.changes import own_field, values
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.required import required
+from cluster_portal.base.text.typed_lists import join_phrases, split_at_commas, split_phrases
 from members import emails
 from members.models import Member, MembershipStep, RecordChange, User
 from members.models.organisation import TAG_LENGTH
-from members.models.tags import join_tags, split_tags
 from members.organisation.english_names import EnglishNameField, field_name
 from members.organisation.history import revisions
 from members.organisation.logo import LogoField, LogoInput
@@ -28,29 +28,31 @@ TAGS_MAX = 12
 
 
 class PhrasesField(forms.Field):
-    """A list of short phrases, typed with commas or line breaks between them (see `split_tags`).
+    """A list of short phrases, typed with commas or line breaks between them.
 
     It cleans to a list of strings without duplicates.
     """
 
+    separator = ", "
+    split = staticmethod(split_at_commas)
     default_error_messages = {
         "too_many": _("Enter at most %(max)d items; you have entered %(count)d."),
         "too_long": _("“%(tag)s” is too long: use at most %(max)d characters for one item."),
     }
 
     def prepare_value(self, value: Any) -> Any:
-        """Join a list of phrases into comma-separated text for the widget. Return any other value unchanged."""
+        """Join a list of phrases into text for the widget. Return any other value unchanged."""
         if isinstance(value, list | tuple):
-            return join_tags(value)
+            return join_phrases(value, self.separator)
         return value
 
     def to_python(self, value: Any) -> list[str]:
         """Split the text into phrases, and drop duplicates that differ only in case."""
         if not isinstance(value, str):
-            value = join_tags(value or [])
+            value = join_phrases(value or [])
         # A repeated phrase keeps the spelling and the position of its first occurrence.
         unique: dict[str, str] = {}
-        for phrase in split_tags(value):
+        for phrase in self.split(value):
             unique.setdefault(phrase.lower(), phrase)
         return list(unique.values())
 
@@ -78,13 +80,17 @@ class PhrasesField(forms.Field):
 
 
 class TagsField(PhrasesField):
-    """A list of phrases that become tags, such as offers or needs."""
+    """A list of phrases that become tags, such as offers or needs. Those typed one to a line may contain commas."""
+
+    # If the stored tags were shown on one line, adding a second line would make a single tag of them.
+    separator = "\n"
+    split = staticmethod(split_phrases)
 
     def __init__(self, **kwargs: Any) -> None:
         """Create a field for a list of tags, by default a text area with suggestions and a help text."""
-        kwargs.setdefault("help_text", _("Up to 12 short phrases, separated by commas, semicolons or new lines."))
+        kwargs.setdefault("help_text", _("Up to 12 short phrases, one to a line."))
         # The widget is a text area, so that Enter starts another tag. `static/js/forms.js` shows suggestions below it.
-        kwargs.setdefault("widget", forms.Textarea({"rows": 2, "data-tags": reverse_lazy("suggest-tags")}))
+        kwargs.setdefault("widget", forms.Textarea({"rows": 4, "data-tags": reverse_lazy("suggest-tags")}))
         super().__init__(**kwargs)
 
 

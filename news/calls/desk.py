@@ -100,7 +100,7 @@ class CallPages(DeskAdmin):
             return TagsField(
                 label=_("Offers that it concerns"),
                 required=False,
-                help_text=_("Separate with commas. When you publish, the members that offer any of these are emailed."),
+                help_text=_("One to a line. When you publish, the members that offer any of these are emailed."),
             )
         return super().formfield_for_dbfield(db_field, request, **kwargs)
 

@@ -118,7 +118,7 @@ class ProposalForm(EditForm):
     offers = TagsField(
         label=_("What you are looking for (optional)"),
         required=False,
-        help_text=_("Products or services, separated by commas. Members that offer them see your search first."),
+        help_text=_("Products or services, one to a line. Members that offer them see your search first."),
     )
     picture_file = forms.FileField(
         label=_("Picture"), required=False, widget=KeepsPicture(attrs={"accept": "image/jpeg,image/png,image/webp"})

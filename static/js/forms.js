@@ -50,7 +50,9 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
   });
 }
 
-// This matches one tag of a list. As in `split_tags`, a decimal comma ("2,5 m") separates nothing.
+// These match one tag of a list, as in `split_phrases`. A decimal comma ("2,5 m") separates nothing, and neither does
+// any comma of a list that has one tag to a line.
+const TAG_ON_A_LINE = /[^;\n]+/g;
 const TAG = /(?:\d,(?=\d{1,2}(?!\d))|[^,;\n])+/g;
 
 // Suggest tags below the field. Pressing one replaces the tag that is being typed.
@@ -60,8 +62,9 @@ for (const area of document.querySelectorAll("textarea[data-tags]")) {
   area.after(choices);
   let waiting,
     asked = 0;
-  const typed = () => area.value.match(TAG) ?? [];
-  const last = () => (/[,;\n]$/.test(area.value) ? "" : (typed().at(-1) ?? ""));
+  const isOneToALine = () => /\S.*\n/.test(area.value) && !/, *\n/.test(area.value);
+  const typed = () => area.value.match(isOneToALine() ? TAG_ON_A_LINE : TAG) ?? [];
+  const last = () => (/[,;\n] *$/.test(area.value) ? "" : (typed().at(-1) ?? ""));
   const suggest = async () => {
     const turn = ++asked;
     const query = new URLSearchParams({ q: last().trim(), side: area.name });
@@ -79,7 +82,9 @@ for (const area of document.querySelectorAll("textarea[data-tags]")) {
           button.addEventListener("click", () => {
             const before = area.value.slice(0, area.value.length - last().length).trimEnd();
             const quoted = name.match(TAG)[0] !== name || /[|"]/.test(name) ? `"${name.replaceAll('"', '""')}"` : name;
-            area.value = before ? `${before} ${quoted}, ` : `${quoted}, `;
+            if (!before) area.value = `${quoted}\n`;
+            else if (isOneToALine()) area.value = `${before.replace(/,$/, "")}\n${quoted}\n`;
+            else area.value = `${before.replace(/[,;]$/, "")}, ${quoted}, `;
             area.focus();
             area.dispatchEvent(new Event("input", { bubbles: true }));
           });

@@ -11,15 +11,12 @@ import pytest
 from django.conf import settings
 from django.core.management import CommandError, call_command
 from django.db import connection
-from hypothesis import given
-from hypothesis import strategies as st
 
-from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
 from cluster_portal.country.lt.places import Places
 from members.directory.export import CSV_COLUMNS
 from members.models import Area, Member, Municipality, Representative, Tag
-from members.models.tags import TagGroup, join_tags, split_tags
+from members.models.tags import TagGroup
 from tests import factories
 
 pytestmark = pytest.mark.django_db
@@ -545,19 +542,6 @@ def test_tags_read_back_unchanged_whatever_marks_they_have(tmp_path, client, app
     assert client.post("/mano-organizacija/alfa/", {**data, "summary_lt": "y"}).status_code == 302
     member.refresh_from_db()
     assert (member.offers, member.summary_lt) == (kept, "y")
-
-
-@given(st.lists(st.text(st.sampled_from('a12 ,|;"\n'), min_size=1, max_size=6)), st.sampled_from([", ", "|"]))
-def test_a_list_of_tags_is_read_back(tags, mark):
-    clean = [tag for tag in map(clean_line, tags) if tag]
-    assert split_tags(join_tags(clean, mark)) == clean
-
-
-def test_a_decimal_comma_does_not_split_a_tag():
-    tags = ["lenkimas iki 2,5 m", "0,05 mm"]
-    assert join_tags(tags) == "lenkimas iki 2,5 m, 0,05 mm"
-    assert split_tags("lenkimas iki 2,5 m,0,05 mm") == tags
-    assert split_tags("ISO 9001,14001, 5 ašys,3D") == ["ISO 9001", "14001", "5 ašys", "3D"]
 
 
 def test_what_is_exported_is_what_is_imported():

@@ -1,0 +1,56 @@
+"""Reads and writes lists of short phrases, such as offers, in a text field or a spreadsheet's cell."""
+
+import re
+from collections.abc import Iterable
+
+from cluster_portal.base.text.cleaning import clean_line
+
+# These characters always end a phrase.
+BREAK = r"[;\n|]"
+# A decimal comma, as in „2,5 m“, separates nothing. More than two digits after it are another item: "ISO 9001,14001".
+BREAK_OR_COMMA = rf"(?:{BREAK}|(?<!\d),|,(?!\d{{1,2}}(?!\d)))"
+# Word copies its bullets as private-use characters, or as an "o" before a tab. A dash or a number with a full stop
+# needs a space after it, unlike in "-40 °C" and "2.5 m".
+BULLET = r"(?:[•·▪■◦●✓✔➢\uf000-\uf0ff]|o\t|\d{1,2}\)|(?:[-–—*]|\d{1,2}\.)[ \t])"
+# A phrase is in double quotes if it could not be read back otherwise.
+PHRASE = rf'\s*(?:{BULLET}\s*)?(?:"((?:[^"]|"")*)"\s*|(.*?))'
+IN_RUNNING_TEXT = re.compile(rf"{PHRASE}(?:{BREAK_OR_COMMA}|\Z)")
+ON_ITS_OWN_LINE = re.compile(rf"{PHRASE}(?:,?{BREAK}|,?\Z|,(?= {BULLET}))")
+
+
+def split_at_commas(text: str) -> list[str]:
+    """Split a text at semicolons, line breaks, vertical bars and commas other than decimal ones, and drop bullets."""
+    return _split(text, IN_RUNNING_TEXT)
+
+
+def split_phrases(text: str) -> list[str]:
+    """Split a text as `split_at_commas` does, but keep the commas if it was typed one phrase to a line."""
+    lines = [line.strip() for line in text.splitlines() if line.strip()]
+    has_bullets = any(re.match(BULLET, line) for line in lines)
+    # A line that ends in a comma shows that the writer separates the phrases with commas.
+    is_running_text = len(lines) == 1 or any(line.endswith(",") for line in lines[:-1])
+    if is_running_text and not has_bullets:
+        return split_at_commas(text)
+    return _split("\n".join(lines), ON_ITS_OWN_LINE)
+
+
+def join_phrases(phrases: Iterable[str], mark: str = ", ") -> str:
+    """Join phrases with the separator `mark`, quoting them where needed so that `split_phrases` restores them."""
+    phrases = list(phrases)
+    separator = BREAK_OR_COMMA
+    if mark == "\n" and len(phrases) > 1:
+        separator = rf"(?:{BREAK}|,\Z|, {BULLET})"
+    items = []
+    for phrase in phrases:
+        if re.match(rf'"|{BULLET}|.*{separator}', phrase):
+            escaped = phrase.replace('"', '""')
+            items.append(f'"{escaped}"')
+        else:
+            items.append(phrase)
+    return mark.join(items)
+
+
+def _split(text: str, pattern: re.Pattern[str]) -> list[str]:
+    """Return the phrases that the pattern finds, without their quotes. Empty ones are left out."""
+    phrases = (clean_line(quoted.replace('""', '"') or plain) for quoted, plain in pattern.findall(text))
+    return [phrase for phrase in phrases if phrase]
