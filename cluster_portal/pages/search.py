@@ -1,4 +1,4 @@
-"""The site-wide search over members, posts and the names of their files."""
+"""The site-wide search over members, pages, posts and the names of their files."""
 
 from urllib.parse import quote, urlencode
 
@@ -11,6 +11,7 @@ from django.views.decorators.http import require_safe
 
 from cluster_portal.base.addresses import address
 from cluster_portal.country.lt.search import query_words, searched
+from cluster_portal.pages.fixed_pages import find_fixed_pages
 from members.directory.cards import cards, for_cards
 from members.directory.highlight import Marker
 from members.directory.reasons import Reason, in_both_languages, reasons
@@ -37,9 +38,10 @@ def search(request: HttpRequest) -> HttpResponse:
     documents = readable_documents(request.user).prefetch_related("post")
     # The extra document tells whether there are more than the page shows.
     found_documents = list(documents.named(typed)[: DOCUMENTS_SHOWN + 1])
+    fixed_pages = find_fixed_pages(typed)
 
-    # Spelling correction does not know the names of files, so words that find a document are left as they are.
-    may_correct = bool(typed) and not found_documents
+    # Spelling correction knows neither the names of files nor the fixed pages, so words that find one stay as they are.
+    may_correct = bool(typed) and not found_documents and not fixed_pages
     member_words = typed
     if may_correct:
         member_words = members.corrected(typed)
@@ -62,11 +64,13 @@ def search(request: HttpRequest) -> HttpResponse:
     if words != typed and (found_members or found_posts):
         did_you_mean = " ".join(words)
         found_documents = list(documents.named(words)[: DOCUMENTS_SHOWN + 1])
-    # Later pages of posts do not repeat the members and the documents.
+        fixed_pages = find_fixed_pages(words)
+    # Later pages of posts do not repeat the other results.
     shown_members = found_members
     if page.number != 1 and found_posts:
         shown_members = []
         found_documents = []
+        fixed_pages = []
     return render(
         request,
         "pages/search.html",
@@ -78,6 +82,7 @@ def search(request: HttpRequest) -> HttpResponse:
             "has_more": len(found_members) == FOUND_SHOWN,
             "documents": found_documents[:DOCUMENTS_SHOWN],
             "has_more_documents": len(found_documents) > DOCUMENTS_SHOWN,
+            "fixed_pages": fixed_pages,
             "posts": found_posts,
             "posts_with_reasons": [(post, _why_found(post, words)) for post in found_posts],
             "has_pages": any(not post.kind.is_news for post in found_posts),

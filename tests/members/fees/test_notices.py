@@ -11,6 +11,7 @@ from pypdf import PdfReader
 from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
 from cluster_portal.mail.outbox import resend
 from members.fees import ledger, notices
+from members.fees.desk.rows import rows_of
 from members.fees.notice_pdf import pdf_file
 from members.fees.recipients import payer_of
 from members.models import Billing, Fee, FeeSettings, Member, PaymentNotice, Representative
@@ -236,3 +237,18 @@ def test_the_longest_names_fit_on_one_page_and_stay_text(staff):
     [page] = pages(file.content)
     assert "#panic() *ŽŪB*" in page
     assert b"pdfuaid" in file.content
+
+
+def test_the_desk_calls_a_notice_sent_only_after_its_email_has_left(staff, member):
+    def last_steps():
+        with translation.override("en"):
+            return [row.last_step.split()[1] for row in rows_of(Fee.objects.order_by("pk"))]
+
+    in_one_email = [fees.fee(member, "100", year=YEAR), fees.fee(member, "100", year=YEAR + 1)]
+    without_address = fees.fee(factories.member("Beta"), "100", year=YEAR)
+    notices.send_notices([*in_one_email, without_address], staff)
+    assert last_steps() == ["issued", "issued", "issued"]
+    deliver()
+    assert last_steps() == ["sent", "sent", "issued"]
+    change(in_one_email[1], "80", staff)
+    assert last_steps() == ["sent", "issued", "issued"]
