@@ -14,6 +14,7 @@ from cluster_portal.country.lt.search import query_words, searched
 from cluster_portal.pages.fixed_pages import find_fixed_pages
 from members.directory.cards import cards, for_cards
 from members.directory.highlight import Marker
+from members.directory.partial_matches import partial_cards
 from members.directory.reasons import Reason, in_both_languages, reasons
 from members.models import Member
 from news.document_list import readable_documents
@@ -67,10 +68,16 @@ def search(request: HttpRequest) -> HttpResponse:
         fixed_pages = find_fixed_pages(words)
     # Later pages of posts do not repeat the other results.
     shown_members = found_members
+    partial = []
+    room = FOUND_SHOWN - len(found_members)
     if page.number != 1 and found_posts:
         shown_members = []
         found_documents = []
         fixed_pages = []
+    elif room:
+        others = members.exclude(pk__in=[member.pk for member in found_members])
+        has_results = bool(found_members or fixed_pages or found_documents or found_posts)
+        partial = partial_cards(q, others, has_results=has_results)
     return render(
         request,
         "pages/search.html",
@@ -78,8 +85,9 @@ def search(request: HttpRequest) -> HttpResponse:
             "q": q,
             "too_long": too_long,
             "cards": cards(shown_members, words),
+            "partial_cards": partial[:room],
             "directory_url": f"{address('members:list')}?{urlencode({'q': q}, quote_via=quote)}",
-            "has_more": len(found_members) == FOUND_SHOWN,
+            "has_more": len(partial) >= room,
             "documents": found_documents[:DOCUMENTS_SHOWN],
             "has_more_documents": len(found_documents) > DOCUMENTS_SHOWN,
             "fixed_pages": fixed_pages,

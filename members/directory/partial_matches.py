@@ -7,8 +7,9 @@ from cluster_portal.base.text.cleaning import bare
 from cluster_portal.country.lt.search import STANDARD, query_words, shared_root, without_vague
 from members.directory.cards import Card, CardMaker, Chosen, for_cards
 from members.directory.highlight import Marker
-from members.directory.query import PAGE_SIZE, DirectoryQuery
+from members.directory.query import PAGE_SIZE
 from members.models import Member
+from members.models.member import MemberQuerySet
 
 CANDIDATES_TRIED = 60
 WEAK_SHOWN = 6
@@ -16,19 +17,17 @@ WEAK_SHOWN = 6
 DERIVED_WORD = re.compile(r"\w{3,}(ti|[ao]me|toj\w+|ed|ers?)")
 
 
-def partial_cards(wanted: DirectoryQuery) -> list[Card]:
-    """Return cards for the members that pass the filters and nearly match the search, the closest first.
+def partial_cards(query: str, others: MemberQuerySet, *, has_results: bool) -> list[Card]:
+    """Return cards for those of the `others` that nearly match the search, the closest first.
 
-    These offer what the search would ask for as a need, or have all its essential words in some form. If there is no
-    full match, a few of those with the most words follow.
+    These offer what the search would ask for as a need, or have all its essential words in some form. Unless the
+    search `has_results` without them, a few of those with the most words follow.
     """
-    found = wanted.member_keys()
-    words = _essential_words(wanted)
-    if not words or (found and len(wanted.words) == 1 and not DERIVED_WORD.fullmatch(words[0])):
+    words = _essential_words(query)
+    if not words or (has_results and len(query_words(query)) == 1 and not DERIVED_WORD.fullmatch(words[0])):
         return []
-    others = Member.objects.public().filter(*wanted.conditions.values()).exclude(pk__in=found)
-    suppliers = list(for_cards(others.offering([wanted.q]), is_search=True)[:CANDIDATES_TRIED])
-    with_roots = others.nearest([shared_root(word) for word in words], has_all=bool(found))
+    suppliers = list(for_cards(others.offering([query]), is_search=True)[:CANDIDATES_TRIED])
+    with_roots = others.nearest([shared_root(word) for word in words], has_all=has_results)
     candidates = list(dict.fromkeys([*for_cards(with_roots, is_search=True)[:CANDIDATES_TRIED], *suppliers]))
 
     # A single short word may still be being typed, so the words that begin with it are near too.
@@ -38,14 +37,14 @@ def partial_cards(wanted: DirectoryQuery) -> list[Card]:
     candidates.sort(key=lambda member: (member not in suppliers, -len(matched[member])))
     shown = [member for member in candidates if member in suppliers or matched[member] == set(words)][:PAGE_SIZE]
     most = max(map(len, matched.values()), default=0)
-    if most and not found:
+    if most and not has_results:
         shown += [member for member in candidates if member not in shown and len(matched[member]) == most][:WEAK_SHOWN]
-    return [replace(maker.card(member), lacking=_lacking(wanted.q, member, matched[member])) for member in shown]
+    return [replace(maker.card(member), lacking=_lacking(query, member, matched[member])) for member in shown]
 
 
-def _essential_words(wanted: DirectoryQuery) -> list[str]:
+def _essential_words(query: str) -> list[str]:
     """Return the words that say what is wanted. Of a standard only the number does, because many share the rest."""
-    words = query_words(STANDARD.sub(r"\g<number>", wanted.q))
+    words = query_words(STANDARD.sub(r"\g<number>", query))
     return [word for word in without_vague(words) if len(word) > 1]
 
 

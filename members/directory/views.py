@@ -21,7 +21,7 @@ from cluster_portal.country.lt import outlines
 from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
 from members.directory.api import json_file
-from members.directory.cards import Chosen, cards, members_for_cards
+from members.directory.cards import Card, Chosen, cards, members_for_cards
 from members.directory.exchange import OFFERS_SHOWN, Match, commonest, has_needs_met, matches
 from members.directory.export import csv_file, member_rows
 from members.directory.filters import FILTERS, filters, labelled_values, members_by_choice, members_by_group
@@ -85,14 +85,14 @@ def _listing(parameters: QueryDict) -> SafeString:
     coordinator = None
     if not count:
         # Show the nearest members instead, and offer to write to the coordinator.
-        shown_cards = partial_cards(wanted)
+        shown_cards = _partial_matches(wanted)
         coordinator = Member.objects.public().filter(is_coordinator=True, takes_messages=True).first()
     elif not wanted.view:
         chosen = Chosen(offers=wanted.offers or wanted.offers_in_groups, seeks=wanted.seeks)
         members = members_for_cards(cast(list[int], list(page)), is_search=bool(wanted.q))
         shown_cards = cards(members, wanted.words, chosen)
         if not page.has_next():
-            partial = partial_cards(wanted)
+            partial = _partial_matches(wanted)
 
     corrected = ""
     if count and wanted.words != wanted.typed_words:
@@ -135,6 +135,15 @@ def _listing(parameters: QueryDict) -> SafeString:
 def groups_with_members(wanted: DirectoryQuery, offered: list[list[str]]) -> list[tuple[TagGroup, int]]:
     """Return the groups that are not empty, each with its number of members. `offered` has each member's offers."""
     return [(wanted.groups[slug], count) for slug, count in members_by_group(wanted, offered).items()]
+
+
+def _partial_matches(wanted: DirectoryQuery) -> list[Card]:
+    """Return cards for the members that pass the filters, but match only a part of the search."""
+    if not wanted.q:
+        return []
+    found = wanted.member_keys()
+    others = Member.objects.public().filter(*wanted.conditions.values()).exclude(pk__in=found)
+    return partial_cards(wanted.q, others, has_results=bool(found))
 
 
 def offers_within_groups(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:

@@ -48,3 +48,10 @@ def test_the_closest_members_are_shown_if_nothing_matches(client):
     assert "Closest results" in html
     assert member.slug in html
     assert "Nothing was found" not in html
+
+
+def test_partial_matches_follow_the_full_ones(client):
+    factories.member("Alfa", offers=["miltelinis dažymas"])
+    factories.member("Beta", offers=["miltelinis dažymas"], summary_en="We coat frames.")
+    html = results(client, "powder coating of frames")
+    assert html.index("Beta") < html.index("Partial matches") < html.index("Alfa")

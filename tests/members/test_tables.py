@@ -152,6 +152,9 @@ def test_letters_are_read_in_the_encodings_of_windows(encoding):
                 " el. paštas, 2025"
             ),
         ),
+        # Downloads of earlier releases have these titles.
+        ("kind", "Rūšis, Kind"),
+        ("offers", "Pasiūla, Offers"),
     ],
 )
 def test_usual_titles_are_known(column, titles):

@@ -7,7 +7,7 @@ class Migration(migrations.Migration):
     old_code_works = True
 
     dependencies = [
-        ('members', '0025_undoing'),
+        ('members', '0027_own_words'),
     ]
 
     operations = [
