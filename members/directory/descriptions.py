@@ -44,10 +44,10 @@ def mentions(members: list[Member], words: list[str]) -> dict[int, list[Mention]
         FROM mentioned JOIN typed ON words @@ query, unnest(members, places) AS mention (member, place)
         GROUP BY member, place, term_id ORDER BY count(DISTINCT word) DESC, place, term_id
     """
-    parameters = {"members": [member.pk for member in members], "words": words, "language": get_language()}
+    member_pks = [member.pk for member in members]
     found = defaultdict(list)
     with connection.cursor() as cursor:
-        cursor.execute(query, parameters)
+        cursor.execute(query, {"members": member_pks, "words": words, "language": get_language()})
         for key, clause, term, finding_words in cursor.fetchall():
             found[key].append(Mention(clause, term, finding_words))
     return found

@@ -71,7 +71,7 @@ class Profile:
         html = data.get(f"{name}_html")
         if html is None:
             return data.get(name) or ""
-        return _converted(html, self.converter)
+        return _converted(html, self)
 
     def render_ahead(self, data: Mapping[str, object], name: str) -> None:
         """Convert and render a submitted text before a lock is taken, so that its form finds the results cached."""
@@ -79,12 +79,12 @@ class Profile:
 
 
 @lru_cache(maxsize=8)
-def _converted(html: str, converter: type[SimpleConverter]) -> str:
+def _converted(html: str, profile: Profile) -> str:
     """Return the editor's HTML as Markdown, or only its words if the HTML is refused."""
     try:
-        return clean_text(converter().markdown(html))
+        return clean_text(profile.converter().markdown(html))
     except UnfitHtml:
-        return _Unformatted(converter().unformatted(html))
+        return _Unformatted(profile.converter().unformatted(html))
 
 
 # For emails and descriptions.

@@ -171,7 +171,7 @@ class FeeRow:
 def rows_of(fees: Collection[Fee]) -> list[FeeRow]:
     """Return a row for each fee, using two queries. Prefetching would be slower, as it builds querysets per fee."""
     pks = [fee.pk for fee in fees]
-    notices = defaultdict(list)
+    notices: dict[int, list[PaymentNotice]] = defaultdict(list)
     emailed_at = {}
     for notice in PaymentNotice.objects.filter(fee__in=pks).annotate(emailed_at=last_emailed_at()):
         emailed_at[notice.fee_id] = notice.emailed_at
