@@ -13,14 +13,20 @@ from markdown_it import MarkdownIt
 from markdown_it.common.utils import unescapeAll
 
 from cluster_portal.base.forms.editor import FormattedField, Profile
-from cluster_portal.base.text import rendering
+from cluster_portal.base.text import rendering, styles
 from cluster_portal.base.text.cleaning import clean_text
 from cluster_portal.base.text.converting import FullConverter
 from cluster_portal.base.text.numbers import literal_signs_rule, typed_numbers_rule
-from cluster_portal.base.text.tables import CELLS_MAX, TooManyCells, limit_html_cells, limit_markdown_cells
+from cluster_portal.base.text.tables import (
+    CELLS_MAX,
+    TooManyCells,
+    limit_html_cells,
+    limit_markdown_cells,
+    whole_table_rule,
+)
 from cluster_portal.base.uploads.photos import source_attributes
 
-# About fifteen pages. A text of this length is rendered within a second, whichever characters it contains.
+# About fifteen pages. A text of this length is rendered in a second or two, whichever characters it contains.
 LENGTH_MAX = 30_000
 # A text of the allowed length gives far less HTML, unless it repeats a long link by reference.
 HTML_LENGTH_MAX = 400_000
@@ -31,6 +37,8 @@ REPEATED_TAG = re.compile(
 REPEATED_LENGTH_MAX = 2_000_000
 # The start of any tag but those that a text keeps when it is too large to be rendered in full.
 DISPENSABLE_TAG = re.compile(r"<(?!/?(?:s|del|strike|sup|sub|br|strong|em)>)")
+# The sanitiser drops these tags without leaving a gap, so the numbers on both sides would read as one.
+DROPPED_BLOCK = re.compile(r"(</?)(?:address|fieldset|form|legend|main|section)(?=[\s/>])", re.IGNORECASE)
 URL_SCHEMES = {"http", "https", "mailto", "tel"}
 
 # The file name of an uploaded picture contains its width and height, so a page is laid out without opening the file.
@@ -61,6 +69,7 @@ def _parser(*, breaks: bool) -> MarkdownIt:
 
 
 MARKDOWN = _parser(breaks=False).enable("table")
+MARKDOWN.block.ruler.at("table", whole_table_rule, {"alt": ["paragraph", "reference"]})
 OVERSIZE_MARKDOWN = _parser(breaks=True).disable("reference")
 
 
@@ -124,13 +133,21 @@ def _rendered(text: str) -> Rendered:
 
 def _within_limits(text: str) -> str:
     """Render the text in full. Raises TooManyCells or TooComplex before the step that would take long."""
-    html = rendering.render(text, MARKDOWN)
-    if len(html) > HTML_LENGTH_MAX or _repeated_length(html) > REPEATED_LENGTH_MAX:
+    html = _unless_too_long(rendering.render(text, MARKDOWN))
+    if _repeated_length(html) > REPEATED_LENGTH_MAX:
         raise TooComplex
-    html = _sanitised(html)
+    html = DROPPED_BLOCK.sub(r"\1div", html)
+    if styles.have_meaning(html):
+        html = styles.as_tags(_unless_too_long(styles.well_formed(html)))
+    html = _unless_too_long(_sanitised(html))
+    limit_html_cells(html)
+    return html
+
+
+def _unless_too_long(html: str) -> str:
+    """Return the HTML, or raise TooComplex if there is too much of it."""
     if len(html) > HTML_LENGTH_MAX:
         raise TooComplex
-    limit_html_cells(html)
     return html
 
 

@@ -55,6 +55,18 @@ MEANINGS = [
         ("Vieta: Alytus",),
         ("Vieta: Kaunas",),
     ),
+    Meaning(
+        "styles",
+        '<p>Įnašas <span style="text-decoration:line-through">70</span> 50 Eur,'
+        ' 10<span style="vertical-align: super">4</span> vnt.</p>',
+        (r"Įnašas 50 Eur, 10(⁴|\^\(4\)) vnt",),
+        ("Įnašas 70", "104 vnt"),
+    ),
+    Meaning(
+        "minus",
+        "<p>- 18 °C</p><table><tr><th>Nuo</th><th>Iki</th></tr><tr><td>- 40</td><td>- 5</td></tr></table>",
+        ("- 18 °C", row({"Nuo": "- 40", "Iki": "- 5"})),
+    ),
     Meaning("line break", "<p>Kabinetas 12<br>300 vietų</p>", (r"12\W+300 vietų",), ("12300",)),
     Meaning(
         "list numbers",

@@ -30,7 +30,7 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.text import plain
-from cluster_portal.base.text.rendering import LINK, as_html, as_markdown, as_text, message
+from cluster_portal.base.text.rendering import ITEM, LINK, as_html, as_markdown, as_text, message
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.kinds import Context, EmailKind
@@ -54,6 +54,8 @@ GREETING = re.compile(
 )
 # A placeholder on a line of its own, quoted or not, inserts a passage that a person wrote.
 PASSAGE = re.compile(rf"^>? ?{PLACEHOLDER.pattern} *$", re.MULTILINE)
+# An indented paragraph, unless it is a quotation, large text or a link to a placeholder.
+INDENTED = re.compile(r"(?: {2}|\t)(?!\s*(?:>(?!\xa0)|# |\[[^\[\]]*\]\(\{))")
 # Typed or pasted text may contain other line endings, but templates and email clients reliably handle only \n.
 LINE_ENDS = re.compile("\r\n?|[\v\f\x1c-\x1e\x85\u2028\u2029]")
 
@@ -274,12 +276,24 @@ def _repeat_button_above_long_text(paragraphs: list[Paragraph]) -> list[Paragrap
     return paragraphs
 
 
+def _split_paragraphs(text: str) -> list[str]:
+    """Split an email's text at its blank lines, but keep a list together with what is indented under its items."""
+    sources: list[str] = []
+    is_in_list = False
+    for source in re.split(r"\n\s*\n", as_markdown(text).strip()):
+        if is_in_list and INDENTED.match(source):
+            sources[-1] += f"\n\n{source.rstrip()}"
+        else:
+            sources.append(source.strip())
+            is_in_list = any(ITEM.match(line) and not line[0].isspace() for line in source.splitlines())
+    return sources
+
+
 def _render_paragraphs(text: str, values: dict[str, str]) -> list[Paragraph]:
     """Split an email's text into paragraphs and fill in the placeholders, leaving out what is then empty."""
     paragraphs = []
     has_button = False
-    for source in re.split(r"\n\s*\n", as_markdown(text).strip()):
-        source = source.strip()
+    for source in _split_paragraphs(text):
         if _has_only_empty_placeholders(source, values):
             continue
         alone = PLACEHOLDER.fullmatch(source)

@@ -1,8 +1,9 @@
 // Brings a stored, pasted or dropped text into the editor, and tells the writer what the editor could not keep of it.
 
 import { readHtml, textAsHtml } from "./editor-clipboard.js";
-import { hasWords, parse } from "./editor-dom.js";
+import { hasWords, innermostFirst, parse } from "./editor-dom.js";
 import { fitToSchema } from "./editor-fitting.js";
+import { writeOutMarkers } from "./editor-lists.js";
 
 // Show the notices whose `data-loss` is among `losses`, in the place of those of the last paste.
 const showNotices = (box, losses) => {
@@ -21,6 +22,20 @@ export const openStoredText = (box, schema) => {
   if (losses.size) losses.add("stored").delete("formatting");
   showNotices(box, losses);
   return body.innerHTML;
+};
+
+// Return what is pasted or dropped as bare text. The clipboard's own has "106" for 10⁶, so it is taken only if it
+// agrees with the HTML. It then keeps the indentation of code.
+const asBareText = (tiptap, transfer, losses) => {
+  const schema = tiptap.getSchema([tiptap.Document, tiptap.Text, tiptap.Paragraph, tiptap.HardBreak]);
+  const body = readHtml(transfer.getData("text/html"), false, losses);
+  innermostFirst(body, "ol").forEach(writeOutMarkers);
+  fitToSchema(body, schema, losses);
+  const { content } = tiptap.createDocument(body.innerHTML, schema);
+  const written = content.textBetween(0, content.size, "\n", "\n");
+  const own = transfer.getData("text/plain").replace(/\r\n?/g, "\n");
+  const wordsOf = (text) => text.trim().replace(/\s+/g, " ");
+  return wordsOf(own) === wordsOf(written) ? own : written;
 };
 
 // Return ProseMirror's handlers for pasting and dropping. `addPicture` opens the dialog, if the text takes pictures.
@@ -51,6 +66,19 @@ export const pastingProps = (tiptap, box, editor, addPicture) => {
     return true;
   };
 
+  // Take formatted text that is bound for a block of code at `position`, and return whether it was.
+  const takeIntoCode = (transfer, position, replacesSelection) => {
+    const { doc, tr: change } = editor.state;
+    if (!doc.resolve(position).parent.type.spec.code || !transfer?.getData("text/html")) return false;
+    const losses = new Set();
+    const text = asBareText(tiptap, transfer, losses);
+    showNotices(box, losses);
+    if (!text) return true;
+    if (replacesSelection) change.deleteSelection();
+    editor.view.dispatch(change.insertText(text, change.mapping.map(position)).scrollIntoView());
+    return true;
+  };
+
   return {
     transformPastedHTML: fitted,
     clipboardTextParser: (text) => {
@@ -63,10 +91,12 @@ export const pastingProps = (tiptap, box, editor, addPicture) => {
       return new slice.constructor(slice.content, 0, 0);
     },
     // If nothing is left of what was pasted, the selected text stays.
-    handlePaste: (view, { clipboardData }, slice) => takeFiles(clipboardData) || slice.size === 0,
-    handleDrop: (view, event) => {
-      if (view.dragging || !event.dataTransfer.files.length) return false;
+    handlePaste: (view, { clipboardData }, slice) =>
+      takeFiles(clipboardData) || takeIntoCode(clipboardData, view.state.selection.from, true) || slice.size === 0,
+    handleDrop: (view, event, slice, isMoved) => {
       const place = view.posAtCoords({ left: event.clientX, top: event.clientY });
+      if (place && takeIntoCode(event.dataTransfer, place.pos, isMoved)) return true;
+      if (view.dragging || !event.dataTransfer.files.length) return false;
       if (place) editor.commands.setTextSelection(place.pos);
       return takeFiles(event.dataTransfer);
     },

@@ -29,6 +29,15 @@ from tests.meanings import as_read, each_meaning
         ("[~~Registracija~~](https://a.lt/) baigta", "baigta"),
         ("<div><del><table><td>1</table></del>Nėra", "Nėra"),
         ("|a|b|\n|-|-|\n|1\\|2|\n||3|", "a | b; 1¦2 | –; – | 3"),
+        ("> |a|\n> |-|\n> |1\\|2|**3**||\n> |4|", "a | –; 1¦2 | 3; 4 | –"),
+        ("<section>12</section><address>500</address>", "12; 500"),
+        ("<p><b>-</b> 5, 10<sup>- 3</sup></p>", "- 5, 10^(- 3)"),
+        ('<p style="text-align:left;text-decoration:red line-through">1<br><b>2</b><p>3', "3"),
+        ("<table><tr STYLE='Text-Decoration-Line: Line-Through'><td>1<td>2<tr><td>3<td>4", "3 | 4"),
+        ("<table><td style=text-decoration:line-through>1<td style=vertical-align:super>2", "– | 2"),
+        ("<ol><li style='text-decoration:line-through'>a<li>b</ol>", "2. b"),
+        ("H<font style='vertical-align:sub'>2</font>O 10<sup style='vertical-align:super'>6</sup>", "H₂O 10⁶"),
+        ("<b title='text-decoration:line-through' style='text-decoration:none'>&lt;i&gt;</b>", "<i>"),
         ("<table><td>a<td rowspan=0>b<tr><td>c<tbody><td>d<td>e", "a | b; c | b; d | e"),
         ("<table><td rowspan=2 colspan=2>a<td>b<tr><td>c", "a | a | b; a | a | c"),
         ("<table><td><table><td>1<td>2</table><td>3", "1 ¦ 2 | 3"),
@@ -66,7 +75,8 @@ TAGS = [
 @pytest.mark.slow
 @given(st.lists(st.sampled_from(["1", "\n\n", *(f"<{slash}{tag}>" for tag in TAGS for slash in ("", "/"))])))
 def test_no_typed_html_breaks_the_plain_text(parts):
-    assert plain.beginning(text.as_html("Pradžia\n\n" + "".join(parts))).startswith("Pradžia")
+    typed = "Pradžia\n\n" + "".join(parts).replace("<a>", "<a style='vertical-align:sub'>")
+    assert plain.beginning(text.as_html(typed)).startswith("Pradžia")
 
 
 @pytest.mark.parametrize("typed", ["1. a\n3. b\n7. c", "1. a\n1. b", "Kaina ~~120~~ 90, 2*3*4"])
@@ -76,7 +86,7 @@ def test_both_parts_of_a_typed_email_read_alike(typed):
 
 @each_meaning
 def test_the_fonts_of_a_pdf_keep_the_meaning(meaning):
-    assert meaning.faults_in(settable(plain.as_lines(meaning.html))) == []
+    assert meaning.faults_in(settable(plain.as_lines(text.as_html(meaning.html)))) == []
 
 
 @pytest.mark.parametrize(

@@ -69,7 +69,7 @@ def test_a_post_is_written_with_the_tools_and_read_on_a_phone(person, coordinato
     chooser.value.set_files(PHOTOGRAPH)
     dialog = desk.get_by_role("dialog")
     dialog.get_by_role("button", name="Taikyti").press("Enter")
-    expect(dialog).to_contain_text("kas pavaizduota")
+    expect(dialog).to_contain_text("Aprašykite paveikslėlį.")
     assert faults(desk, "the picture's dialog") == []
     press(desk, *"Nariai prie stendo", "Enter")
     expect(desk.get_by_role("img", name="Nariai prie stendo")).to_be_visible()

@@ -20,12 +20,14 @@ from tests.meanings import MEANINGS, as_read
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 PROPOSAL = ProposalForm.base_fields["body"].widget.profile
 PROFILES = {"post": FULL, "proposal": PROPOSAL, "email": SIMPLE, "wording": WORDING, "introduction": WITH_EMPHASIS}
-INSERT = """(text, { content, type, before, isDropped }) => {
+INSERT = """(text, { content, type, before, isDropped, bare }) => {
   text.editor.chain().setContent(before).focus("end").run();
+  if (before.startsWith("<pre>")) text.editor.commands.setTextSelection(1);
   const data = new DataTransfer();
   data.setData(type, content);
-  const { x, y } = text.getBoundingClientRect();
-  const options = { clipboardData: data, dataTransfer: data, clientX: x + 20, clientY: y + 20, cancelable: true };
+  if (bare) data.setData("text/plain", bare);
+  const { x, y } = (text.querySelector("code") ?? text).getBoundingClientRect();
+  const options = { clipboardData: data, dataTransfer: data, clientX: x + 20, clientY: y + 10, cancelable: true };
   text.dispatchEvent(isDropped ? new DragEvent("drop", options) : new ClipboardEvent("paste", options));
 }"""
 
@@ -43,9 +45,10 @@ class OpenEditor:
         page.goto("/")
         self.text = page.locator("#text_editor")
 
-    def paste(self, content, kind="text/html", before="", is_dropped=False):
-        """Paste after the text `before`, and return what would be stored."""
-        self.text.evaluate(INSERT, {"content": content, "type": kind, "before": before, "isDropped": is_dropped})
+    def paste(self, content, kind="text/html", before="", is_dropped=False, bare=""):
+        """Paste after the text `before`, and return what would be stored. `bare` is the clipboard's plain text."""
+        options = {"content": content, "type": kind, "before": before, "isDropped": is_dropped, "bare": bare}
+        self.text.evaluate(INSERT, options)
         return self.stored()
 
     def stored(self):
@@ -195,6 +198,19 @@ def test_a_post_reads_like_an_email(person):
         if in_post != read:
             differences.append((in_post, read))
     assert differences == []
+
+
+def test_a_block_of_code_keeps_the_meaning_of_a_text_and_the_spaces_of_code(person):
+    editor = OpenEditor(person(), FULL)
+    for html, bare, code, notices in [
+        ("10<sup>6</sup><s>7</s> <font face=Symbol>m</font>m", "1067 mm", "10⁶ µm", "struck"),
+        ("<ol start=4><li>A<br>B<li>C</ol>", "A\nB\nC", "4. A&#10;B&#10;5. C", ""),
+        ("<table><tr><td><td>60</table>", "\t60", "– | 60", "table"),
+        ("<div>if a:</div><div>    b</div>", "if a:\r\n    b", "if a:&#10;    b", ""),
+    ]:
+        for way in (False, True):
+            stored = editor.paste(html, before="<pre>@</pre><p>Z</p>", is_dropped=way, bare=bare)
+            assert (stored.replace("@", ""), editor.notices()) == (f"<pre><code>{code}</code></pre>\n\nZ", notices)
 
 
 def test_a_row_stays_one_line_whatever_its_cells_contain(person):

@@ -5,6 +5,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from bs4 import BeautifulSoup
 from django.conf import settings
 from django.template import Engine
 
@@ -275,3 +276,12 @@ def test_a_full_stop_after_a_value_that_ends_in_one_is_not_doubled():
     values = {"day": "2027 m. gruodžio 9 d.", "name": "Alfa Inc.", "plain": "Alfa"}
     assert filled("Iki {day}. {name}. {plain}.", values) == "Iki 2027 m. gruodžio 9 d. Alfa Inc. Alfa."
     assert filled("{name}... {day}, {name}", values) == "Alfa Inc.... 2027 m. gruodžio 9 d., Alfa Inc."
+
+
+@pytest.mark.django_db
+def test_the_paragraphs_of_a_list_item_stay_under_it_in_both_parts():
+    text = "2. Work\n\n   a. Cut\n\n   b. Paint\n\n   5. Dry\n3. Pack\n\nThanks."
+    mail = composed(text)
+    assert text in mail["text"]
+    item = BeautifulSoup(mail["html"], "html.parser").li
+    assert list(item.stripped_strings) == ["Work", "a. Cut", "b. Paint", "Dry"]

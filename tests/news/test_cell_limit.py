@@ -24,6 +24,7 @@ OVERSIZE = {
     "four tables": FOUR_TABLES,
     "many small tables": "\n\n".join([padded(20, 20)] * 11),
     "in a quotation": "> " + padded(100, 100).replace("\n", "\n> "),
+    "one long row": padded(2, 100) + "a|" * 100,
     "merged": MERGED,
     "loosely written": "<TABLE><TD COLSPAN=' +900px' rowspan=0>a" + "<tr>" * 8,
     "short HTML rows": "<table><tr>" + "<td>" * 100 + "<tr><td>" * 100,

@@ -20,6 +20,9 @@ TYPED = [
         "tildes", "Kaina ~~120~~ 90 Eur, 10<sup>6</sup> ciklų", (r"Kaina 90 Eur, 10(⁶|\^\(6\))",), ("Kaina ~*120",)
     ),
     Meaning("asterisks", "Lakštas 2*1250*2500, 3mm*40mm*50mm", (r"2\*1250\*2500, 3mm\*40mm\*50mm",)),
+    Meaning("asterisks at letters", "Įvorė 20*Ø40*Ø50 (L*d*D)", (r"20\*Ø40\*Ø50 \(L\*d\*D\)",)),
+    Meaning("diameter", "Ø\t40 mm\n§  5 dalis", ("Ø 40 mm", "§ 5 dalis")),
+    Meaning("long row", "|Detalė|Kiekis|\n|-|-|\n|Įvorė|400|60|", (r"Kiekis \| –", r"Įvorė \| 400 \| 60")),
     Meaning("skipped numbers", "2019. Įkurta\n2023. Plėtra", (r"2019\. Įkurta 2023\. Plėtra",)),
     Meaning("struck item", "1. Kava\n2. ~~Pietūs~~\n3. Ekskursija", (r"3\. Ekskursija",), ("Pietūs",)),
 ]

@@ -6,7 +6,7 @@ from markdown_it.rules_core import StateCore
 from markdown_it.rules_inline import StateInline
 from markdown_it.token import Token
 
-_LITERAL_SIGNS = re.compile(r"(?<=[^\W_])\*(?=\d)|(?<=\d)\*\*(?=\d)|~{3,}")
+_LITERAL_SIGNS = re.compile(r"(?<=[^\W_])\*(?=[^\W_])|(?<=\d)\*\*(?=\d)|~{3,}")
 
 
 def literal_signs_rule(state: StateInline, silent: bool) -> bool:

@@ -47,9 +47,9 @@ def on_one_line(text: str) -> str:
     """Join the lines of a plain text. A semicolon keeps apart rows of a table, and numbers that would read as one."""
     parts = []
     previous = ""
-    for words in filter(None, map(str.split, text.splitlines())):
+    for written in filter(None, map(str.strip, text.splitlines())):
         # Within a line, a list's dash would read as a minus.
-        line = re.sub("^- ", "• ", " ".join(words))
+        line = " ".join(re.sub("^- ", "• ", written).split())
         joins_numbers = previous[-1:].isnumeric() and re.match(r"[-–−+]?\d", line)
         borders_row = " | " in previous or (" | " in line and previous[-1:].isalnum())
         if joins_numbers or borders_row:
@@ -70,6 +70,8 @@ class _Passage:
 
     attributes: Attributes = field(default_factory=list)
     lines: list[str] = field(default_factory=list)
+    # The indentation and any marker of the current line, and its words.
+    margin: str = ""
     line: str = ""
     # The number of the next item in each open list, or None for a list with bullets.
     lists: list[int | None] = field(default_factory=list)
@@ -81,9 +83,12 @@ class _Passage:
         """Add text to the line, which begins with its indentation and any marker."""
         if text and not self.line:
             depth = len(self.lists) - len(self.marker.split())
-            self.line = _INDENT * min(depth, _INDENTS_MAX) + self.marker
+            self.margin = _INDENT * min(depth, _INDENTS_MAX) + self.marker
             self.marker = ""
         self.line += text
+        if self.line.startswith("- "):
+            # A no-break space tells the text's own dash, which may be a minus, from that of a list.
+            self.line = self.line.replace(" ", "\xa0", 1)
 
     def write_words(self, text: str) -> None:
         """Add running text, collapsing its white space as a browser does."""
@@ -97,7 +102,7 @@ class _Passage:
     def break_line(self) -> None:
         """Continue on a new line."""
         if self.line:
-            self.lines.append(self.line.rstrip())
+            self.lines.append((self.margin + self.line).rstrip())
             self.line = ""
 
     def separate_block(self) -> None:

@@ -19,9 +19,10 @@ from markdown_it.utils import EnvType, OptionsDict
 from cluster_portal.base.text.numbers import typed_numbers_rule
 
 # A list marker pasted from Word: a bullet, or else a dash, a letter from a symbol font or a number that is followed by
-# a tab or several spaces.
+# a tab or several spaces. Before a number, "Ø" is a diameter and "§" a section.
 BULLET = re.compile(
-    "(?m)^([ \t]*)(?:[•·▪●○◦‣■□\uf000-\uf0ff]|(?:[-–—o§Ø]|(\\d{1,3}[.)]))(?=\t|[ \xa0]{2}))[ \t\xa0]*(?=\\S)"
+    "(?m)^([ \t]*)(?![§Ø][ \t\xa0]*\\d)"
+    "(?:[•·▪●○◦‣■□\uf000-\uf0ff]|(?:[-–—o§Ø]|(\\d{1,3}[.)]))(?=\t|[ \xa0]{2}))[ \t\xa0]*(?=\\S)"
 )
 ITEM = re.compile(r"[ \t]*([-+*]|\d{1,9}[.)])[ \t]")
 SENTENCE_END = re.compile(r"[.!?…][\"'”“»)\]*_]*$")

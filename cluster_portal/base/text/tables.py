@@ -3,6 +3,8 @@
 import re
 from html.parser import HTMLParser
 
+from markdown_it.rules_block import StateBlock
+from markdown_it.rules_block.table import escapedSplit, getLine, table
 from markdown_it.rules_core import StateCore
 from markdown_it.token import Token
 
@@ -76,6 +78,44 @@ def _span(attributes: Attributes, name: str) -> int:
     if number is None:
         return 1
     return int(number[1])
+
+
+def whole_table_rule(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    """Read a table that is as wide as its longest row. markdown-it's own rule drops the cells beyond the head's."""
+    first_token = len(state.tokens)
+    is_table = table(state, start, end, silent)
+    if silent or not is_table:
+        return is_table
+    tokens = state.tokens[first_token:]
+    head_width = sum(token.type == "th_open" for token in tokens)
+    lines = [getLine(state, token.map[0]) for token in tokens if token.type == "tr_open" and token.map]
+    dropped = [_typed_cells(line)[head_width:] for line in lines]
+    added_width = max(map(len, dropped))
+    del state.tokens[first_token:]
+    for token in tokens:
+        if token.type == "tr_close":
+            cells = dropped.pop(0)
+            _continue_row(state, cells + [""] * (added_width - len(cells)))
+        # `append` would count this token's cell towards the limit a second time.
+        state.tokens.extend([token])
+    return True
+
+
+def _typed_cells(line: str) -> list[str]:
+    """Return the cells of a row of Markdown, up to the last one that is filled."""
+    cells = [cell.strip() for cell in escapedSplit(line.strip().removeprefix("|"))]
+    while cells and not cells[-1]:
+        cells.pop()
+    return cells
+
+
+def _continue_row(state: StateBlock, cells: list[str]) -> None:
+    """Add cells of the same kind as the one with which the parser's output ends."""
+    tag = state.tokens[-1].tag
+    for cell in cells:
+        state.push(f"{tag}_open", tag, 1)
+        state.push("inline", "", 0).content = cell
+        state.push(f"{tag}_close", tag, -1)
 
 
 def limit_markdown_cells(state: StateCore) -> None:
