@@ -247,7 +247,9 @@ class CardMaker:
         if self.marker.words_in(other_name) & lacking:
             note = format_html('<span lang="{}">{}</span>', other_field.removeprefix("name_"), other_name)
             return marked._replace(note=note).html
-        terms = [*filter(None, tag.note.split(", ")), *self._unseen_terms(name, lacking)]
+        terms = [term for term in self._unseen_terms(name, lacking) if term not in tag.note]
+        if tag.note:
+            terms.insert(0, tag.note)
         return marked._replace(note=", ".join(dict.fromkeys(terms))).html
 
     def _unseen_terms(self, name: str, words: set[str]) -> list[str]:

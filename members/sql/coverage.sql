@@ -27,7 +27,9 @@ $$;
 CREATE FUNCTION may_name(phrase text, wordings text[]) RETURNS boolean LANGUAGE plpgsql IMMUTABLE
 AS $$
 DECLARE
-    typed text[] := public.name_stems(phrase || ' ' || public.with_process_nouns(phrase));
+    -- The last reading is that of `need_by_participle`.
+    typed text[] := public.name_stems(
+        concat_ws(' ', phrase, public.with_process_nouns(phrase), regexp_replace(phrase, 'ed\M', 'ing', 'gi')));
 BEGIN
     RETURN EXISTS (
         SELECT FROM unnest(wordings) AS wording

@@ -32,7 +32,8 @@ BEGIN
         FROM (
             SELECT term_id, kind, min(place) AS place
             FROM unnest(clauses) WITH ORDINALITY AS numbered (clause, place), public.wordings_in(clause)
-            WHERE kind IS NOT NULL OR term_id <> ALL (covered) GROUP BY term_id, kind
+            WHERE (kind IS NOT NULL OR term_id <> ALL (covered)) AND NOT public.offers_nothing(clause)
+            GROUP BY term_id, kind
         ) AS mentioned);
 END $$;
 

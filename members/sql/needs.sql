@@ -3,6 +3,8 @@
 --   kind:varis = copper   It names this kind of a term.
 --   word:varpu, stem:varp It has this word.
 --   main:derinim          It is about this word.
+--   last:bending, last:bending 3
+--                         A name of a term that it covers ends in this word, and the term is in this group.
 --   name:derinim varp     It is outside the vocabulary, and these are all its telling words.
 
 CREATE FUNCTION fact(label text, value text) RETURNS tsquery LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE STRICT
@@ -32,12 +34,17 @@ BEGIN
                 UNION
                 SELECT key FROM public.members_tagname WHERE tag_id = own_id AND NOT is_term
             ) AS called (name)
+        ), last_words AS MATERIALIZED (
+            SELECT group_id, unnest(public.name_stems(
+                concat_ws(' ', split_part(name_lt, ' ', -1), split_part(name_en, ' ', -1)))) AS stem
+            FROM public.members_tag WHERE id = ANY (covers) AND group_id IS NOT NULL
         )
         SELECT 'tag:' || unnest(covers)
         UNION ALL SELECT 'kind:' || unnest(kinds)
         UNION ALL SELECT 'word:' || unnest(words) FROM names
         UNION ALL SELECT 'stem:' || string_to_table(public.joined_stems(words), ' ') FROM names
         UNION ALL SELECT 'main:' || string_to_table(public.joined_stems(public.main_words(name)), ' ') FROM names
+        UNION ALL SELECT 'last:' || unnest(ARRAY[stem, stem || ' ' || group_id]) FROM last_words
         UNION ALL SELECT 'name:' || public.joined_stems(words) FROM names WHERE NOT is_term));
 END $$;
 
@@ -116,6 +123,49 @@ BEGIN
         ) AS alternatives (alternative));
 END $$;
 
+-- The offers of the terms that a need calls only by their last word, such as "bending" for metal bending. In a list,
+-- the other items tell the trade, so "laser cutting and bending" asks for no bending of wood.
+CREATE FUNCTION need_by_last_word(need text) RETURNS tsquery LANGUAGE plpgsql STABLE
+AS $$
+DECLARE
+    without_places text := regexp_replace(need, ' (to|from|in|į|iš) (the )?[[:upper:]]\w+', '', 'g');
+    items text[] := regexp_split_to_array(without_places, ',? (ir|bei|and|&) |, ');
+    item text;
+    words text[];
+    alternatives tsquery[];
+BEGIN
+    FOREACH item IN ARRAY items LOOP
+        words := public.telling_words(item);
+        CONTINUE WHEN cardinality(words) <> 1 OR public.needs_an_object(words[1]);
+        CONTINUE WHEN NOT words <@ public.main_words(need) OR EXISTS (SELECT FROM public.wordings_in(item));
+        -- A short stem may be another word's.
+        CONTINUE WHEN public.short_word_forms(words[1]) IS NOT NULL;
+        IF cardinality(items) = 1 THEN
+            RETURN public.fact('last', public.joined_stems(words));
+        END IF;
+        alternatives := alternatives || ARRAY(
+            SELECT public.fact('last', public.joined_stems(words) || ' ' || group_id)
+            FROM public.main_wordings(need) JOIN public.members_tag ON id = term_id ORDER BY group_id);
+    END LOOP;
+    RETURN (SELECT public.any_of(alternative) FROM unnest(alternatives) AS alternative);
+END $$;
+
+-- The offers of the process by which an English need wants its things made, as in "3D printed prototypes". A participle
+-- alone only describes a product, as in "printed boxes", unless the things are mere parts.
+CREATE FUNCTION need_by_participle(need text) RETURNS tsquery LANGUAGE plpgsql STABLE
+AS $$
+DECLARE
+    core text := array_to_string(public.core_words(need), ' ');
+    process text := substring(core FROM '^(.*\w{3})ed ') || 'ing';
+BEGIN
+    IF process IS NULL THEN
+        RETURN NULL;
+    END IF;
+    RETURN (
+        SELECT public.any_of(public.fact('tag', term_id::text) ORDER BY term_id) FROM public.main_wordings(process)
+        WHERE kind IS NULL AND (cardinality(stems) > 1 OR core ~ ' (part|component)s$'));
+END $$;
+
 -- What a need asks for, or NULL if it says nothing. `own_id` is NULL for a need that is no tag.
 CREATE FUNCTION need_query(own_id bigint, need text, is_term boolean) RETURNS tsquery LANGUAGE plpgsql STABLE
 AS $$
@@ -127,7 +177,8 @@ BEGIN
     END IF;
     RETURN (
         SELECT public.any_of(alternative)
-        FROM unnest(ARRAY[itself, public.need_by_terms(need), public.need_by_words(need)]) AS alternative);
+        FROM unnest(ARRAY[itself, public.need_by_terms(need), public.need_by_words(need),
+            public.need_by_last_word(need), public.need_by_participle(need)]) AS alternative);
 END $$;
 
 -- Each of these sought names with each offer that meets it. It replaces the function in `vocabulary.sql`.

@@ -83,14 +83,19 @@ END $$;
 CREATE FUNCTION english_terms(phrase text, named bigint[], placed_under varchar[]) RETURNS text LANGUAGE plpgsql STABLE
 AS $$
 DECLARE
-    terms bigint[] := coalesce(
-        (SELECT array_agg(term_id) FROM public.main_wordings(phrase)
-            WHERE term_id = ANY (named) AND NOT public.needs_an_object(word) AND placed_under = '{}'),
-        named || ARRAY(
-            SELECT (SELECT tag_id FROM public.members_tagname WHERE key = public.tag_key(name))
-            FROM unnest(placed_under) AS name));
-BEGIN
-    RETURN (
-        SELECT coalesce(string_agg(DISTINCT name_en, ', ' ORDER BY name_en), '') FROM public.members_tag
+    main_terms bigint[] := (
+        SELECT array_agg(term_id) FROM public.main_wordings(phrase)
+        WHERE term_id = ANY (named) AND NOT public.needs_an_object(word) AND placed_under = '{}');
+    terms bigint[] := coalesce(main_terms, named || ARRAY(
+        SELECT (SELECT tag_id FROM public.members_tagname WHERE key = public.tag_key(name))
+        FROM unnest(placed_under) AS name));
+    names text := (
+        SELECT string_agg(DISTINCT name_en, ', ' ORDER BY name_en) FROM public.members_tag
         WHERE id = ANY (terms) AND name_en <> '');
+BEGIN
+    -- A reader who knows no Lithuanian would take a seller of painting equipment for a painter.
+    IF main_terms IS NULL AND placed_under = '{}' AND public.is_equipment(phrase) THEN
+        names := 'equipment for ' || names;
+    END IF;
+    RETURN coalesce(names, '');
 END $$;

@@ -34,6 +34,9 @@ OFFERS = {
     "Omikron": ["varpų derinimas", "ISO 14001 diegimas"],
     "Rho": ["tekinimas"],
     "Sigma": ["sūriai", "padėklai"],
+    "Chi": ["lakštų lenkimas"],
+    "Psi": ["tarptautinis krovinių vežimas"],
+    "Omega": ["3D spausdinimas"],
 }
 # A partner search for each of these is emailed to exactly these members.
 NEEDS = {
@@ -73,6 +76,16 @@ NEEDS = {
     "medis": "Gama Jota",
     "bažnyčios varpų derinimas": "Omikron",
     "ISO 14001:2015 diegimas": "Omikron",
+    "laser cutting and bending": "Epsilon Chi",
+    "pjovimas lazeriu, lenkimas ir suvirinimas": "Epsilon Chi Delta",
+    "medienos frezavimas ir lenkimas": "Jota",
+    "transport to Sweden": "Psi",
+    "transportas į Švediją": "Psi",
+    "3D printed prototypes": "Omega",
+    "powder-coated brackets": "Alfa Beta",
+    "cardboard boxes for powder coated parts": "Ksi",
+    "bending of glass": "",
+    "transport of passengers": "",
     "ISO 45001 diegimas": "",
     "pianinų derinimas": "",
     "miltelinio dažymo įranga": "",
@@ -92,6 +105,7 @@ PROFILES = {
     "Kapa": {"certifications": ["EN 1090-2"]},
     "Tau": {"description_lt": "Dirbame seniai. Atliekame [nerūdijančio plieno](https://example.org/) pjovimą lazeriu."},
     "Fi": {"description_lt": "Cinkuojame ir poliruojame. Galime suvirinti."},
+    "Ipsilon": {"description_lt": "Cinkavimo neatliekame. Ieškome pjovimo lazeriu partnerių."},
 }
 # Each search has its full matches, and then its partial ones.
 SEARCHES = {
@@ -174,21 +188,26 @@ def test_a_word_that_only_shares_its_stem_with_a_term_is_not_in_its_group():
         assert [other_word in group.offers for group in groups if name in group.offers] == [False], other_word
 
 
-def test_the_upgrade_removes_a_broader_term_that_came_from_a_mere_stem():
-    names = ["liepų medus", "medžio drožiniai"]
-    factories.member("Alfa", offers=names)
-    wood = Tag.objects.get(name_lt="mediena")
-    group = TagGroup.objects.last()
-    tags = Tag.objects.filter(name_lt__in=names)
-    for tag in tags:
-        tag.place(group, [wood])
-    migration = import_module("members.migrations.0027_own_words")
+def test_a_card_names_a_lacking_standard_whole(client):
+    factories.member("Alfa", offers=["3D spausdinimas"])
+    for query, lacking in {"3D printing AISI 316L": "AISI 316L", "such as 3D printing": "such, as"}.items():
+        assert f"Not mentioned: {lacking}<" in markup(client.get("/en/members/", {"q": query}))
+
+
+def test_the_upgrade_keeps_the_broader_terms_that_the_coordinator_chose():
+    factories.member("Alfa", offers=["medaus statinaitės"])
+    packaging = TagGroup.objects.get(slug="pakuotes-ir-spauda")
+    Tag.objects.get(name_lt="medaus statinaitės").place(packaging, [Tag.objects.get(name_lt="mediena")])
     with connection.cursor() as cursor:
-        cursor.execute(migration.NOTE_NAMED_TERMS)
-        # Version 1.2.0 took both for wood.
-        cursor.execute("UPDATE placed SET named_before = %s", [[wood.pk]])
-        cursor.execute(migration.RECOMPUTE)
-    assert list(tags.values_list("group", "broader")) == [(group.pk, []), (group.pk, ["mediena"])]
+        cursor.execute(import_module("members.migrations.0027_own_words").RECOMPUTE)
+    assert Tag.objects.get(name_lt="medaus statinaitės").broader == ["mediena"]
+    assert list(TagGroup.objects.with_members()) == [packaging]
+
+
+def test_an_english_page_does_not_present_equipment_as_the_work_that_it_does(client):
+    factories.member("Alfa", offers=["miltelinio dažymo įranga"])
+    for path in ("/en/members/alfa/", "/en/members/?q=powder+coating"):
+        assert "(equipment for powder coating)" in client.get(path).text, path
 
 
 def test_an_english_page_has_the_term_beside_an_untranslated_offer(client):

@@ -17,6 +17,9 @@ WELDING = "Plieno, aliuminio ir vario suvirinimas"
         (f"• {WELDING}\r\n• Dažymas", [WELDING, "Dažymas"]),
         (f"Dažymas\n\n{WELDING}\n", ["Dažymas", WELDING]),
         (f"• {WELDING}", [WELDING]),
+        (WELDING, [WELDING]),
+        ("dažymas, langų, durų bei vartų gamyba", ["dažymas", "langų, durų bei vartų gamyba"]),
+        ("dalys iš plieno, vario ir alavo liejimas", ["dalys iš plieno", "vario ir alavo liejimas"]),
         (f"- {WELDING},\n- Dažymas,", [WELDING, "Dažymas"]),
         (f"1. {WELDING};\n2) Dažymas", [WELDING, "Dažymas"]),
         (f"\uf0b7\t{WELDING}\no\tDažymas", [WELDING, "Dažymas"]),
@@ -34,6 +37,18 @@ def test_offers_are_cut_at_commas_unless_they_are_typed_one_to_a_line(typed, off
 def test_a_new_line_adds_one_offer_to_the_stored_ones(stored):
     field = TagsField()
     assert field.clean(f"{field.prepare_value(stored)}\ndažymas") == [*stored, "dažymas"]
+
+
+def test_deleting_the_other_lines_leaves_an_offer_whole():
+    field = TagsField()
+    first_line, _second_line = field.prepare_value(["tvirti, lengvi rėmai", "lenkimas"]).splitlines()
+    assert field.clean(first_line) == ["tvirti, lengvi rėmai"]
+
+
+@pytest.mark.parametrize("mark", [", ", "|", "\n"])
+def test_offers_that_an_earlier_version_cut_are_read_back_unchanged(mark):
+    stored = ["Plieno", "aliuminio ir vario suvirinimas", "• Dažymas"]
+    assert split_phrases(join_phrases(stored, mark)) == stored
 
 
 def test_commas_always_separate_certificates():

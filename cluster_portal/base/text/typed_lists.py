@@ -12,8 +12,11 @@ BREAK_OR_COMMA = rf"(?:{BREAK}|(?<!\d),|,(?!\d{{1,2}}(?!\d)))"
 # Word copies its bullets as private-use characters, or as an "o" before a tab. A dash or a number with a full stop
 # needs a space after it, unlike in "-40 °C" and "2.5 m".
 BULLET = r"(?:[•·▪■◦●✓✔➢\uf000-\uf0ff]|o\t|\d{1,2}\)|(?:[-–—*]|\d{1,2}\.)[ \t])"
+# The commas of „plieno, aliuminio ir vario suvirinimas“ separate nothing, because a genitive alone is no phrase.
+GENITIVE = r"\w{3,}(?:o|ų|aus)"
+LISTED_GENITIVES = rf"(?:{GENITIVE}, ){{1,5}}{GENITIVE} (?:ir|bei) "
 # A phrase is in double quotes if it could not be read back otherwise.
-PHRASE = rf'\s*(?:{BULLET}\s*)?(?:"((?:[^"]|"")*)"\s*|(.*?))'
+PHRASE = rf'\s*(?:{BULLET}\s*)?(?:"((?:[^"]|"")*)"\s*|((?:{LISTED_GENITIVES})?.*?))'
 IN_RUNNING_TEXT = re.compile(rf"{PHRASE}(?:{BREAK_OR_COMMA}|\Z)")
 ON_ITS_OWN_LINE = re.compile(rf"{PHRASE}(?:,?{BREAK}|,?\Z|,(?= {BULLET}))")
 
@@ -36,13 +39,11 @@ def split_phrases(text: str) -> list[str]:
 
 def join_phrases(phrases: Iterable[str], mark: str = ", ") -> str:
     """Join phrases with the separator `mark`, quoting them where needed so that `split_phrases` restores them."""
-    phrases = list(phrases)
-    separator = BREAK_OR_COMMA
-    if mark == "\n" and len(phrases) > 1:
-        separator = rf"(?:{BREAK}|,\Z|, {BULLET})"
     items = []
     for phrase in phrases:
-        if re.match(rf'"|{BULLET}|.*{separator}', phrase):
+        would_join_the_next = "," in mark and re.fullmatch(GENITIVE, phrase)
+        # A comma needs quotes even on a line of its own, because the writer may delete the other lines.
+        if would_join_the_next or re.match(rf'"|{BULLET}|.*{BREAK_OR_COMMA}', phrase):
             escaped = phrase.replace('"', '""')
             items.append(f'"{escaped}"')
         else:

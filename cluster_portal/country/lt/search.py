@@ -78,7 +78,7 @@ VAGUE_WORD = re.compile(
 # A standard, such as "LST EN ISO 3834-2:2021". Its `name` lacks the bodies that only adopted it, and its edition.
 _BODY = "(?:aisi|ansi|api|aqap|as|asme|astm|bs|din|en|fssc|gost|iatf|iec|ipc|iso|lst|ohsas|sa|ts|ul|vda)[ /-]*"
 STANDARD = re.compile(
-    rf"\b(?:(?:lst|bs|din|en)[ /-]*)*(?P<name>(?:{_BODY})+(?P<number>\d+)(?:-\d\d?\b)?)"
+    rf"\b(?:(?:lst|bs|din|en)[ /-]*)*(?P<name>(?:{_BODY})+(?P<number>\d{{2,}})[a-z]*(?:-\d\d?\b)?)"
     r"(?:[ :/-]+(?:19|20)\d\d\b(?:[+/]a\w+(?::\d{4})?)*)?",
     re.IGNORECASE,
 )

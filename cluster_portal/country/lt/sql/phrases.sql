@@ -118,3 +118,18 @@ BEGIN
     END LOOP;
     RETURN coalesce(works, things);
 END $$;
+
+-- Whether a phrase ends in equipment for some work, as „dažymo įranga“ does.
+CREATE FUNCTION is_equipment(phrase text) RETURNS boolean LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE
+AS $$
+BEGIN
+    RETURN public.bare(phrase) ~ '[iy]mo (\w+iu )?(iranga|irenginiai|irankiai|stakles|masinos|linijos|aparatai)$';
+END $$;
+
+-- Whether a Lithuanian clause says what its writer does not do, or wants from others.
+CREATE FUNCTION offers_nothing(clause text) RETURNS boolean LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE
+AS $$
+BEGIN
+    RETURN public.bare(clause)
+        ~ '\m(ne(be)?(atlieka|teikia|gamina|siulo|daro|vykdo|dirba|uzsiima|prekiauja)(me)?|ieskome)\M';
+END $$;
