@@ -132,7 +132,6 @@ ENGLISH = {
     r"to which it answers|answer will come": "they will reply, replies will go to",
     r"Enter it, and\b": "enter it to",
     r"\bTell it to nobody": "do not share it",
-    r"\b[Aa]nswer the call\b": "express interest",
     r"\b[Ee]vents (?:and|or) calls\b|^Open call\b": "events and partner searches, partners wanted",
     r"\b(?:[Aa]|[Tt]he|[Nn]ew|[Oo]pen) calls?\b|^Calls?$|[Cc]alls? for partners": "partner search",
     r"[Pp]urpose of the payment": "payment reference",

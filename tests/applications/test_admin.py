@@ -340,11 +340,11 @@ def test_the_list_of_rules_says_which_is_in_force(desk):
     def in_force() -> str:
         return markup(desk.get(address)).split('id="rule-in-force"')[1].split("</section>")[0]
 
-    assert "<h2>Galiojanti taisyklė</h2><ul><li>Turi balsuoti bent 3 iš 5 steigėjų.</li>" in in_force()
-    assert "Tai numatytoji taisyklė" in in_force()
+    assert "<h2>Galiojanti tvarka</h2><ul><li>Turi balsuoti bent 3 iš 5 steigėjų.</li>" in in_force()
+    assert "Tai numatytoji tvarka" in in_force()
     DecisionRule.objects.create(quorum_numerator=2, quorum_denominator=3, threshold="unanimity")
     assert "Turi balsuoti bent 4 iš 5 steigėjų." in in_force()
-    assert "Tai numatytoji taisyklė" not in in_force()
+    assert "Tai numatytoji tvarka" not in in_force()
     row = "Kvorumas: du trečdaliai steigėjų; už balsuoja visi balso teisę turintys steigėjai"
     assert row in markup(desk.get(address))
 

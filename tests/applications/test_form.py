@@ -618,7 +618,7 @@ def test_choices_are_given_back_in_words(signed_in, applicant):
     application = factories.submitted(applicant)
     response = signed_in.post(address(application, "organisation"), organisation(kind="institution"))
     assert dict(response.context["typed"])["Savivaldybė"] == Municipality.objects.get(pk="LT-25").name
-    assert "Mokslo" in dict(response.context["typed"])["Rūšis"]
+    assert "Mokslo" in dict(response.context["typed"])["Organizacijos tipas"]
     area = required(Area.objects.first())
     response = signed_in.post(address(application, "activity"), activity(areas=[area.pk]))
     assert area.name in dict(response.context["typed"]).values()

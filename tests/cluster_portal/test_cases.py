@@ -59,6 +59,9 @@ def test_every_case_is_read_by_a_test():
     sources = "\n".join(path.read_text() for path in TESTS.rglob("test_*.py"))
     named = {path for path in CASES.iterdir() if path.name in sources}
     by_pattern = set(CASES.glob("import-excel-*-refused.csv"))  # test_import.py finds these by a glob pattern.
+    # test_pasting.py reads these in pairs.
+    for in_webkit in CASES.glob("pasted-*-in-webkit.html"):
+        by_pattern |= {in_webkit, CASES / in_webkit.name.replace("-in-webkit", "")}
     assert set(CASES.iterdir()) - named - by_pattern - {CASES / "README.md"} == set()
 
 

@@ -47,7 +47,7 @@ def test_the_clusters_data_show_their_history(client, coordinator):
         "Pakeista. <small>(coordinator@example.org)</small><ul><li>Mokestis (lietuviškai): – → 120 eurų per metus"
         in history
     )
-    assert "(ne per portalo puslapius)</small><ul><li>Mokestis (lietuviškai): 120 eurų per metus → 130" in history
+    assert "(serveryje)</small><ul><li>Mokestis (lietuviškai): 120 eurų per metus → 130" in history
     assert history.count("→") == 2  # The save time and line endings do not count as changes.
 
 
@@ -110,8 +110,8 @@ def test_a_person_and_a_member_name_what_their_roles_are_and_what_adds_one(clien
     User.objects.filter(pk=coordinator.pk).update(language=language)
     client.force_login(coordinator)
     words = {
-        "lt": (("Kam atstovauja", "Pridėti narį"), ("Atstovai", "Pridėti atstovą")),
-        "en": (("Acts for", "Add a member"), ("Representatives", "Add a representative")),
+        "lt": (("Kam atstovauja", "Pridėti atstovaujamą organizaciją"), ("Atstovai", "Pridėti atstovą")),
+        "en": (("Acts for", "Add a represented organisation"), ("Representatives", "Add a representative")),
     }[language]
     pages = (
         reverse("admin:members_user_change", args=[founders[0].voter.pk]),

@@ -12,7 +12,7 @@ from tests.markup import markup
 
 pytestmark = pytest.mark.django_db
 PUBLIC = ["/nariai/", "/naujienos/", "/renginiai/", "/apie/"]
-FOR_MEMBERS = ["/nariai/", "/renginiai/", "/naujienos/", "/nariams/dokumentai/", "/nariams/kontaktai/"]
+FOR_MEMBERS = ["/nariai/", "/naujienos/", "/renginiai/", "/nariams/dokumentai/", "/nariams/kontaktai/"]
 START = "/nariams/"
 JOINING = "/kaip-prisijungti/"
 ORGANISATION = "/mano-organizacija/"

@@ -124,7 +124,7 @@ def test_a_page_without_a_summary_is_shared_with_the_beginning_of_its_text(clien
     )
     pages = [markup(client.get(path)) for path in ("/nariai/alfa/", "/naujienos/a/")]
     assert [unescape(re.search('og:description" content="([^"]*)"', page)[1]) for page in pages] == [
-        "Gaminame: stakles įrankius",
+        "Gaminame: • stakles • įrankius",
         "Kviečiame į „Alfa & Ko“. Bus kavos.",
     ]
     assert "<li>stakles</li>" in pages[0]

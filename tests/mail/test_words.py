@@ -82,6 +82,7 @@ def test_the_english_of_the_emails_is_spelled_right():
         "iban",
         "pdf",
         "recognise",
+        "enquiry",
     }
     for template, kind in KINDS.items():
         text = NOT_PROSE.sub(" ", re.sub(r"\{\w+\}|\]\([^)]*\)", " ", " ".join(default_words(kind, "en"))))

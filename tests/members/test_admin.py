@@ -7,6 +7,7 @@ from io import StringIO
 from operator import itemgetter
 from typing import Any
 
+import pghistory
 import pytest
 from allauth.account.models import EmailAddress
 from django.contrib.admin.models import LogEntry
@@ -271,6 +272,14 @@ def test_a_code_with_a_wrong_check_digit_is_refused_unless_the_member_has_it_alr
         )
 
 
+def test_a_persons_history_says_in_plain_words_where_a_change_came_from(desk):
+    with pghistory.context(url="/paskyra/"):
+        person = factories.person()
+    assert "pirmą kartą jungiantis" in desk.get(page("user_change", person.pk)).text
+    User.objects.filter(pk=person.pk).update(is_superuser=True)
+    assert "Portalo administratorius" in desk.get(page("user_change", person.pk)).text
+
+
 # Erasing a person
 
 
@@ -289,9 +298,9 @@ def test_a_person_is_anonymised_and_the_record_stays(desk, coordinator, founders
     assert (voter.is_active, voter.has_usable_password()) == (False, False)
     assert Vote.objects.get().voter == voter
     assert EmailAddress.objects.filter(user=voter).count() == 0
-    # One email is the call to vote, and the other says that a voter is gone.
+    # This email is the call to vote.
     mails = OutgoingMail.objects.filter(to=voter.email)
-    assert [(mail.text, mail.html, mail.status) for mail in mails] == [("", "", "discarded")] * 2
+    assert [(mail.text, mail.html, mail.status) for mail in mails] == [("", "", "discarded")]
     assert not mails.filter(key__contains="aedilis@").exists()
     assert desk.post(page("user_change", voter.pk), person_data(voter)).status_code == 403
     for shown in (

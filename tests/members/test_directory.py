@@ -141,7 +141,7 @@ def owner(client, three):
 def test_the_owner_edits_the_page(client, owner):
     response = client.post(
         "/mano-organizacija/alfa/",
-        {"summary_lt": "Nauja santrauka.", "offers": "LED,  led\nstiklo  pjovimas", "seeks": ""},
+        {"summary_lt": "Nauja santrauka.", "offers": "LED\n led\nstiklo  pjovimas", "seeks": ""},
     )
     assert response.status_code == 302
     member = Member.objects.get(slug="alfa")

@@ -493,7 +493,7 @@ def test_exactly_the_filtered_list_is_downloaded_and_that_is_recorded(desk, coor
     assert (titles[:3], row[1:3]) == (("Nario numeris", "Būsena", "Pavadinimas"), ("aktyvus", "Alfa"))
     transfer = Transfer.objects.get()
     assert (transfer.person, transfer.what, transfer.file, transfer.rows) == (coordinator, "members", "nariai.xlsx", 1)
-    assert transfer.details == "Paieška: alf; Rūšis: Kita organizacija"
+    assert transfer.details == "Paieška: alf; Organizacijos tipas: Kita organizacija"
     log = text(desk.get(reverse("admin:members_transfer_changelist"), follow=True))
     assert "<strong>nariai.xlsx</strong>" in log
 

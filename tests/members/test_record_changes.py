@@ -108,7 +108,7 @@ def test_a_new_name_waits_and_becomes_the_members_with_its_old_address_kept(clie
     assert all("> buvo: Alfa\n> dabar: Alfa Nova" in mail.text for mail in OutgoingMail.objects.all())
     assert signed(client, people[0]).get(RECORD).status_code == 200  # The URL with the old slug still works.
     log = markup(signed(client, coordinator).get(f"{reverse('admin:log')}?of=members.member:{member.pk}"))
-    assert "Pavadinimas, Rūšis: pritarta – Sveikiname" in log
+    assert "Pavadinimas, Organizacijos tipas: pritarta – Sveikiname" in log
 
 
 def test_a_refusal_needs_a_word_and_changes_nothing(client, member, people, coordinator):

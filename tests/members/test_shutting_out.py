@@ -289,7 +289,7 @@ def test_a_mandatory_notice_and_a_buyers_message_go_to_whoever_remains(alfa, coo
     edit_person("jonas", {"is_active": None})
     passed_on = OutgoingMail.objects.unsent().get(kind="message")
     assert (passed_on.to, passed_on.content.reply_to) == (coordinator.email, applicant.email)
-    assert passed_on.full_subject == "Please pass on to the member – Message through the portal: Užsakymas"
+    assert passed_on.full_subject == "Please pass on to the member – New enquiry: Užsakymas"
     assert Content.objects.filter(reply_to=applicant.email).count() == 1
 
 

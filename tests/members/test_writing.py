@@ -75,8 +75,8 @@ def test_a_message_goes_to_those_who_keep_the_page_in_their_languages_and_answer
     words = {to: message_bytes(mail).decode() for to, mail in sent.items()}
     assert all("Reply-To: ona@example.org" in letter for letter in words.values())
     assert (sent["owner@example.org"].full_subject, sent["editor@example.org"].full_subject) == (
-        "Žinutė per portalą: Lęšiai",
-        "Message through the portal: Lęšiai",
+        "Nauja užklausa: Lęšiai",
+        "New enquiry: Lęšiai",
     )
     text = sent["editor@example.org"].text
     assert "Ona Onaitė (ona@example.org) has written to “Alfa”" in text
@@ -191,7 +191,7 @@ def test_a_member_without_people_gets_it_at_its_contact_address_or_from_the_coor
     assert readers() == {"balsas@example.org"}
     assert "perduoti žinutę" not in mails()["balsas@example.org"].text
     BadAddress.objects.create(address="balsas@example.org", answer="550")
-    assert "perduos koordinatorius" in client.get(WRITE).content.decode()
+    assert "koordinatorius perduos" in client.get(WRITE).content.decode()
     Member.objects.filter(pk=alfa.pk).update(email="info@alfa.lt", status="suspended")
     answer = client.get(WRITE)
     assert (answer.status_code, "Alfa" in answer.content.decode()) == (410, False)

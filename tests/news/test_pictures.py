@@ -81,7 +81,7 @@ def test_a_post_shows_its_picture_with_room_for_it_and_the_feed_shows_it_with_a_
 @pytest.mark.parametrize(
     ("fields", "field", "words"),
     [
-        ({"picture_alt_lt": ""}, "picture_alt_lt", "kas pavaizduota"),
+        ({"picture_alt_lt": ""}, "picture_alt_lt", "Aprašykite paveikslėlį"),
         ({"body_en": "Text"}, "picture_alt_en", "naujiena turi anglišką tekstą"),
         ({"picture": ""}, "picture", "Pasirinkite paveikslėlį. Jei jo nereikia, ištrinkite aprašymą."),
         ({"picture": upload((10, 10), "GIF", "a.gif")}, "picture", "Tai ne PNG, JPEG ar WebP paveikslėlis."),
@@ -222,7 +222,7 @@ def test_the_editor_is_told_why_an_upload_is_refused(desk):
         return answer.json()["error"]
 
     assert "PNG, JPEG" in refusal(file=SimpleUploadedFile("a.jpg", b"%PDF-1.7"), description="Salė")
-    assert "kas pavaizduota" in refusal(file=upload((10, 10)))
+    assert "Aprašykite paveikslėlį" in refusal(file=upload((10, 10)))
     assert "per ilgas" in refusal(file=upload((10, 10)), description="a" * 201)
     assert not Picture.objects.exists()
 

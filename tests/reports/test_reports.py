@@ -160,12 +160,12 @@ def test_a_year_that_cannot_be_chosen_is_no_page(desk, year):
         assert desk.get(f"/admin/reports/year/{year}.pdf").status_code == 404
 
 
-@pytest.mark.parametrize("kind", ["PDF", "XLSX"])
-def test_a_download_is_of_the_year_chosen_beside_its_button(desk, kind):
+@pytest.mark.parametrize(("label", "extension"), [("PDF", "pdf"), ("Excel", "xlsx")])
+def test_a_download_is_of_the_year_chosen_beside_its_button(desk, label, extension):
     last = timezone.localdate().year - 1
     address = reverse("admin:report-year")
     [form] = html.fromstring(desk.get(address).text).xpath("//form[.//select[@name='year']]")
-    [button] = form.xpath(f".//button[contains(., '{kind}')]")
+    [button] = form.xpath(f".//button[contains(., '{label}')]")
     response = desk.get(address, {"year": last, button.get("name"): button.get("value")})
     assert f"{last}" in response["Content-Disposition"]
-    assert response["Content-Disposition"].rstrip('"').endswith(kind.lower())
+    assert response["Content-Disposition"].rstrip('"').endswith(extension)

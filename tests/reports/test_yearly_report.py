@@ -141,14 +141,14 @@ def test_a_zero_is_shown_only_where_the_portal_could_have_counted(year):
     for since in (year - 3, year - 1):
         members(1, since)
     event(noon(year, 2))
-    assert table(year, "In figures") == [
+    assert table(year, "Compared with the previous year") == [
         [f"{year}", f"{year - 1}"],
         ["Members", 2, 2],
         ["Members admitted", 0, 1],
         ["Events", 1, None],
     ]
     # The portal was set up in the course of the year before this one.
-    assert table(year - 1, "In figures")[2] == ["Members admitted", 1, None]
+    assert table(year - 1, "Compared with the previous year")[2] == ["Members admitted", 1, None]
     Identity.objects.update(formed_on=date(year, 1, 1))
     assert table(year, "In figures") == [[f"{year}"], ["Members", 2], ["Events", 1]]
     assert parts(year, "Members", BarChart) == []

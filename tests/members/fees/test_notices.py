@@ -91,7 +91,7 @@ def test_a_new_member_gets_both_notices_in_one_email(staff, member):
     notices.send_notices([fees.fee(member, "100", kind="entry", year=YEAR), fees.fee(member, year=YEAR)], staff)
     [mail] = waiting()
     assert "To pay: €700" in mail.text
-    assert "Purpose of the payment: MP-2031-001, MP-2031-002" in mail.text
+    assert "Payment reference: MP-2031-001, MP-2031-002" in mail.text
     assert len(pages(mail.content.file)) == 2
 
 

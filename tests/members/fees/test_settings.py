@@ -136,7 +136,11 @@ def test_a_class_is_found_and_described_by_its_size():
     assert class_for(None, classes[:1]) == classes[0]
     with override("en"):
         ranges = [one.employees for one in described_classes()]
-    assert ranges == ["employees: 1–9", "employees: 10–49", "employees: 50 or more", ""]
+    assert ranges == ["1–9 employees", "10–49 employees", "50 or more employees", ""]
+    FeeClass.objects.filter(from_employees=1).update(from_employees=0)
+    with override("lt"):
+        ranges = [one.employees for one in described_classes()]
+    assert ranges == ["iki 9 darbuotojų", "10–49 darbuotojai", "50 ir daugiau darbuotojų", ""]
 
 
 def test_applicants_see_the_classes_unless_the_cluster_has_its_own_text(client, applicant):
@@ -147,7 +151,7 @@ def test_applicants_see_the_classes_unless_the_cluster_has_its_own_text(client, 
     by_size()
     for page in pages:
         text = " ".join(client.get(page).text.split())
-        assert re.search(r"employees: 10–49\D+€600", text)
+        assert re.search(r"10–49 employees\D+€600", text)
         assert "free of charge" in text
         assert "€50" in text
     Identity.objects.update(fee_lt="Pagal susitarimą")

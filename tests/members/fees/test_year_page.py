@@ -191,7 +191,7 @@ def test_the_overview_shows_notices_payments_and_where_an_overpayment_went(desk)
 
     html = overview(desk, yearly)
     assert re.search(f"{latest.number} [^R]* {replaced.number} .* Replaced$", text(html, 'id="notices"', "</section>"))
-    assert "Payer: UAB <Alfa> Purpose of the payment: Už 2026 m." in text(html, 'id="payments"', "</section>")
+    assert "Payer: UAB <Alfa> Payment reference: Už 2026 m." in text(html, 'id="payments"', "</section>")
     assert re.search("€150 more .* Entry fee .* €100 Kept for .* €50$", text(html, 'id="surplus"', "</section>"))
     assert re.search("buhalterija@example.org .* SF-17", text(html, 'id="billing"', "</section>"))
     assert "€100 from an overpayment of another fee" in overview(desk, entry_fee)

@@ -71,7 +71,7 @@ def offered(desk, event) -> tuple[list[str], list[str], list[str]]:
             {"last_day": at(13, 9).date()},
             (["Registracija baigėsi"], ["Įrašyti atvykusį"], ["change/#id_places", "participants.pdf", "copy/"]),
         ),
-        (at(14, 11), {}, (["Vyksta"], ["Įrašyti atvykusį"], ["write/?group=attended", "copy/"])),
+        (at(14, 11), {}, (["Vyksta dabar"], ["Įrašyti atvykusį"], ["write/?group=attended", "copy/"])),
         (at(15, 9), {}, (["Įvyko"], [], ["copy/", "participants.xlsx"])),
         (at(14, 11), {"cancelled_at": at(4, 9)}, (["Atšauktas"], [], ["copy/"])),
     ],
