@@ -7,6 +7,7 @@ from django.template.loader import render_to_string
 from django.utils import formats, timezone, translation
 
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.text.typed_lists import listed
 from cluster_portal.country.lt.names import membership_noun, one_line, quoted_name
 from cluster_portal.identity.current import identity
 from members.directory.tags import once_each, shown_tags
@@ -68,7 +69,7 @@ def escape_markdown(text: str) -> str:
 
 
 def tags_as_markdown(tags: list[str]) -> str:
-    """Return a member's `tags` (what it offers or seeks) in the active language, as comma-separated Markdown.
+    """Return a member's `tags` (what it offers or seeks) in the active language, as one line of Markdown.
 
     A name that exists only in the other language is wrapped in a span with a `lang` attribute.
     """
@@ -81,7 +82,7 @@ def tags_as_markdown(tags: list[str]) -> str:
         if tag.note:
             name += f" ({escape_markdown(tag.note)})"
         names.append(name)
-    return ", ".join(names)
+    return listed(names)
 
 
 def announcement_text(member: Member, joined: date, language: str) -> str:

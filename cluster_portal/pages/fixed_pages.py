@@ -7,15 +7,10 @@ from django.conf import settings
 from django.utils.translation import gettext, gettext_noop, override
 
 from cluster_portal.base.addresses import address
+from cluster_portal.country.lt.search import is_filler
 from cluster_portal.identity.current import identity
 from members.directory.highlight import Marker
 from members.directory.reasons import Reason, SearchedText, in_both_languages, reasons
-
-# These words make a question of a search, and say nothing about its subject.
-QUESTION_WORDS = frozenset(
-    {"how", "what", "who", "where", "much", "do", "does", "can", "is", "are", "to", "i", "we", "us", "it", "your"}
-    | {"kaip", "kas", "kur", "kiek", "koks", "kokia", "kokie", "kokios", "ar", "yra", "gali", "galiu", "noriu", "mus"}
-)
 
 
 class FoundPage(NamedTuple):
@@ -80,7 +75,7 @@ PAGES = [
 
 def find_fixed_pages(words: list[str]) -> list[FoundPage]:
     """Return the pages that have all the words of a search, or whose title and keywords have most of them."""
-    wanted = [word for word in dict.fromkeys(words) if len(word) > 2 and word not in QUESTION_WORDS]
+    wanted = [word for word in dict.fromkeys(words) if len(word) > 2 and not is_filler(word)]
     if not wanted:
         return []
     marker = Marker(wanted)

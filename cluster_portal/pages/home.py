@@ -19,7 +19,7 @@ from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
 from cluster_portal.pages.key_figures import counted_members, key_figures
 from members.directory.exchange import commonest
-from members.directory.tags import ShownTag, once_each, shown_tags
+from members.directory.tags import ShownTag, distinct_names, once_each, shown_tags
 from members.models import Member
 from members.models.tags import TagGroup
 from members.permissions import may_read_for_members
@@ -89,7 +89,7 @@ def _parts(*, is_for_member: bool) -> HomeParts:
     context = {
         "cluster": cluster,
         "lead": first_words(first_sentence, LEAD_WORDS),
-        "offers": once_each(_capitalised(tags[name]) for name in chips),
+        "offers": distinct_names(_capitalised(tags[name]) for name in chips),
         "figures": key_figures(cluster, members),
         "groups": _largest(groups),
         "has_more_groups": len(groups) > GROUPS_SHOWN,

@@ -23,7 +23,7 @@ from ninja.errors import HttpError
 from cluster_portal.base.text.cleaning import clean_line
 from members.directory.export import dialled, with_parts
 from members.directory.query import PAGE_SIZE, DirectoryQuery
-from members.directory.tags import once_each, shown_tags
+from members.directory.tags import distinct_names, shown_tags
 from members.models import Member, MemberPhoto
 
 router = Router(tags=["members"])
@@ -150,8 +150,8 @@ def as_list(members: Iterable[Member], schema: type[MemberOut] = MemberOut) -> l
     for member in members:
         computed = {
             "former_names": member.former_names.splitlines(),
-            "offers": [tag.name for tag in once_each(shown[name] for name in member.offers)],
-            "seeks": [tag.name for tag in once_each(shown[name] for name in member.seeks)],
+            "offers": [tag.name for tag in distinct_names(shown[name] for name in member.offers)],
+            "seeks": [tag.name for tag in distinct_names(shown[name] for name in member.seeks)],
             "municipality": member.municipality and member.municipality.name,
             "municipality_code": member.municipality_id,
             "areas": [area.slug for area in member.areas.all()],

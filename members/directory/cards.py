@@ -9,13 +9,14 @@ from typing import NamedTuple
 
 from django.conf import settings
 from django.db.models import QuerySet
-from django.utils.html import format_html, format_html_join
-from django.utils.safestring import SafeString
+from django.utils.html import conditional_escape, format_html
+from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import get_language, gettext
 
 from cluster_portal.base.text.bilingual import field_order
 from cluster_portal.base.text.cleaning import bare, bare_words
 from cluster_portal.base.text.rendering import as_html
+from cluster_portal.base.text.typed_lists import listed
 from members.directory.descriptions import Mention, mentions, quote_mentions
 from members.directory.highlight import WORD, Marker, former_name
 from members.directory.reasons import Reason, SearchedText, in_both_languages, reasons
@@ -305,5 +306,5 @@ def _best(tags: _WordsByTag) -> _WordsByTag:
 
 
 def _listed(items: Iterable[SafeString]) -> SafeString:
-    """Return pieces of HTML separated by commas."""
-    return format_html_join(", ", "{}", ((item,) for item in items))
+    """Return pieces of HTML as one line."""
+    return mark_safe(listed(map(conditional_escape, items)))

@@ -35,10 +35,13 @@ class Marker:
     `by_roots`: then a word matches if it is a form or has the same root, as "dažymas" has for "dažyti".
     """
 
-    def __init__(self, words: Iterable[str], *, by_roots: bool = False) -> None:
-        """Take the search's `words`, of which there may be none."""
+    def __init__(
+        self, words: Iterable[str], *, by_roots: bool = False, forms: dict[str, list[str]] | None = None
+    ) -> None:
+        """Take the search's `words`, of which there may be none. One with listed `forms` matches only those."""
         self.words = list(words)
         self.by_roots = by_roots
+        self.forms = forms or {}
         # The cards of a page repeat the same words many times.
         self._matched: dict[str, set[str]] = {}
 
@@ -91,6 +94,8 @@ class Marker:
             return False
         if plain == plain_typed:
             return True
+        if typed in self.forms:
+            return plain in self.forms[typed]
         # The stem of "ISO" is "is", but "is" and "iš" are no forms of it.
         if len(plain) < SHORTEST_ROOT:
             return False

@@ -4,7 +4,15 @@ import re
 from dataclasses import replace
 
 from cluster_portal.base.text.cleaning import bare
-from cluster_portal.country.lt.search import STANDARD, query_words, shared_root, without_vague
+from cluster_portal.country.lt.search import (
+    STANDARD,
+    is_filler,
+    process_nouns,
+    query_words,
+    shared_root,
+    short_word_forms,
+    without_vague,
+)
 from members.directory.cards import Card, CardMaker, Chosen, for_cards
 from members.directory.highlight import Marker
 from members.directory.query import PAGE_SIZE
@@ -27,48 +35,50 @@ def partial_cards(query: str, others: MemberQuerySet, *, has_results: bool) -> l
     if not words or (has_results and len(query_words(query)) == 1 and not DERIVED_WORD.fullmatch(words[0])):
         return []
     suppliers = list(for_cards(others.offering([query]), is_search=True)[:CANDIDATES_TRIED])
-    with_roots = others.nearest([shared_root(word) for word in words], has_all=has_results)
+    # The root of „nudažyti“ does not lead to „dažymas“, so such a verb is also searched for as its noun.
+    verbs = [word for word in words if DERIVED_WORD.fullmatch(word)]
+    nouns = {verb: noun for verb, noun in process_nouns(verbs).items() if shared_root(verb) != shared_root(noun)}
+    searched = [*words, *nouns.values()]
+    roots = [shared_root(word) for word in searched if not (has_results and word in nouns)]
+    with_roots = others.nearest(roots, has_all=has_results)
     candidates = list(dict.fromkeys([*for_cards(with_roots, is_search=True)[:CANDIDATES_TRIED], *suppliers]))
+    if not candidates:
+        return []
 
     # A single short word may still be being typed, so the words that begin with it are near too.
     is_begun = len(words) == 1 and len(words[0]) <= 3
-    maker = CardMaker(candidates, Marker(words, by_roots=not is_begun), Chosen())
-    matched = {member: _words_of(member, maker) for member in candidates}
-    candidates.sort(key=lambda member: (member not in suppliers, -len(matched[member])))
+    forms = short_word_forms(words)
+    maker = CardMaker(candidates, Marker(searched, by_roots=not is_begun, forms=forms), Chosen())
+    # Being in the same town or needing a similar thing makes nobody a supplier, so only these texts count.
+    offered = {member: maker.words_of_supplier(member) for member in candidates}
+    matched = {}
+    for member in candidates:
+        found = offered[member] | maker.words_in_description(member)
+        matched[member] = {word for word in words if word in found or nouns.get(word) in found}
+    candidates.sort(key=lambda member: (member not in suppliers, -len(matched[member]), not offered[member]))
     shown = [member for member in candidates if member in suppliers or matched[member] == set(words)][:PAGE_SIZE]
     most = max(map(len, matched.values()), default=0)
     if most and not has_results:
         shown += [member for member in candidates if member not in shown and len(matched[member]) == most][:WEAK_SHOWN]
-    return [replace(maker.card(member), lacking=_lacking(query, member, matched[member])) for member in shown]
+    return [replace(maker.card(member), lacking=_lacking(query, member, matched[member], forms)) for member in shown]
 
 
 def _essential_words(query: str) -> list[str]:
     """Return the words that say what is wanted. Of a standard only the number does, because many share the rest."""
     words = query_words(STANDARD.sub(r"\g<number>", query))
+    words = [word for word in words if not is_filler(word)] or words
     return [word for word in without_vague(words) if len(word) > 1]
 
 
-def _words_of(member: Member, maker: CardMaker) -> set[str]:
-    """Return those words of the search that make the member a possible supplier.
-
-    Being in the same town or needing a similar thing does not. Nor does one of several words in a long description.
-    """
-    words = maker.words_of_supplier(member)
-    described = maker.words_in_description(member)
-    if words or len(described) > 1 or len(maker.marker.words) == 1:
-        return words | described
-    return set()
-
-
-def _lacking(query: str, member: Member, matched: set[str]) -> list[str]:
+def _lacking(query: str, member: Member, matched: set[str], forms: dict[str, list[str]]) -> list[str]:
     """Return the words and the standards of the query that the member lacks. It is known to have those `matched`."""
     texts = [member.name, member.summary_lt, member.summary_en, member.description_lt, member.description_en]
     if town := member.municipality:
         texts += [town.name_lt, town.name_en, town.county.name_lt, town.county.name_en]
     text = " ".join([*texts, *member.offers, *member.seeks, *member.certifications])
     words = query_words(STANDARD.sub("", query))
-    present = matched | Marker(words).words_in(text)
+    present = matched | Marker(words, forms=forms).words_in(text)
     glued = bare(text).replace(" ", "")
     standards = [standard["name"] for standard in STANDARD.finditer(query)]
-    lacking = [word for word in words if word not in present]
+    lacking = [word for word in words if word not in present and not is_filler(word)]
     return lacking + [name for name in standards if bare(name).replace(" ", "") not in glued]

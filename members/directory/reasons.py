@@ -51,14 +51,14 @@ def reasons(marker: Marker, shown: set[str], sources: Iterable[SearchedText]) ->
     for source in sources:
         if marker.words_in(source.text).isdisjoint(lacking):
             continue
-        finder = Marker(lacking, by_roots=marker.by_roots)
+        finder = Marker(lacking, by_roots=marker.by_roots, forms=marker.forms)
         text = _readable(source, finder)
         while finder.words_in(text):
             excerpt = finder.excerpt(text)
             explained = finder.words_in(excerpt)
             found.append(Reason(source.label, marker.mark(excerpt), source.language, explained))
             lacking = [word for word in lacking if word not in explained]
-            finder = Marker(lacking, by_roots=marker.by_roots)
+            finder = Marker(lacking, by_roots=marker.by_roots, forms=marker.forms)
         # The next source may need a query.
         if not lacking:
             break

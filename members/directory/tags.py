@@ -9,6 +9,7 @@ from django.utils.html import conditional_escape, format_html
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import get_language
 
+from cluster_portal.base.text.typed_lists import listed
 from cluster_portal.page_cache.parts import cached_part
 from members.models import Tag, TagCoverage
 
@@ -69,12 +70,21 @@ def shown_tags(names: Iterable[str], english: EnglishNames | None = None) -> lis
     return tags
 
 
-def once_each(tags: Iterable[ShownTag]) -> list[ShownTag]:
+def distinct_names(tags: Iterable[ShownTag]) -> list[ShownTag]:
     """Return the tags without those that read like an earlier one. Two wordings may share their English name."""
     by_name: dict[str, ShownTag] = {}
     for tag in tags:
         by_name.setdefault(tag.name.casefold(), tag)
     return list(by_name.values())
+
+
+def once_each(tags: Iterable[ShownTag]) -> list[ShownTag]:
+    """Return one member's tags for a list that shows their notes. A tag takes the place of the terms in its note."""
+    tags = list(tags)
+    # Equipment for some work does not stand for the work.
+    noted = [tag for tag in tags if tag.note and not tag.note.startswith("equipment for ")]
+    by_term = {term.casefold(): tag for tag in reversed(noted) for term in tag.note.split(", ")}
+    return distinct_names(by_term.get(tag.name.casefold(), tag) for tag in tags)
 
 
 def told_apart(tags: list[ShownTag]) -> list[ShownTag]:
@@ -84,5 +94,5 @@ def told_apart(tags: list[ShownTag]) -> list[ShownTag]:
 
 
 def join_html(tags: Iterable[ShownTag]) -> SafeString:
-    """Return the tags' names, once each, as escaped HTML that is separated by commas."""
-    return mark_safe(", ".join(tag.html for tag in once_each(tags)))
+    """Return the tags' names, once each, as one line of escaped HTML."""
+    return mark_safe(listed(tag.html for tag in once_each(tags)))

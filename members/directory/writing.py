@@ -29,11 +29,12 @@ from cluster_portal.base.forms.unsent import keeps_typed
 from cluster_portal.base.requests.middleware import LogInMiddleware
 from cluster_portal.base.requests.rate_limits import DAY, client, count_and_allow, hashed
 from cluster_portal.base.text.cleaning import clean_line
+from cluster_portal.base.text.typed_lists import listed
 from cluster_portal.country.lt.search import searched
 from cluster_portal.mail.models import BadAddress
 from cluster_portal.mail.outbox import Recipient, deliverable_recipients
 from members import emails
-from members.directory.tags import once_each, shown_tags
+from members.directory.tags import distinct_names, shown_tags
 from members.models import Member, ReceivedMessage, Representative, User
 from members.people.represented import listed_address
 from members.permissions import acting_for
@@ -252,7 +253,7 @@ def subject_about(member: Member, asked: QueryDict) -> str:
     ):
         tags = [tag for tag in getattr(member, side) if tag in asked.getlist(side)][:TAGS_NAMED]
         if tags:
-            return subject % {"tags": ", ".join(tag.name for tag in once_each(shown_tags(tags)))}
+            return subject % {"tags": listed(tag.name for tag in distinct_names(shown_tags(tags)))}
     return ""
 
 

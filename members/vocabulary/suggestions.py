@@ -8,7 +8,7 @@ from django.views.decorators.http import require_safe
 from cluster_portal.base.text.cleaning import bare_words
 from cluster_portal.country.lt.search import QUERY_WORDS, bare
 from members.directory.exchange import commonest
-from members.directory.tags import once_each, shown_tags
+from members.directory.tags import distinct_names, shown_tags
 from members.models import Member, Tag, TagName
 from members.models.organisation import TAG_LENGTH
 from members.models.tags import tag_key
@@ -30,7 +30,7 @@ def suggest_tags(request: HttpRequest) -> JsonResponse:
         return JsonResponse({"names": list(names)})
     side = "seeks" if request.GET.get("side") == "seeks" else "offers"
     most_common = commonest(Member.objects.public().values_list(side, flat=True))[:SUGGESTED]
-    return JsonResponse({"names": [tag.name for tag in once_each(shown_tags(most_common))]})
+    return JsonResponse({"names": [tag.name for tag in distinct_names(shown_tags(most_common))]})
 
 
 def _fitting(typed: str) -> list[Tag]:

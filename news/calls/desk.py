@@ -15,6 +15,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.required import required
 from cluster_portal.base.text.shortening import shorten
+from cluster_portal.base.text.typed_lists import listed
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.reports.pages import FILES
@@ -50,7 +51,7 @@ def as_called(post: Post) -> list[str]:
     offered = {name for member in matching for name in member.offers}
     tags = post.tags()
     covering = Tag.covering(tag.name_lt for tag in tags)
-    lacking = ", ".join(str(tag) for tag in tags if offered.isdisjoint(covering[tag.name_lt]))
+    lacking = listed(tag for tag in tags if offered.isdisjoint(covering[tag.name_lt]))
     if lacking:
         sentences.append(gettext("No member offers this, at least not in these words: %(names)s") % {"names": lacking})
     return sentences

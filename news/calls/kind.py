@@ -16,6 +16,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.required import required
 from cluster_portal.base.text.shortening import shorten
+from cluster_portal.base.text.typed_lists import listed
 from members.models import Member, User
 from news.calls import answering, checks, desk, overview
 from news.calls.steps import STEPS
@@ -100,7 +101,7 @@ class CallKind(PostKind):
             who_reads = _("The coordinator and the partner search’s author")
         return [
             (_("last day to answer"), date_format(required(post.answer_by), "DATE_FORMAT")),
-            (_("offers that it concerns"), ", ".join(str(tag) for tag in post.tags())),
+            (_("offers that it concerns"), listed(post.tags())),
             (_("Who sees the answers"), who_reads),
             *super().details(),
         ]

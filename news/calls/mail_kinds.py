@@ -5,6 +5,7 @@ from urllib.parse import quote
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.text.typed_lists import listed
 from cluster_portal.mail.kinds import SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import link_placeholder, main_link, text_placeholder
@@ -16,7 +17,7 @@ ANSWERED = _("You received this email because your organisation responded to thi
 
 def wanted_offers(context: Context) -> str:
     """Return an email's line "Wanted: …" with the products or services that a call seeks, or "" if it names none."""
-    names = ", ".join(map(str, context["post"].tags()))
+    names = listed(context["post"].tags())
     if not names:
         return ""
     return gettext("Wanted:") + " " + names

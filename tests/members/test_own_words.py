@@ -8,9 +8,11 @@ from importlib import import_module
 
 import pytest
 from django.db import connection
+from django.utils.html import strip_tags
 
 from members.directory.partners import partners_of
 from members.models import Member, Tag, TagGroup
+from news.calls.mail_kinds import wanted_offers
 from news.models import Post
 from tests import factories
 from tests.markup import markup
@@ -228,3 +230,59 @@ def test_two_wordings_with_one_english_name_are_shown_once(client):
     answer = client.get("/api/v1/members/alfa?lang=en").json()
     assert answer["offers"] == answer["seeks"] == ["welding"]
     assert client.get("/api/v1/members/alfa?lang=lt").json()["offers"] == ["suvirinimas", "virinimas"]
+
+
+def lacking_by_name(client, query: str) -> dict[str, list[str]]:
+    """Return the names of the members that the directory shows, each with the words that its card calls missing."""
+    cards = client.get("/nariai/", {"q": query}).context.get("cards") or []
+    return {card.member.name: list(card.lacking) for card in cards}
+
+
+def test_a_shared_short_stem_makes_no_closest_result(client):
+    joiner = factories.member("Medžio raštas", offers=["medienos gaminiai", "padėklai"], summary_lt="Medinės dėžės.")
+    for query in ("medus", "medaus", "liepų medus", "honey"):
+        assert lacking_by_name(client, query) == {}, query
+    assert lacking_by_name(client, "medus padėklai dėžių") == {joiner.name: ["medus"]}
+    factories.member("Bitynas", offers=["medus"], summary_lt="Turime medaus.")
+    for query in ("medis", "mediena", "medinis", "mediniai žaislai", "medžio žaislai", "medienos žaislai"):
+        assert list(lacking_by_name(client, query)) == [joiner.name], query
+
+
+def test_an_extra_word_does_not_hide_a_member_that_only_describes_the_work(client):
+    factories.member("Alfa", description_en="We also do welding.")
+    factories.member("Beta", offers=["suvirinimas"])
+    factories.member("Gama", summary_en="Cheap candles, urgently.")
+    for query in ("cheap welding urgently", "welding tomorrow", "who does titanium welding"):
+        assert list(lacking_by_name(client, query)) == ["Beta", "Alfa"], query
+
+
+def test_filler_words_and_matched_verbs_are_not_called_missing(client):
+    factories.member("Alfa", offers=["miltelinis dažymas", "lazerinis pjovimas", "suvirinimas"])
+    expected = {
+        "kas gali nudažyti vartus": ["vartus"],
+        "kas galetu skubiai nudazyti": [],
+        "kur išpjauti lazeriu": [],
+        "who can weld titanium": ["titanium"],
+        "welding IT": ["it"],
+    }
+    for query, lacking in expected.items():
+        assert lacking_by_name(client, query) == {"Alfa": lacking}, query
+
+
+def test_a_term_that_stands_beside_an_untranslated_offer_is_not_listed_again(client):
+    offers = ["lazerinis pjovimas", "Lakštų pjovimas lazeriu"]
+    factories.member("Alfa", offers=offers)
+    factories.member("Beta", offers=offers[::-1])
+    for query in ("", "laser cutting"):
+        cards = client.get("/en/members/", {"q": query}).context["cards"]
+        assert [strip_tags(card.offers) for card in cards] == ["Lakštų pjovimas lazeriu (laser cutting)"] * 2
+    assert client.get("/api/v1/members/alfa?lang=en").json()["offers"] == ["laser cutting", offers[1]]
+
+
+def test_semicolons_separate_offers_if_one_has_a_comma(client):
+    offers = ["dažymas", "dėžės, 500 vnt."]
+    factories.member("Alfa", offers=offers)
+    call = factories.call(offers=offers)
+    pages = [strip_tags(markup(client.get(path))) for path in ("/nariai/", "/", call.get_absolute_url())]
+    for text in (*pages, wanted_offers({"post": call})):
+        assert "dažymas; dėžės, 500 vnt." in text.lower()

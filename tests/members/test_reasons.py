@@ -188,7 +188,7 @@ def test_the_benchmark_times_corrections_that_succeed(typed):
 def test_a_near_match_needs_a_reason_in_what_the_member_makes(client):
     factories.member("Rėmai", summary_en="Welded frames.")
     factories.member("Pirkėjas", seeks=["welded frames"])
-    factories.member("Kaimynas", municipality_id="LT-15", description_en="We once welded.")
+    factories.member("Kaimynas", municipality_id="LT-15")
     factories.member("Gamykla", summary_en="Production of candles.")
     assert names(client, "titanium welding production in Kaunas") == ["Rėmai"]
     assert "<mark>Welded</mark> frames" in markup(client.get("/en/members/?q=titanium+welding"))

@@ -20,6 +20,7 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.text import plain
 from cluster_portal.base.text.shortening import word_start
+from cluster_portal.base.text.typed_lists import listed
 
 # The number of unchanged characters that are shown around a difference.
 CONTEXT_LENGTH = 60
@@ -209,7 +210,7 @@ def in_words(field: Any, value: Any) -> str:
         labels = {}
         if hasattr(field, "base_field"):
             labels = dict(field.base_field.flatchoices)
-        return ", ".join(str(labels.get(item, item)) for item in value)
+        return listed(labels.get(item, item) for item in value)
     if isinstance(value, date):
         return short_date(value)
     if isinstance(field, models.FileField):

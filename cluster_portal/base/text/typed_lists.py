@@ -51,6 +51,17 @@ def join_phrases(phrases: Iterable[str], mark: str = ", ") -> str:
     return mark.join(items)
 
 
+def separator(phrases: Iterable[object]) -> str:
+    """Return the mark that a reader needs between these phrases: a comma, or a semicolon if any of them has a comma."""
+    return ";" if any("," in str(phrase) for phrase in phrases) else ","
+
+
+def listed(phrases: Iterable[object]) -> str:
+    """Return the phrases as one line for a reader, with their `separator` between them."""
+    texts = [str(phrase) for phrase in phrases]
+    return f"{separator(texts)} ".join(texts)
+
+
 def _split(text: str, pattern: re.Pattern[str]) -> list[str]:
     """Return the phrases that the pattern finds, without their quotes. Empty ones are left out."""
     phrases = (clean_line(quoted.replace('""', '"') or plain) for quoted, plain in pattern.findall(text))

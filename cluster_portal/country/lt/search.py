@@ -75,6 +75,13 @@ VAGUE_WORD = re.compile(
     r"(part|product|component|solution|work|system)s?|custom|industrial|precision|manufacturing|production|printed|"
     r"gamyb(a|os|ą)|(gamini|darb|sprendim)(ai|ų|u|us)|certifi(ed|cates?)|sertifi(kat|kuot)\w+|standar[dt](s|as|ą|a)?"
 )
+# Bare words that make a question or a request of a search, and say nothing about its subject. "It" may be IT.
+FILLER_WORD = re.compile(
+    r"how|what|who|which|where|much|do|does|can|could|is|are|to|i|me|my|we|us|our|your?|(any|some)(one|body)|"
+    r"need(s|ed)?|want(ed)?|find|makes?|please|(cheap|urgent|quick)(ly)?|asap|"
+    r"kaip|kas|kur|kiek|koks|koki(a|e|os)|ar|yra|gal(i|iu|ite|ima|etu)?|nori(u|me)|man|mums|mus|rasti|reiketu|"
+    r"reikaling(as|a|i|os)|daro|padaryti|(pa)?gamin(a|ti)|atlieka|atlikti|pigiai|nebrangiai|skubiai|greitai"
+)
 # A standard, such as "LST EN ISO 3834-2:2021". Its `name` lacks the bodies that only adopted it, and its edition.
 _BODY = "(?:aisi|ansi|api|aqap|as|asme|astm|bs|din|en|fssc|gost|iatf|iec|ipc|iso|lst|ohsas|sa|ts|ul|vda)[ /-]*"
 STANDARD = re.compile(
@@ -85,8 +92,8 @@ STANDARD = re.compile(
 # A complete company code (nine digits, or seven in old ones) or Lithuanian VAT code.
 CODE = re.compile(r"[0-9]{7}|[0-9]{9}|lt[0-9]{9}|lt[0-9]{12}")
 # The stem endings of nouns and adjectives that are derived from verbs and nouns, as in "suvirinimas", "frezavimas",
-# "dažymas" and "plieninis".
-SUFFIX = re.compile("(?<=.{3})(inim|avim|im|ym|in)$")
+# "dažymas" and "plieninis". A short adjective keeps its suffix, or „medinis“ would have the root of „medus“.
+SUFFIX = re.compile("(?<=.{3})(avim|im|ym)$|(?<=.{4})(inim|in)$")
 # A shorter root is too often another word: that of "ISO" would be "is".
 SHORTEST_ROOT = 3
 
@@ -129,6 +136,33 @@ def query_words(query: str) -> list[str]:
 def without_vague(words: list[str]) -> list[str]:
     """Return the words of a query without the vague ones, or all of them if there are no others."""
     return [word for word in words if not VAGUE_WORD.fullmatch(word)] or words
+
+
+def is_filler(word: str) -> bool:
+    """Return whether a word of a query only helps to ask, as „kas“ and "please" do."""
+    return bool(FILLER_WORD.fullmatch(texts.bare(word)))
+
+
+def process_nouns(words: list[str]) -> dict[str, str]:
+    """Map the Lithuanian verbs among the words to the bare names of their processes: „nudažyti“ gives "dazymas"."""
+    if not words:
+        return {}
+    query = (
+        "SELECT word, noun FROM unnest(%s::text[]) AS word, with_process_nouns(word) AS noun WHERE noun <> bare(word)"
+    )
+    with connection.cursor() as cursor:
+        cursor.execute(query, [words])
+        return dict(cursor.fetchall())
+
+
+def short_word_forms(words: list[str]) -> dict[str, list[str]]:
+    """Map the nouns with the shortest roots to their bare forms. Only those tell „medus“ from „medis“."""
+    short = [word for word in words if len(word) > len(root(word)) == SHORTEST_ROOT]
+    if not short:
+        return {}
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT word, short_word_forms(bare(word)) FROM unnest(%s::text[]) AS word", [short])
+        return {word: forms for word, forms in cursor.fetchall() if forms}
 
 
 def root(word: str) -> str:
