@@ -452,6 +452,7 @@ def register_recalling() -> None:
     """Register which waiting emails of each topic a person keeps after leaving a member, and which go to others."""
     members.people.shutting_out.ADDRESS_PREVIEWS += [members.fees.billing.preview]
     members.people.shutting_out.ADDRESS_CONSEQUENCES += [members.fees.billing.stop_billing_person]
+    members.people.shutting_out.STAYING_ADDRESSES += [members.fees.billing.describe_staying]
     recalling.KEEPS |= {
         "": recalling.keeps_email_without_topic,
         "account": recalling.always,

@@ -42,22 +42,29 @@ def change_address(old: str, new: str) -> None:
 
 
 def preview(loss: Loss) -> list[str]:
-    """Return the sentence that says whether a person's loss clears the billing email, if the member has one.
+    """Return the sentence that says that a person's loss clears the billing email, if it does."""
+    billing = billing_of(loss.member)
+    if not _is_cleared(billing, loss):
+        return []
+    message = _("The billing email of “%(member)s” is cleared, because it is this person’s or was entered by them.")
+    return [_with_address(message % {"member": loss.member}, billing, loss)]
 
-    Only a reader who may see the member's fees is shown the address.
-    """
+
+def describe_staying(loss: Loss) -> list[str]:
+    """Return the sentence that asks to check the billing email, if it stays but may be the person's."""
     billing = billing_of(loss.member)
     is_replaced_contact = loss.person is None and billing.email.lower() in loss.addresses
-    if not billing.email or not (is_replaced_contact or _concerns_billing(loss)):
+    if not billing.email or _is_cleared(billing, loss) or not (is_replaced_contact or _concerns_billing(loss)):
         return []
-    if not is_replaced_contact and _goes_with_person(billing, loss):
-        message = _("The billing email of “%(member)s” is cleared, because it is this person’s or was entered by them.")
-    else:
-        message = _("The billing email of “%(member)s” stays. Check that it is not this person’s own.")
-    sentence = message % {"member": loss.member}
+    message = _("The billing email of “%(member)s” stays. Check that it is not this person’s own.")
+    return [_with_address(message % {"member": loss.member}, billing, loss)]
+
+
+def _with_address(sentence: str, billing: Billing, loss: Loss) -> str:
+    """Add the billing email to the sentence, if its reader may see the member's fees."""
     if loss.reader and (sees_fees(loss.reader) or is_owner(loss.reader, loss.member)):
         sentence += " " + _("The address is %(email)s.") % {"email": billing.email}
-    return [sentence]
+    return sentence
 
 
 def stop_billing_person(loss: Loss) -> None:
@@ -68,10 +75,14 @@ def stop_billing_person(loss: Loss) -> None:
     if loss.is_whole_membership:
         return
     billing = billing_of(loss.member)
-    if billing.email and _concerns_billing(loss) and _goes_with_person(billing, loss):
+    if _is_cleared(billing, loss):
         billing.email = ""
         billing.save(update_fields=["email"])
     redirect_emails(loss.member)
+
+
+def _is_cleared(billing: Billing, loss: Loss) -> bool:
+    return bool(billing.email) and _concerns_billing(loss) and _goes_with_person(billing, loss)
 
 
 def _concerns_billing(loss: Loss) -> bool:

@@ -92,7 +92,7 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         year=year,
         years=offered_years(),
         reviews=reviews,
-        can_publish=any(review.is_ready or review.is_correctable for review in reviews),
+        can_publish=any(review.can_change for review in reviews),
         can_withdraw=PublishedTotal.objects.filter(year=year, is_withdrawn=False).exists(),
         rows=table,
         page=page,

@@ -53,12 +53,18 @@ def rounded(value: int | Decimal) -> Decimal:
 
 
 def published_totals(year: int) -> list[PublishedTotal]:
-    """Return the year's totals that are shown outside the desk, with one query that reads no answer.
+    """Return the year's totals that are shown outside the desk, with one query that reads no answer."""
+    return _safe_to_show(PublishedTotal.objects.filter(year=year, is_withdrawn=False))
 
-    A total is left out while too many of its members state their own numbers on a page that is public now.
-    """
+
+def withdrawn_totals(year: int) -> list[PublishedTotal]:
+    """Return the year's withdrawn totals that could be shown again, which excludes those confirmed to be mistakes."""
+    return _safe_to_show(PublishedTotal.objects.filter(year=year, is_withdrawn=True, is_correction=False))
+
+
+def _safe_to_show(stored: QuerySet[PublishedTotal]) -> list[PublishedTotal]:
+    """Leave a total out while too many of its members state their own numbers on a page that is public now."""
     stating_now = members_stating_employees().filter(status=Member.Status.ACTIVE)
-    stored = PublishedTotal.objects.filter(year=year, is_withdrawn=False)
     shown: list[PublishedTotal] = [
         total
         for total in stored.annotate(stating_employees=ArraySubquery(stating_now))

@@ -14,6 +14,7 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.base.forms.editing import SeenField
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.money import AmountField, read_amount, write_amount
+from members.figures.slips import describe_tenfold_change
 from members.figures.totals import write_figure
 from members.models import YearlyFigures
 from members.models.figures import Figure
@@ -22,8 +23,6 @@ if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 MOST_EMPLOYEES = 999_999
-# A figure that is this many times larger or smaller than the year before is probably a slip.
-DOUBTFUL_FACTOR = 10
 # This separates the figures in a hidden field.
 SEPARATOR = "|"
 
@@ -157,19 +156,9 @@ class FiguresForm(Prompts, forms.Form):
         earlier_years = self.figures.member.yearly_figures.filter(year__lt=self.figures.year).order_by("-year")
         doubts = []
         for name, value in self.changes.items():
-            earlier = next((figures for figures in earlier_years if name in figures.known), None)
-            if value is None or earlier is None or not earlier.known[name]:
-                continue
-            before = earlier.known[name]
-            if value >= before * DOUBTFUL_FACTOR:
-                message = _("This is at least ten times more than in %(year)s (%(figure)s).")
-            elif value * DOUBTFUL_FACTOR <= before:
-                message = _("This is at least ten times less than in %(year)s (%(figure)s).")
-            else:
-                continue
-            comparison = message % {"year": earlier.year, "figure": write_figure(before)}
-            advice = _("Correct it, or save again to keep it.")
-            doubts.append(FigureDoubt(name, f"{name}={fingerprint(value)}", f"{comparison} {advice}"))
+            if value is not None and (comparison := describe_tenfold_change(name, value, earlier_years)):
+                advice = _("Correct it, or save again to keep it.")
+                doubts.append(FigureDoubt(name, f"{name}={fingerprint(value)}", f"{comparison} {advice}"))
         return doubts
 
     def _about_newer_figure(self, name: str) -> str:

@@ -23,6 +23,7 @@ class TotalReview:
 
     total: Total
     shown: PublishedTotal | None
+    withdrawn: PublishedTotal | None
     # This is the unsaved snapshot of today's answers. It is None if there is a reason to withhold it.
     draft: PublishedTotal | None
     why_withheld: str
@@ -44,12 +45,23 @@ class TotalReview:
         """Return whether only a correction can bring what is shown into line with the answers."""
         return self.is_outdated and not self.is_ready and bool(self.shown or self.draft)
 
+    @property
+    def restorable(self) -> PublishedTotal | None:
+        """Return the withdrawn total if answers have changed since, but no new total is ready to replace it."""
+        return self.withdrawn if self.is_outdated and not self.is_ready else None
+
+    @property
+    def can_change(self) -> bool:
+        """Return whether the step that publishes can do anything about this total."""
+        return self.is_ready or self.is_correctable or self.restorable is not None
+
 
 def review_totals(year: int) -> list[TotalReview]:
     """Return a review of each of the year's figures that has an answer or is shown outside the desk."""
     current = {total.name: total for total in totals(year)}
     stored = {total.name: total for total in PublishedTotal.objects.filter(year=year)}
     shown = {total.name: total for total in disclosure.published_totals(year)}
+    withdrawn = {total.name: total for total in disclosure.withdrawn_totals(year)}
     stating_employees = set(disclosure.members_stating_employees())
     reviews = []
     for name in YearlyFigures.FIELDS:
@@ -66,7 +78,9 @@ def review_totals(year: int) -> list[TotalReview]:
         checksums_before = previous.checksums if previous else checksums
         changed = disclosure.keeping_private(name, changed_members(checksums_before, checksums), stating_employees)
         is_outdated = checksums_before != checksums
-        reviews.append(TotalReview(total, shown.get(name), draft, why_withheld, is_outdated, len(changed)))
+        reviews.append(
+            TotalReview(total, shown.get(name), withdrawn.get(name), draft, why_withheld, is_outdated, len(changed))
+        )
     return reviews
 
 
@@ -98,11 +112,11 @@ def lock_totals() -> None:
 
 
 @transaction.atomic
-def publish_totals(year: int, corrected: Collection[str] = ()) -> None:
+def publish_totals(year: int, corrected: Collection[str] = (), restored: Collection[str] = ()) -> None:
     """Publish the year's totals that are ready, and leave the others as they are.
 
     `corrected` names the figures whose published total was a mistake. They need no four changes, and are withdrawn if
-    their right total may not leave the desk.
+    their right total may not leave the desk. `restored` names those whose withdrawn total is shown again unchanged.
     """
     lock_totals()
     for review in review_totals(year):
@@ -119,11 +133,13 @@ def publish_totals(year: int, corrected: Collection[str] = ()) -> None:
             PublishedTotal.objects.update_or_create(year=year, name=name, defaults=snapshot)
         elif is_correction:
             PublishedTotal.objects.filter(year=year, name=name).update(is_withdrawn=True, is_correction=True)
+        elif review.restorable and name in restored:
+            PublishedTotal.objects.filter(year=year, name=name).update(is_withdrawn=False)
 
 
 @transaction.atomic
 def withdraw_totals(year: int) -> None:
     """Take the year's totals off the home page and out of the report."""
     lock_totals()
-    PublishedTotal.objects.filter(year=year).update(is_withdrawn=True, is_correction=False)
+    PublishedTotal.objects.filter(year=year, is_withdrawn=False).update(is_withdrawn=True, is_correction=False)
     Identity.objects.filter(totals_year=year).update(totals_year=None)

@@ -10,7 +10,8 @@ from cluster_portal.desk.permissions import Account, DeskArea, works_on
 from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.identity.models import Identity
 from members.figures.publishing import TotalReview, publish_totals, review_totals, withdraw_totals
-from members.figures.totals import write_figure
+from members.figures.slips import describe_doubtful_answers
+from members.figures.totals import label_of, write_figure
 from members.figures.years import table_url
 from members.models import PublishedTotal, User
 
@@ -38,7 +39,15 @@ class PublishTotals(TotalsStep):
     stale = gettext_lazy("The totals have changed since you opened this page. Check them and confirm again.")
 
     def adapt_to(self, user: Account) -> None:
-        """Offer the corrections that are possible, and the home page to those who may edit it."""
+        """Offer the withdrawn totals, the possible corrections, and the home page to those who may edit it."""
+        if restorable := self._restorable():
+            self.fields["restored"] = forms.MultipleChoiceField(
+                label=_("Show the earlier total again"),
+                help_text=_("Tick a total only if it was right. It comes back unchanged and reveals no later answer."),
+                choices=[(total.name, f"{label_of(total.name)}: {_in_words(total)}") for total in restorable],
+                widget=forms.CheckboxSelectMultiple,
+                required=False,
+            )
         choices = [(review.total.name, _correction(review)) for review in self.reviews if review.is_correctable]
         if choices:
             self.fields["corrected"] = forms.MultipleChoiceField(
@@ -58,6 +67,13 @@ class PublishTotals(TotalsStep):
                 required=False,
             )
 
+    def _restorable(self) -> list[PublishedTotal]:
+        return [review.restorable for review in self.reviews if review.restorable]
+
+    def extra_context(self) -> dict[str, list[str]]:
+        """Name the answers that may be slips, even if their members have confirmed them."""
+        return {"doubtful_answers": describe_doubtful_answers(self.year)}
+
     def state(self) -> str:
         """Return the numbers that the page offers to publish, and the year on the home page."""
         drafts = [
@@ -65,23 +81,37 @@ class PublishTotals(TotalsStep):
             for review in self.reviews
             if review.draft
         ]
-        return " ".join([str(self.record.totals_year), *drafts])
+        withdrawn = [f"{total.name}:{total.rounded}:{total.answers}" for total in self._restorable()]
+        return " ".join([str(self.record.totals_year), *drafts, *withdrawn])
 
     def obstacles(self) -> list[str]:
         """Return why no total would change, if that is so."""
-        if any(review.is_ready or review.is_correctable for review in self.reviews):
+        if any(review.can_change for review in self.reviews):
             return []
         return [_outcome(review) for review in self.reviews] or [_("No member has given figures for this year yet.")]
 
+    def clean_restored(self) -> list[str]:
+        """Refuse two different totals of one figure, and ask for a tick if the step would do nothing."""
+        restored: list[str] = self.cleaned_data["restored"]
+        if "corrected" in self.fields and set(restored) & set(self["corrected"].data):
+            raise ValidationError(_("For each figure, tick either the earlier total or the corrected one."))
+        if self._does_nothing():
+            raise ValidationError(_("Tick the total that you want to show again, or wait for more answers."))
+        return restored
+
     def clean_corrected(self) -> list[str]:
-        """Ask for the confirmation if the step would do nothing without it."""
+        """Ask for the confirmation if nothing else can make the step do something."""
         corrected: list[str] = self.cleaned_data["corrected"]
-        wants_home_page = "on_home_page" in self.changed_data
-        if wants_home_page and any(review.shown for review in self.reviews):
-            return corrected
-        if not corrected and not any(review.is_ready for review in self.reviews):
+        if self._does_nothing() and "restored" not in self.fields:
             raise ValidationError(_("Tick the total that was wrong, or wait for more answers."))
         return corrected
+
+    def _does_nothing(self) -> bool:
+        if "restored" in self.changed_data or "corrected" in self.changed_data:
+            return False
+        if "on_home_page" in self.changed_data and any(review.shown for review in self.reviews):
+            return False
+        return not any(review.is_ready for review in self.reviews)
 
     def preview(self) -> Preview:
         """Say what becomes of each total, and where the totals are shown."""
@@ -93,7 +123,7 @@ class PublishTotals(TotalsStep):
 
     def take(self, by: User) -> str:
         """Publish the totals."""
-        publish_totals(self.year, self.cleaned_data.get("corrected", ()))
+        publish_totals(self.year, self.cleaned_data.get("corrected", ()), self.cleaned_data.get("restored", ()))
         if self.cleaned_data.get("on_home_page"):
             Identity.objects.update(totals_year=self.year)
         return _("Saved. Below each total you can see what is published now.")
@@ -135,8 +165,12 @@ def _outcome(review: TotalReview) -> str:
     if review.shown:
         message = _("%(figure)s: the published total stays %(total)s.")
         outcome = message % {"figure": label, "total": _in_words(review.shown)}
+    elif review.restorable:
+        outcome = _("%(figure)s: a total is published only if you tick it below.") % {"figure": label}
     else:
         outcome = _("%(figure)s: the total will not be published.") % {"figure": label}
+    if review.why_withheld and review.restorable:
+        return " ".join([outcome, _("A new total cannot be published."), review.why_withheld])
     if review.why_withheld:
         return f"{outcome} {review.why_withheld}"
     if review.is_outdated:

@@ -21,21 +21,29 @@ def contact_cleared(member: Member) -> str:
     return message % {"member": member}
 
 
-def describe_fields(member: Member, person: User) -> list[str]:
-    """Return sentences that say which fields the person's removal clears, and show those that stay."""
+def describe_cleared_fields(member: Member, person: User) -> list[str]:
+    """Return sentences that say which fields the person's removal clears."""
     cleared = _find_own_fields(member, person)
     sentences = []
     if "contact_email" in cleared:
         sentences.append(contact_cleared(member))
     if "public_contact" in cleared:
-        sentences.append(_("The page of “%(member)s” no longer names this person as its contact.") % {"member": member})
-    labels = {field.name: field.verbose_name for field in Member._meta.fields}
-    staying = [name for name in NAMING_FIELDS if name not in cleared and getattr(member, name)]
-    if staying:
-        details = "; ".join(f"{labels[name]}: {getattr(member, name)}" for name in staying)
-        message = _("These details of “%(member)s” stay. Check that none of them is this person’s own – %(details)s.")
-        sentences.append(message % {"member": member, "details": details})
+        message = _("This person’s name is removed from the public contacts of “%(member)s”.")
+        sentences.append(message % {"member": member})
     return sentences
+
+
+def describe_staying_fields(member: Member, person: User) -> list[str]:
+    """Return a sentence that shows any fields which the person's removal leaves as they are."""
+    cleared = _find_own_fields(member, person)
+    labels = {field.name: field.verbose_name for field in Member._meta.fields}
+    labels["contact_name"] = _("contact person for the coordinator (not public)")
+    staying = [name for name in NAMING_FIELDS if name not in cleared and getattr(member, name)]
+    if not staying:
+        return []
+    details = "; ".join(f"{labels[name]}: {getattr(member, name)}" for name in staying)
+    message = _("These details of “%(member)s” stay. Check that none of them is this person’s own – %(details)s.")
+    return [message % {"member": member, "details": details}]
 
 
 def clear_fields(member: Member, person: User) -> None:
@@ -46,15 +54,22 @@ def clear_fields(member: Member, person: User) -> None:
 
 def _find_own_fields(member: Member, person: User) -> list[str]:
     fields: list[str] = []
-    if member.contact_email.lower() in addresses_ever(person):
+    # An unknown address in the entry may be the organisation's own, so the name decides only if there is no address.
+    is_named_contact = not member.contact_email and _names_only(member.contact_name, person, member)
+    if is_named_contact or member.contact_email.lower() in addresses_ever(person):
         fields += CONTACT_FIELDS
-    others = User.objects.filter(representations__member=member).exclude(pk=person.pk)
-    if _is_public_contact(member, person) and not any(_is_public_contact(member, other) for other in others):
+    if _names_only(member.public_contact, person, member):
         fields.append("public_contact")
     return fields
 
 
-def _is_public_contact(member: Member, person: User) -> bool:
-    """Return whether the public contact, which is free text, has the person's first and last name."""
+def _names_only(text: str, person: User, member: Member) -> bool:
+    """Return whether the text names the person and none of the member's other representatives."""
+    others = User.objects.filter(representations__member=member).exclude(pk=person.pk)
+    return _names(text, person) and not any(_names(text, other) for other in others)
+
+
+def _names(text: str, person: User) -> bool:
+    """Return whether the free text has the person's first and last name."""
     name = set(bare_words(person.get_full_name()))
-    return len(name) > 1 and name.issubset(bare_words(member.public_contact))
+    return len(name) > 1 and name.issubset(bare_words(text))

@@ -21,7 +21,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.emails import invitation_key
 from members.models import Billing, Member, MemberInvitation, Representative, User
 from members.people.addresses import addresses_ever
-from members.people.named_fields import clear_fields, describe_fields
+from members.people.named_fields import clear_fields, describe_cleared_fields, describe_staying_fields
 from members.people.recalling import Leaver, recall_emails, unsent_to
 from members.people.represented import listed_address
 
@@ -56,6 +56,8 @@ CONSEQUENCES: list[Callable[[Loss], None]] = []
 # The same two kinds of hook for where the member's emails go. They also run for a person who keeps another role.
 ADDRESS_PREVIEWS: list[Callable[[Loss], list[str]]] = []
 ADDRESS_CONSEQUENCES: list[Callable[[Loss], None]] = []
+# Hooks that return sentences about the addresses which a loss leaves in place, and which somebody should check.
+STAYING_ADDRESSES: list[Callable[[Loss], list[str]]] = []
 
 
 def loss_of_membership(member: Member, *, leaves: bool = False) -> Loss:
@@ -88,7 +90,19 @@ def preview(loss: Loss) -> list[str]:
 def preview_of_removal(member: Member, person: User, reader: User | None = None) -> list[str]:
     """Return sentences that tell `reader` what removing the person from the member will do."""
     loss = replace(loss_of_person(member, person), reader=reader)
-    return [*describe_fields(member, person), *_preview_of_addresses(loss), *preview(loss)]
+    return [*_describe_removed(loss, person), *_describe_staying(loss)]
+
+
+def _describe_removed(loss: Loss, person: User) -> list[str]:
+    return [*describe_cleared_fields(loss.member, person), *_preview_of_addresses(loss), *preview(loss)]
+
+
+def _describe_staying(loss: Loss) -> list[str]:
+    """Return sentences about the details that stay. They are read again, because another loss may have cleared some."""
+    sentences = []
+    if loss.person and not loss.keeps_access:
+        sentences = describe_staying_fields(Member.with_mistakes.get(pk=loss.member.pk), loss.person)
+    return sentences + [sentence for describe in STAYING_ADDRESSES for sentence in describe(loss)]
 
 
 def _preview_of_addresses(loss: Loss) -> list[str]:
@@ -121,17 +135,16 @@ def stop_emails(loss: Loss) -> None:
         recall_emails(Leaver(address, loss.member, loss.roles, loss.is_whole_membership, loss.member_leaves))
 
 
-def _person_removed(member: Member, person: User, reader: User | None, roles: Collection[str] = ()) -> list[str]:
+def _person_removed(loss: Loss, person: User) -> list[str]:
     """Clean up after a person's removal from a member, and return sentences that say what was done.
 
     This clears their details from the member's contact fields, revokes the pending invitations to them, frees their
     event places and cancels their unsent members-only emails.
     """
-    sentences = preview_of_removal(member, person, reader)
-    clear_fields(member, person)
-    loss = replace(loss_of_person(member, person), roles=roles)
+    sentences = _describe_removed(loss, person)
+    clear_fields(loss.member, person)
     # An invitation from before the removal would let the person back in.
-    invitations = MemberInvitation.objects.filter(organisation=member, accepted_at=None, revoked_at=None)
+    invitations = MemberInvitation.objects.filter(organisation=loss.member, accepted_at=None, revoked_at=None)
     theirs = invitations.alias(address=Lower("email")).filter(address__in=loss.addresses)
     OutgoingMail.objects.filter(series__in=[invitation_key(invitation) for invitation in theirs]).recall()
     theirs.update(revoked_at=timezone.now())
@@ -150,15 +163,21 @@ def removing(roles: QuerySet[Representative], reader: User | None = None) -> Ite
     before = _group_roles(roles)
     yield done
     after = _group_roles(roles)
+    losses = []
     for (member, person), old_roles in before.items():
         remaining = after.get((member, person), set())
         lost = old_roles - remaining
-        if not remaining:
-            done += _person_removed(member, person, reader, lost)
-        elif lost:
-            loss = replace(loss_of_person(member, person), roles=lost, keeps_access=True, reader=reader)
+        if not lost:
+            continue
+        loss = replace(loss_of_person(member, person), roles=lost, keeps_access=bool(remaining), reader=reader)
+        losses.append(loss)
+        if remaining:
             done += _preview_of_addresses(loss)
             stop_emails(loss)
+        else:
+            done += _person_removed(loss, person)
+    # What stays is known only after the last loss, and is said once.
+    done.extend(dict.fromkeys(sentence for loss in losses for sentence in _describe_staying(loss)))
 
 
 def _group_roles(roles: QuerySet[Representative]) -> dict[tuple[Member, User], set[str]]:
@@ -182,7 +201,11 @@ def account_closed(person: User, reader: User | None = None) -> list[str]:
     The person's contact details are cleared, their pending invitations are revoked and their event places are freed.
     Return sentences that say what was done.
     """
-    return [sentence for member in members_naming(person) for sentence in _person_removed(member, person, reader)]
+    sentences = []
+    for member in members_naming(person):
+        loss = replace(loss_of_person(member, person), reader=reader)
+        sentences += [*_person_removed(loss, person), *_describe_staying(loss)]
+    return sentences
 
 
 def contact_replaced(member: Member, address: str, name: str) -> list[str]:
@@ -205,7 +228,7 @@ def contact_replaced(member: Member, address: str, name: str) -> list[str]:
         shut_out(Loss(member, addresses={address.lower()}, name=name, new_address=member.contact_email.lower()))
         return []
     loss = Loss(member, addresses={address.lower()}, name=name)
-    sentences = [*_preview_of_addresses(loss), *preview(loss)]
+    sentences = [*preview(loss), *_describe_staying(loss)]
     shut_out(loss)
     return sentences
 

@@ -414,6 +414,24 @@ def test_a_removal_clears_her_public_name_and_shows_the_fields_that_may_be_hers(
     assert Member.objects.values_list("public_contact", "email").get() == ("", "one@example.net")
 
 
+@pytest.mark.parametrize(("address", "stays"), [("", False), ("info@example.net", True)])
+def test_a_contact_entry_in_her_name_is_cleared_or_told_apart_from_the_public_one(alfa, address, stays):
+    User.objects.filter(email="ona@example.org").update(first_name="Ona", last_name="Žukė")
+    Member.objects.update(public_contact="Ona Žukė", contact_name="Ona Žukė", contact_email=address)
+    page = edit_member(alfa, {"representatives-0-DELETE": "on"}).get(reverse("admin:index")).text
+    assert bool(Member.objects.get().contact_name) == stays
+    assert ("(neviešas): Ona Žukė" in page) == stays
+
+
+@pytest.mark.parametrize("who", ["ona", "jonas"])
+def test_removing_two_people_says_once_what_stays_after_both(alfa, who):
+    Member.objects.update(contact_name="Vadyba", contact_email=f"{who}@example.org", email="info@example.net")
+    enter_billing_email(alfa, who, "private@example.net")
+    desk = edit_member(alfa, {"representatives-0-DELETE": "on", "representatives-1-DELETE": "on"})
+    page = desk.get(reverse("admin:index")).text
+    assert [page.count(detail) for detail in ("Vadyba", "info@example.net", "private@example.net")] == [0, 1, 1]
+
+
 def test_every_email_field_of_a_member_has_a_decision_for_a_removal():
     decided = {
         **{f"Member.{name}": "cleared or shown by named_fields.py" for name in NAMING_FIELDS},

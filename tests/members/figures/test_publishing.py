@@ -195,6 +195,44 @@ def test_withdrawing_always_works_and_is_no_way_round_the_four_changes(desk, pub
     assert (in_report(), at_home()) == ([160], [])
 
 
+@pytest.mark.parametrize("late", [2_000_000, 3_400_000_000])
+def test_a_withdrawn_total_comes_back_unchanged_and_only_if_ticked(desk, published, late):
+    answer(turnover=late, employees=late // 10_000)
+    press(desk, WITHDRAW)
+    assert PUBLISH in desk.get(TABLE).text
+    assert press(desk, PUBLISH).context["step"].has_error("restored")
+    press(desk, PUBLISH, restored="turnover", on_home_page="on")
+    assert (in_report(), at_home()) == ([5_100_000], ["€5.1m"])
+    assert "sumų klaida" not in desk.get("/admin/log/").text
+
+
+def test_a_total_that_is_called_a_mistake_does_not_come_back(desk, published):
+    change(published[:2], employees=None, turnover=2_000_000)
+    press(desk, PUBLISH, corrected="employees")
+    press(desk, WITHDRAW)
+    press(desk, PUBLISH, restored="employees")
+    press(desk, PUBLISH, restored="turnover", corrected="turnover")
+    assert in_report() == []
+
+
+@pytest.mark.parametrize(
+    ("turnover", "is_named"), [(3_400_000_000, True), (34_000_000, True), (3400, True), (3_400_000, False)]
+)
+def test_the_page_names_a_tenfold_change_even_if_it_prevents_publishing(desk, turnover, is_named):
+    for _ in range(4):
+        answer(turnover=5_000_000)
+    alfa = member("Alfa")
+    answer(alfa, YEAR - 1, turnover=3_000_000)
+    answer(alfa, turnover=turnover)
+    assert ("Alfa" in desk.get(PUBLISH).text) == is_named
+
+
+def test_the_desk_explains_the_employees_that_the_home_page_shows_unpublished(desk):
+    answer(member(employees=482), employees=500)
+    assert "482" in Client().get("/en/").text
+    assert "nariai nurodo savo viešuose puslapiuose" in markup(desk.get(TABLE))
+
+
 def test_totals_can_be_withdrawn_after_their_year_has_left_the_reports(desk, published):
     Identity.objects.update(formed_on=date(YEAR + 1, 1, 1))
     Member.objects.update(joined_on=None)
@@ -219,7 +257,7 @@ def test_published_totals_go_to_the_home_page_without_calling_a_late_answer_a_mi
     assert at_home() == ["€5.1m"]
     press(desk, WITHDRAW)
     change(answers[:1], employees=40)
-    assert press(desk, PUBLISH, on_home_page="on").context["step"].has_error("corrected")
+    assert press(desk, PUBLISH, on_home_page="on").context["step"].has_error("restored")
 
 
 def test_the_report_reminds_of_exactly_those_totals_that_await_their_first_publication(desk):
