@@ -35,7 +35,10 @@ def pass_on_message(member: Member, mail: OutgoingMail) -> None:
         return
     # The text is addressed to the member, so only the subject can tell the staff what to do with it.
     with translation.override(mail.language):
-        subject = _("Please pass on to the member – %(subject)s") % {"subject": mail.full_subject}
+        request = _("Please pass on to the member")
+    # The copies for several people share one text, which may have the request already.
+    prefix = f"{request} – "
+    subject = prefix + mail.full_subject.removeprefix(prefix)
     Content.objects.filter(pk=mail.content.pk).update(subject=subject[:SUBJECT_LENGTH])
     queue_copies(mail, to_people(staff(DeskArea.MEMBERS)))
 

@@ -77,7 +77,10 @@ def revoke_colleague(request: HttpRequest, pk: int, colleague_pk: int) -> HttpRe
         send_again(request, colleague)
     elif request.method == "POST":
         invitations.revoke(colleague, person)
-        messages.success(request, _("The invitation to %(address)s has been revoked.") % {"address": colleague.email})
+        message = _("The invitation to %(address)s has been revoked.")
+        if colleague.accepted_by:
+            message = _("%(address)s no longer has access.")
+        messages.success(request, message % {"address": colleague.email})
         if colleague.accepted_by == person:
             return redirect("applications:list")
     return redirect("applications:colleagues", pk)

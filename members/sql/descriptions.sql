@@ -1,11 +1,17 @@
 -- How the vocabulary finds a member's Lithuanian summary and description. Reading them takes too long for a search, so
 -- the member's vector keeps a mark for each mention: "#7|3|varis = copper" has the term, the clause and the kind.
 
--- Words of different clauses make no term together.
+-- Words of different clauses make no term together. A denial or a need applies to a whole list, as in „neatliekame
+-- suvirinimo, frezavimo ir dažymo“, so its statement is left out. A contrast or another verb begins a new statement.
 CREATE FUNCTION clauses(summary text, description text) RETURNS text[] LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE
 AS $$
 BEGIN
-    RETURN array_remove(regexp_split_to_array(summary || E'\n' || description, '[.,;:!?](\s|$)|[\r\n|]'), '');
+    RETURN ARRAY(
+        SELECT clause
+        FROM regexp_split_to_table(
+                summary || E'\n' || description, '[.;!?](\s|$)|[\r\n|]|, (?=(bet|tačiau|o|\S+[aio]me) )') AS statement,
+            regexp_split_to_table(statement, '[,:](\s|$)') AS clause
+        WHERE clause <> '' AND NOT public.offers_nothing(statement));
 END $$;
 
 -- The words that find a description with this term or this kind of it. Of broader terms only the names count,
@@ -32,7 +38,7 @@ BEGIN
         FROM (
             SELECT term_id, kind, min(place) AS place
             FROM unnest(clauses) WITH ORDINALITY AS numbered (clause, place), public.wordings_in(clause)
-            WHERE (kind IS NOT NULL OR term_id <> ALL (covered)) AND NOT public.offers_nothing(clause)
+            WHERE kind IS NOT NULL OR term_id <> ALL (covered)
             GROUP BY term_id, kind
         ) AS mentioned);
 END $$;

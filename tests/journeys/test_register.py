@@ -43,7 +43,7 @@ def test_a_register_is_imported_from_the_start_page(person):
     expect(page.get_by_role("heading", name="Nariai importuoti")).to_be_visible()
     look("imported")
     page.get_by_role("link", name="Į narių sąrašą").click()
-    page.get_by_role("link", name="Atsisiųsti („Excel“)").click()
+    page.get_by_role("link", name="Atsisiųsti (Excel)").click()
     look("download")
     with page.expect_download() as download:
         page.get_by_role("button", name="Atsisiųsti").click()

@@ -106,8 +106,8 @@ PROFILES = {
     "Delta": {"certifications": ["LST EN ISO 9001:2015", "EN 1090"]},
     "Kapa": {"certifications": ["EN 1090-2"]},
     "Tau": {"description_lt": "Dirbame seniai. Atliekame [nerūdijančio plieno](https://example.org/) pjovimą lazeriu."},
-    "Fi": {"description_lt": "Cinkuojame ir poliruojame. Galime suvirinti."},
-    "Ipsilon": {"description_lt": "Cinkavimo neatliekame. Ieškome pjovimo lazeriu partnerių."},
+    "Fi": {"description_lt": "Cinkuojame ir poliruojame, ieškome užsakovų. Galime suvirinti."},
+    "Ipsilon": {"description_lt": "Cinkavimo, pakavimo neatliekame. Ieškome: pjovimo lazeriu partnerių."},
 }
 # Each search has its full matches, and then its partial ones.
 SEARCHES = {

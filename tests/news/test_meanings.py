@@ -9,6 +9,7 @@ from lxml import etree
 from cluster_portal.base.forms.changes import in_words, own_field
 from news.mail_kinds import post_summary
 from news.models import Post
+from news.text import as_html
 from tests import factories
 from tests.meanings import MEANINGS, Meaning, as_read
 from tests.news.test_invitation_text import invitation
@@ -81,3 +82,7 @@ def test_typed_signs_reach_the_api_the_calendar_and_the_exports(client):
 
 def test_the_url_of_a_post_joins_no_digits():
     assert Post.free_slug("10⁶ ciklų, 1½ colio, CO₂") == "10-6-ciklu-1-1-2-colio-co2"
+
+
+def test_italics_may_end_before_the_ending_of_a_word():
+    assert as_html("*Word*e: **L*d*D**") == "<p><em>Word</em>e: <strong>L*d*D</strong></p>"

@@ -125,7 +125,7 @@ class AddFee(YearStep):
         super().__init__(*args, **kwargs)
         self.fields["member"] = MemberWithStatusField(Member.objects.unmerged(), label=_("Member"))
         self.fields["kind"] = forms.ChoiceField(
-            label=_("Description"),
+            label=_("What it is for"),
             choices=[(kind, capfirst(label)) for kind, label in Fee.Reason.choices],
             initial=Fee.Reason.YEARLY,
             widget=forms.RadioSelect,
