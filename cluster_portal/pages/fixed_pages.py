@@ -1,6 +1,7 @@
 """How the site's search finds “How to join” and “About”, which are templates and therefore in no search index."""
 
 from dataclasses import dataclass
+from functools import cached_property
 from typing import NamedTuple
 
 from django.conf import settings
@@ -33,6 +34,7 @@ class FixedPage:
     # These are the names of the identity's bilingual texts that the page shows.
     texts: tuple[str, ...]
 
+    @cached_property
     def subject(self) -> str:
         """Return the title and the keywords in all languages."""
         parts = []
@@ -82,7 +84,7 @@ def find_fixed_pages(words: list[str]) -> list[FoundPage]:
     found = []
     for page in PAGES:
         texts = page.searched_texts()
-        in_subject = marker.words_in(page.subject())
+        in_subject = marker.words_in(page.subject)
         in_texts = marker.words_in(" ".join(source.text for source in texts))
         if len(in_subject) > len(wanted) / 2 or in_subject | in_texts == set(wanted):
             excerpts = reasons(marker, in_subject, texts)

@@ -42,6 +42,7 @@ class Marker:
         self.words = list(words)
         self.by_roots = by_roots
         self.forms = forms or {}
+        self._beginnings = {_bare(word)[:2] for word in self.words}
         # The cards of a page repeat the same words many times.
         self._matched: dict[str, set[str]] = {}
 
@@ -50,7 +51,9 @@ class Marker:
         found: set[str] = set()
         if self.words:
             for word in WORD.findall(text):
-                found |= self._matched_by(word)
+                # Most words are ruled out by their first letters, as in `_matches`.
+                if _bare(word)[:2] in self._beginnings:
+                    found |= self._matched_by(word)
         return found
 
     def mark(self, text: str) -> SafeString:

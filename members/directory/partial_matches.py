@@ -13,7 +13,7 @@ from cluster_portal.country.lt.search import (
     short_word_forms,
     without_vague,
 )
-from members.directory.cards import Card, CardMaker, Chosen, for_cards
+from members.directory.cards import Card, CardMaker, Chosen, members_for_cards
 from members.directory.highlight import Marker
 from members.directory.query import PAGE_SIZE
 from members.models import Member
@@ -34,16 +34,18 @@ def partial_cards(query: str, others: MemberQuerySet, *, has_results: bool) -> l
     words = _essential_words(query)
     if not words or (has_results and len(query_words(query)) == 1 and not DERIVED_WORD.fullmatch(words[0])):
         return []
-    suppliers = list(for_cards(others.offering([query]), is_search=True)[:CANDIDATES_TRIED])
+    supplier_pks = list(others.offering([query]).values_list("pk", flat=True)[:CANDIDATES_TRIED])
     # The root of „nudažyti“ does not lead to „dažymas“, so such a verb is also searched for as its noun.
     verbs = [word for word in words if DERIVED_WORD.fullmatch(word)]
     nouns = {verb: noun for verb, noun in process_nouns(verbs).items() if shared_root(verb) != shared_root(noun)}
     searched = [*words, *nouns.values()]
     roots = [shared_root(word) for word in searched if not (has_results and word in nouns)]
-    with_roots = others.nearest(roots, has_all=has_results)
-    candidates = list(dict.fromkeys([*for_cards(with_roots, is_search=True)[:CANDIDATES_TRIED], *suppliers]))
-    if not candidates:
+    with_roots = others.nearest(roots, has_all=has_results).values_list("pk", flat=True)
+    candidate_pks = dict.fromkeys([*with_roots[:CANDIDATES_TRIED], *supplier_pks])
+    if not candidate_pks:
         return []
+    candidates = members_for_cards(candidate_pks, is_search=True)
+    suppliers = [member for member in candidates if member.pk in supplier_pks]
 
     # A single short word may still be being typed, so the words that begin with it are near too.
     is_begun = len(words) == 1 and len(words[0]) <= 3
