@@ -68,7 +68,7 @@ def partial_cards(query: str, others: MemberQuerySet, *, has_results: bool) -> l
 def _essential_words(query: str) -> list[str]:
     """Return the words that say what is wanted. Of a standard only the number does, because many share the rest."""
     words = query_words(STANDARD.sub(r"\g<number>", query))
-    words = [word for word in words if not is_filler(word)] or words
+    words = [word for word in words if not is_filler(word, query)] or words
     return [word for word in without_vague(words) if len(word) > 1]
 
 
@@ -82,5 +82,5 @@ def _lacking(query: str, member: Member, matched: set[str], forms: dict[str, lis
     present = matched | Marker(words, forms=forms).words_in(text)
     glued = bare(text).replace(" ", "")
     standards = [standard["name"] for standard in STANDARD.finditer(query)]
-    lacking = [word for word in words if word not in present and not is_filler(word)]
+    lacking = [word for word in words if word not in present and not is_filler(word, query)]
     return lacking + [name for name in standards if bare(name).replace(" ", "") not in glued]

@@ -55,8 +55,10 @@ def clear_fields(member: Member, person: User) -> None:
 def _find_own_fields(member: Member, person: User) -> list[str]:
     fields: list[str] = []
     # An unknown address in the entry may be the organisation's own, so the name decides only if there is no address.
-    is_named_contact = not member.contact_email and _names_only(member.contact_name, person, member)
-    if is_named_contact or member.contact_email.lower() in addresses_ever(person):
+    # Further words in the entry may name somebody else, who has no account.
+    has_other_words = not set(bare_words(member.contact_name)).issubset(bare_words(person.get_full_name()))
+    is_named = not (member.contact_email or has_other_words) and _names_only(member.contact_name, person, member)
+    if is_named or member.contact_email.lower() in addresses_ever(person):
         fields += CONTACT_FIELDS
     if _names_only(member.public_contact, person, member):
         fields.append("public_contact")

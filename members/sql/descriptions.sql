@@ -10,8 +10,11 @@ BEGIN
         SELECT clause
         FROM regexp_split_to_table(
                 summary || E'\n' || description, '[.;!?](\s|$)|[\r\n|]|, (?=(bet|tačiau|o|\S+[aio]me) )') AS statement,
-            regexp_split_to_table(statement, '[,:](\s|$)') AS clause
-        WHERE clause <> '' AND NOT public.offers_nothing(statement));
+            regexp_split_to_table(statement, '[,:](\s|$)') AS clause,
+            split_part(statement, ',', 1) AS opening
+        WHERE clause <> '' AND (NOT public.offers_nothing(statement)
+            -- In „atliekame suvirinimą, dažymo neatliekame“ the opening has a verb of its own, which the denial spares.
+            OR (opening ~ '[aio]me\M' AND NOT public.offers_nothing(opening || ' ' || clause))));
 END $$;
 
 -- The words that find a description with this term or this kind of it. Of broader terms only the names count,

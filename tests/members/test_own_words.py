@@ -10,6 +10,7 @@ import pytest
 from django.db import connection
 from django.utils.html import strip_tags
 
+from cluster_portal.country.lt.search import root
 from members.directory.partners import partners_of
 from members.models import Member, Tag, TagGroup
 from news.calls.mail_kinds import wanted_offers
@@ -106,7 +107,7 @@ PROFILES = {
     "Delta": {"certifications": ["LST EN ISO 9001:2015", "EN 1090"]},
     "Kapa": {"certifications": ["EN 1090-2"]},
     "Tau": {"description_lt": "Dirbame seniai. Atliekame [nerūdijančio plieno](https://example.org/) pjovimą lazeriu."},
-    "Fi": {"description_lt": "Cinkuojame ir poliruojame, ieškome užsakovų. Galime suvirinti."},
+    "Fi": {"description_lt": "Cinkuojame ir poliruojame, ieškome užsakovų. Galime suvirinti, kalimo nesiūlome."},
     "Ipsilon": {"description_lt": "Cinkavimo, pakavimo neatliekame. Ieškome: pjovimo lazeriu partnerių."},
 }
 # Each search has its full matches, and then its partial ones.
@@ -264,6 +265,7 @@ def test_filler_words_and_matched_verbs_are_not_called_missing(client):
         "kur išpjauti lazeriu": [],
         "who can weld titanium": ["titanium"],
         "welding IT": ["it"],
+        "MAN suvirinimas": ["man"],
     }
     for query, lacking in expected.items():
         assert lacking_by_name(client, query) == {"Alfa": lacking}, query
@@ -286,3 +288,7 @@ def test_semicolons_separate_offers_if_one_has_a_comma(client):
     pages = [strip_tags(markup(client.get(path))) for path in ("/nariai/", "/", call.get_absolute_url())]
     for text in (*pages, wanted_offers({"post": call})):
         assert "dažymas; dėžės, 500 vnt." in text.lower()
+
+
+def test_a_short_verb_shares_its_root_with_its_process():
+    assert root("tekinti") == root("tekinimas") == root("tekintojas")

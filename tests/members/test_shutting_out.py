@@ -414,10 +414,13 @@ def test_a_removal_clears_her_public_name_and_shows_the_fields_that_may_be_hers(
     assert Member.objects.values_list("public_contact", "email").get() == ("", "one@example.net")
 
 
-@pytest.mark.parametrize(("address", "stays"), [("", False), ("info@example.net", True)])
-def test_a_contact_entry_in_her_name_is_cleared_or_told_apart_from_the_public_one(alfa, address, stays):
+@pytest.mark.parametrize(
+    ("name", "address", "stays"),
+    [("Ona Žukė", "", False), ("Ona Žukė", "info@example.net", True), ("Ona Žukė, Petras", "", True)],
+)
+def test_a_contact_entry_in_her_name_is_cleared_or_told_apart_from_the_public_one(alfa, name, address, stays):
     User.objects.filter(email="ona@example.org").update(first_name="Ona", last_name="Žukė")
-    Member.objects.update(public_contact="Ona Žukė", contact_name="Ona Žukė", contact_email=address)
+    Member.objects.update(public_contact="Ona Žukė", contact_name=name, contact_email=address)
     page = edit_member(alfa, {"representatives-0-DELETE": "on"}).get(reverse("admin:index")).text
     assert bool(Member.objects.get().contact_name) == stays
     assert ("(neviešas): Ona Žukė" in page) == stays

@@ -4,10 +4,12 @@ import re
 
 from markdown_it.rules_core import StateCore
 from markdown_it.rules_inline import StateInline
-from markdown_it.rules_inline.state_inline import Delimiter
 from markdown_it.token import Token
 
 _LITERAL_SIGNS = re.compile(r"(?<=[^\W_])\*(?=[^\W_])|(?<=\d)\*\*(?=\d)|~{3,}")
+# The italics of a single word may end before its Lithuanian ending, as in "*Word*e".
+_ITALIC_WORD = re.compile(r"(?<![\w*])\*[^\W\d_]{3,}\*[aąeęėiįyouųū]\Z")
+_WORD_LENGTH_MAX = 30
 
 
 def literal_signs_rule(state: StateInline, silent: bool) -> bool:
@@ -18,18 +20,12 @@ def literal_signs_rule(state: StateInline, silent: bool) -> bool:
     sign = _LITERAL_SIGNS.match(state.src, state.pos)
     if sign is None:
         return False
-    # Between letters, an asterisk may end the italics before a Lithuanian ending, as in "*Word*e".
-    is_between_letters = sign[0] == "*" and state.src[state.pos - 1].isalpha() and state.src[sign.end()].isalpha()
-    if is_between_letters and state.delimiters and _opens_italics(state.delimiters[-1]):
+    if _ITALIC_WORD.search(state.src, max(state.pos - _WORD_LENGTH_MAX, 0), sign.end() + 1):
         return False
     if not silent:
         state.pending += sign[0]
     state.pos = sign.end()
     return True
-
-
-def _opens_italics(delimiter: Delimiter) -> bool:
-    return delimiter.marker == ord("*") and delimiter.length == 1 and not delimiter.close and delimiter.open
 
 
 def typed_numbers_rule(state: StateCore) -> None:

@@ -92,8 +92,10 @@ STANDARD = re.compile(
 # A complete company code (nine digits, or seven in old ones) or Lithuanian VAT code.
 CODE = re.compile(r"[0-9]{7}|[0-9]{9}|lt[0-9]{9}|lt[0-9]{12}")
 # The stem endings of nouns and adjectives that are derived from verbs and nouns, as in "suvirinimas", "frezavimas",
-# "dažymas" and "plieninis". A short adjective keeps its suffix, or „medinis“ would have the root of „medus“.
-SUFFIX = re.compile("(?<=.{3})(avim|im|ym)$|(?<=.{4})(inim|in)$")
+# "dažymas" and "plieninis".
+SUFFIX = re.compile("(?<=.{3})(inim|avim|im|ym|in)$")
+# A short adjective keeps its suffix, or „medinis“ would have the root of „medus“. „Tekinimas“ is no adjective.
+SHORT_ADJECTIVE = re.compile(r"\w{3}in(?!im|t|[aou]me)")
 # A shorter root is too often another word: that of "ISO" would be "is".
 SHORTEST_ROOT = 3
 
@@ -138,8 +140,10 @@ def without_vague(words: list[str]) -> list[str]:
     return [word for word in words if not VAGUE_WORD.fullmatch(word)] or words
 
 
-def is_filler(word: str) -> bool:
-    """Return whether a word of a query only helps to ask, as „kas“ and "please" do."""
+def is_filler(word: str, query: str = "") -> bool:
+    """Return whether a word of a query only helps to ask, as „kas“ and "please" do. "CAN" in "CAN bus" does not."""
+    if len(word) > 1 and not query.isupper() and word.upper() in re.findall(r"\w+", query):
+        return False
     return bool(FILLER_WORD.fullmatch(texts.bare(word)))
 
 
@@ -171,6 +175,8 @@ def root(word: str) -> str:
     Both "suvirinti" and "suvirinimas" give "suvir".
     """
     stem = texts.bare(snowballstemmer.stemmer("lithuanian").stemWord(word))
+    if SHORT_ADJECTIVE.match(word):
+        return stem
     return SUFFIX.sub("", stem) or texts.bare(word)
 
 
