@@ -84,7 +84,7 @@ for (const area of document.querySelectorAll("textarea[data-tags]")) {
             const quoted = name.match(TAG)[0] !== name || /[|"]/.test(name) ? `"${name.replaceAll('"', '""')}"` : name;
             if (!before) area.value = `${quoted}\n`;
             else if (isOneToALine()) area.value = `${before.replace(/,$/, "")}\n${quoted}\n`;
-            else area.value = `${before.replace(/[,;]$/, "")}, ${quoted}, `;
+            else area.value = `${before} ${quoted}, `;
             area.focus();
             area.dispatchEvent(new Event("input", { bubbles: true }));
           });

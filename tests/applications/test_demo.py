@@ -167,7 +167,7 @@ def test_the_members_start_page_shows_every_part(client):
     client.force_login(User.objects.get(email="member@example.org"))
     page = client.get("/en/for-members/")
     cards = page.context
-    assert {item.action for item in cards["waiting"]} >= {"How to pay", "Correct", "Enter figures"}
+    assert {item.action for item in cards["waiting"]} >= {"How to pay", "Edit and resend", "Enter figures"}
     assert [([mark.word for mark in event.marks], event.invitation) for event in cards["coming_events"]] == [
         (["You are registered"], ""),
         ([], "Register"),

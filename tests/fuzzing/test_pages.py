@@ -86,7 +86,8 @@ def write_markup_everywhere() -> None:
                 except Error:
                     pass
     # Renaming a tag also stores its new name. Each save of a member would otherwise do so, and rework the vocabulary.
-    TagName.objects.bulk_create(TagName(key=tag_key(tag.name_lt), tag=tag) for tag in Tag.objects.all())
+    names = [TagName(key=tag_key(tag.name_lt), tag=tag) for tag in Tag.objects.all()]
+    TagName.objects.bulk_create(names, ignore_conflicts=True)
 
 
 class Visitor:

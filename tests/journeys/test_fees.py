@@ -36,7 +36,7 @@ def test_twenty_members_get_notices_in_eight_presses_then_pay_or_are_reminded(pe
     hand.press("link", "Priskaičiuoti mokesčius")
     assert faults(desk) == []
     hand.press("button", "Išsaugoti mokesčius")
-    hand.press("link", "Siųsti pranešimus 20")
+    hand.press("link", "Siųsti mokėjimo pranešimus 20")
     hand.press("button", "Siųsti mokėjimo pranešimus")
     expect(desk.get_by_role("link", name="Įkelti banko išrašą")).to_be_visible()
     assert hand.presses <= 8

@@ -187,7 +187,7 @@ def test_the_way_in_and_an_application(visitor, coordinator, founders):
     way.fill("Jūsų atsakymas", "Dvylika.")
     way.press("Siųsti atsakymą")
     way.reads("Jūsų atsakymas išsiųstas")
-    way.follow("Kolegos")
+    way.follow("Pakviesti kolegą")
     way.fill("El. pašto adresas", "petras@example.org")
     way.choose("mato prašymą")
     way.press("Siųsti kvietimą")

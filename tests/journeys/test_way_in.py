@@ -83,6 +83,9 @@ def test_what_is_typed_is_kept_and_tags_are_chosen_from_what_others_use(person, 
     expect(page.locator("[data-kept]")).to_contain_text("Išsaugota")
     draft.refresh_from_db()
     assert draft.offers == ["tekinimas", "lazerinis pjovimas"]
+    page.locator("[name=offers]").fill("durys, langai\nfre")
+    page.get_by_role("button", name="+ frezavimas", exact=True).click()
+    expect(page.locator("[name=offers]")).to_have_value("durys, langai\nfrezavimas\n")
     page.locator("[name=summary_lt]").fill("Gaminame ir taisome.")
     # Submit before autosave has stored the text.
     page.get_by_role("button", name="Išsaugoti ir tęsti", exact=True).click()
