@@ -17,12 +17,13 @@ from members.directory.writing import recipients
 from members.emails import to_people
 from members.mailings import departed_members, people_by_member
 from members.models import Mailing, Member
+from members.people.recalling import Leaver
 
 # A mandatory notice that failed longer ago may be about a meeting that is over.
 STALE_AFTER = timedelta(days=7)
 
 
-def pass_on_message(member: Member, mail: OutgoingMail) -> None:
+def pass_on_message(leaver: Leaver, mail: OutgoingMail) -> None:
     """Pass on a message that somebody wrote to the member. If nobody remains, the staff get it."""
     if not mail.topic.startswith("member:") or mail.kind != "message":
         return
@@ -30,7 +31,7 @@ def pass_on_message(member: Member, mail: OutgoingMail) -> None:
     mail.refresh_from_db(fields=["content"])
     if mail.content is None:
         return
-    if people := recipients(member):
+    if not leaver.is_whole_membership and (people := recipients(leaver.member)):
         queue_copies(mail, people)
         return
     # The text is addressed to the member, so only the subject can tell the staff what to do with it.
@@ -43,9 +44,10 @@ def pass_on_message(member: Member, mail: OutgoingMail) -> None:
     queue_copies(mail, to_people(staff(DeskArea.MEMBERS)))
 
 
-def pass_on_mandatory_notice(member: Member, mail: OutgoingMail) -> None:
+def pass_on_mandatory_notice(leaver: Leaver, mail: OutgoingMail) -> None:
     """Pass on the coordinator's mandatory notice. If nobody remains, record that it has missed the member."""
-    if not mail.topic.startswith("mailing:") or mail.kind == TEST:
+    member = leaver.member
+    if leaver.is_whole_membership or not mail.topic.startswith("mailing:") or mail.kind == TEST:
         return
     if mail.status != OutgoingMail.Status.QUEUED and mail.created_at < timezone.now() - STALE_AFTER:
         return

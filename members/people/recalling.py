@@ -78,7 +78,7 @@ class Leaver:
 # This maps the name of a topic to the rule that says whether the person keeps an email. `contents.py` fills it.
 KEEPS: dict[str, Callable[[Leaver, OutgoingMail], bool]] = {}
 # These hooks get each email that the member may now miss, as it was before the recall, and may queue it for others.
-PASSED_ON: list[Callable[[Member, OutgoingMail], None]] = []
+PASSED_ON: list[Callable[[Leaver, OutgoingMail], None]] = []
 
 
 def unsent_to(address: str) -> OutgoingMailQuerySet:
@@ -97,12 +97,11 @@ def recall_emails(leaver: Leaver) -> None:
     # A person who comes back can then be sent the same post, message or mailing again.
     repeatable = ~Q(announcement="") | Q(kind=LETTER) | Q(topic__startswith="mailing:")
     recalled.filter(repeatable, status=OutgoingMail.Status.DISCARDED).free_keys()
-    if not leaver.is_whole_membership:
-        # One copy of a mailing serves all of a person's members, so this member also misses one that is kept.
-        missed = [mail for mail in theirs if mail.pk in lost_pks or mail.topic.startswith("mailing:")]
-        for mail in missed:
-            for pass_on in PASSED_ON:
-                pass_on(leaver.member, mail)
+    # One copy of a mailing serves all of a person's members, so this member also misses one that is kept.
+    missed = [mail for mail in theirs if mail.pk in lost_pks or mail.topic.startswith("mailing:")]
+    for mail in missed:
+        for pass_on in PASSED_ON:
+            pass_on(leaver, mail)
     needed = OutgoingMail.objects.unsent().exclude(content=None).values("content")
     recalled.filter(confidential=True).exclude(content__in=needed).delete_bodies()
 
@@ -172,6 +171,9 @@ def keeps_mailing(leaver: Leaver, mail: OutgoingMail) -> bool:
     if leaver.member.pk not in chosen_pks:
         return True
     remaining_pks = chosen_pks & leaver.member_pks
+    # The coordinator may write to a suspended member too, and `member_pks` has only active ones.
+    if not leaver.is_whole_membership and leaver.roles_in([leaver.member.pk]):
+        remaining_pks.add(leaver.member.pk)
     if mailing.roles:
         return not leaver.roles_in(remaining_pks).isdisjoint(mailing.roles)
     return bool(remaining_pks)

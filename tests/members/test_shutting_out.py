@@ -293,6 +293,22 @@ def test_a_mandatory_notice_and_a_buyers_message_go_to_whoever_remains(alfa, coo
     assert Content.objects.filter(reply_to=applicant.email).count() == 1
 
 
+def test_a_buyers_message_goes_to_the_staff_once_if_the_membership_ends(alfa, coordinator, applicant):
+    people = emails.to_people([account("ona"), account("jonas")])
+    emails.message(alfa, people, applicant, None, "Užsakymas", "Tekstas", "1")
+    apply_step(STEPS["end"], alfa, coordinator, reason="Išstojo")
+    passed_on = OutgoingMail.objects.unsent().get(kind="message")
+    assert passed_on.to == coordinator.email
+    assert passed_on.full_subject == "Please pass on to the member – New enquiry: Užsakymas"
+
+
+def test_an_email_to_a_suspended_member_survives_a_lowered_role(alfa, coordinator):
+    apply_step(STEPS["suspend"], alfa, coordinator, reason="Skola")
+    write_to(alfa, coordinator)
+    edit_member(alfa, {"representatives-0-role": "editor"})
+    assert "ona" in waiting(topic__startswith="mailing:")
+
+
 def test_a_buyers_message_survives_a_replaced_contact_that_is_put_back(coordinator, applicant):
     beta = factories.member("Beta", contact_email="old@example.org")
     emails.message(beta, emails.to_people([account("old")]), applicant, None, "Užsakymas", "Tekstas", "1")
