@@ -109,5 +109,5 @@ def test_one_person_acts_for_two_members(person):
     mine.get_by_text(long).click()
     expect(page.locator(".page-head .eyebrow")).to_have_text(long)
     page.goto("/mano-organizacija/alfa/")
-    page.get_by_role("navigation", name="Mano organizacija").get_by_text("Žmonės").click()
+    page.get_by_role("navigation", name="Mano organizacija").get_by_text("Atstovai").click()
     expect(page.locator(".page-head .eyebrow")).to_have_text("Alfa")

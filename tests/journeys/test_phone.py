@@ -250,7 +250,7 @@ def test_my_organisation(visitor):
     way.reads("Laukiama patvirtinimo")
     way.press("Atšaukti prašymą")
 
-    way.follow("Žmonės")
+    way.follow("Atstovai")
     way.follow("Atsakyti : nauja@example.org")
     way.choose("Suteikti prieigą: redaktorius")
     way.press("Siųsti atsakymą")
