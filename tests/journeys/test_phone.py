@@ -274,7 +274,7 @@ def test_my_organisation(visitor):
     successor.fill("Pavardė", "Atstovė")
     successor.press("Priimti kvietimą")
     successor.follow("Mano organizacija")
-    successor.follow("Žmonės")
+    successor.follow("Atstovai")
     successor.follow("Keisti : ona@example.org")
     assert set(alfa.representatives.values_list("user__email", "role")) == {
         ("ona@example.org", "editor"),
