@@ -13,10 +13,11 @@ from markdown_it import MarkdownIt
 from markdown_it.common.utils import unescapeAll
 
 from cluster_portal.base.forms.editor import FormattedField, Profile
-from cluster_portal.base.text import rendering, styles
+from cluster_portal.base.text import rendering, typed_html
 from cluster_portal.base.text.cleaning import clean_text
 from cluster_portal.base.text.converting import FullConverter
-from cluster_portal.base.text.numbers import literal_signs_rule, typed_numbers_rule
+from cluster_portal.base.text.numbers import literal_line_rule, literal_signs_rule, typed_numbers_rule
+from cluster_portal.base.text.styles import StyleSheet
 from cluster_portal.base.text.tables import (
     CELLS_MAX,
     TooManyCells,
@@ -39,6 +40,8 @@ REPEATED_LENGTH_MAX = 2_000_000
 DISPENSABLE_TAG = re.compile(r"<(?!/?(?:s|del|strike|sup|sub|br|strong|em)>)")
 # The sanitiser drops these tags without leaving a gap, so the numbers on both sides would read as one.
 DROPPED_BLOCK = re.compile(r"(</?)(?:address|fieldset|form|legend|main|section)(?=[\s/>])", re.IGNORECASE)
+# The portal's pages have no inline styles, so table columns are aligned by an attribute.
+ALIGNED_CELL = re.compile(r'(<t[dhr]\b[^<>]*) style="text-align:(\w+)"')
 URL_SCHEMES = {"http", "https", "mailto", "tel"}
 
 # The file name of an uploaded picture contains its width and height, so a page is laid out without opening the file.
@@ -64,6 +67,7 @@ def _parser(*, breaks: bool) -> MarkdownIt:
     parser = MarkdownIt("commonmark", {"breaks": breaks, "counts_ones": True}).enable("strikethrough")
     parser.core.ruler.before("block", "cell_limit", limit_markdown_cells)
     parser.core.ruler.after("block", "typed_numbers", typed_numbers_rule)
+    parser.block.ruler.before("blockquote", "literal_line", literal_line_rule, {"alt": ["list"]})
     parser.inline.ruler.before("strikethrough", "literal_signs", literal_signs_rule)
     return rendering.with_addresses(parser)
 
@@ -137,8 +141,9 @@ def _within_limits(text: str) -> str:
     if _repeated_length(html) > REPEATED_LENGTH_MAX:
         raise TooComplex
     html = DROPPED_BLOCK.sub(r"\1div", html)
-    if styles.have_meaning(html):
-        html = styles.as_tags(_unless_too_long(styles.well_formed(html)))
+    html = ALIGNED_CELL.sub(r'\1 align="\2"', html)
+    if typed_html.may_lose_meaning(html):
+        html = typed_html.apply_styles(_unless_too_long(typed_html.well_formed(html)), StyleSheet(html))
     html = _unless_too_long(_sanitised(html))
     limit_html_cells(html)
     return html
@@ -162,8 +167,6 @@ def _repeated_length(html: str) -> int:
 
 def _sanitised(html: str) -> str:
     """Sanitise the parser's HTML. Each `h1` becomes an `h2`, because the page has its own main heading."""
-    # The portal's pages have no inline styles, so table columns are aligned by an attribute.
-    html = html.replace(' style="text-align:', ' align="')
     return MAIN_HEADING.sub(r"\1h2>", clean_html(html).strip())
 
 

@@ -63,6 +63,31 @@ MEANINGS = [
         ("Įnašas 70", "104 vnt"),
     ),
     Meaning(
+        "style sheet",
+        "<style>span.old, .gone {text-decoration: line-through} .high {vertical-align: super}</style>"
+        '<p>Nuoma <span class="old">35</span> 25 Eur, 10<span class="small high">5</span> kartų.</p>',
+        (r"Nuoma 25 Eur, 10(⁵|\^\(5\)) kartų",),
+    ),
+    Meaning(
+        "symbol font",
+        '<p>Sluoksnis <font face="Symbol">³</font>60 <span style="font-family:Symbol"><b>m</b></span>m.</p>',
+        ("Sluoksnis ≥60 µm",),
+    ),
+    Meaning(
+        "hidden text",
+        '<p>Dalyvių 4<span style="display:none">7</span>5<span hidden> slapta</span>.</p>'
+        '<p class="MsoCommentText">Tai slapta.</p>',
+        (r"Dalyvių 45\.",),
+        ("slapta",),
+    ),
+    Meaning(
+        "list markers",
+        '<ol type="a" start="2"><li>Pjauti</li><li><p>Lenkti</p></li></ol>'
+        '<ol reversed><li>Sidabras</li><li>Auksas</li></ol><ol><li>Įžanga</li><li value="7">Kita</li></ol>'
+        '<ol style="list-style-type:upper-roman" start="4"><li>Etapas</li></ol>',
+        (r"b\. Pjauti c\. Lenkti 2\. Sidabras 1\. Auksas 1\. Įžanga 7\. Kita IV\. Etapas",),
+    ),
+    Meaning(
         "minus",
         "<p>- 18 °C</p><table><tr><th>Nuo</th><th>Iki</th></tr><tr><td>- 40</td><td>- 5</td></tr></table>",
         ("- 18 °C", row({"Nuo": "- 40", "Iki": "- 5"})),

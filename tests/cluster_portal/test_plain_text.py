@@ -38,6 +38,14 @@ from tests.meanings import as_read, each_meaning
         ("<ol><li style='text-decoration:line-through'>a<li>b</ol>", "2. b"),
         ("H<font style='vertical-align:sub'>2</font>O 10<sup style='vertical-align:super'>6</sup>", "H₂O 10⁶"),
         ("<b title='text-decoration:line-through' style='text-decoration:none'>&lt;i&gt;</b>", "<i>"),
+        ("<table><td hidden>1<td>2<tr style=display:none><td>3<td><b>4<tr><td>5<td>6", "– | 2; 5 | 6"),
+        ("<ol><li>a<li hidden>b<li>c</ol>", "1. a 2. c"),
+        ("<ol type=a><li><s>a</s><li>b<ul><li>c</ul><li><sup>2</sup></ol>", "a. b. b • c c. ²"),
+        ("<p style='font:9pt Symbol'>m<i style='font-family:Arial,Symbol'>m</i> <font face=Webdings>5", "µm [?]"),
+        ("<style>/* p {display:none} */ @media print {i {color:red} p {display:none}}</style><p>1", "1"),
+        ("<style>.a {display:block} p {display:none}</style><p class=a>1<p>2<p style=display:block>3", "1; 3"),
+        ("> 5 metai\n\n+ a\n\n[//]: # (f)", "5 metai • a"),
+        ("a | b\n--|--\n| 1 | 2\n| 3 | 4 |", "a | b; 1 | 2; 3 | 4"),
         ("<table><td>a<td rowspan=0>b<tr><td>c<tbody><td>d<td>e", "a | b; c | b; d | e"),
         ("<table><td rowspan=2 colspan=2>a<td>b<tr><td>c", "a | a | b; a | a | c"),
         ("<table><td><table><td>1<td>2</table><td>3", "1 ¦ 2 | 3"),
@@ -115,3 +123,9 @@ def test_nothing_else_shortens_a_text_or_strips_its_tags():
     ]
     # That template strips the links from the portal's own error messages.
     assert found == ["error_summary.html"]
+
+
+def test_no_style_clips_the_lines_of_a_text():
+    """A browser would cut "12 500 000" at a space. Only the cluster's own name in the header is cut that way."""
+    styles = "".join(path.read_text() for path in (settings.BASE_DIR / "static/css").rglob("*.css"))
+    assert re.findall(r"(?m)^(.*) \{[^{}]*line-clamp", styles) == [".site-head .brand span"]

@@ -25,6 +25,11 @@ TYPED = [
     Meaning("diameter", "Ø\t40 mm\n§  5 dalis", ("Ø 40 mm", "§ 5 dalis")),
     Meaning("long row", "|Detalė|Kiekis|\n|-|-|\n|Įvorė|400|60|", (r"Kiekis \| –", r"Įvorė \| 400 \| 60")),
     Meaning("skipped numbers", "2019. Įkurta\n2023. Plėtra", (r"2019\. Įkurta 2023\. Plėtra",)),
+    Meaning("leading signs", ">5 mm\n>=8 mm\n+ 5 °C\n\n- >20 t", (r">5 mm >=8 mm \+ 5 °C", ">20 t")),
+    Meaning("sizes like tags", "Varžtai <M8 ir >M12", ("<M8 ir >M12",)),
+    Meaning("footnotes", "Kaina [1]\n\n[1]: 20\n\n[2]: nemokamai", (r"Kaina \[1\] \[1\]: 20 \[2\]: nemokamai",)),
+    Meaning("dates like items", "1. Kava\n\n2026.\n\n2027. 05. 02.", (r"Kava 2026\. 2027\. 05\. 02\.",)),
+    Meaning("empty first cell", "A | B | C\n--|--|--\n | 2 | 3\n | 4 |", (r"– \| 2 \| 3", r"– \| 4 \| –")),
     Meaning("struck item", "1. Kava\n2. ~~Pietūs~~\n3. Ekskursija", (r"3\. Ekskursija",), ("Pietūs",)),
 ]
 
@@ -88,3 +93,8 @@ def test_italics_may_end_before_the_ending_of_a_word():
     assert as_html("*Word*e: **L*d*D**") == "<p><em>Word</em>e: <strong>L*d*D</strong></p>"
     assert as_html("*Momentas 40 N*m*") == "<p><em>Momentas 40 N*m</em></p>"
     assert as_html("*Klampa 5 mPa*s") == "<p>*Klampa 5 mPa*s</p>"
+
+
+@pytest.mark.parametrize("url", ["https://example.org/", "/apie/", "<tel:+37061234567>", "\n#programa", "../5/"])
+def test_a_link_may_refer_to_a_url_below_it(url):
+    assert as_read(as_html(f"[Čia][1]\n\n[1]: {url}")).strip() == "Čia"

@@ -2,21 +2,43 @@
 
 import re
 
+from markdown_it.rules_block import StateBlock, paragraph
+from markdown_it.rules_block.table import getLine
 from markdown_it.rules_core import StateCore
 from markdown_it.rules_inline import StateInline
 from markdown_it.token import Token
 
-_LITERAL_SIGNS = re.compile(r"(?<=[^\W_])\*(?=[^\W_])|(?<=\d)\*\*(?=\d)|~{3,}")
+_LITERAL_LINE = re.compile(
+    r"""
+    >(?:=|[-–−+±Ø€]?\d)  # ">5 mm" is no quotation, unlike "> 5 years ago".
+    | \+\s+\d  # "+ 5 °C" is no list item.
+    | \d{4}\.(?:\s*$|\s+\d\d?\.)  # Neither is "2026." or "2026. 05. 12.".
+    | \[[^\]]+\]:\s*(?![<#/?.]|[a-zA-Z][\w+-]*[:./]\S)\S  # "[1]: 20" is a note, unlike "[1]: https://…".
+    """,
+    re.VERBOSE,
+)
+_LITERAL_SIGNS = re.compile(
+    r"""
+    (?<=[^\W_])\*(?=[^\W_]) | (?<=\d)\*\*(?=\d)  # As emphasis, "2*1250*2500" would become "212502500".
+    | ~{3,}  # Only two tildes strike something out.
+    | <(?![hH][1-6]\b)(?=[a-zA-Z]+\d+\s)  # "<M8 or >M12" is no HTML tag.
+    """,
+    re.VERBOSE,
+)
 # The italics of a single word may end before its Lithuanian ending, as in "*Word*e".
 _ITALIC_WORD = re.compile(r"(?<![\w*])\*[^\W\d_]{3,}\*[aąeęėiįyouųū]\Z")
 _WORD_LENGTH_MAX = 30
 
 
-def literal_signs_rule(state: StateInline, silent: bool) -> bool:
-    """Read the asterisks of "2*1250*2500" as text. As emphasis they would vanish, and leave "212502500".
+def literal_line_rule(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    """Start an ordinary paragraph at a line whose beginning only looks like markup."""
+    if not _LITERAL_LINE.match(getLine(state, start)):
+        return False
+    return silent or paragraph(state, start, end, silent)
 
-    A run of more than two tildes is text too, and strikes nothing out.
-    """
+
+def literal_signs_rule(state: StateInline, silent: bool) -> bool:
+    """Read as text the signs within a line that only look like markup."""
     sign = _LITERAL_SIGNS.match(state.src, state.pos)
     if sign is None:
         return False

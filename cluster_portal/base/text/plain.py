@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from html.parser import HTMLParser
 
+from cluster_portal.base.text.list_markers import read_number
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.base.text.tables import CELLS, ROW_GROUPS, Attributes, Grid
 
@@ -235,6 +236,4 @@ def _first_number(tag: str, attributes: Attributes) -> int | None:
     """Return the number of a list's first item, or None if it has bullets."""
     if tag == "ul":
         return None
-    if start := re.match(r"\s*([-+]?[0-9]{1,9})", dict(attributes).get("start") or ""):
-        return int(start[1])
-    return 1
+    return read_number(dict(attributes).get("start"), 1)

@@ -1,75 +1,70 @@
-"""Turns the styles of typed HTML into tags. The sanitiser drops styles, so a struck-out price would look valid."""
+"""Works out which CSS declarations apply to an element of typed HTML."""
 
 import re
-from html import escape
-from html.parser import HTMLParser
+from collections import defaultdict
 
-import nh3
+_STYLE_SHEET = re.compile(r"<style\b[^<>]*>(.*?)(?:</style>|\Z)", re.IGNORECASE | re.DOTALL)
+_COMMENT = re.compile(r"/\*.*?(?:\*/|\Z)|<!--|-->", re.DOTALL)
+# The shorthand `font` names the family after the size.
+_FAMILY_AFTER_SIZE = re.compile(r"\d(?:p[tx]|r?em|%)(?:/\S+)?\s+(.+)")
+# The properties that can change what a text says. Those that do the same job are stored under one name.
+_PROPERTIES = {
+    "display": "display",
+    "visibility": "visibility",
+    "font-family": "font-family",
+    "text-decoration": "text-decoration",
+    "text-decoration-line": "text-decoration",
+    "vertical-align": "vertical-align",
+    "font-variant-position": "font-variant-position",
+    "list-style": "list-style",
+    "list-style-type": "list-style",
+    "mso-element": "mso-element",
+    "mso-hide": "mso-hide",
+}
 
-from cluster_portal.base.text.tables import Attributes
-
-_STRUCK = re.compile(r"text-decoration(?:-line)?\s*:[^;:]*line-through", re.IGNORECASE)
-# The group is the name of the tag that does the same.
-_SHIFTED = re.compile(r"(?:vertical-align|font-variant-position)\s*:\s*(sup|sub)", re.IGNORECASE)
-# A browser raises and lowers only what stands within a line.
-_SHIFTABLE = {"span", "font", "a", "b", "strong", "i", "em", "u", "small", "big", "code"}
-_VOID = {"area", "br", "col", "hr", "img", "wbr"}
-
-
-def have_meaning(html: str) -> bool:
-    """Return whether the HTML may have styles that strike out, raise or lower its text."""
-    return bool(_STRUCK.search(html) or _SHIFTED.search(html))
-
-
-def well_formed(html: str) -> str:
-    """Return the HTML with its styles, and with every element closed where a browser would close it."""
-    return nh3.clean(
-        html,
-        tags={*nh3.ALLOWED_TAGS, *_SHIFTABLE, "tfoot"},
-        attributes={**nh3.ALLOWED_ATTRIBUTES, "*": {"lang", "title", "style"}},
-    )
+Style = dict[str, str]
 
 
-def as_tags(html: str) -> str:
-    """Add `s`, `sup` and `sub` to well-formed HTML for the styles that mean them. The result is not yet sanitised."""
-    writer = _TagWriter()
-    writer.feed(html)
-    writer.close()
-    return "".join(writer.parts)
+class StyleSheet:
+    """The rules in a text's `style` elements. Like those of office programs, they must name a tag, a class or an id."""
+
+    def __init__(self, html: str) -> None:
+        """Read the rules, except those within a condition such as `@media print`."""
+        self.rules: dict[str, Style] = defaultdict(dict)
+        css = _COMMENT.sub("", " ".join(_STYLE_SHEET.findall(html)))
+        open_blocks: list[str] = []
+        for text, brace in re.findall(r"([^{}]*)([{}]|\Z)", css):
+            if brace == "{":
+                # A statement such as `@import` may stand before the selectors.
+                open_blocks.append(text.rpartition(";")[2])
+            elif open_blocks:
+                selectors = open_blocks.pop()
+                if not open_blocks:
+                    self._add_rule(selectors, _declarations(text))
+
+    def _add_rule(self, selectors: str, style: Style) -> None:
+        for selector in selectors.lower().split(","):
+            self.rules[selector.strip()].update(style)
+
+    def style_of(self, tag: str, attributes: dict[str, str]) -> Style:
+        """Return an element's own declarations in lower case. A more specific rule overrules the others."""
+        classes = [f".{name}" for name in attributes.get("class", "").split()]
+        element_id = f"#{attributes.get('id', '')}"
+        style = {}
+        if "face" in attributes:
+            style["font-family"] = attributes["face"].lower()
+        for selector in [tag, *classes, *(tag + name for name in classes), element_id, tag + element_id]:
+            style.update(self.rules.get(selector.lower(), {}))
+        return style | _declarations(attributes.get("style", ""))
 
 
-class _TagWriter(HTMLParser):
-    """Copies well-formed HTML, adding the tags that its styles stand for."""
-
-    def __init__(self) -> None:
-        """Start outside any element."""
-        super().__init__()
-        self.parts: list[str] = []
-        # For each open element, these hold what closes it and whether its text is struck out.
-        self.endings: list[str] = []
-        self.struck = [False]
-
-    def handle_starttag(self, tag: str, attrs: Attributes) -> None:
-        """Open an element, and a `sup` or `sub` within it if its style raises or lowers it."""
-        self.parts.append(self.get_starttag_text() or "")
-        if tag in _VOID:
-            return
-        style = dict(attrs).get("style") or ""
-        ending = f"</{tag}>"
-        if tag in _SHIFTABLE and (shift := _SHIFTED.search(style)):
-            self.parts.append(f"<{shift[1]}>")
-            ending = f"</{shift[1]}>{ending}"
-        self.endings.append(ending)
-        self.struck.append(self.struck[-1] or bool(_STRUCK.search(style)))
-
-    def handle_endtag(self, tag: str) -> None:
-        """Close the innermost element."""
-        self.parts.append(self.endings.pop())
-        self.struck.pop()
-
-    def handle_data(self, data: str) -> None:
-        """Copy a piece of text. Each is struck out by itself, because an `s` cannot hold rows or cells."""
-        if self.struck[-1] and data.strip():
-            self.parts.append(f"<s>{escape(data)}</s>")
-        else:
-            self.parts.append(escape(data))
+def _declarations(css: str) -> Style:
+    """Return the values of the properties that matter, from the content of a rule or of a `style` attribute."""
+    style = {}
+    for declaration in css.lower().replace("!important", "").split(";"):
+        name, _colon, value = map(str.strip, declaration.partition(":"))
+        if name == "font" and (family := _FAMILY_AFTER_SIZE.search(value)):
+            style["font-family"] = family[1]
+        elif name in _PROPERTIES and value != "inherit":
+            style[_PROPERTIES[name]] = value
+    return style

@@ -87,23 +87,36 @@ def whole_table_rule(state: StateBlock, start: int, end: int, silent: bool) -> b
     if silent or not is_table:
         return is_table
     tokens = state.tokens[first_token:]
+    lines = [getLine(state, token.map[0]).strip() for token in tokens if token.type == "tr_open" and token.map]
     head_width = sum(token.type == "th_open" for token in tokens)
-    lines = [getLine(state, token.map[0]) for token in tokens if token.type == "tr_open" and token.map]
-    dropped = [_typed_cells(line)[head_width:] for line in lines]
-    added_width = max(map(len, dropped))
+    if not lines[0].startswith("|"):
+        lines = [_with_empty_first_cell(line, head_width) for line in lines]
+    rows = [_typed_cells(line) for line in lines]
+    width = max(head_width, *map(len, rows))
     del state.tokens[first_token:]
     for token in tokens:
-        if token.type == "tr_close":
-            cells = dropped.pop(0)
-            _continue_row(state, cells + [""] * (added_width - len(cells)))
+        if token.type == "tr_open":
+            cells = rows.pop(0)
+            cells += [""] * (width - len(cells))
+        elif token.type == "inline":
+            token.content = cells.pop(0)
+        elif token.type == "tr_close":
+            _continue_row(state, cells)
         # `append` would count this token's cell towards the limit a second time.
         state.tokens.extend([token])
     return True
 
 
+def _with_empty_first_cell(line: str, width: int) -> str:
+    """Mark the first cell of a row such as " | 2 | 3". In a table without outer bars, its first bar ends that cell."""
+    if line.startswith("|") and len(escapedSplit(line)) <= width:
+        return f"|{line}"
+    return line
+
+
 def _typed_cells(line: str) -> list[str]:
     """Return the cells of a row of Markdown, up to the last one that is filled."""
-    cells = [cell.strip() for cell in escapedSplit(line.strip().removeprefix("|"))]
+    cells = [cell.strip() for cell in escapedSplit(line.removeprefix("|"))]
     while cells and not cells[-1]:
         cells.pop()
     return cells

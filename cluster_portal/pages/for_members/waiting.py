@@ -16,6 +16,7 @@ from applications.ballot.waiting import waiting_for_vote_of
 from applications.models import Ballot
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import ZERO, euros
+from cluster_portal.base.text.shortening import shorten
 from cluster_portal.pages.for_members.proposals import proposals_of
 from members.fees.account import payable_fees
 from members.figures.answering import answer_url
@@ -36,7 +37,6 @@ class WaitingItem:
     action: str  # The label of the button.
     member: Member | None = None  # The row names it to a person who acts for several members.
     overdue: str = ""  # A sentence about the last day, if that has passed.
-    is_excerpt: bool = False  # Whether `detail` is cut to one line, because the linked page has all of it.
 
 
 def waiting_for(user: User) -> list[WaitingItem]:
@@ -136,11 +136,10 @@ def _returned_proposals(user: User) -> list[WaitingItem]:
         WaitingItem(
             icon="undo-2",
             title=_("Correct the returned post"),
-            detail=proposal.title,
+            detail=shorten(proposal.title, 60),
             url=reverse("proposals:edit", args=[proposal.pk]),
             action=_("Edit and resend"),
             member=proposal.member,
-            is_excerpt=True,
         )
         for proposal in proposals_of(user)
         if proposal.returned_at
@@ -179,7 +178,6 @@ def _yearly_figures(user: User) -> list[WaitingItem]:
                 url=answer_url(member, figures.year),
                 action=_("Enter figures"),
                 member=member,
-                is_excerpt=True,
             )
             items.append(item)
     return items
