@@ -38,7 +38,8 @@ _BUSY_MAILBOX = re.compile(r"\b[45]\.2\.[12]\b|gr[ae]y ?list|over ?quota|mailbox
 _ABOUT_US = re.compile(
     r"\b[45]\.1\.[78]\b|\b(sender|from|return.path|outgoing|outbound|submission|client|ip|helo|ehlo|spf|dkim|dmarc)\b"
     r"|\b(relay(?! recipient table)|auth|spam|bl[ao]ck ?list|your (\w+ )?(account|mailbox|address|domain)|siuntėj)"
-    r"|\b(sending(?! again)|log.?in)\b"
+    r"|\b(sending(?! again)|log.?in|sasl|recipient (count|errors))\b"
+    r"|\baccess denied\W+user|\btoo many (invalid|bad|unknown)"
 )
 # A server may report a fault of its own, such as a failed look-up, as an unknown address.
 _PASSING = re.compile(r"\btemporar|\blater\b")
