@@ -11,10 +11,12 @@ BEGIN
         FROM regexp_split_to_table(
                 summary || E'\n' || description, '[.;!?](\s|$)|[\r\n|]|, (?=(bet|tačiau|o|\S+[aio]me) )') AS statement,
             regexp_split_to_table(statement, '[,:](\s|$)') AS clause,
-            split_part(statement, ',', 1) AS opening
+            split_part(statement, ',', 1) AS opening,
+            left(statement, strpos(statement, clause) + length(clause)) AS up_to_clause
         WHERE clause <> '' AND (NOT public.offers_nothing(statement)
             -- In „atliekame suvirinimą, dažymo neatliekame“ the opening has a verb of its own, which the denial spares.
-            OR (opening ~ '[aio]me\M' AND NOT public.offers_nothing(opening || ' ' || clause))));
+            -- What is denied is in the genitive, or comes after the denial.
+            OR (opening ~ '[aio]me\M' AND clause !~ '(o|ų|[oė]s)$' AND NOT public.offers_nothing(up_to_clause))));
 END $$;
 
 -- The words that find a description with this term or this kind of it. Of broader terms only the names count,

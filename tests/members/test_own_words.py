@@ -292,3 +292,28 @@ def test_semicolons_separate_offers_if_one_has_a_comma(client):
 
 def test_a_short_verb_shares_its_root_with_its_process():
     assert root("tekinti") == root("tekinimas") == root("tekintojas")
+
+
+def test_a_denial_or_a_need_within_a_sentence_offers_nothing(client):
+    descriptions = {
+        "Alfa": "Informuojame, kad neatliekame suvirinimo, cinkavimo.",
+        "Beta": "Gaminame baldus, todėl ieškome partnerių: cinkavimas, pjovimas lazeriu.",
+        "Gama": "Atliekame suvirinimą, cinkavimo, dažymo neatliekame.",
+        "Delta": "Šiame ceche cinkavimo, dažymo neatliekame.",
+        "Kapa": "Mums reikia cinkavimo.",
+        "Tau": "Atliekame suvirinimą, cinkavimą, dažymo neatliekame.",
+        "Fi": "Jei jums reikia cinkavimo, kreipkitės.",
+    }
+    for name, description in descriptions.items():
+        factories.member(name, description_lt=description)
+    assert set(lacking_by_name(client, "galvanizing")) == {"Tau", "Fi"}
+
+
+def test_every_form_of_a_short_verb_finds_its_process(client):
+    factories.member("Alfa", offers=["tekinimas"])
+    assert [query for query in ("kas tekina", "tekinamos", "tekinti") if not lacking_by_name(client, query)] == []
+
+
+def test_a_screen_reader_is_told_of_the_closest_members(client):
+    factories.member("Alfa", offers=["miltelinis dažymas"])
+    assert 'role="status">No exact match.' in markup(client.get("/en/members/", {"q": "bicycle powder coating"}))

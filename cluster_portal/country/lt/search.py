@@ -95,7 +95,8 @@ CODE = re.compile(r"[0-9]{7}|[0-9]{9}|lt[0-9]{9}|lt[0-9]{12}")
 # "dažymas" and "plieninis".
 SUFFIX = re.compile("(?<=.{3})(inim|avim|im|ym|in)$")
 # A short adjective keeps its suffix, or „medinis“ would have the root of „medus“. „Tekinimas“ is no adjective.
-SHORT_ADJECTIVE = re.compile(r"\w{3}in(?!im|t|[aou]me)")
+# Only a list can tell the verb „tekina“ from a noun such as „kabina“.
+SHORT_ADJECTIVE = re.compile(r"(?!(?:tek|vir|deg|lyg)in[ao])\w{3}in(?!im|t|[aou]me)")
 # A shorter root is too often another word: that of "ISO" would be "is".
 SHORTEST_ROOT = 3
 
