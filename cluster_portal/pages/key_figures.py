@@ -11,6 +11,7 @@ from cluster_portal.base.money import euros, write_amount
 from cluster_portal.identity.models import Identity
 from members.figures.disclosure import published_totals
 from members.figures.publishing import totals_once_published
+from members.figures.slips import describe_doubtful_answers
 from members.models import Member, PublishedTotal
 
 FIGURES_SHOWN = 3
@@ -69,7 +70,12 @@ def describe_totals(year: int) -> str:
         "research": pgettext("total", "R&D"),
     }
     described = [f"{words[name]} {_write_briefly(total.value)}" for name, total in _totals_if_chosen(year).items()]
-    return ", ".join(described) or _("no totals to show")
+    if not described:
+        return _("no totals to show")
+    if describe_doubtful_answers(year):
+        # Staff who work only on settings must not learn whose answer it is.
+        return _("check the answers that changed tenfold – %(totals)s") % {"totals": ", ".join(described)}
+    return ", ".join(described)
 
 
 def _totals_if_chosen(year: int) -> dict[str, PublishedTotal]:

@@ -17,7 +17,7 @@ from cluster_portal.desk.site import CoordinatorSite
 from members.figures.asking import AskForFigures, unanswered
 from members.figures.forms import FiguresForm
 from members.figures.publishing import lock_totals, review_totals
-from members.figures.publishing_steps import PublishTotals, TotalsStep, WithdrawTotals
+from members.figures.publishing_steps import PublishTotals, TotalsStep, WithdrawTotals, can_go_to_home_page
 from members.figures.rows import stored_rows, submitted_rows
 from members.figures.years import chosen_year, figures_by_member, offered_years, table_url
 from members.models import Member, PublishedTotal, YearlyFigures
@@ -93,6 +93,7 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         years=offered_years(),
         reviews=reviews,
         can_publish=any(review.can_change for review in reviews),
+        can_go_to_home_page=can_go_to_home_page(request.user, year, reviews),
         can_withdraw=PublishedTotal.objects.filter(year=year, is_withdrawn=False).exists(),
         rows=table,
         page=page,

@@ -40,10 +40,24 @@ def why_withheld(total: Total, stating_employees: Collection[int]) -> str:
     private = keeping_private(total.name, contributors, stating_employees)
     if len(private) < FEWEST_ANSWERS:
         return _("It needs answers from four members that do not state this number on their public page.")
-    largest, _second, *smaller = sorted((total.values[member_pk] for member_pk in private), reverse=True)
-    if sum(smaller) < largest * LEAST_COVER:
+    if _exposed_member(total, private) is not None:
         return _("One or two members now make up nearly the whole sum, which would give their figures away.")
     return ""
+
+
+def exposes_late_answer(total: Total, previous: PublishedTotal, changed: set[int]) -> bool:
+    """Return whether the difference from the `previous` total is little more than one or two new answers."""
+    exposed = _exposed_member(total, changed.intersection(total.values))
+    return exposed is not None and exposed not in previous.contributors
+
+
+def _exposed_member(total: Total, members: set[int]) -> int | None:
+    """Return the primary key of the largest of the `members`, if the others are too small to hide it in their sum."""
+    by_size = sorted(members, key=lambda member_pk: total.values[member_pk], reverse=True)
+    cover = sum(total.values[member_pk] for member_pk in by_size[2:])
+    if by_size and cover < total.values[by_size[0]] * LEAST_COVER:
+        return by_size[0]
+    return None
 
 
 def rounded(value: int | Decimal) -> Decimal:

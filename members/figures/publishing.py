@@ -30,6 +30,7 @@ class TotalReview:
     # This tells whether any answer differs from the last publication. `changes` counts those that hide each other.
     is_outdated: bool
     changes: int
+    exposes_late_answer: bool
 
     @property
     def is_ready(self) -> bool:
@@ -37,7 +38,7 @@ class TotalReview:
         if self.draft is None:
             return False
         if self.is_outdated:
-            return self.changes >= disclosure.FEWEST_ANSWERS
+            return self.changes >= disclosure.FEWEST_ANSWERS and not self.exposes_late_answer
         return self.shown is None
 
     @property
@@ -77,9 +78,17 @@ def review_totals(year: int) -> list[TotalReview]:
         previous = stored.get(name)
         checksums_before = previous.checksums if previous else checksums
         changed = disclosure.keeping_private(name, changed_members(checksums_before, checksums), stating_employees)
-        is_outdated = checksums_before != checksums
         reviews.append(
-            TotalReview(total, shown.get(name), withdrawn.get(name), draft, why_withheld, is_outdated, len(changed))
+            TotalReview(
+                total,
+                shown.get(name),
+                withdrawn.get(name),
+                draft,
+                why_withheld,
+                is_outdated=checksums_before != checksums,
+                changes=len(changed),
+                exposes_late_answer=previous is not None and disclosure.exposes_late_answer(total, previous, changed),
+            )
         )
     return reviews
 

@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy, ngettext
 from cluster_portal.desk.permissions import Account, DeskArea, works_on
 from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.identity.models import Identity
+from members.figures.disclosure import FEWEST_ANSWERS
 from members.figures.publishing import TotalReview, publish_totals, review_totals, withdraw_totals
 from members.figures.slips import describe_doubtful_answers
 from members.figures.totals import label_of, write_figure
@@ -60,11 +61,11 @@ class PublishTotals(TotalsStep):
                 widget=forms.CheckboxSelectMultiple,
                 required=False,
             )
-        if self.record.totals_year != self.year and works_on(user, DeskArea.SETTINGS):
+        if _may_choose_for_home_page(user, self.year):
             self.fields["on_home_page"] = forms.BooleanField(
                 label=_("Show these totals on the home page too"),
                 help_text=_("It shows only employees and turnover, and only for one year."),
-                required=False,
+                required=not any(review.can_change for review in self.reviews),
             )
 
     def _restorable(self) -> list[PublishedTotal]:
@@ -87,6 +88,8 @@ class PublishTotals(TotalsStep):
     def obstacles(self) -> list[str]:
         """Return why no total would change, if that is so."""
         if any(review.can_change for review in self.reviews):
+            return []
+        if "on_home_page" in self.fields and _has_total_for_home_page(self.reviews):
             return []
         return [_outcome(review) for review in self.reviews] or [_("No member has given figures for this year yet.")]
 
@@ -150,6 +153,19 @@ class WithdrawTotals(TotalsStep):
         return _("The totals have been withdrawn.")
 
 
+def can_go_to_home_page(user: Account, year: int, reviews: list[TotalReview]) -> bool:
+    """Return whether the user can put on the home page a year whose totals are published already."""
+    return _has_total_for_home_page(reviews) and _may_choose_for_home_page(user, year)
+
+
+def _has_total_for_home_page(reviews: list[TotalReview]) -> bool:
+    return any(review.shown for review in reviews if review.total.name in ("employees", "turnover"))
+
+
+def _may_choose_for_home_page(user: Account, year: int) -> bool:
+    return works_on(user, DeskArea.SETTINGS) and not Identity.objects.filter(totals_year=year).exists()
+
+
 def _in_words(total: PublishedTotal) -> str:
     """Return a rounded total with the number of its answers."""
     message = ngettext("%(total)s (%(count)d answer)", "%(total)s (%(count)d answers)", total.answers)
@@ -173,6 +189,8 @@ def _outcome(review: TotalReview) -> str:
         return " ".join([outcome, _("A new total cannot be published."), review.why_withheld])
     if review.why_withheld:
         return f"{outcome} {review.why_withheld}"
+    if review.changes >= FEWEST_ANSWERS and review.exposes_late_answer:
+        return " ".join([outcome, _("Comparing the old total with a new one would give away a large late answer.")])
     if review.is_outdated:
         reason = _("A new total needs four members to change a private answer. So far: %(changes)d.")
         return f"{outcome} {reason % {'changes': review.changes}}"

@@ -302,3 +302,29 @@ def test_the_upgrade_keeps_a_workforce_that_includes_members_without_a_public_pa
     Member.objects.filter(pk__in=[row.member_id for row in answers[:2]]).update(employees=31, status="suspended")
     upgrade()
     assert "workforce" in Client().get("/en/").text
+
+
+def test_three_tiny_late_answers_do_not_hide_a_large_one(desk, published):
+    for turnover in (30_000_000, 30_000, 20_000, 10_000):
+        answer(turnover=turnover)
+    assert "atspėti pavėluotą" in markup(press(desk, PUBLISH))
+    assert at_home() == ["€5.1m"]
+    answer(turnover=4_000_000)
+    answer(turnover=4_000_000)
+    press(desk, PUBLISH)
+    assert at_home() == ["€43m"]
+
+
+def test_unchanged_totals_can_be_put_on_the_home_page_later(desk, answers):
+    press(desk, PUBLISH)
+    assert PUBLISH in desk.get(TABLE).text
+    assert press(desk, PUBLISH).context["step"].has_error("on_home_page")
+    press(desk, PUBLISH, on_home_page="on")
+    assert at_home() == ["€5.1m"]
+    assert PUBLISH not in desk.get(TABLE).text
+
+
+def test_the_settings_warn_of_a_tenfold_change(desk, answers):
+    assert "dešimt kartų" not in desk.get(page("texts")).text
+    answer(answers[0].member, YEAR - 1, turnover=1000)
+    assert "dešimt kartų" in desk.get(page("texts")).text
