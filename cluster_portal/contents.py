@@ -470,7 +470,7 @@ def register_recalling() -> None:
         "application": applications.recalling.keeps_email_about_application,
         "rule": applications.recalling.while_voter,
     }
-    recalling.PASSED_ON += [members.passing_on.pass_on_message, members.passing_on.pass_on_mandatory_notice]
+    recalling.PASSED_ON += [members.passing_on.pass_on_message, members.passing_on.pass_on_mailing]
 
 
 def register_personal_data() -> None:

@@ -4,7 +4,7 @@ Every such email is recalled, unless the rule of its topic says that the person 
 only what all releases have stored with an email, so they also cover emails that were queued before an upgrade.
 """
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -14,9 +14,10 @@ from django.db.models.functions import Lower
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.mail.models import LETTER, TEST, OutgoingMail, OutgoingMailQuerySet
 from members.emails import REMOVAL
+from members.mailings import departed_members
 from members.models import Mailing, Member, Representative, User
 from members.people.addresses import people_with
-from members.people.represented import members_of_address, was_removed
+from members.people.represented import Represented, members_of_address, was_removed
 
 Role = Representative.Role
 # These are values of `OutgoingMail.kind` within the topic "member". Versions before 1.2.0 left most of them empty.
@@ -35,6 +36,8 @@ class Leaver:
     lost_roles: Collection[str] = ()
     is_whole_membership: bool = False
     member_leaves: bool = False
+    # This is set if only the address of a contact person was corrected.
+    new_address: str = ""
 
     @cached_property
     def account(self) -> User | None:
@@ -46,10 +49,22 @@ class Leaver:
     @cached_property
     def member_pks(self) -> set[int]:
         """The primary keys of the active members for which the person still acts."""
+        return self._remaining_pks(member for members in self._represented for member in members.active)
+
+    @cached_property
+    def suspended_pks(self) -> set[int]:
+        """The primary keys of the suspended members for which the person still acts."""
+        return self._remaining_pks(member for members in self._represented for member in members.suspended)
+
+    @cached_property
+    def _represented(self) -> list[Represented]:
         addresses = {self.address}
         if self.account:
             addresses.add(self.account.email)
-        pks = {member.pk for address in addresses for member in members_of_address(address).active}
+        return [members_of_address(address) for address in addresses]
+
+    def _remaining_pks(self, members: Iterable[Member]) -> set[int]:
+        pks = {member.pk for member in members}
         if self.is_whole_membership:
             pks.discard(self.member.pk)
         return pks
@@ -170,10 +185,9 @@ def keeps_mailing(leaver: Leaver, mail: OutgoingMail) -> bool:
     chosen_pks = {merged_into or pk for pk, merged_into in mailing.members.values_list("pk", "merged_into")}
     if leaver.member.pk not in chosen_pks:
         return True
-    remaining_pks = chosen_pks & leaver.member_pks
-    # The coordinator may write to a suspended member too, and `member_pks` has only active ones.
-    if not leaver.is_whole_membership and leaver.roles_in([leaver.member.pk]):
-        remaining_pks.add(leaver.member.pk)
+    # The coordinator may write to a member that is suspended already.
+    suspended_before = leaver.suspended_pks.difference(departed_members(mailing).values_list("pk", flat=True))
+    remaining_pks = chosen_pks & (leaver.member_pks | suspended_before)
     if mailing.roles:
         return not leaver.roles_in(remaining_pks).isdisjoint(mailing.roles)
     return bool(remaining_pks)

@@ -15,6 +15,7 @@ from dataclasses import dataclass, replace
 from django.db.models import Q, QuerySet
 from django.db.models.functions import Lower
 from django.utils import timezone
+from django.utils.translation import gettext as _
 
 from cluster_portal.base.text.cleaning import bare_words
 from cluster_portal.mail.models import OutgoingMail
@@ -132,7 +133,9 @@ def stop_emails(loss: Loss) -> None:
         invited = loss.member.memberinvitations.filter(accepted_at=None)
         addresses.update(invited.values_list(Lower("email"), flat=True))
     for address in addresses:
-        recall_emails(Leaver(address, loss.member, loss.roles, loss.is_whole_membership, loss.member_leaves))
+        recall_emails(
+            Leaver(address, loss.member, loss.roles, loss.is_whole_membership, loss.member_leaves, loss.new_address)
+        )
 
 
 def _person_removed(loss: Loss, person: User) -> list[str]:
@@ -213,8 +216,8 @@ def contact_replaced(member: Member, address: str, name: str) -> list[str]:
 
     `address` and `name` are the previous contact details. Return sentences that say what the person lost.
 
-    The list is empty in two further cases. If `address` still has access through the member, its places stay. If only
-    the address has changed and the name is the same, the places move to the new address.
+    If `address` still has access through the member, its places stay. If only the address has changed and the name is
+    the same, the places move to the new address.
     """
     if not address:
         return []
@@ -225,12 +228,27 @@ def contact_replaced(member: Member, address: str, name: str) -> list[str]:
         return []
     is_same_person = name and member.contact_email and bare_words(name) == bare_words(member.contact_name)
     if is_same_person:
-        shut_out(Loss(member, addresses={address.lower()}, name=name, new_address=member.contact_email.lower()))
-        return []
+        return _contact_address_corrected(member, address, name)
     loss = Loss(member, addresses={address.lower()}, name=name)
     sentences = [*preview(loss), *_describe_staying(loss)]
     shut_out(loss)
     return sentences
+
+
+def _contact_address_corrected(member: Member, old_address: str, name: str) -> list[str]:
+    """Let a contact person's places and emails follow them, and return a sentence for each announcement that cannot.
+
+    The links in an invitation, for example, work only for the address to which it was written.
+    """
+    new_address = member.contact_email.lower()
+    announcements = list(unsent_to(old_address).filter(status=OutgoingMail.Status.QUEUED).exclude(announcement=""))
+    shut_out(Loss(member, addresses={old_address.lower()}, name=name, new_address=new_address))
+    message = _("The waiting email “%(subject)s” to the previous address was cancelled. It is not sent to the new one.")
+    return [
+        message % {"subject": mail.subject}
+        for mail in announcements
+        if not mail.reaches_any([old_address, new_address])
+    ]
 
 
 def public_email_replaced(member: Member, address: str) -> None:

@@ -12,7 +12,7 @@ from django.utils import timezone
 
 from applications.workflow.admission import admit
 from cluster_portal.mail.models import Content, OutgoingMail, Subscription
-from cluster_portal.mail.outbox import resendable
+from cluster_portal.mail.outbox import Recipient, resendable
 from cluster_portal.mail.topics import TOPICS
 from members import emails, mailings
 from members.desk.merging import merge
@@ -30,7 +30,7 @@ from members.people.roles import set_roles
 from members.people.shutting_out import public_email_replaced
 from members.privacy.erasure import anonymise
 from news.audiences import all_members
-from news.emails import send_post
+from news.emails import queue_invitations, send_post
 from tests import factories
 from tests.desk_pages import waits
 from tests.forms import filled_in
@@ -470,3 +470,36 @@ def test_every_email_field_of_a_member_has_a_decision_for_a_removal():
         if isinstance(getattr(field, "base_field", field), EmailField)
     }
     assert found - set(decided) == set()
+
+
+def test_the_staff_get_no_message_that_has_reached_the_member(alfa, coordinator, applicant):
+    emails.message(alfa, emails.to_people([account("ona"), account("jonas")]), applicant, None, "Tema", "Tekstas", "1")
+    OutgoingMail.objects.filter(to=account("jonas").email).update(status="sent", sent_at=timezone.now())
+    apply_step(STEPS["end"], alfa, coordinator, reason="Išstojo")
+    assert waiting(kind="message") == []
+
+
+def test_a_person_keeps_a_notice_that_is_also_for_her_suspended_member(alfa, coordinator):
+    beta = factories.member("Beta", status="suspended")
+    represent(beta, "ona")
+    both = Member.objects.filter(pk__in=[alfa.pk, beta.pk])
+    mailings.send(mailings.new_mailing(both, coordinator, subject_lt="Tema", text_lt="T", duty="įstatai"), coordinator)
+    remove(alfa)
+    assert sorted(waiting(kind="notice")) == ["jonas", "ona"]
+
+
+@pytest.mark.parametrize(("name", "recipients"), [("Ona Žukė", ["ona"]), ("Rasa Kita", [])])
+def test_a_waiting_mailing_follows_the_corrected_address_of_a_contact(coordinator, name, recipients):
+    beta = factories.member("Beta", contact_email="onna@example.org", contact_name="Ona Žukė")
+    write_to(beta, coordinator)
+    edit_member(beta, {"contact_email": "ona@example.org", "contact_name": name})
+    assert waiting(topic__startswith="mailing:") == recipients
+
+
+def test_the_desk_names_an_invitation_that_cannot_follow_a_corrected_address(coordinator):
+    beta = factories.member("Beta", contact_email="onna@example.org", contact_name="Ona Žukė")
+    queue_invitations(factories.event(title_lt="Paroda"), [Recipient("onna@example.org", "lt")], "mailings")
+    write_to(beta, coordinator)
+    desk = edit_member(beta, {"contact_email": "ona@example.org"})
+    [cancelled] = [str(said) for said in desk.get("/admin/").context["messages"] if "atšauktas" in str(said)]
+    assert "Paroda" in cancelled
