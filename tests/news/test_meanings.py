@@ -92,6 +92,8 @@ def test_the_url_of_a_post_joins_no_digits():
 def test_italics_may_end_before_the_ending_of_a_word():
     assert as_html("*Word*e: **L*d*D**") == "<p><em>Word</em>e: <strong>L*d*D</strong></p>"
     assert as_html("*Momentas 40 N*m*") == "<p><em>Momentas 40 N*m</em></p>"
+    assert as_html("*ilgis*aukštis, mm*") == "<p><em>ilgis*aukštis, mm</em></p>"
+    assert as_html("*MS Excel*yje") == "<p><em>MS Excel</em>yje</p>"
     assert as_html("*Klampa 5 mPa*s") == "<p>*Klampa 5 mPa*s</p>"
 
 

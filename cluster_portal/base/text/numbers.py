@@ -25,9 +25,10 @@ _LITERAL_SIGNS = re.compile(
     """,
     re.VERBOSE,
 )
-# The italics of a single word may end before its Lithuanian ending, as in "*Word*e".
-_ITALIC_WORD = re.compile(r"(?<![\w*])\*[^\W\d_]{3,}\*[aąeęėiįyouųū]\Z")
-_WORD_LENGTH_MAX = 30
+# The italics of a name may end before its Lithuanian ending, as in "*Word*e".
+_ITALIC_NAME = re.compile(r"(?<![\w*])\*(?:[^\W\d_]+ )?[^\W\d_]{3,}\*\Z")
+_ENDING = re.compile(r"[aąeęėiįyouųū]{1,2}(?:m?s|je|se)?\b(?!\*)")
+_NAME_LENGTH_MAX = 30
 
 
 def literal_line_rule(state: StateBlock, start: int, end: int, silent: bool) -> bool:
@@ -42,7 +43,8 @@ def literal_signs_rule(state: StateInline, silent: bool) -> bool:
     sign = _LITERAL_SIGNS.match(state.src, state.pos)
     if sign is None:
         return False
-    if _ITALIC_WORD.search(state.src, max(state.pos - _WORD_LENGTH_MAX, 0), sign.end() + 1):
+    closes_name = _ITALIC_NAME.search(state.src, max(state.pos - _NAME_LENGTH_MAX, 0), sign.end())
+    if closes_name and _ENDING.match(state.src, sign.end()):
         return False
     if not silent:
         state.pending += sign[0]
