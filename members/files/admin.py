@@ -299,7 +299,7 @@ def write(upload: Upload) -> bool:
     if reviewed_changes != upload.outcome["changes"]:
         return False
     with reporting_own_access(upload.person):
-        importer.write()
+        upload.outcome["consequences"] = importer.write()
 
     old_contact_emails = {}
     for effect in importer.effects:

@@ -244,19 +244,23 @@ class Importer:
                     duplicates.setdefault(effect.line, other.name)
         return duplicates
 
-    def write(self) -> None:
+    def write(self) -> list[str]:
         """Save the new and changed members, and end the access of contact persons who were replaced.
 
-        The caller must have locked the member table. Bulk queries keep that lock short.
+        Return sentences that say what those people lost. The caller must have locked the member table. Bulk queries
+        keep that lock short.
         """
         self._create_members()
         self._replace_areas()
         self._update_members()
+        consequences = []
         for effect in self.effects:
             old_values = {column: old for column, (old, _new) in effect.changes.items()}
             old_name = old_values.get("contact_name", effect.member.contact_name)
-            contact_replaced(effect.member, old_values.get("contact_email", ""), old_name)
+            sentences = contact_replaced(effect.member, old_values.get("contact_email", ""), old_name)
+            consequences += [f"{effect.member.name}: {sentence}" for sentence in sentences]
             public_email_replaced(effect.member, old_values.get("email", ""))
+        return consequences
 
     def _create_members(self) -> None:
         """Save the new members with their areas."""

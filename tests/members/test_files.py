@@ -13,6 +13,7 @@ from django.urls import reverse
 from django.utils import timezone
 from openpyxl import Workbook, load_workbook
 
+from cluster_portal.mail.outbox import Recipient
 from members.desk.merging import Merge
 from members.desk.steps import take_step
 from members.files.reading import read_table
@@ -20,6 +21,7 @@ from members.files.titles import recognised
 from members.models import Area, Member, MemberInvitation, Municipality, Representative, Transfer, Upload, User
 from members.people.contact_persons import invite_contacts
 from members.tasks import UPLOADS_KEPT, forget_uploads
+from news.emails import queue_invitations
 from tests import factories
 from tests.markup import markup
 
@@ -194,6 +196,12 @@ def test_an_imported_address_of_a_contact_person_ends_the_invitation_to_the_old_
     invite_contacts(Member.objects.all(), coordinator)
     press(desk, choose(desk, "name;contact_email\nAlfa;ona@example.org\n"))
     assert MemberInvitation.objects.get().revoked_by == coordinator
+
+
+def test_an_import_names_the_waiting_invitation_that_it_cancels(desk):
+    factories.member("Alfa", contact_name="Ona Žukė", contact_email="onna@example.org")
+    queue_invitations(factories.event(title_lt="Paroda"), [Recipient("onna@example.org", "lt")], "mailings")
+    assert "Paroda" in text(press(desk, choose(desk, "name;contact_email\nAlfa;ona@example.org\n")))
 
 
 def test_nobody_joins_after_having_left(desk):

@@ -52,7 +52,8 @@ class Command(BaseCommand):
             for effect in importer.effects:
                 self.stdout.write(describe_effect(effect))
             if not dry_run:
-                importer.write()
+                for consequence in importer.write():
+                    self.stderr.write(consequence)
             self.report_untranslated_tags()
         counts = f"{len(importer.added)} added, {len(importer.updated)} updated, {importer.unchanged} unchanged"
         if dry_run:
