@@ -40,24 +40,29 @@ def why_withheld(total: Total, stating_employees: Collection[int]) -> str:
     private = keeping_private(total.name, contributors, stating_employees)
     if len(private) < FEWEST_ANSWERS:
         return _("It needs answers from four members that do not state this number on their public page.")
-    if _exposed_member(total, private) is not None:
+    if not _hide_the_largest(_largest_first(total, private)):
         return _("One or two members now make up nearly the whole sum, which would give their figures away.")
     return ""
 
 
-def exposes_late_answer(total: Total, previous: PublishedTotal, changed: set[int]) -> bool:
-    """Return whether the difference from the `previous` total is little more than one or two new answers."""
-    exposed = _exposed_member(total, changed.intersection(total.values))
-    return exposed is not None and exposed not in previous.contributors
+def exposes_late_answer(total: Total, previous: PublishedTotal, stating_employees: Collection[int]) -> bool:
+    """Return whether the difference from the `previous` total is little more than one or two new private answers."""
+    late = set(total.values) - previous.contributors
+    private = _largest_first(total, keeping_private(total.name, late, stating_employees))
+    if not private:
+        return False
+    # Corrections of earlier answers hide a late one only by as much as they move the total.
+    moved_by_others = total.value - sum(total.values[member_pk] for member_pk in late) - previous.rounded
+    return not _hide_the_largest(private, other_cover=abs(moved_by_others))
 
 
-def _exposed_member(total: Total, members: set[int]) -> int | None:
-    """Return the primary key of the largest of the `members`, if the others are too small to hide it in their sum."""
-    by_size = sorted(members, key=lambda member_pk: total.values[member_pk], reverse=True)
-    cover = sum(total.values[member_pk] for member_pk in by_size[2:])
-    if by_size and cover < total.values[by_size[0]] * LEAST_COVER:
-        return by_size[0]
-    return None
+def _largest_first(total: Total, members: set[int]) -> list[int | Decimal]:
+    return sorted((total.values[member_pk] for member_pk in members), reverse=True)
+
+
+def _hide_the_largest(values: list[int | Decimal], other_cover: int | Decimal = 0) -> bool:
+    """Apply the rule of `LEAST_COVER` to values that are sorted from the largest."""
+    return sum(values[2:]) + other_cover >= values[0] * LEAST_COVER
 
 
 def rounded(value: int | Decimal) -> Decimal:

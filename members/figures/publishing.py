@@ -87,7 +87,8 @@ def review_totals(year: int) -> list[TotalReview]:
                 why_withheld,
                 is_outdated=checksums_before != checksums,
                 changes=len(changed),
-                exposes_late_answer=previous is not None and disclosure.exposes_late_answer(total, previous, changed),
+                exposes_late_answer=previous is not None
+                and disclosure.exposes_late_answer(total, previous, stating_employees),
             )
         )
     return reviews

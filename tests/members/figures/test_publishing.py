@@ -307,7 +307,7 @@ def test_the_upgrade_keeps_a_workforce_that_includes_members_without_a_public_pa
 def test_three_tiny_late_answers_do_not_hide_a_large_one(desk, published):
     for turnover in (30_000_000, 30_000, 20_000, 10_000):
         answer(turnover=turnover)
-    assert "atspėti pavėluotą" in markup(press(desk, PUBLISH))
+    assert "vėliau atsakiusio" in markup(press(desk, PUBLISH))
     assert at_home() == ["€5.1m"]
     answer(turnover=4_000_000)
     answer(turnover=4_000_000)
@@ -328,3 +328,10 @@ def test_the_settings_warn_of_a_tenfold_change(desk, answers):
     assert "dešimt kartų" not in desk.get(page("texts")).text
     answer(answers[0].member, YEAR - 1, turnover=1000)
     assert "dešimt kartų" in desk.get(page("texts")).text
+
+
+def test_four_slight_corrections_do_not_hide_a_late_answer(desk, published):
+    change(published[:4], turnover=F("turnover") + 1000)
+    answer(turnover=20_000_000)
+    press(desk, PUBLISH)
+    assert at_home() == ["€5.1m"]
