@@ -16,7 +16,7 @@ from cluster_portal.base.forms.editor import FormattedField, Profile
 from cluster_portal.base.text import rendering, typed_html
 from cluster_portal.base.text.cleaning import clean_text
 from cluster_portal.base.text.converting import FullConverter
-from cluster_portal.base.text.numbers import literal_line_rule, literal_signs_rule, typed_numbers_rule
+from cluster_portal.base.text.numbers import keep_literal_lines, literal_signs_rule, typed_numbers_rule
 from cluster_portal.base.text.styles import StyleSheet
 from cluster_portal.base.text.tables import (
     CELLS_MAX,
@@ -67,7 +67,7 @@ def _parser(*, breaks: bool) -> MarkdownIt:
     parser = MarkdownIt("commonmark", {"breaks": breaks, "counts_ones": True}).enable("strikethrough")
     parser.core.ruler.before("block", "cell_limit", limit_markdown_cells)
     parser.core.ruler.after("block", "typed_numbers", typed_numbers_rule)
-    parser.block.ruler.before("blockquote", "literal_line", literal_line_rule, {"alt": ["list"]})
+    keep_literal_lines(parser)
     parser.inline.ruler.before("strikethrough", "literal_signs", literal_signs_rule)
     return rendering.with_addresses(parser)
 
@@ -188,13 +188,22 @@ class BodyField(FormattedField):
     profile = FULL
 
     def validate(self, value: str, model_instance: Model | None) -> None:
-        """Refuse an oversize text, unless it is stored already. The rest of an old post can then still be edited."""
+        """Refuse a text that cannot be shown as written, unless it is stored already in an old post."""
         super().validate(value, model_instance)
         # A validator refuses a text that is too long.
-        if len(value) > LENGTH_MAX or not is_oversize(value):
+        if len(value) > LENGTH_MAX:
+            return
+        loses_styles = StyleSheet(value).loses_meaning
+        if not loses_styles and not is_oversize(value):
             return
         if model_instance and self.model._base_manager.filter(pk=model_instance.pk, **{self.name: value}).exists():
             return
+        if loses_styles:
+            message = _(
+                "The text’s style sheet strikes out, raises or replaces characters in a way that cannot be kept. Remove"
+                " it, or paste the formatted text into the editor."
+            )
+            raise ValidationError(message, code="style_sheet")
         if _rendered(value).excess is TooManyCells:
             message = _(
                 "The tables are too large. A text may have up to %(max)d cells, counting empty and merged ones. Remove"

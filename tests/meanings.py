@@ -70,7 +70,8 @@ MEANINGS = [
     ),
     Meaning(
         "symbol font",
-        '<p>Sluoksnis <font face="Symbol">³</font>60 <span style="font-family:Symbol"><b>m</b></span>m.</p>',
+        '<p style="font-family:\'Calibri (Headings)\'">Sluoksnis <font face="Symbol">³</font>60'
+        ' <span style="font-family:Symbol"><b>m</b></span>m.</p>',
         ("Sluoksnis ≥60 µm",),
     ),
     Meaning(

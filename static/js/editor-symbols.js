@@ -29,7 +29,7 @@ const FONTS = new Map([
   ["wingdings", WINGDINGS],
   ["wingdings2", new Map(Object.entries({ O: "✗", P: "✓", R: "☑", T: "☒", "£": "☐" }))],
 ]);
-const OTHER_SYMBOL_FONTS = /dings|dingbats|^mtextra|^marlett|^monotypesorts|^(aig|am)?gdt$/;
+const OTHER_SYMBOL_FONTS = /(wing|web)dings|dingbats|^mtextra|^marlett|^monotypesorts|^(aig|am)?gdt$/;
 // Text without formatting names no font. These symbols are far more usual than the pictures that have their codes.
 const LIKELY_SYMBOLS = new Map([...SYMBOL].filter(([, symbol]) => " µ∅°±×≤≥≈≠Ω•".includes(symbol)));
 

@@ -40,12 +40,19 @@ from tests.meanings import as_read, each_meaning
         ("<b title='text-decoration:line-through' style='text-decoration:none'>&lt;i&gt;</b>", "<i>"),
         ("<table><td hidden>1<td>2<tr style=display:none><td>3<td><b>4<tr><td>5<td>6", "– | 2; 5 | 6"),
         ("<ol><li>a<li hidden>b<li>c</ol>", "1. a 2. c"),
-        ("<ol type=a><li><s>a</s><li>b<ul><li>c</ul><li><sup>2</sup></ol>", "a. b. b • c c. ²"),
+        ("<ol type=a><li><s>a</s><li>b<ul><li>c</ul><li><sup>2</sup></ol>", "b. b • c c. ²"),
         ("<p style='font:9pt Symbol'>m<i style='font-family:Arial,Symbol'>m</i> <font face=Webdings>5", "µm [?]"),
         ("<style>/* p {display:none} */ @media print {i {color:red} p {display:none}}</style><p>1", "1"),
         ("<style>.a {display:block} p {display:none}</style><p class=a>1<p>2<p style=display:block>3", "1; 3"),
         ("> 5 metai\n\n+ a\n\n[//]: # (f)", "5 metai • a"),
         ("a | b\n--|--\n| 1 | 2\n| 3 | 4 |", "a | b; 1 | 2; 3 | 4"),
+        ("+ Kava\n+ 5 kalbos\n+ Pietūs", "• Kava • 5 kalbos • Pietūs"),
+        ("Storis | Kaina\n-|-\n<5 | 10\n>5 |", "Storis | Kaina; <5 | 10; >5 | –"),
+        ('1\n\n[//]: "slapta"\n[comment]: slapta', "1"),
+        ("<!--[if mso]><style>p {display:none}</style><![endif]--><p style=mso-hide:all>1", "1"),
+        ("<style media=print>p {display:none}</style><p>1", "1"),
+        ("<style>.a {display:none} .a.b {display:block}</style><p class='a b'>1", "1"),
+        ("<p style='/* a */-webkit-text-decoration:line-through'>1<p>2", "2"),
         ("<table><td>a<td rowspan=0>b<tr><td>c<tbody><td>d<td>e", "a | b; c | b; d | e"),
         ("<table><td rowspan=2 colspan=2>a<td>b<tr><td>c", "a | a | b; a | a | c"),
         ("<table><td><table><td>1<td>2</table><td>3", "1 ¦ 2 | 3"),
@@ -129,3 +136,8 @@ def test_no_style_clips_the_lines_of_a_text():
     """A browser would cut "12 500 000" at a space. Only the cluster's own name in the header is cut that way."""
     styles = "".join(path.read_text() for path in (settings.BASE_DIR / "static/css").rglob("*.css"))
     assert re.findall(r"(?m)^(.*) \{[^{}]*line-clamp", styles) == [".site-head .brand span"]
+
+
+@pytest.mark.parametrize("typed", ["- Kaina 100\n   + 21 %\n   >5 mm", "2026. 05. 12. Kava\n2026. 05. 13. Pietūs"])
+def test_a_line_that_only_looks_like_markup_stays_a_line(typed):
+    assert plain.as_lines(text.as_html(typed)) == typed

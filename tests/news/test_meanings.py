@@ -4,6 +4,7 @@ import json
 
 import pytest
 from bs4 import BeautifulSoup
+from django.core.exceptions import ValidationError
 from lxml import etree
 
 from cluster_portal.base.forms.changes import in_words, own_field
@@ -93,10 +94,20 @@ def test_italics_may_end_before_the_ending_of_a_word():
     assert as_html("*Word*e: **L*d*D**") == "<p><em>Word</em>e: <strong>L*d*D</strong></p>"
     assert as_html("*Momentas 40 N*m*") == "<p><em>Momentas 40 N*m</em></p>"
     assert as_html("*ilgis*aukštis, mm*") == "<p><em>ilgis*aukštis, mm</em></p>"
-    assert as_html("*MS Excel*yje") == "<p><em>MS Excel</em>yje</p>"
+    assert as_html("*MS Excel*iui") == "<p><em>MS Excel</em>iui</p>"
     assert as_html("*Klampa 5 mPa*s") == "<p>*Klampa 5 mPa*s</p>"
 
 
-@pytest.mark.parametrize("url", ["https://example.org/", "/apie/", "<tel:+37061234567>", "\n#programa", "../5/"])
+@pytest.mark.parametrize(
+    "url", ["https://example.org/", "/apie/", "apie/", "<tel:+37061234567>", "\n#programa", "../5/"]
+)
 def test_a_link_may_refer_to_a_url_below_it(url):
     assert as_read(as_html(f"[Čia][1]\n\n[1]: {url}")).strip() == "Čia"
+
+
+def test_a_style_sheet_whose_meaning_would_be_lost_is_refused():
+    field = Post._meta.get_field("body_lt")
+    field.validate("<style>td b {text-decoration: none} .old {text-decoration: line-through}</style>", None)
+    with pytest.raises(ValidationError) as refusal:
+        field.validate("<style>td b {text-decoration: line-through}</style>", None)
+    assert refusal.value.code == "style_sheet"

@@ -1,8 +1,11 @@
 """Rules for markdown-it that keep Markdown from changing the numbers in a text."""
 
 import re
+from functools import partial
 
-from markdown_it.rules_block import StateBlock, paragraph
+from markdown_it import MarkdownIt
+from markdown_it.parser_block import RuleFuncBlockType
+from markdown_it.rules_block import StateBlock, blockquote, list_block, reference
 from markdown_it.rules_block.table import getLine
 from markdown_it.rules_core import StateCore
 from markdown_it.rules_inline import StateInline
@@ -12,11 +15,13 @@ _LITERAL_LINE = re.compile(
     r"""
     >(?:=|[-–−+±Ø€]?\d)  # ">5 mm" is no quotation, unlike "> 5 years ago".
     | \+\s+\d  # "+ 5 °C" is no list item.
-    | \d{4}\.(?:\s*$|\s+\d\d?\.)  # Neither is "2026." or "2026. 05. 12.".
-    | \[[^\]]+\]:\s*(?![<#/?.]|[a-zA-Z][\w+-]*[:./]\S)\S  # "[1]: 20" is a note, unlike "[1]: https://…".
+    | (?P<date>\d{4}\.(?:\s*$|\s+\d\d?\.))  # Neither is "2026." or "2026. 05. 12.".
+    | \[(?!//|comment)[^\]\n]+\]:\s*  # "[1]: 20" is a note, unlike a hidden comment
+      (?![<#/?.]|[a-zA-Z][\w+-]*(?:/|[:.]\S))\S  # and the URL of a link.
     """,
-    re.VERBOSE,
+    re.VERBOSE | re.MULTILINE,
 )
+_LINE_BREAK = re.compile(r"\n[ \t]*")
 _LITERAL_SIGNS = re.compile(
     r"""
     (?<=[^\W_])\*(?=[^\W_]) | (?<=\d)\*\*(?=\d)  # As emphasis, "2*1250*2500" would become "212502500".
@@ -27,15 +32,43 @@ _LITERAL_SIGNS = re.compile(
 )
 # The italics of a name may end before its Lithuanian ending, as in "*Word*e".
 _ITALIC_NAME = re.compile(r"(?<![\w*])\*(?:[^\W\d_]+ )?[^\W\d_]{3,}\*\Z")
-_ENDING = re.compile(r"[aąeęėiįyouųū]{1,2}(?:m?s|je|se)?\b(?!\*)")
+_ENDING = re.compile(r"[aąeęėiįyouųū]{1,3}(?:m?s|je|se)?\b(?!\*)")
 _NAME_LENGTH_MAX = 30
 
 
-def literal_line_rule(state: StateBlock, start: int, end: int, silent: bool) -> bool:
-    """Start an ordinary paragraph at a line whose beginning only looks like markup."""
-    if not _LITERAL_LINE.match(getLine(state, start)):
+def keep_literal_lines(parser: MarkdownIt) -> None:
+    """Make the parser show as typed the lines whose beginning only looks like markup."""
+    # `alt` names the blocks that a rule can end. These are markdown-it's own values.
+    ended = ["paragraph", "reference", "blockquote"]
+    parser.block.ruler.at("blockquote", partial(_unless_literal, blockquote), {"alt": [*ended, "list"]})
+    parser.block.ruler.at("list", partial(_unless_literal, list_block), {"alt": ended})
+    parser.block.ruler.at("reference", partial(_unless_literal, reference))
+    parser.block.ruler.before("list", "date_ends_list", _date_ends_list, {"alt": ["list"]})
+    parser.inline.ruler.before("newline", "break_before_literal", _break_before_literal)
+
+
+def _unless_literal(rule: RuleFuncBlockType, state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    """Apply a block rule, except to a literal line. One that is not indented still ends the list item above it."""
+    if state.sCount[start] >= state.blkIndent and _LITERAL_LINE.match(getLine(state, start)):
         return False
-    return silent or paragraph(state, start, end, silent)
+    return rule(state, start, end, silent)
+
+
+def _date_ends_list(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    """Keep a date from becoming the next item of a numbered list. The list asks with `silent`."""
+    literal = _LITERAL_LINE.match(getLine(state, start))
+    return bool(silent and literal and literal["date"])
+
+
+def _break_before_literal(state: StateInline, silent: bool) -> bool:
+    """Keep a literal line apart from the line above it, to which Markdown would join it."""
+    line_break = _LINE_BREAK.match(state.src, state.pos)
+    if not line_break or not _LITERAL_LINE.match(state.src, line_break.end()):
+        return False
+    if not silent:
+        state.push("hardbreak", "br", 0)
+    state.pos = line_break.end()
+    return True
 
 
 def literal_signs_rule(state: StateInline, silent: bool) -> bool:

@@ -16,7 +16,7 @@ from markdown_it.rules_core import StateCore
 from markdown_it.token import Token
 from markdown_it.utils import EnvType, OptionsDict
 
-from cluster_portal.base.text.numbers import literal_line_rule, typed_numbers_rule
+from cluster_portal.base.text.numbers import keep_literal_lines, typed_numbers_rule
 
 # A list marker pasted from Word: a bullet, or else a dash, a letter from a symbol font or a number that is followed by
 # a tab or several spaces. Before a number, "Ø" is a diameter and "§" a section.
@@ -129,7 +129,7 @@ class Plain(MarkdownIt):
         """Set up a Markdown parser that recognises only paragraphs, line breaks, lists and links."""
         super().__init__("zero", {"breaks": True}, renderer_cls=renderer)
         self.enable(["newline", "list", "link"])
-        self.block.ruler.before("list", "literal_line", literal_line_rule, {"alt": ["list"]})
+        keep_literal_lines(self)
         self.core.ruler.after("block", "typed_numbers", typed_numbers_rule)
 
     def validateLink(self, url: str) -> bool:

@@ -3,10 +3,15 @@
 import re
 from collections import defaultdict
 
-_STYLE_SHEET = re.compile(r"<style\b[^<>]*>(.*?)(?:</style>|\Z)", re.IGNORECASE | re.DOTALL)
+# The groups are a sheet's attributes and its rules. Both are empty for a comment, which may hold a sheet for Outlook.
+_STYLE_SHEET = re.compile(r"<!--.*?(?:-->|\Z)|<style\b([^<>]*)>(.*?)(?:</style>|\Z)", re.IGNORECASE | re.DOTALL)
 _COMMENT = re.compile(r"/\*.*?(?:\*/|\Z)|<!--|-->", re.DOTALL)
 # The shorthand `font` names the family after the size.
-_FAMILY_AFTER_SIZE = re.compile(r"\d(?:p[tx]|r?em|%)(?:/\S+)?\s+(.+)")
+_FAMILY_AFTER_SIZE = re.compile(r"\d(?:p[tx]|r?em|%)(?:/[\w.%]+)?\s+(.+)")
+_SIMPLE_SELECTOR = re.compile(r"\w*(?:[.#][\w-]+)?")
+_MEANINGFUL_VALUE = re.compile(r"line-through|^(?:super|sub)$|^\W*symbol")
+# A value is read again for each element that it styles, so a long one would take seconds.
+_VALUE_LENGTH_MAX = 100
 # The properties that can change what a text says. Those that do the same job are stored under one name.
 _PROPERTIES = {
     "display": "display",
@@ -14,12 +19,12 @@ _PROPERTIES = {
     "font-family": "font-family",
     "text-decoration": "text-decoration",
     "text-decoration-line": "text-decoration",
+    "-webkit-text-decoration": "text-decoration",
     "vertical-align": "vertical-align",
     "font-variant-position": "font-variant-position",
     "list-style": "list-style",
     "list-style-type": "list-style",
     "mso-element": "mso-element",
-    "mso-hide": "mso-hide",
 }
 
 Style = dict[str, str]
@@ -31,7 +36,9 @@ class StyleSheet:
     def __init__(self, html: str) -> None:
         """Read the rules, except those within a condition such as `@media print`."""
         self.rules: dict[str, Style] = defaultdict(dict)
-        css = _COMMENT.sub("", " ".join(_STYLE_SHEET.findall(html)))
+        self.unread: list[Style] = []
+        sheets = [rules for attributes, rules in _STYLE_SHEET.findall(html) if "print" not in attributes]
+        css = _COMMENT.sub("", " ".join(sheets))
         open_blocks: list[str] = []
         for text, brace in re.findall(r"([^{}]*)([{}]|\Z)", css):
             if brace == "{":
@@ -39,12 +46,27 @@ class StyleSheet:
                 open_blocks.append(text.rpartition(";")[2])
             elif open_blocks:
                 selectors = open_blocks.pop()
-                if not open_blocks:
-                    self._add_rule(selectors, _declarations(text))
+                self._add_rule(selectors, _declarations(text), is_conditional=bool(open_blocks))
+        self._hide_nothing_in_doubt()
 
-    def _add_rule(self, selectors: str, style: Style) -> None:
-        for selector in selectors.lower().split(","):
-            self.rules[selector.strip()].update(style)
+    def _add_rule(self, selectors: str, style: Style, *, is_conditional: bool) -> None:
+        for selector in map(str.strip, selectors.lower().split(",")):
+            if _SIMPLE_SELECTOR.fullmatch(selector) and not is_conditional:
+                self.rules[selector].update(style)
+            else:
+                self.unread.append(style)
+
+    def _hide_nothing_in_doubt(self) -> None:
+        """Let no rule hide text if an unread rule may show it again."""
+        for name in ("display", "visibility"):
+            if any(name in style for style in self.unread):
+                for style in self.rules.values():
+                    style.pop(name, None)
+
+    @property
+    def loses_meaning(self) -> bool:
+        """Whether an unread rule strikes text out, raises or lowers it, or turns it into symbols."""
+        return any(_MEANINGFUL_VALUE.search(value) for style in self.unread for value in style.values())
 
     def style_of(self, tag: str, attributes: dict[str, str]) -> Style:
         """Return an element's own declarations in lower case. A more specific rule overrules the others."""
@@ -52,7 +74,7 @@ class StyleSheet:
         element_id = f"#{attributes.get('id', '')}"
         style = {}
         if "face" in attributes:
-            style["font-family"] = attributes["face"].lower()
+            style["font-family"] = attributes["face"][:_VALUE_LENGTH_MAX].lower()
         for selector in [tag, *classes, *(tag + name for name in classes), element_id, tag + element_id]:
             style.update(self.rules.get(selector.lower(), {}))
         return style | _declarations(attributes.get("style", ""))
@@ -61,8 +83,9 @@ class StyleSheet:
 def _declarations(css: str) -> Style:
     """Return the values of the properties that matter, from the content of a rule or of a `style` attribute."""
     style = {}
-    for declaration in css.lower().replace("!important", "").split(";"):
+    for declaration in _COMMENT.sub("", css).lower().replace("!important", "").split(";"):
         name, _colon, value = map(str.strip, declaration.partition(":"))
+        value = value[:_VALUE_LENGTH_MAX]
         if name == "font" and (family := _FAMILY_AFTER_SIZE.search(value)):
             style["font-family"] = family[1]
         elif name in _PROPERTIES and value != "inherit":

@@ -25,7 +25,7 @@ _FONTS = {
     "wingdings": dict(zip("(*JKLlnoqvx§¨Øçèïðóßàáâûüýþ", "☎✉☺😐☹●■☐❑❖☒▪☐➢←→⇦⇨⇔←→↑↓✗✓☒☑", strict=True)),
     "wingdings2": dict(zip("OPRT£", "✗✓☑☒☐", strict=True)),
 }
-_OTHER_SYMBOL_FONTS = re.compile("dings|dingbats|^mtextra|^marlett|^monotypesorts|^(aig|am)?gdt$")
+_OTHER_SYMBOL_FONTS = re.compile("(wing|web)dings|dingbats|^mtextra|^marlett|^monotypesorts|^(aig|am)?gdt$")
 
 
 def with_real_symbols(text: str, font_family: str) -> str:

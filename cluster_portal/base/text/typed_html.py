@@ -13,6 +13,7 @@ from html.parser import HTMLParser
 import nh3
 
 from cluster_portal.base.text.list_markers import item_numbers, read_number, write_number
+from cluster_portal.base.text.plain import STRUCK
 from cluster_portal.base.text.styles import Style, StyleSheet
 from cluster_portal.base.text.symbol_fonts import with_real_symbols
 from cluster_portal.base.text.tables import CELLS, ROW_GROUPS, Attributes
@@ -60,6 +61,7 @@ class _Element:
     font_family: str = ""
     is_struck: bool = False
     is_hidden: bool = False
+    has_valid_content: bool = False
     # The markup that closes the element. It is empty if the element is left out.
     ending: str = ""
     # The indexes of its start tag and its end tag among the parts of the output.
@@ -86,7 +88,7 @@ class _HtmlWriter(HTMLParser):
         element = _Element(
             tag,
             attributes,
-            list_style=style.get("list-style") or attributes.get("type", ""),
+            list_style=style.get("list-style") or attributes.get("type", "")[:1],
             font_family=style.get("font-family") or parent.font_family,
             is_struck=parent.is_struck or "line-through" in style.get("text-decoration", ""),
             is_hidden=parent.is_hidden or _is_hidden(attributes, style),
@@ -105,10 +107,14 @@ class _HtmlWriter(HTMLParser):
             element.ending = f"</{shift}></{tag}>"
         if tag == "li":
             parent.items.append(element)
+        elif tag == "img":
+            parent.has_valid_content = True
 
     def handle_endtag(self, tag: str) -> None:
         """Close the innermost element."""
         element = self.open_elements.pop()
+        if element.has_valid_content and tag not in STRUCK:
+            self.open_elements[-1].has_valid_content = True
         element.end = len(self.parts)
         self.parts.append(element.ending)
         if tag == "ol":
@@ -122,6 +128,8 @@ class _HtmlWriter(HTMLParser):
         text = escape(with_real_symbols(data, element.font_family))
         if element.is_struck and text.strip():
             text = f"<s>{text}</s>"
+        elif text.strip():
+            element.has_valid_content = True
         self.parts.append(text)
 
     def write_out_unusual_markers(self, numbered: _Element) -> None:
@@ -138,7 +146,8 @@ class _HtmlWriter(HTMLParser):
             self.parts[element.start] = "<div>"
             self.parts[element.end] = "</div>"
         for marker, item in zip(markers, numbered.items, strict=True):
-            self.parts[self.first_line_of(item)] += f"{marker}. "
+            written = f"{marker}. " if item.has_valid_content else f"<s>{marker}. </s>"
+            self.parts[self.first_line_of(item)] += written
 
     def first_line_of(self, item: _Element) -> int:
         """Return the index of the start tag of the paragraph with which an item begins, or else of the item's own."""
@@ -155,7 +164,6 @@ def _is_hidden(attributes: dict[str, str], style: Style) -> bool:
         or _PRIVATE_CLASS.search(attributes.get("class", "")) is not None
         or style.get("display") == "none"
         or style.get("visibility") == "hidden"
-        or style.get("mso-hide") == "all"
         or style.get("mso-element", "").startswith("comment")
     )
 
