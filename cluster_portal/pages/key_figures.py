@@ -69,9 +69,12 @@ def describe_totals(year: int) -> str:
         "exports": pgettext("total", "exports"),
         "research": pgettext("total", "R&D"),
     }
-    described = [f"{words[name]} {_write_briefly(total.value)}" for name, total in _totals_if_chosen(year).items()]
+    totals = _totals_if_chosen(year)
+    described = [f"{words[name]} {_write_briefly(total.value)}" for name, total in totals.items()]
     if not described:
         return _("no totals to show")
+    if "employees" not in totals and "turnover" not in totals:
+        described.insert(0, _("nothing for the home page"))
     if describe_doubtful_answers(year):
         # Staff who work only on settings must not learn whose answer it is.
         return _("check the answers that changed tenfold – %(totals)s") % {"totals": ", ".join(described)}

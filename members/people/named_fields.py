@@ -21,6 +21,12 @@ def contact_cleared(member: Member) -> str:
     return message % {"member": member}
 
 
+def address_stays_public(member: Member) -> str:
+    """Return the warning that a person's address is also the public one. It stays, as it may be a shared mailbox."""
+    message = _("This person’s address %(email)s is still the public email of “%(member)s”. Change it if needed.")
+    return message % {"email": member.email, "member": member}
+
+
 def describe_cleared_fields(member: Member, person: User) -> list[str]:
     """Return sentences that say which fields the person's removal clears."""
     cleared = _find_own_fields(member, person)
@@ -34,16 +40,20 @@ def describe_cleared_fields(member: Member, person: User) -> list[str]:
 
 
 def describe_staying_fields(member: Member, person: User) -> list[str]:
-    """Return a sentence that shows any fields which the person's removal leaves as they are."""
+    """Return sentences that show any fields which the person's removal leaves as they are."""
     cleared = _find_own_fields(member, person)
     labels = {field.name: field.verbose_name for field in Member._meta.fields}
     labels["contact_name"] = _("contact person for the coordinator (not public)")
     staying = [name for name in NAMING_FIELDS if name not in cleared and getattr(member, name)]
+    sentences = []
+    if member.email.lower() in addresses_ever(person):
+        staying.remove("email")
+        sentences.append(address_stays_public(member))
     if not staying:
-        return []
+        return sentences
     details = "; ".join(f"{labels[name]}: {getattr(member, name)}" for name in staying)
     message = _("These details of “%(member)s” stay. Check that none of them is this person’s own – %(details)s.")
-    return [message % {"member": member, "details": details}]
+    return [*sentences, message % {"member": member, "details": details}]
 
 
 def clear_fields(member: Member, person: User) -> None:

@@ -22,7 +22,12 @@ from cluster_portal.mail.models import OutgoingMail
 from members.emails import invitation_key
 from members.models import Billing, Member, MemberInvitation, Representative, User
 from members.people.addresses import addresses_ever
-from members.people.named_fields import clear_fields, describe_cleared_fields, describe_staying_fields
+from members.people.named_fields import (
+    address_stays_public,
+    clear_fields,
+    describe_cleared_fields,
+    describe_staying_fields,
+)
 from members.people.recalling import Leaver, recall_emails, unsent_to
 from members.people.represented import listed_address
 
@@ -228,10 +233,13 @@ def contact_replaced(member: Member, address: str, name: str) -> list[str]:
         return []
     is_same_person = name and member.contact_email and bare_words(name) == bare_words(member.contact_name)
     if is_same_person:
-        return _contact_address_corrected(member, address, name)
-    loss = Loss(member, addresses={address.lower()}, name=name)
-    sentences = [*preview(loss), *_describe_staying(loss)]
-    shut_out(loss)
+        sentences = _contact_address_corrected(member, address, name)
+    else:
+        loss = Loss(member, addresses={address.lower()}, name=name)
+        sentences = [*preview(loss), *_describe_staying(loss)]
+        shut_out(loss)
+    if member.email.lower() == address.lower():
+        sentences.append(address_stays_public(member))
     return sentences
 
 

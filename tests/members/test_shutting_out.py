@@ -503,3 +503,10 @@ def test_the_desk_names_an_invitation_that_cannot_follow_a_corrected_address(coo
     desk = edit_member(beta, {"contact_email": "ona@example.org"})
     [cancelled] = [str(said) for said in desk.get("/admin/").context["messages"] if "atšauktas" in str(said)]
     assert "Paroda" in cancelled
+
+
+@pytest.mark.parametrize("change", [{"contact_email": "rasa@example.org"}, {"representatives-0-DELETE": "on"}])
+def test_the_desk_warns_that_a_persons_address_stays_public(alfa, change):
+    address = "rasaa@example.org" if "contact_email" in change else account("ona").email
+    Member.objects.update(contact_email="rasaa@example.org", email=address)
+    assert f"{address} tebėra viešas" in edit_member(alfa, change).get("/admin/").text

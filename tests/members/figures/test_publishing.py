@@ -335,3 +335,8 @@ def test_four_slight_corrections_do_not_hide_a_late_answer(desk, published):
     answer(turnover=20_000_000)
     press(desk, PUBLISH)
     assert at_home() == ["€5.1m"]
+
+
+def test_the_settings_say_if_a_year_has_totals_only_for_the_report(desk, answers):
+    change(answers, employees=None, turnover=None, exports=1000)
+    assert "pradžios puslapiui sumų nėra, eksportas" in desk.get(page("texts")).text
