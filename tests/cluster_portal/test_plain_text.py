@@ -53,6 +53,11 @@ from tests.meanings import as_read, each_meaning
         ("<style media=print>p {display:none}</style><p>1", "1"),
         ("<style>.a {display:none} .a.b {display:block}</style><p class='a b'>1", "1"),
         ("<p style='/* a */-webkit-text-decoration:line-through'>1<p>2", "2"),
+        ("<table><td>a<td>1<br>250<tr><td>11<td>2", "a | 1 • 250; 11 | 2"),
+        ("2025\t2026\n1.\t5\t\n2.\t\t7", "– | 2025 | 2026; 1. | 5 | –; 2. | – | 7"),
+        ("Vieta:\t\tKaunas\nOrganizatorius:\tAlfa", "Vieta: | Kaunas; Organizatorius: | Alfa"),
+        ("1.\tKava\n2.\tPietūs", "1. Kava 2. Pietūs"),
+        ("**Kaina** 95 €*, kita 80 €*, *iki 5 %*.", "Kaina 95 €*, kita 80 €*, iki 5 %."),
         ("<table><td>a<td rowspan=0>b<tr><td>c<tbody><td>d<td>e", "a | b; c | b; d | e"),
         ("<table><td rowspan=2 colspan=2>a<td>b<tr><td>c", "a | a | b; a | a | c"),
         ("<table><td><table><td>1<td>2</table><td>3", "1 ¦ 2 | 3"),
@@ -141,3 +146,9 @@ def test_no_style_clips_the_lines_of_a_text():
 @pytest.mark.parametrize("typed", ["- Kaina 100\n   + 21 %\n   >5 mm", "2026. 05. 12. Kava\n2026. 05. 13. Pietūs"])
 def test_a_line_that_only_looks_like_markup_stays_a_line(typed):
     assert plain.as_lines(text.as_html(typed)) == typed
+
+
+def test_both_parts_of_a_typed_email_keep_the_columns_of_a_spreadsheet():
+    typed = "Markė\tStoris\tKaina\nS355\t\t950\n\t3\t870"
+    for read in (as_read(rendering.as_html(typed)), rendering.as_text(typed)):
+        assert plain.on_one_line(read) == "Markė | Storis | Kaina; S355 | – | 950; – | 3 | 870"

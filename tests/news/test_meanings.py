@@ -31,6 +31,7 @@ TYPED = [
     Meaning("footnotes", "Kaina [1]\n\n[1]: 20\n\n[2]: nemokamai", (r"Kaina \[1\] \[1\]: 20 \[2\]: nemokamai",)),
     Meaning("dates like items", "1. Kava\n\n2026.\n\n2027. 05. 02.", (r"Kava 2026\. 2027\. 05\. 02\.",)),
     Meaning("empty first cell", "A | B | C\n--|--|--\n | 2 | 3\n | 4 |", (r"– \| 2 \| 3", r"– \| 4 \| –")),
+    Meaning("tabs", "Markė\tStoris\tKaina\nS355\t\t950\n\t3\t870", (r"S355 \| – \| 950", r"– \| 3 \| 870")),
     Meaning("struck item", "1. Kava\n2. ~~Pietūs~~\n3. Ekskursija", (r"3\. Ekskursija",), ("Pietūs",)),
 ]
 

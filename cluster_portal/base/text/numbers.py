@@ -30,6 +30,8 @@ _LITERAL_SIGNS = re.compile(
     """,
     re.VERBOSE,
 )
+# The star of "95 €*," refers to a note, unless it ends italics.
+_NOTE_STAR = re.compile(r"(?<=[€%.)])\*(?=[,.;:)])")
 # The italics of a name may end before its Lithuanian ending, as in "*Word*e".
 _ITALIC_NAME = re.compile(r"(?<![\w*])\*(?:[^\W\d_]+ )?[^\W\d_]{3,}\*\Z")
 _ENDING = re.compile(r"[aąeęėiįyouųū]{1,3}(?:m?s|je|se)?\b(?!\*)")
@@ -74,6 +76,8 @@ def _break_before_literal(state: StateInline, silent: bool) -> bool:
 def literal_signs_rule(state: StateInline, silent: bool) -> bool:
     """Read as text the signs within a line that only look like markup."""
     sign = _LITERAL_SIGNS.match(state.src, state.pos)
+    if (star := _NOTE_STAR.match(state.src, state.pos)) and not _is_in_italics(state):
+        sign = star
     if sign is None:
         return False
     closes_name = _ITALIC_NAME.search(state.src, max(state.pos - _NAME_LENGTH_MAX, 0), sign.end())
@@ -83,6 +87,11 @@ def literal_signs_rule(state: StateInline, silent: bool) -> bool:
         state.pending += sign[0]
     state.pos = sign.end()
     return True
+
+
+def _is_in_italics(state: StateInline) -> bool:
+    """Return whether an earlier asterisk still waits for its pair."""
+    return sum(sign.marker == ord("*") and (sign.open or sign.close) for sign in state.delimiters) % 2 == 1
 
 
 def typed_numbers_rule(state: StateCore) -> None:

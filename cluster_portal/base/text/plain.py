@@ -44,8 +44,8 @@ def as_lines(html: str) -> str:
     return "\n".join(line for line in _TextWriter(shows_urls=False).lines_of(html) if line)
 
 
-def on_one_line(text: str) -> str:
-    """Join the lines of a plain text. A semicolon keeps apart rows of a table, and numbers that would read as one."""
+def on_one_line(text: str, separator: str = ";") -> str:
+    """Join the lines of a plain text. `separator` keeps apart rows of a table, and numbers that would read as one."""
     parts = []
     previous = ""
     for written in filter(None, map(str.strip, text.splitlines())):
@@ -54,7 +54,7 @@ def on_one_line(text: str) -> str:
         joins_numbers = previous[-1:].isnumeric() and re.match(r"[-–−+]?\d", line)
         borders_row = " | " in previous or (" | " in line and previous[-1:].isalnum())
         if joins_numbers or borders_row:
-            parts.append(";")
+            parts.append(separator)
         parts.append(f" {line}")
         previous = line
     return "".join(parts).strip()
@@ -201,7 +201,8 @@ class _TextWriter(HTMLParser):
         """Write the cell or the raised or lowered text that has just ended. Struck-out text is dropped."""
         inner = self.passage
         self.passage = self.outer_passages.pop()
-        text = on_one_line("\n".join([*inner.lines, inner.line]))
+        # On a card, a semicolon within a cell would look like the end of its row.
+        text = on_one_line("\n".join([*inner.lines, inner.line]), separator=" •")
         if tag in CELLS:
             # A bar within a cell must not look like the start of the next column.
             self.open_tables[-1].add_cell(text.replace("|", "¦"), inner.attributes)

@@ -17,6 +17,7 @@ from markdown_it.token import Token
 from markdown_it.utils import EnvType, OptionsDict
 
 from cluster_portal.base.text.numbers import keep_literal_lines, typed_numbers_rule
+from cluster_portal.base.text.tabbed_rows import with_bars
 
 # A list marker pasted from Word: a bullet, or else a dash, a letter from a symbol font or a number that is followed by
 # a tab or several spaces. Before a number, "Ø" is a diameter and "§" a section.
@@ -44,7 +45,7 @@ EXTERNAL_URL = re.compile(r"(?:https?://(?:[^/?#]*@)?|mailto:)([^/?#]+)")
 
 def as_markdown(text: str) -> str:
     """Convert the lists, paragraphs and deliberate line breaks of typed or pasted text to Markdown syntax."""
-    text = BULLET.sub(lambda item: f"{item[1]}{item[2] or '-'} ", text)
+    text = BULLET.sub(lambda item: f"{item[1]}{item[2] or '-'} ", with_bars(text))
     if is_wrapped(text):
         return text
     return LINE_END.sub(with_markdown_break, text)
@@ -176,7 +177,7 @@ def as_text(text: str) -> str:
             return f"{words} <{url}>"
         return link[0]
 
-    return re.sub(r" +\n", "\n", LINK.sub(spell_out, text))
+    return re.sub(r" +\n", "\n", LINK.sub(spell_out, with_bars(text)))
 
 
 def message(text: str) -> SafeString:

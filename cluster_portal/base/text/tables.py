@@ -16,7 +16,7 @@ CELLS = {"th", "td"}
 ROW_GROUPS = {"thead", "tbody"}
 # A merged cell is repeated in each place that it covers, so a long one would multiply the size of the text.
 _REPEATED_LENGTH = 60
-_EMPTY_CELL = "–"
+EMPTY_CELL = "–"
 
 Attributes = list[tuple[str, str | None]]
 
@@ -69,7 +69,7 @@ class Grid:
     def lines(self) -> list[str]:
         """Return a line for each row that has any text. Every line has every column, with bars between them."""
         filled_rows = [row for row in self.rows if any(row.values())]
-        return [" | ".join(row.get(column) or _EMPTY_CELL for column in range(self.width)) for row in filled_rows]
+        return [" | ".join(row.get(column) or EMPTY_CELL for column in range(self.width)) for row in filled_rows]
 
 
 def _span(attributes: Attributes, name: str) -> int:
