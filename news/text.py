@@ -200,8 +200,8 @@ class BodyField(FormattedField):
             return
         if loses_styles:
             message = _(
-                "The text’s style sheet strikes out, raises or replaces characters in a way that cannot be kept. Remove"
-                " it, or paste the formatted text into the editor."
+                "The text has HTML styles whose struck-out words, powers or symbols cannot be kept. Paste the formatted"
+                " text instead of its HTML code."
             )
             raise ValidationError(message, code="style_sheet")
         if _rendered(value).excess is TooManyCells:

@@ -49,9 +49,10 @@ def exposes_late_answer(total: Total, previous: PublishedTotal, stating_employee
     """Return whether the difference from the `previous` total is little more than one or two new private answers."""
     late = set(total.values) - previous.contributors
     private = _largest_first(total, keeping_private(total.name, late, stating_employees))
-    if not private:
+    if not private or rounded(total.value) == previous.rounded:
         return False
-    # Corrections of earlier answers hide a late one only by as much as they move the total.
+    # Corrections of earlier answers hide a late one only by as much as they move the total. So does the
+    # rounding of the previous total, which no reader can undo.
     moved_by_others = total.value - sum(total.values[member_pk] for member_pk in late) - previous.rounded
     return not _hide_the_largest(private, other_cover=abs(moved_by_others))
 

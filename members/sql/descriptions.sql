@@ -15,9 +15,10 @@ BEGIN
             left(statement, strpos(statement, clause) + length(clause)) AS up_to_clause
         WHERE clause <> '' AND (NOT public.offers_nothing(statement)
             -- In „atliekame suvirinimą, dažymo neatliekame“ the opening has a verb of its own, which the denial spares.
-            -- It also spares the clauses before it, unless they are in the genitive. „Šiame“ only looks like a verb.
-            OR (public.bare(opening) ~ '\m(?!siame|tame|kitame|naujame)\w+[aio]me\M'
-                AND (clause = opening OR clause !~ '(o|ų|[oė]s)$') AND NOT public.offers_nothing(up_to_clause))));
+            -- It also spares the clauses before it, unless they are in the genitive and lack a verb that offers.
+            OR (opening ~ '[aio]me\M'
+                AND (clause !~ '(o|ų|[oė]s)$' OR public.bare(clause) ~ '\m(teikia|atlieka|siulo|gamina|daro)me\M')
+                AND NOT public.offers_nothing(up_to_clause))));
 END $$;
 
 -- The words that find a description with this term or this kind of it. Of broader terms only the names count,

@@ -109,6 +109,7 @@ def test_a_link_may_refer_to_a_url_below_it(url):
 def test_a_style_sheet_whose_meaning_would_be_lost_is_refused():
     field = Post._meta.get_field("body_lt")
     field.validate("<style>td b {text-decoration: none} .old {text-decoration: line-through}</style>", None)
+    field.validate("<style>@list l0:level1 {font-family: Symbol}</style>", None)
     with pytest.raises(ValidationError) as refusal:
         field.validate("<style>td b {text-decoration: line-through}</style>", None)
     assert refusal.value.code == "style_sheet"

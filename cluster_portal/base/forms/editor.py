@@ -21,7 +21,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.text import plain, rendering
 from cluster_portal.base.text.cleaning import LongTextField, clean_text
-from cluster_portal.base.text.converting import SimpleConverter, UnfitHtml
+from cluster_portal.base.text.converting import FullConverter, SimpleConverter, UnfitHtml
 
 # A refused text may be of any length. Beyond this one it is shown as it is, because rendering it would take too long.
 RENDERED_LENGTH_MAX = 100_000
@@ -118,6 +118,7 @@ class Editor(forms.Textarea):
         context = super().get_context(name, value, attrs)
         context["html"] = self.profile.as_html(value or "")
         context["tools"] = {tool: TOOLS[tool] for tool in self.profile.tools}
+        context["is_markdown"] = self.profile.converter is FullConverter
         context["upload_url_name"] = self.profile.upload_url_name
         return context
 

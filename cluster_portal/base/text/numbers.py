@@ -16,7 +16,7 @@ _LITERAL_LINE = re.compile(
     >(?:=|[-–−+±Ø€]?\d)  # ">5 mm" is no quotation, unlike "> 5 years ago".
     | \+\s+\d  # "+ 5 °C" is no list item.
     | (?P<date>\d{4}\.(?:\s*$|\s+\d\d?\.))  # Neither is "2026." or "2026. 05. 12.".
-    | \[(?!//|comment)[^\]\n]+\]:\s*  # "[1]: 20" is a note, unlike a hidden comment
+    | \[(?!//\]|comment\])[^\]\n]+\]:\s*  # "[1]: 20" is a note, unlike a hidden comment
       (?![<#/?.]|[a-zA-Z][\w+-]*(?:/|[:.]\S))\S  # and the URL of a link.
     """,
     re.VERBOSE | re.MULTILINE,
@@ -36,6 +36,8 @@ _NOTE_STAR = re.compile(r"(?<=[€%.)])\*(?=[,.;:)])")
 _ITALIC_NAME = re.compile(r"(?<![\w*])\*(?:[^\W\d_]+ )?[^\W\d_]{3,}\*\Z")
 _ENDING = re.compile(r"[aąeęėiįyouųū]{1,3}(?:m?s|je|se)?\b(?!\*)")
 _NAME_LENGTH_MAX = 30
+# Reading all earlier signs for each star could take seconds.
+_SIGNS_READ_BACK = 50
 
 
 def keep_literal_lines(parser: MarkdownIt) -> None:
@@ -91,7 +93,16 @@ def literal_signs_rule(state: StateInline, silent: bool) -> bool:
 
 def _is_in_italics(state: StateInline) -> bool:
     """Return whether an earlier asterisk still waits for its pair."""
-    return sum(sign.marker == ord("*") and (sign.open or sign.close) for sign in state.delimiters) % 2 == 1
+    waiting = 0
+    for sign in state.delimiters[-_SIGNS_READ_BACK:]:
+        if sign.marker != ord("*"):
+            continue
+        if sign.close and waiting:
+            waiting -= 1
+        elif sign.open:
+            waiting += 1
+    # Two of them make bold text.
+    return waiting % 2 == 1
 
 
 def typed_numbers_rule(state: StateCore) -> None:

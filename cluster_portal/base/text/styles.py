@@ -5,9 +5,11 @@ from collections import defaultdict
 
 # The groups are a sheet's attributes and its rules. Both are empty for a comment, which may hold a sheet for Outlook.
 _STYLE_SHEET = re.compile(r"<!--.*?(?:-->|\Z)|<style\b([^<>]*)>(.*?)(?:</style>|\Z)", re.IGNORECASE | re.DOTALL)
+_ONLY_PRINT = re.compile(r"media\W+print\b(?!\s*,)", re.IGNORECASE)
 _COMMENT = re.compile(r"/\*.*?(?:\*/|\Z)|<!--|-->", re.DOTALL)
 # The shorthand `font` names the family after the size.
 _FAMILY_AFTER_SIZE = re.compile(r"\d(?:p[tx]|r?em|%)(?:/[\w.%]+)?\s+(.+)")
+_NAME = re.compile(r"[.#]?[\w-]+")
 _SIMPLE_SELECTOR = re.compile(r"\w*(?:[.#][\w-]+)?")
 _MEANINGFUL_VALUE = re.compile(r"line-through|^(?:super|sub)$|^\W*symbol")
 # A value is read again for each element that it styles, so a long one would take seconds.
@@ -36,8 +38,8 @@ class StyleSheet:
     def __init__(self, html: str) -> None:
         """Read the rules, except those within a condition such as `@media print`."""
         self.rules: dict[str, Style] = defaultdict(dict)
-        self.unread: list[Style] = []
-        sheets = [rules for attributes, rules in _STYLE_SHEET.findall(html) if "print" not in attributes]
+        self.unread: list[tuple[str, Style]] = []
+        sheets = [rules for attributes, rules in _STYLE_SHEET.findall(html) if not _ONLY_PRINT.search(attributes)]
         css = _COMMENT.sub("", " ".join(sheets))
         open_blocks: list[str] = []
         for text, brace in re.findall(r"([^{}]*)([{}]|\Z)", css):
@@ -53,20 +55,22 @@ class StyleSheet:
         for selector in map(str.strip, selectors.lower().split(",")):
             if _SIMPLE_SELECTOR.fullmatch(selector) and not is_conditional:
                 self.rules[selector].update(style)
-            else:
-                self.unread.append(style)
+            elif not selector.startswith("@"):
+                self.unread.append((selector, style))
 
     def _hide_nothing_in_doubt(self) -> None:
-        """Let no rule hide text if an unread rule may show it again."""
-        for name in ("display", "visibility"):
-            if any(name in style for style in self.unread):
-                for style in self.rules.values():
+        """Let no rule hide text that an unread rule for the same tag, class or id may show again."""
+        for name, hiding in (("display", "none"), ("visibility", "hidden")):
+            showing = " ".join(selector for selector, style in self.unread if style.get(name, hiding) != hiding)
+            shown_names = set(_NAME.findall(showing))
+            for selector, style in self.rules.items():
+                if shown_names.intersection(_NAME.findall(selector)[-1:]):
                     style.pop(name, None)
 
     @property
     def loses_meaning(self) -> bool:
         """Whether an unread rule strikes text out, raises or lowers it, or turns it into symbols."""
-        return any(_MEANINGFUL_VALUE.search(value) for style in self.unread for value in style.values())
+        return any(_MEANINGFUL_VALUE.search(value) for _selector, style in self.unread for value in style.values())
 
     def style_of(self, tag: str, attributes: dict[str, str]) -> Style:
         """Return an element's own declarations in lower case. A more specific rule overrules the others."""

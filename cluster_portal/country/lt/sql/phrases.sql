@@ -131,5 +131,5 @@ CREATE FUNCTION offers_nothing(clause text) RETURNS boolean LANGUAGE plpgsql IMM
 AS $$
 BEGIN
     RETURN public.bare(clause)
-        ~ '\m(ne(be)?(atlieka|teikia|gamina|siulo|daro|vykdo|dirba|uzsiima|prekiauja)(me)?|ieskome|mums reikia(?! tik))\M';
+        ~ '\m(ne(be)?(atlieka|teikia|gamina|siulo|daro|vykdo|dirba|uzsiima|prekiauja)(me)?|ieskome|mums reikia(?! tik\M))\M';
 END $$;
