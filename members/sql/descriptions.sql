@@ -15,9 +15,10 @@ BEGIN
             left(statement, strpos(statement, clause) + length(clause)) AS up_to_clause
         WHERE clause <> '' AND (NOT public.offers_nothing(statement)
             -- In „atliekame suvirinimą, dažymo neatliekame“ the opening has a verb of its own, which the denial spares.
-            -- It also spares the clauses before it, unless they are in the genitive and lack a verb that offers.
+            -- It also spares the clauses before it, unless only the denial can explain their genitive.
             OR (opening ~ '[aio]me\M'
-                AND (clause !~ '(o|ų|[oė]s)$' OR public.bare(clause) ~ '\m(teikia|atlieka|siulo|gamina|daro)me\M')
+                AND (clause !~ '(o|ų|[oė]s)$'
+                    OR public.bare(clause) ~ '\m(teikia|atlieka|siulo|gamina|daro)me\M|[aio]me .*\m(is|iki|nuo|be)\M')
                 AND NOT public.offers_nothing(up_to_clause))));
 END $$;
 

@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 from PIL import Image, ImageDraw
 
 from cluster_portal.base.text import plain, rendering
+from cluster_portal.base.text.cleaning import CleanTextMiddleware
 from cluster_portal.base.text.shortening import shorten, word_start
 from cluster_portal.reports.glyphs import settable
 from members.directory.picture import first_lines, font
@@ -54,19 +55,14 @@ from tests.meanings import as_read, each_meaning
         ("<style>.a {display:none} .a.b {display:block}</style><p class='a b'>1", "1"),
         ("<p style='/* a */-webkit-text-decoration:line-through'>1<p>2", "2"),
         ("<table><td>a<td>1<br>250<tr><td>11<td>2", "a | 1 • 250; 11 | 2"),
-        ("2025\t2026\n1.\t5\t\n2.\t\t7", "– | 2025 | 2026; 1. | 5 | –; 2. | – | 7"),
-        ("Vieta:\t\tKaunas\nOrganizatorius:\tAlfa", "Vieta: | Kaunas; Organizatorius: | Alfa"),
         ("1.\tKava\n2.\tPietūs", "1. Kava 2. Pietūs"),
         ("**Kaina** 95 €*, kita 80 €*, *iki 5 %*.", "Kaina 95 €*, kita 80 €*, iki 5 %."),
-        ("9:00\tKava\n10:00\tKalba\tA\n11:00\tPietūs", "9:00 | Kava; 10:00 | Kalba | A; 11:00 | Pietūs"),
-        ("Jonas\t\tx\nOna\tx", "Jonas | – | x; Ona | x"),
-        ("Taip\tNe\nJonas\t\tx\nOna\tx", "– | Taip | Ne; Jonas | – | x; Ona | x"),
-        ("Organizatorius\tAlfa\nVieta\t\tKaunas\nKaina\t\t5", "Organizatorius | Alfa; Vieta | Kaunas; Kaina | 5"),
         ("1.\tKava\n2.\tKalba\t10 min\n3.\tKita", "1. Kava 2. Kalba 10 min 3. Kita"),
         ("➢\tKava\n(a)\tKalba\n1.1\tKita", "➢ Kava (a) Kalba 1.1 Kita"),
         ("5 €* be PVM, o *kita (su PVM)*, taip", "5 €* be PVM, o kita (su PVM), taip"),
         ("<style media='screen, print'>b {text-decoration:line-through}</style><p><b>100</b> 80", "80"),
         ("<style>.a {display:none} a img {display:block}</style><p class=a>1<p>2", "2"),
+        ("<style>.a {display:none} @media screen {.b {display:block}}</style><p class='a b'>1", "1"),
         ("<table><td>a<td rowspan=0>b<tr><td>c<tbody><td>d<td>e", "a | b; c | b; d | e"),
         ("<table><td rowspan=2 colspan=2>a<td>b<tr><td>c", "a | a | b; a | a | c"),
         ("<table><td><table><td>1<td>2</table><td>3", "1 ¦ 2 | 3"),
@@ -161,3 +157,23 @@ def test_both_parts_of_a_typed_email_keep_the_columns_of_a_spreadsheet():
     typed = "Markė\tStoris\tKaina\nS355\t\t950\n\t3\t870"
     for read in (as_read(rendering.as_html(typed)), rendering.as_text(typed)):
         assert plain.on_one_line(read) == "Markė | Storis | Kaina; S355 | – | 950; – | 3 | 870"
+
+
+@pytest.mark.parametrize(
+    ("pasted", "expected"),
+    [
+        ("\tNe\tTaip\r\nJonas\t\tx\r\nOna\tx\t\r\n", "– | Ne | Taip; Jonas | – | x; Ona | x | –"),
+        ("\t\t9:00\nA\t1\tKava", "– | – | 9:00; A | 1 | Kava"),
+        ("\t2025\t2026\n1.\t5\t\n2.\t\t7", "– | 2025 | 2026; 1. | 5 | –; 2. | – | 7"),
+        ("\tTaip\nJonas\tx\nOna\t", "– | Taip; Jonas | x; Ona | –"),
+        ("Jonas\t\tx\nOna\tx\t", "Jonas | – | x; Ona | x | –"),
+        ("9:00\tKava\n10:00\tKalba\tA\n11:00\tPietūs", "9:00 Kava; 10:00 | Kalba | A; 11:00 | Pietūs"),
+        ("Prekė\tKaina\nKava\t\t5\nPietūs su vynu\t20", "Prekė Kaina Kava 5 Pietūs su vynu 20"),
+        ("-\tKava\t5 €\n-\tPietūs\t10 €", "• Kava 5 € • Pietūs 10 €"),
+        ("\tPastraipa.\n\tKita.", "Pastraipa. Kita."),
+    ],
+)
+def test_rows_pasted_without_scripts_keep_their_columns_and_gain_none(rf, pasted, expected):
+    request = rf.post("/", {"body": pasted})
+    CleanTextMiddleware(lambda request: None)(request)
+    assert plain.beginning(text.as_html(request.POST["body"].strip())) == expected

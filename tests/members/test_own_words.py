@@ -304,11 +304,12 @@ def test_a_denial_or_a_need_within_a_sentence_offers_nothing(client):
         "Tau": "Atliekame suvirinimą, cinkavimą, dažymo neatliekame.",
         "Fi": "Jei jums reikia cinkavimo, kreipkitės.",
         "Chi": "Teikiame cinkavimo, frezavimo paslaugas, dažymo neatliekame.",
+        "Ro": "Cinkuojame detales iki 3 metrų, dažymo neatliekame.",
         "Psi": "Cinkavimui mums reikia tik brėžinio.",
     }
     for name, description in descriptions.items():
         factories.member(name, description_lt=description)
-    assert set(lacking_by_name(client, "galvanizing")) == {"Tau", "Fi", "Chi", "Psi"}
+    assert set(lacking_by_name(client, "galvanizing")) == {"Tau", "Fi", "Chi", "Ro", "Psi"}
 
 
 def test_every_form_of_a_short_verb_finds_its_process(client):

@@ -38,7 +38,9 @@ class StyleSheet:
     def __init__(self, html: str) -> None:
         """Read the rules, except those within a condition such as `@media print`."""
         self.rules: dict[str, Style] = defaultdict(dict)
-        self.unread: list[tuple[str, Style]] = []
+        self.unread: list[Style] = []
+        # An unread rule may show these tags, classes and ids, so no other rule hides them.
+        self.maybe_shown: set[str] = set()
         sheets = [rules for attributes, rules in _STYLE_SHEET.findall(html) if not _ONLY_PRINT.search(attributes)]
         css = _COMMENT.sub("", " ".join(sheets))
         open_blocks: list[str] = []
@@ -49,28 +51,20 @@ class StyleSheet:
             elif open_blocks:
                 selectors = open_blocks.pop()
                 self._add_rule(selectors, _declarations(text), is_conditional=bool(open_blocks))
-        self._hide_nothing_in_doubt()
 
     def _add_rule(self, selectors: str, style: Style, *, is_conditional: bool) -> None:
         for selector in map(str.strip, selectors.lower().split(",")):
             if _SIMPLE_SELECTOR.fullmatch(selector) and not is_conditional:
                 self.rules[selector].update(style)
             elif not selector.startswith("@"):
-                self.unread.append((selector, style))
-
-    def _hide_nothing_in_doubt(self) -> None:
-        """Let no rule hide text that an unread rule for the same tag, class or id may show again."""
-        for name, hiding in (("display", "none"), ("visibility", "hidden")):
-            showing = " ".join(selector for selector, style in self.unread if style.get(name, hiding) != hiding)
-            shown_names = set(_NAME.findall(showing))
-            for selector, style in self.rules.items():
-                if shown_names.intersection(_NAME.findall(selector)[-1:]):
-                    style.pop(name, None)
+                self.unread.append(style)
+                if style.get("display", "none") != "none" or style.get("visibility") == "visible":
+                    self.maybe_shown.update(_NAME.findall(selector))
 
     @property
     def loses_meaning(self) -> bool:
         """Whether an unread rule strikes text out, raises or lowers it, or turns it into symbols."""
-        return any(_MEANINGFUL_VALUE.search(value) for _selector, style in self.unread for value in style.values())
+        return any(_MEANINGFUL_VALUE.search(value) for style in self.unread for value in style.values())
 
     def style_of(self, tag: str, attributes: dict[str, str]) -> Style:
         """Return an element's own declarations in lower case. A more specific rule overrules the others."""
@@ -81,6 +75,9 @@ class StyleSheet:
             style["font-family"] = attributes["face"][:_VALUE_LENGTH_MAX].lower()
         for selector in [tag, *classes, *(tag + name for name in classes), element_id, tag + element_id]:
             style.update(self.rules.get(selector.lower(), {}))
+        if any(name.lower() in self.maybe_shown for name in [tag, *classes, element_id]):
+            style.pop("display", None)
+            style.pop("visibility", None)
         return style | _declarations(attributes.get("style", ""))
 
 
