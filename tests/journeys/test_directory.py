@@ -31,7 +31,9 @@ def test_filters_answer_at_once_and_the_back_button_is_true(page, live_server, m
     box.check()
     expect(count).to_have_text("1 narys")
     # Screen readers announce changes only in a live region that stays in the document.
-    page.wait_for_function("window.announced.isConnected && window.announced.textContent === '1 narys'")
+    live_region = page.locator("#count")
+    expect(live_region).to_have_text("1 narys")
+    assert live_region.evaluate("region => region === window.announced")
     expect(page.get_by_label("Mokslo ir studijų institucija")).to_be_focused()
     expect(page).to_have_url(re.compile("kind=institution"))
     assert page.evaluate("window.stayed") is True

@@ -92,7 +92,7 @@ def test_a_post_is_written_with_the_tools_and_read_on_a_phone(person, coordinato
     phone.goto("/naujienos/nariai-parodoje/")
     picture = phone.get_by_role("img", name="Nariai prie stendo")
     picture.scroll_into_view_if_needed()
-    phone.wait_for_function("picture => picture.complete", arg=picture.element_handle())
+    expect(picture).to_have_js_property("complete", True)
     assert picture.evaluate("picture => picture.currentSrc.endsWith('-small.webp') && picture.naturalWidth > 0")
     assert faults(phone, "a post with a picture") == []
 
