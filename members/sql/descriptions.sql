@@ -18,7 +18,8 @@ BEGIN
             -- It also spares the clauses before it, unless only the denial can explain their genitive.
             OR (opening ~ '[aio]me\M'
                 AND (clause !~ '(o|ų|[oė]s)$'
-                    OR public.bare(clause) ~ '\m(teikia|atlieka|siulo|gamina|daro)me\M|[aio]me .*\m(is|iki|nuo|be)\M')
+                    OR public.bare(clause) ~ '\m(teikia|atlieka|siulo|gamina|daro)me\M'
+                    OR public.bare(clause) ~ '[aio]me .*\m(iki \d\S*|is( \S+io)?) \S+$')
                 AND NOT public.offers_nothing(up_to_clause))));
 END $$;
 

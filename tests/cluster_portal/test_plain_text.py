@@ -63,6 +63,10 @@ from tests.meanings import as_read, each_meaning
         ("<style media='screen, print'>b {text-decoration:line-through}</style><p><b>100</b> 80", "80"),
         ("<style>.a {display:none} a img {display:block}</style><p class=a>1<p>2", "2"),
         ("<style>.a {display:none} @media screen {.b {display:block}}</style><p class='a b'>1", "1"),
+        ("<style>.a {display:none} .b span {display:block}</style><p><span class=a>100</span>80", "80"),
+        ("<style>.a {display:none} .a img, div img {display:block}</style><div class=a>1</div><p>2", "2"),
+        ("<style>.a {display:none} @media screen {p {display:block}}</style><p class=a>1<p>2", "2"),
+        ("<style>p {display:none} div p {display:block}</style><div><p>1", "1"),
         ("<table><td>a<td rowspan=0>b<tr><td>c<tbody><td>d<td>e", "a | b; c | b; d | e"),
         ("<table><td rowspan=2 colspan=2>a<td>b<tr><td>c", "a | a | b; a | a | c"),
         ("<table><td><table><td>1<td>2</table><td>3", "1 ¦ 2 | 3"),
@@ -162,13 +166,21 @@ def test_both_parts_of_a_typed_email_keep_the_columns_of_a_spreadsheet():
 @pytest.mark.parametrize(
     ("pasted", "expected"),
     [
-        ("\tNe\tTaip\r\nJonas\t\tx\r\nOna\tx\t\r\n", "– | Ne | Taip; Jonas | – | x; Ona | x | –"),
+        ("\tNe\tTaip\r\nJonas\t\tx\r\nOna\tx\t\r\n", "– | Ne | Taip; Jonas | – | x; Ona | x"),
         ("\t\t9:00\nA\t1\tKava", "– | – | 9:00; A | 1 | Kava"),
         ("\t2025\t2026\n1.\t5\t\n2.\t\t7", "– | 2025 | 2026; 1. | 5 | –; 2. | – | 7"),
-        ("\tTaip\nJonas\tx\nOna\t", "– | Taip; Jonas | x; Ona | –"),
-        ("Jonas\t\tx\nOna\tx\t", "Jonas | – | x; Ona | x | –"),
-        ("9:00\tKava\n10:00\tKalba\tA\n11:00\tPietūs", "9:00 Kava; 10:00 | Kalba | A; 11:00 | Pietūs"),
-        ("Prekė\tKaina\nKava\t\t5\nPietūs su vynu\t20", "Prekė Kaina Kava 5 Pietūs su vynu 20"),
+        ("\tTaip\nJonas\tx\nOna\t", "– | Taip; Jonas | x; Ona"),
+        ("Jonas\t\tx\nOna\tx\t", "Jonas | – | x; Ona | x"),
+        ("9:00\tKava\n10:00\tKalba\tA\n11:00\tPietūs", "9:00 • Kava; 10:00 | Kalba | A; 11:00 | Pietūs"),
+        ("Kava\t\t5\t200\nPietūs su vynu\t2\t500", "Kava | 5 | 200; Pietūs su vynu | 2 | 500"),
+        ("Sveiki.\n\n\tTaip\tNe\nJonas\t\tx\nOna\tx", "Sveiki. – | Taip | Ne; Jonas | – | x; Ona | x"),
+        ("2025\t2026\nA\t5\t\nB\t\t7", "2025 • 2026; A | 5 | –; B | – | 7"),
+        ("\tA\tB\n9:00\tKalba\n10:00\t\tKava", "– | A | B; 9:00 | Kalba; 10:00 | – | Kava"),
+        ("\t\t\n\tTaip\tNe\nJonas\tx\t\n\t\t\nOna\t\tx\n\t\t\n", "– | Taip | Ne; Jonas | x | –; Ona | – | x"),
+        ("\tA\tB\n1\t5\t6\tpastaba", "– | A | B; 1 | 5 | 6 | pastaba"),
+        ('\t"Kaina\nbe PVM"\tKiekis\nA\t5\t\nB\t\t7', "– | Kaina • be PVM | Kiekis; A | 5 | –; B | – | 7"),
+        ("\tKviečiame.\nData:\t05-05\nVieta:\tKaunas", "Kviečiame. Data: | 05-05; Vieta: | Kaunas"),
+        ("\t-\tKava\t5 €\n\t-\tPietūs\t10 €", "• Kava 5 € • Pietūs 10 €"),
         ("-\tKava\t5 €\n-\tPietūs\t10 €", "• Kava 5 € • Pietūs 10 €"),
         ("\tPastraipa.\n\tKita.", "Pastraipa. Kita."),
     ],
@@ -176,4 +188,11 @@ def test_both_parts_of_a_typed_email_keep_the_columns_of_a_spreadsheet():
 def test_rows_pasted_without_scripts_keep_their_columns_and_gain_none(rf, pasted, expected):
     request = rf.post("/", {"body": pasted})
     CleanTextMiddleware(lambda request: None)(request)
-    assert plain.beginning(text.as_html(request.POST["body"].strip())) == expected
+    assert plain.beginning(text.as_html(text.FULL.submitted(request.POST, "body").strip())) == expected
+
+
+def test_a_field_without_an_editor_gains_no_dash(rf):
+    pasted = "\tMIG\nSuvirinimas\tTIG\nDažymas\t\n"
+    request = rf.post("/", {"offers": pasted})
+    CleanTextMiddleware(lambda request: None)(request)
+    assert request.POST["offers"] == pasted

@@ -300,6 +300,8 @@ def test_a_denial_or_a_need_within_a_sentence_offers_nothing(client):
         "Beta": "Gaminame baldus, todėl ieškome partnerių: cinkavimas, pjovimas lazeriu.",
         "Gama": "Atliekame suvirinimą, cinkavimo, dažymo neatliekame.",
         "Delta": "Moderniame ceche cinkavimo, dažymo neatliekame.",
+        "Eta": "Dirbame nuo 1995 metų ir cinkavimo, dažymo neatliekame.",
+        "Teta": "Šiame ceche nuo sausio cinkavimo, dažymo neatliekame.",
         "Kapa": "Mums reikia tikrai gero cinkavimo.",
         "Tau": "Atliekame suvirinimą, cinkavimą, dažymo neatliekame.",
         "Fi": "Jei jums reikia cinkavimo, kreipkitės.",

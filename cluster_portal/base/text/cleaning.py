@@ -25,8 +25,6 @@ from django.utils.functional import Promise
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.text.tabbed_rows import with_outer_cells
-
 LINE_BREAK = re.compile("\r\n|[\r\x0b\x0c\x1c-\x1e\x85\u2028\u2029]")
 # The symbols that a variation selector or a joiner can turn into another emoji.
 EMOJI = (
@@ -211,7 +209,7 @@ class CleanTextMiddleware(MiddlewareMixin):
             return value
         if self.ADDRESS.match(name):
             return clean_address(value)
-        return with_outer_cells(clean(value))
+        return clean(value)
 
 
 class PlainInMigrations(models.Field):

@@ -39,7 +39,7 @@ class StyleSheet:
         """Read the rules, except those within a condition such as `@media print`."""
         self.rules: dict[str, Style] = defaultdict(dict)
         self.unread: list[Style] = []
-        # An unread rule may show these tags, classes and ids, so no other rule hides them.
+        # An unread rule may show these tags, classes and ids, so equally specific rules do not hide them.
         self.maybe_shown: set[str] = set()
         sheets = [rules for attributes, rules in _STYLE_SHEET.findall(html) if not _ONLY_PRINT.search(attributes)]
         css = _COMMENT.sub("", " ".join(sheets))
@@ -59,7 +59,8 @@ class StyleSheet:
             elif not selector.startswith("@"):
                 self.unread.append(style)
                 if style.get("display", "none") != "none" or style.get("visibility") == "visible":
-                    self.maybe_shown.update(_NAME.findall(selector))
+                    # A selector ends with the element that it styles.
+                    self.maybe_shown.update(_NAME.findall(selector)[-1:])
 
     @property
     def loses_meaning(self) -> bool:
@@ -73,11 +74,12 @@ class StyleSheet:
         style = {}
         if "face" in attributes:
             style["font-family"] = attributes["face"][:_VALUE_LENGTH_MAX].lower()
-        for selector in [tag, *classes, *(tag + name for name in classes), element_id, tag + element_id]:
-            style.update(self.rules.get(selector.lower(), {}))
-        if any(name.lower() in self.maybe_shown for name in [tag, *classes, element_id]):
-            style.pop("display", None)
-            style.pop("visibility", None)
+        for selectors in ([tag], [*classes, *(tag + name for name in classes)], [element_id, tag + element_id]):
+            for selector in selectors:
+                style.update(self.rules.get(selector.lower(), {}))
+            if any(selector.lower() in self.maybe_shown for selector in selectors):
+                style.pop("display", None)
+                style.pop("visibility", None)
         return style | _declarations(attributes.get("style", ""))
 
 

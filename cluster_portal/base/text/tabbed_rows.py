@@ -5,70 +5,104 @@ from itertools import groupby
 
 from cluster_portal.base.text.tables import EMPTY_CELL
 
+# A spreadsheet puts quotation marks around a cell with several lines, and their line breaks do not end the row.
+_LINE = re.compile(r'((?:(?<![^\t\n])"[^"\t]+"(?=[\t\n])|[^\n])*)\n')
 # A tab that only indents, or follows the marker of a list item, makes no column.
 _MARKER = re.compile(r"^\s*(?:[^\w\s]|[oØ]|\(?[\w.]{1,8}[.)]|\d\.\d)\t")
 _TAB_BETWEEN_WORDS = re.compile(r"\S *\t\s*\S")
+_INDENTED_SENTENCE = re.compile(r"\t[^\t\n]*[.,:!?] *\n")
 # Such a line is an item with a bullet, a row of a Markdown table, or HTML.
 _OTHER_MARKUP = re.compile(r"^\s*[•·▪●○◦‣■□\uf000-\uf0ff]|\||</?[a-z]+[ >]", re.IGNORECASE)
-# A submitted text may be huge, so only this many lines are read at each of its ends.
-_LINES_READ = 20
+# A submitted text may be huge, so only its beginning is searched for a table.
+_CHARACTERS_READ = 5000
+_TAB_WIDTH = 8
+# The no-break space keeps a first cell such as "1." from starting a list.
+_BAR = "\xa0| "
+_DOT = "\xa0• "
 
 
 def with_bars(text: str) -> str:
-    """Write the text's tables with a bar for each tab, and a dash for each empty cell."""
+    """Write the text's tables with a bar between the cells, and a dash for each empty cell."""
+    if "\t" not in text:
+        return text
     written: list[str] = []
-    for lines in _runs(text.split("\n")):
-        if not _is_table(lines):
-            written += lines
-        elif not written and lines[0].count("\t") < lines[1].count("\t"):
-            # An older text may have been stripped of its empty corner, so the columns of this row are unknown.
-            written += [f"{lines[0]}  ", *map(_row_with_bars, lines[1:])]
+    for lines in _runs(text):
+        if _is_table(lines):
+            written += _table_with_bars(lines, starts_text=not written)
         else:
-            written += map(_row_with_bars, lines)
+            written += lines
     return "\n".join(written)
 
 
-def with_outer_cells(text: str) -> str:
-    """Write a dash in an empty cell at either end of the text, which a form would strip as white space."""
-    trimmed = text.strip("\n")
-    if trimmed == trimmed.strip("\t"):
+def with_empty_corner(text: str) -> str:
+    """Write a dash in the empty first cell of a table that starts the text. A form would strip it as white space."""
+    leading_space = text[: len(text) - len(text.lstrip())]
+    trimmed = leading_space.rpartition("\n")[2] + text.strip()
+    if not trimmed.startswith("\t") or _INDENTED_SENTENCE.match(trimmed):
         return text
-    lines = trimmed.split("\n")
-    if trimmed.startswith("\t") and _is_table(_runs(lines[:_LINES_READ])[0]):
-        trimmed = EMPTY_CELL + trimmed
-    if trimmed.endswith("\t") and _is_table(_runs(lines[-_LINES_READ:])[-1]):
-        trimmed += EMPTY_CELL
-    return trimmed
+    if _is_table(_runs(trimmed[:_CHARACTERS_READ])[0]):
+        return EMPTY_CELL + trimmed
+    return text
 
 
-def _runs(lines: list[str]) -> list[list[str]]:
-    """Split the lines into runs that may be rows, and the runs of other lines between them."""
-    return [list(run) for _may_be_rows, run in groupby(lines, _may_be_row)]
+def _runs(text: str) -> list[list[str]]:
+    """Split the text into runs of lines that may be rows, and the runs of other lines between them."""
+    return [list(run) for _may_be_rows, run in groupby(_LINE.findall(text + "\n"), _may_be_row)]
 
 
 def _may_be_row(line: str) -> bool:
-    return "\t" in line and bool(line.strip()) and not _OTHER_MARKUP.search(line)
+    return "\t" in line and not _OTHER_MARKUP.search(line)
 
 
 def _is_table(lines: list[str]) -> bool:
-    """Return whether a run of lines is a table, rather than a list or words that were only lined up with tabs."""
-    if not _may_be_row(lines[0]) or all(line.startswith("-\t") for line in lines):
+    """Return whether a run of lines has columns, rather than being a list or indented paragraphs."""
+    rows = [line for line in lines if line.strip()]
+    if not _may_be_row(lines[0]) or all(row.lstrip().startswith("-\t") for row in rows):
         return False
-    # A spreadsheet gives each row the same number of tabs. A writer presses Tab as often as each gap needs.
-    tab_counts = [line.count("\t") for line in lines]
-    filled_counts = {sum(map(bool, _cells_of(line))) for line in lines}
-    if len(set(tab_counts)) > 1 and len(filled_counts) == 1:
-        return False
-    with_columns = sum(_TAB_BETWEEN_WORDS.search(_MARKER.sub("", line)) is not None for line in lines)
+    with_columns = sum(_TAB_BETWEEN_WORDS.search(_MARKER.sub("", row)) is not None for row in rows)
     if with_columns == 1:
+        tab_counts = [row.count("\t") for row in rows]
         return tab_counts.count(max(tab_counts)) > 1
     return with_columns > 1
 
 
-def _cells_of(line: str) -> list[str]:
-    return [cell.strip() for cell in line.split("\t")]
+def _table_with_bars(lines: list[str], *, starts_text: bool) -> list[str]:
+    is_lined_up = _is_lined_up([line for line in lines if line.strip()])
+    written: list[str] = []
+    for line in lines:
+        cells = [_on_one_line(cell) for cell in line.split("\t")]
+        separator = _BAR
+        if is_lined_up or not any(cells):
+            cells = [cell for cell in cells if cell]
+        elif starts_text and not written and _may_have_lost_corner(lines):
+            # The columns of this row are unknown, so it claims none.
+            separator = _DOT
+        # Two spaces end the line.
+        written.append(separator.join(cell or EMPTY_CELL for cell in cells) + "  ")
+    return written
 
 
-def _row_with_bars(line: str) -> str:
-    # The no-break space keeps a first cell such as "1." from starting a list. Two spaces end the line.
-    return "\xa0| ".join(cell or EMPTY_CELL for cell in _cells_of(line)) + "  "
+def _is_lined_up(rows: list[str]) -> bool:
+    """Return whether the writer pressed Tab as often as each gap needed. A spreadsheet gives all rows equally many."""
+    return len({row.count("\t") for row in rows}) > 1 and len(set(map(_tab_stops_of_cells, rows))) == 1
+
+
+def _tab_stops_of_cells(row: str) -> tuple[int, ...]:
+    """Return the tab stops at which a text field shows the row's filled cells."""
+    stops = []
+    stop = 0
+    for cell in row.split("\t"):
+        if cell.strip():
+            stops.append(stop)
+        stop += len(cell) // _TAB_WIDTH + 1
+    return tuple(stops)
+
+
+def _may_have_lost_corner(lines: list[str]) -> bool:
+    return not lines[0].startswith(("\t", f"{EMPTY_CELL}\t")) and lines[0].count("\t") < lines[1].count("\t")
+
+
+def _on_one_line(cell: str) -> str:
+    if "\n" in cell:
+        return cell.strip('"\n ').replace("\n", _DOT)
+    return cell.strip()
