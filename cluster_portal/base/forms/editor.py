@@ -22,7 +22,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.text import plain, rendering
 from cluster_portal.base.text.cleaning import LongTextField, clean_text
 from cluster_portal.base.text.converting import FullConverter, SimpleConverter, UnfitHtml
-from cluster_portal.base.text.tabbed_rows import with_empty_corner
+from cluster_portal.base.text.tabbed_rows import with_outer_cells
 
 # A refused text may be of any length. Beyond this one it is shown as it is, because rendering it would take too long.
 RENDERED_LENGTH_MAX = 100_000
@@ -71,7 +71,7 @@ class Profile:
         """Return the Markdown that a form's `data` has for the field `name`, whether from the editor or as typed."""
         html = data.get(f"{name}_html")
         if html is None:
-            return with_empty_corner(data.get(name) or "")
+            return with_outer_cells(data.get(name) or "")
         return _converted(html, self)
 
     def render_ahead(self, data: Mapping[str, object], name: str) -> None:

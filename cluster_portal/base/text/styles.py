@@ -3,6 +3,8 @@
 import re
 from collections import defaultdict
 
+import nh3
+
 # The groups are a sheet's attributes and its rules. Both are empty for a comment, which may hold a sheet for Outlook.
 _STYLE_SHEET = re.compile(r"<!--.*?(?:-->|\Z)|<style\b([^<>]*)>(.*?)(?:</style>|\Z)", re.IGNORECASE | re.DOTALL)
 _ONLY_PRINT = re.compile(r"media\W+print\b(?!\s*,)", re.IGNORECASE)
@@ -41,6 +43,8 @@ class StyleSheet:
         self.unread: list[Style] = []
         # An unread rule may show these tags, classes and ids, so equally specific rules do not hide them.
         self.maybe_shown: set[str] = set()
+        # The tags that a rule such as `.price span` may show, by the class or id around them.
+        self.shown_within: dict[str, set[str]] = defaultdict(set)
         sheets = [rules for attributes, rules in _STYLE_SHEET.findall(html) if not _ONLY_PRINT.search(attributes)]
         css = _COMMENT.sub("", " ".join(sheets))
         open_blocks: list[str] = []
@@ -59,28 +63,48 @@ class StyleSheet:
             elif not selector.startswith("@"):
                 self.unread.append(style)
                 if style.get("display", "none") != "none" or style.get("visibility") == "visible":
-                    # A selector ends with the element that it styles.
-                    self.maybe_shown.update(_NAME.findall(selector)[-1:])
+                    self._note_shown(selector)
+
+    def _note_shown(self, selector: str) -> None:
+        names = _NAME.findall(selector)
+        if not names:
+            return
+        # A selector ends with the element that it styles.
+        styled = names.pop()
+        self.maybe_shown.add(styled)
+        containers = [name for name in names if name.startswith((".", "#"))]
+        if containers and styled in nh3.ALLOWED_TAGS:
+            self.shown_within[containers[-1]].add(styled)
+
+    def tags_shown_within(self, attributes: dict[str, str]) -> set[str]:
+        """Return the tags that an unread rule may show within an element that has these attributes."""
+        classes, element_id = _class_and_id_selectors(attributes)
+        return {tag for name in [*classes, element_id] for tag in self.shown_within.get(name, ())}
 
     @property
     def loses_meaning(self) -> bool:
         """Whether an unread rule strikes text out, raises or lowers it, or turns it into symbols."""
         return any(_MEANINGFUL_VALUE.search(value) for style in self.unread for value in style.values())
 
-    def style_of(self, tag: str, attributes: dict[str, str]) -> Style:
+    def style_of(self, tag: str, attributes: dict[str, str], shown_tags: set[str]) -> Style:
         """Return an element's own declarations in lower case. A more specific rule overrules the others."""
-        classes = [f".{name}" for name in attributes.get("class", "").split()]
-        element_id = f"#{attributes.get('id', '')}"
+        classes, element_id = _class_and_id_selectors(attributes)
         style = {}
         if "face" in attributes:
             style["font-family"] = attributes["face"][:_VALUE_LENGTH_MAX].lower()
         for selectors in ([tag], [*classes, *(tag + name for name in classes)], [element_id, tag + element_id]):
             for selector in selectors:
-                style.update(self.rules.get(selector.lower(), {}))
-            if any(selector.lower() in self.maybe_shown for selector in selectors):
+                style.update(self.rules.get(selector, {}))
+            is_shown_by_container = tag in shown_tags and element_id not in selectors
+            if is_shown_by_container or self.maybe_shown.intersection(selectors):
                 style.pop("display", None)
                 style.pop("visibility", None)
         return style | _declarations(attributes.get("style", ""))
+
+
+def _class_and_id_selectors(attributes: dict[str, str]) -> tuple[list[str], str]:
+    classes = [f".{name}" for name in attributes.get("class", "").lower().split()]
+    return classes, f"#{attributes.get('id', '').lower()}"
 
 
 def _declarations(css: str) -> Style:

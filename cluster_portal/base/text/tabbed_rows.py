@@ -6,14 +6,14 @@ from itertools import groupby
 from cluster_portal.base.text.tables import EMPTY_CELL
 
 # A spreadsheet puts quotation marks around a cell with several lines, and their line breaks do not end the row.
-_LINE = re.compile(r'((?:(?<![^\t\n])"[^"\t]+"(?=[\t\n])|[^\n])*)\n')
-# A tab that only indents, or follows the marker of a list item, makes no column.
-_MARKER = re.compile(r"^\s*(?:[^\w\s]|[oØ]|\(?[\w.]{1,8}[.)]|\d\.\d)\t")
+_LINE = re.compile(r'((?:(?<![^\t\n])"(?!\n)(?:[^"\t]|"")+"(?=[\t\n])|[^\n])*)\n')
+# A tab that only indents, or follows the marker of a list item, makes no column. "Nr." is a heading.
+_MARKER = re.compile(r"^\s*(?!N[ro]\.)(?:[^\w\s]|[oØ]|\(?[\w.]{1,8}[.)]|\d\.\d)\t")
 _TAB_BETWEEN_WORDS = re.compile(r"\S *\t\s*\S")
 _INDENTED_SENTENCE = re.compile(r"\t[^\t\n]*[.,:!?] *\n")
 # Such a line is an item with a bullet, a row of a Markdown table, or HTML.
-_OTHER_MARKUP = re.compile(r"^\s*[•·▪●○◦‣■□\uf000-\uf0ff]|\||</?[a-z]+[ >]", re.IGNORECASE)
-# A submitted text may be huge, so only its beginning is searched for a table.
+_OTHER_MARKUP = re.compile(r"^\s*[•·▪●○◦‣■□\uf000-\uf0ff|]|\t *\||\| *\t|</?[a-z]+[ >]", re.IGNORECASE)
+# A submitted text may be huge, so only its ends are searched for a table.
 _CHARACTERS_READ = 5000
 _TAB_WIDTH = 8
 # The no-break space keeps a first cell such as "1." from starting a list.
@@ -34,14 +34,21 @@ def with_bars(text: str) -> str:
     return "\n".join(written)
 
 
-def with_empty_corner(text: str) -> str:
-    """Write a dash in the empty first cell of a table that starts the text. A form would strip it as white space."""
-    leading_space = text[: len(text) - len(text.lstrip())]
-    trimmed = leading_space.rpartition("\n")[2] + text.strip()
-    if not trimmed.startswith("\t") or _INDENTED_SENTENCE.match(trimmed):
+def with_outer_cells(text: str) -> str:
+    """Write a dash in a table's empty cell at either end of the text, which a form would strip as white space."""
+    words = text.strip()
+    if not words:
         return text
-    if _is_table(_runs(trimmed[:_CHARACTERS_READ])[0]):
-        return EMPTY_CELL + trimmed
+    before, _words, after = text.partition(words)
+    trimmed = before.rpartition("\n")[2] + words + after.partition("\n")[0]
+    first_cell = last_cell = ""
+    may_have_corner = trimmed.startswith("\t") and not _INDENTED_SENTENCE.match(trimmed)
+    if may_have_corner and _is_table(_runs(trimmed[:_CHARACTERS_READ])[0]):
+        first_cell = EMPTY_CELL
+    if trimmed.endswith("\t") and _is_table(_runs(trimmed[-_CHARACTERS_READ:])[-1]):
+        last_cell = EMPTY_CELL
+    if first_cell or last_cell:
+        return first_cell + trimmed + last_cell
     return text
 
 
@@ -70,7 +77,7 @@ def _table_with_bars(lines: list[str], *, starts_text: bool) -> list[str]:
     is_lined_up = _is_lined_up([line for line in lines if line.strip()])
     written: list[str] = []
     for line in lines:
-        cells = [_on_one_line(cell) for cell in line.split("\t")]
+        cells = [_cell_text(cell) for cell in line.split("\t")]
         separator = _BAR
         if is_lined_up or not any(cells):
             cells = [cell for cell in cells if cell]
@@ -102,7 +109,7 @@ def _may_have_lost_corner(lines: list[str]) -> bool:
     return not lines[0].startswith(("\t", f"{EMPTY_CELL}\t")) and lines[0].count("\t") < lines[1].count("\t")
 
 
-def _on_one_line(cell: str) -> str:
+def _cell_text(cell: str) -> str:
     if "\n" in cell:
-        return cell.strip('"\n ').replace("\n", _DOT)
-    return cell.strip()
+        cell = cell[1:-1].strip().replace('""', '"').replace("\n", _DOT)
+    return cell.strip().replace("|", "¦")

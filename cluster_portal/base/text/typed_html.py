@@ -61,6 +61,8 @@ class _Element:
     font_family: str = ""
     is_struck: bool = False
     is_hidden: bool = False
+    # The tags that the style sheet shows within it, even if their own class would hide them.
+    shown_tags: set[str] = field(default_factory=set)
     has_valid_content: bool = False
     # The markup that closes the element. It is empty if the element is left out.
     ending: str = ""
@@ -84,7 +86,7 @@ class _HtmlWriter(HTMLParser):
         """Open an element unless it is hidden, and a `sup` or `sub` within it if its style raises or lowers it."""
         parent = self.open_elements[-1]
         attributes = {name: value or "" for name, value in attrs}
-        style = self.sheet.style_of(tag, attributes)
+        style = self.sheet.style_of(tag, attributes, parent.shown_tags)
         element = _Element(
             tag,
             attributes,
@@ -92,6 +94,7 @@ class _HtmlWriter(HTMLParser):
             font_family=style.get("font-family") or parent.font_family,
             is_struck=parent.is_struck or "line-through" in style.get("text-decoration", ""),
             is_hidden=parent.is_hidden or _is_hidden(attributes, style),
+            shown_tags=parent.shown_tags | self.sheet.tags_shown_within(attributes),
             start=len(self.parts),
         )
         if tag not in _VOID:
