@@ -200,8 +200,8 @@ class BodyField(FormattedField):
             return
         if loses_styles:
             message = _(
-                "The text has HTML styles whose struck-out words, powers or symbols cannot be kept. Paste the formatted"
-                " text instead of its HTML code."
+                "The text has HTML styles whose hidden or struck-out words, powers or symbols would be shown wrongly."
+                " Paste the formatted text instead of its HTML code."
             )
             raise ValidationError(message, code="style_sheet")
         if _rendered(value).excess is TooManyCells:

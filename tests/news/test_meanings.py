@@ -106,10 +106,30 @@ def test_a_link_may_refer_to_a_url_below_it(url):
     assert as_read(as_html(f"[Čia][1]\n\n[1]: {url}")).strip() == "Čia"
 
 
-def test_a_style_sheet_whose_meaning_would_be_lost_is_refused():
-    field = Post._meta.get_field("body_lt")
-    field.validate("<style>td b {text-decoration: none} .old {text-decoration: line-through}</style>", None)
-    field.validate("<style>@list l0:level1 {font-family: Symbol}</style>", None)
+@pytest.mark.parametrize(
+    "css",
+    [
+        "td b {text-decoration: none} .old {text-decoration: line-through}",
+        "@list l0:level1 {font-family: Symbol}",
+        "a img {display: block}",
+        ".old {display: none} @media print {.old {display: block} p {display: none}}",
+    ],
+)
+def test_a_style_sheet_whose_meaning_is_kept_is_accepted(css):
+    typed = f"<style>{css}</style>"
+    assert Post._meta.get_field("body_lt").clean(typed, None) == typed
+
+
+@pytest.mark.parametrize(
+    "css",
+    [
+        "td b {text-decoration: line-through}",
+        ".price .old {display: none}",
+        "@media screen {.old {visibility: hidden}}",
+        ".old {display: none} .price p {display: block}",
+    ],
+)
+def test_a_style_sheet_whose_meaning_would_be_lost_is_refused(css):
     with pytest.raises(ValidationError) as refusal:
-        field.validate("<style>td b {text-decoration: line-through}</style>", None)
+        Post._meta.get_field("body_lt").clean(f"<style>{css}</style>", None)
     assert refusal.value.code == "style_sheet"

@@ -3,8 +3,6 @@
 import re
 from collections import defaultdict
 
-import nh3
-
 # The groups are a sheet's attributes and its rules. Both are empty for a comment, which may hold a sheet for Outlook.
 _STYLE_SHEET = re.compile(r"<!--.*?(?:-->|\Z)|<style\b([^<>]*)>(.*?)(?:</style>|\Z)", re.IGNORECASE | re.DOTALL)
 _ONLY_PRINT = re.compile(r"media\W+print\b(?!\s*,)", re.IGNORECASE)
@@ -43,8 +41,6 @@ class StyleSheet:
         self.unread: list[Style] = []
         # An unread rule may show these tags, classes and ids, so equally specific rules do not hide them.
         self.maybe_shown: set[str] = set()
-        # The tags that a rule such as `.price span` may show, by the class or id around them.
-        self.shown_within: dict[str, set[str]] = defaultdict(set)
         sheets = [rules for attributes, rules in _STYLE_SHEET.findall(html) if not _ONLY_PRINT.search(attributes)]
         css = _COMMENT.sub("", " ".join(sheets))
         open_blocks: list[str] = []
@@ -54,6 +50,8 @@ class StyleSheet:
                 open_blocks.append(text.rpartition(";")[2])
             elif open_blocks:
                 selectors = open_blocks.pop()
+                if open_blocks and _ONLY_PRINT.search(open_blocks[0][:_VALUE_LENGTH_MAX]):
+                    continue
                 self._add_rule(selectors, _declarations(text), is_conditional=bool(open_blocks))
 
     def _add_rule(self, selectors: str, style: Style, *, is_conditional: bool) -> None:
@@ -62,49 +60,41 @@ class StyleSheet:
                 self.rules[selector].update(style)
             elif not selector.startswith("@"):
                 self.unread.append(style)
-                if style.get("display", "none") != "none" or style.get("visibility") == "visible":
-                    self._note_shown(selector)
-
-    def _note_shown(self, selector: str) -> None:
-        names = _NAME.findall(selector)
-        if not names:
-            return
-        # A selector ends with the element that it styles.
-        styled = names.pop()
-        self.maybe_shown.add(styled)
-        containers = [name for name in names if name.startswith((".", "#"))]
-        if containers and styled in nh3.ALLOWED_TAGS:
-            self.shown_within[containers[-1]].add(styled)
-
-    def tags_shown_within(self, attributes: dict[str, str]) -> set[str]:
-        """Return the tags that an unread rule may show within an element that has these attributes."""
-        classes, element_id = _class_and_id_selectors(attributes)
-        return {tag for name in [*classes, element_id] for tag in self.shown_within.get(name, ())}
+                if _shows(style):
+                    # A selector ends with the element that it styles.
+                    self.maybe_shown.update(_NAME.findall(selector)[-1:])
 
     @property
     def loses_meaning(self) -> bool:
-        """Whether an unread rule strikes text out, raises or lowers it, or turns it into symbols."""
+        """Whether an unread rule may hide or reveal text, strike it out, raise or lower it, or turn it into symbols."""
+        may_reveal = any(map(_shows, self.unread)) and any(map(hides, self.rules.values()))
+        if may_reveal or any(map(hides, self.unread)):
+            return True
         return any(_MEANINGFUL_VALUE.search(value) for style in self.unread for value in style.values())
 
-    def style_of(self, tag: str, attributes: dict[str, str], shown_tags: set[str]) -> Style:
+    def style_of(self, tag: str, attributes: dict[str, str]) -> Style:
         """Return an element's own declarations in lower case. A more specific rule overrules the others."""
-        classes, element_id = _class_and_id_selectors(attributes)
+        classes = [f".{name}" for name in attributes.get("class", "").split()]
+        element_id = f"#{attributes.get('id', '')}"
         style = {}
         if "face" in attributes:
             style["font-family"] = attributes["face"][:_VALUE_LENGTH_MAX].lower()
         for selectors in ([tag], [*classes, *(tag + name for name in classes)], [element_id, tag + element_id]):
             for selector in selectors:
-                style.update(self.rules.get(selector, {}))
-            is_shown_by_container = tag in shown_tags and element_id not in selectors
-            if is_shown_by_container or self.maybe_shown.intersection(selectors):
+                style.update(self.rules.get(selector.lower(), {}))
+            if any(selector.lower() in self.maybe_shown for selector in selectors):
                 style.pop("display", None)
                 style.pop("visibility", None)
         return style | _declarations(attributes.get("style", ""))
 
 
-def _class_and_id_selectors(attributes: dict[str, str]) -> tuple[list[str], str]:
-    classes = [f".{name}" for name in attributes.get("class", "").lower().split()]
-    return classes, f"#{attributes.get('id', '').lower()}"
+def hides(style: Style) -> bool:
+    """Return whether the style hides its element."""
+    return style.get("display") == "none" or style.get("visibility") == "hidden"
+
+
+def _shows(style: Style) -> bool:
+    return style.get("display", "none") != "none" or style.get("visibility") == "visible"
 
 
 def _declarations(css: str) -> Style:

@@ -6,13 +6,19 @@ from itertools import groupby
 from cluster_portal.base.text.tables import EMPTY_CELL
 
 # A spreadsheet puts quotation marks around a cell with several lines, and their line breaks do not end the row.
-_LINE = re.compile(r'((?:(?<![^\t\n])"(?!\n)(?:[^"\t]|"")+"(?=[\t\n])|[^\n])*)\n')
+_LINE = re.compile(r'((?:(?<![^\t\n])"(?:[^"\t]|"")+"(?=[\t\n])|[^\n])*)\n')
+# A quotation mark alone at the end of a line may instead be a ditto mark.
+_LINE_WITH_DITTO = re.compile(r'((?:(?<![^\t\n])"(?!\n)(?:[^"\t]|"")+"(?=[\t\n])|[^\n])*)\n')
 # A tab that only indents, or follows the marker of a list item, makes no column. "Nr." is a heading.
 _MARKER = re.compile(r"^\s*(?!N[ro]\.)(?:[^\w\s]|[oØ]|\(?[\w.]{1,8}[.)]|\d\.\d)\t")
 _TAB_BETWEEN_WORDS = re.compile(r"\S *\t\s*\S")
 _INDENTED_SENTENCE = re.compile(r"\t[^\t\n]*[.,:!?] *\n")
 # Such a line is an item with a bullet, a row of a Markdown table, or HTML.
 _OTHER_MARKUP = re.compile(r"^\s*[•·▪●○◦‣■□\uf000-\uf0ff|]|\t *\||\| *\t|</?[a-z]+[ >]", re.IGNORECASE)
+# This line stands under the headings of a Markdown table, whose rows need no outer bars.
+_DELIMITER_ROW = re.compile(r"(?m)^[ :]*-+[ :]*\|[ :]*-[ :|-]*$")
+# A bar within a word or a URL does not look like the border of a cell.
+_LONE_BAR = re.compile(r"(?<!\S)\|(?!\S)")
 # A submitted text may be huge, so only its ends are searched for a table.
 _CHARACTERS_READ = 5000
 _TAB_WIDTH = 8
@@ -26,8 +32,10 @@ def with_bars(text: str) -> str:
     if "\t" not in text:
         return text
     written: list[str] = []
+    has_markdown_table = _DELIMITER_ROW.search(text) is not None
     for lines in _runs(text):
-        if _is_table(lines):
+        is_markdown = has_markdown_table and all("|" in line for line in lines)
+        if _is_table(lines) and not is_markdown:
             written += _table_with_bars(lines, starts_text=not written)
         else:
             written += lines
@@ -45,8 +53,10 @@ def with_outer_cells(text: str) -> str:
     may_have_corner = trimmed.startswith("\t") and not _INDENTED_SENTENCE.match(trimmed)
     if may_have_corner and _is_table(_runs(trimmed[:_CHARACTERS_READ])[0]):
         first_cell = EMPTY_CELL
-    if trimmed.endswith("\t") and _is_table(_runs(trimmed[-_CHARACTERS_READ:])[-1]):
-        last_cell = EMPTY_CELL
+    if trimmed.endswith("\t"):
+        last_run = _runs(trimmed[-_CHARACTERS_READ:])[-1]
+        if _is_table(last_run) and not _is_lined_up(last_run):
+            last_cell = EMPTY_CELL
     if first_cell or last_cell:
         return first_cell + trimmed + last_cell
     return text
@@ -54,7 +64,14 @@ def with_outer_cells(text: str) -> str:
 
 def _runs(text: str) -> list[list[str]]:
     """Split the text into runs of lines that may be rows, and the runs of other lines between them."""
-    return [list(run) for _may_be_rows, run in groupby(_LINE.findall(text + "\n"), _may_be_row)]
+    readings = [pattern.findall(text + "\n") for pattern in (_LINE, _LINE_WITH_DITTO)]
+    # The wrong reading joins or splits rows, which then differ in width from the others.
+    lines = min(readings, key=_count_widths)
+    return [list(run) for _may_be_rows, run in groupby(lines, _may_be_row)]
+
+
+def _count_widths(lines: list[str]) -> int:
+    return len({line.count("\t") for line in lines if "\t" in line})
 
 
 def _may_be_row(line: str) -> bool:
@@ -74,7 +91,7 @@ def _is_table(lines: list[str]) -> bool:
 
 
 def _table_with_bars(lines: list[str], *, starts_text: bool) -> list[str]:
-    is_lined_up = _is_lined_up([line for line in lines if line.strip()])
+    is_lined_up = _is_lined_up(lines)
     written: list[str] = []
     for line in lines:
         cells = [_cell_text(cell) for cell in line.split("\t")]
@@ -89,9 +106,10 @@ def _table_with_bars(lines: list[str], *, starts_text: bool) -> list[str]:
     return written
 
 
-def _is_lined_up(rows: list[str]) -> bool:
+def _is_lined_up(lines: list[str]) -> bool:
     """Return whether the writer pressed Tab as often as each gap needed. A spreadsheet gives all rows equally many."""
-    return len({row.count("\t") for row in rows}) > 1 and len(set(map(_tab_stops_of_cells, rows))) == 1
+    rows = [line for line in lines if line.strip()]
+    return _count_widths(rows) > 1 and len(set(map(_tab_stops_of_cells, rows))) == 1
 
 
 def _tab_stops_of_cells(row: str) -> tuple[int, ...]:
@@ -112,4 +130,4 @@ def _may_have_lost_corner(lines: list[str]) -> bool:
 def _cell_text(cell: str) -> str:
     if "\n" in cell:
         cell = cell[1:-1].strip().replace('""', '"').replace("\n", _DOT)
-    return cell.strip().replace("|", "¦")
+    return _LONE_BAR.sub("¦", cell.strip())

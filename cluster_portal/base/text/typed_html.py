@@ -14,7 +14,7 @@ import nh3
 
 from cluster_portal.base.text.list_markers import item_numbers, read_number, write_number
 from cluster_portal.base.text.plain import STRUCK
-from cluster_portal.base.text.styles import Style, StyleSheet
+from cluster_portal.base.text.styles import Style, StyleSheet, hides
 from cluster_portal.base.text.symbol_fonts import with_real_symbols
 from cluster_portal.base.text.tables import CELLS, ROW_GROUPS, Attributes
 
@@ -61,8 +61,6 @@ class _Element:
     font_family: str = ""
     is_struck: bool = False
     is_hidden: bool = False
-    # The tags that the style sheet shows within it, even if their own class would hide them.
-    shown_tags: set[str] = field(default_factory=set)
     has_valid_content: bool = False
     # The markup that closes the element. It is empty if the element is left out.
     ending: str = ""
@@ -86,7 +84,7 @@ class _HtmlWriter(HTMLParser):
         """Open an element unless it is hidden, and a `sup` or `sub` within it if its style raises or lowers it."""
         parent = self.open_elements[-1]
         attributes = {name: value or "" for name, value in attrs}
-        style = self.sheet.style_of(tag, attributes, parent.shown_tags)
+        style = self.sheet.style_of(tag, attributes)
         element = _Element(
             tag,
             attributes,
@@ -94,7 +92,6 @@ class _HtmlWriter(HTMLParser):
             font_family=style.get("font-family") or parent.font_family,
             is_struck=parent.is_struck or "line-through" in style.get("text-decoration", ""),
             is_hidden=parent.is_hidden or _is_hidden(attributes, style),
-            shown_tags=parent.shown_tags | self.sheet.tags_shown_within(attributes),
             start=len(self.parts),
         )
         if tag not in _VOID:
@@ -165,8 +162,7 @@ def _is_hidden(attributes: dict[str, str], style: Style) -> bool:
     return (
         "hidden" in attributes
         or _PRIVATE_CLASS.search(attributes.get("class", "")) is not None
-        or style.get("display") == "none"
-        or style.get("visibility") == "hidden"
+        or hides(style)
         or style.get("mso-element", "").startswith("comment")
     )
 
