@@ -124,6 +124,9 @@ def test_a_style_sheet_whose_meaning_is_kept_is_accepted(css):
     "css",
     [
         "td b {text-decoration: line-through}",
+        "@media print and (color), screen {b {text-decoration: line-through}}",
+        ".old {display: none !important} a img {display: block}",
+        ".old {display: none} @media screen {p {display: block}}",
         ".price .old {display: none}",
         "@media screen {.old {visibility: hidden}}",
         ".old {display: none} .price p {display: block}",

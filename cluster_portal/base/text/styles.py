@@ -5,11 +5,10 @@ from collections import defaultdict
 
 # The groups are a sheet's attributes and its rules. Both are empty for a comment, which may hold a sheet for Outlook.
 _STYLE_SHEET = re.compile(r"<!--.*?(?:-->|\Z)|<style\b([^<>]*)>(.*?)(?:</style>|\Z)", re.IGNORECASE | re.DOTALL)
-_ONLY_PRINT = re.compile(r"media\W+print\b(?!\s*,)", re.IGNORECASE)
+_ONLY_PRINT = re.compile(r"media\W+print\b(?![^,]{0,100},)", re.IGNORECASE)
 _COMMENT = re.compile(r"/\*.*?(?:\*/|\Z)|<!--|-->", re.DOTALL)
 # The shorthand `font` names the family after the size.
 _FAMILY_AFTER_SIZE = re.compile(r"\d(?:p[tx]|r?em|%)(?:/[\w.%]+)?\s+(.+)")
-_NAME = re.compile(r"[.#]?[\w-]+")
 _SIMPLE_SELECTOR = re.compile(r"\w*(?:[.#][\w-]+)?")
 _MEANINGFUL_VALUE = re.compile(r"line-through|^(?:super|sub)$|^\W*symbol")
 # A value is read again for each element that it styles, so a long one would take seconds.
@@ -39,8 +38,6 @@ class StyleSheet:
         """Read the rules, except those within a condition such as `@media print`."""
         self.rules: dict[str, Style] = defaultdict(dict)
         self.unread: list[Style] = []
-        # An unread rule may show these tags, classes and ids, so equally specific rules do not hide them.
-        self.maybe_shown: set[str] = set()
         sheets = [rules for attributes, rules in _STYLE_SHEET.findall(html) if not _ONLY_PRINT.search(attributes)]
         css = _COMMENT.sub("", " ".join(sheets))
         open_blocks: list[str] = []
@@ -53,6 +50,8 @@ class StyleSheet:
                 if open_blocks and _ONLY_PRINT.search(open_blocks[0][:_VALUE_LENGTH_MAX]):
                     continue
                 self._add_rule(selectors, _declarations(text), is_conditional=bool(open_blocks))
+        # Whether an unread rule may show what another rule hides.
+        self.may_reveal = any(map(_shows, self.unread)) and any(map(hides, self.rules.values()))
 
     def _add_rule(self, selectors: str, style: Style, *, is_conditional: bool) -> None:
         for selector in map(str.strip, selectors.lower().split(",")):
@@ -60,15 +59,11 @@ class StyleSheet:
                 self.rules[selector].update(style)
             elif not selector.startswith("@"):
                 self.unread.append(style)
-                if _shows(style):
-                    # A selector ends with the element that it styles.
-                    self.maybe_shown.update(_NAME.findall(selector)[-1:])
 
     @property
     def loses_meaning(self) -> bool:
         """Whether an unread rule may hide or reveal text, strike it out, raise or lower it, or turn it into symbols."""
-        may_reveal = any(map(_shows, self.unread)) and any(map(hides, self.rules.values()))
-        if may_reveal or any(map(hides, self.unread)):
+        if self.may_reveal or any(map(hides, self.unread)):
             return True
         return any(_MEANINGFUL_VALUE.search(value) for style in self.unread for value in style.values())
 
@@ -79,12 +74,12 @@ class StyleSheet:
         style = {}
         if "face" in attributes:
             style["font-family"] = attributes["face"][:_VALUE_LENGTH_MAX].lower()
-        for selectors in ([tag], [*classes, *(tag + name for name in classes)], [element_id, tag + element_id]):
-            for selector in selectors:
-                style.update(self.rules.get(selector.lower(), {}))
-            if any(selector.lower() in self.maybe_shown for selector in selectors):
-                style.pop("display", None)
-                style.pop("visibility", None)
+        for selector in [tag, *classes, *(tag + name for name in classes), element_id, tag + element_id]:
+            style.update(self.rules.get(selector.lower(), {}))
+        if self.may_reveal:
+            # Such a text is refused if it is new. An old one keeps all the words with which it was published.
+            style.pop("display", None)
+            style.pop("visibility", None)
         return style | _declarations(attributes.get("style", ""))
 
 

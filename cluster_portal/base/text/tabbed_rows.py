@@ -1,7 +1,7 @@
 """Keeps the columns of rows pasted from a spreadsheet into a plain text field. HTML would collapse their tabs."""
 
 import re
-from itertools import groupby
+from itertools import groupby, pairwise
 
 from cluster_portal.base.text.tables import EMPTY_CELL
 
@@ -18,7 +18,7 @@ _OTHER_MARKUP = re.compile(r"^\s*[•·▪●○◦‣■□\uf000-\uf0ff|]|\t *
 # This line stands under the headings of a Markdown table, whose rows need no outer bars.
 _DELIMITER_ROW = re.compile(r"(?m)^[ :]*-+[ :]*\|[ :]*-[ :|-]*$")
 # A bar within a word or a URL does not look like the border of a cell.
-_LONE_BAR = re.compile(r"(?<!\S)\|(?!\S)")
+_SPACED_BAR = re.compile(r"(?<!\S)\||\|(?!\S)")
 # A submitted text may be huge, so only its ends are searched for a table.
 _CHARACTERS_READ = 5000
 _TAB_WIDTH = 8
@@ -65,13 +65,14 @@ def with_outer_cells(text: str) -> str:
 def _runs(text: str) -> list[list[str]]:
     """Split the text into runs of lines that may be rows, and the runs of other lines between them."""
     readings = [pattern.findall(text + "\n") for pattern in (_LINE, _LINE_WITH_DITTO)]
-    # The wrong reading joins or splits rows, which then differ in width from the others.
-    lines = min(readings, key=_count_widths)
+    # The wrong reading joins or splits rows, which then differ in width from their neighbours.
+    lines = min(readings, key=_count_width_changes)
     return [list(run) for _may_be_rows, run in groupby(lines, _may_be_row)]
 
 
-def _count_widths(lines: list[str]) -> int:
-    return len({line.count("\t") for line in lines if "\t" in line})
+def _count_width_changes(lines: list[str]) -> int:
+    tab_counts = [line.count("\t") for line in lines]
+    return sum(above != below for above, below in pairwise(tab_counts) if above and below)
 
 
 def _may_be_row(line: str) -> bool:
@@ -109,7 +110,7 @@ def _table_with_bars(lines: list[str], *, starts_text: bool) -> list[str]:
 def _is_lined_up(lines: list[str]) -> bool:
     """Return whether the writer pressed Tab as often as each gap needed. A spreadsheet gives all rows equally many."""
     rows = [line for line in lines if line.strip()]
-    return _count_widths(rows) > 1 and len(set(map(_tab_stops_of_cells, rows))) == 1
+    return _count_width_changes(rows) > 0 and len(set(map(_tab_stops_of_cells, rows))) == 1
 
 
 def _tab_stops_of_cells(row: str) -> tuple[int, ...]:
@@ -130,4 +131,4 @@ def _may_have_lost_corner(lines: list[str]) -> bool:
 def _cell_text(cell: str) -> str:
     if "\n" in cell:
         cell = cell[1:-1].strip().replace('""', '"').replace("\n", _DOT)
-    return _LONE_BAR.sub("¦", cell.strip())
+    return _SPACED_BAR.sub("¦", cell.strip())
