@@ -16,7 +16,7 @@ from typing import Any
 from django.conf import settings
 from django.utils import timezone
 
-from applications.minutes_words import words_of
+from applications.minutes_text import words_of
 from applications.models import Application, Ballot, Minutes
 from applications.models.ballot import FoundersVote
 from applications.workflow.transitions import VERBS

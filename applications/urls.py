@@ -4,23 +4,23 @@ from django.urls import path
 from django.utils.translation import pgettext_lazy
 
 from applications.ballot import views as ballot_views
-from applications.form import attachments, colleagues, filling, status
+from applications.form import attachments, colleagues, status_views, views
 from applications.models import ApplicationAccessRequest
-from members.people.access_pages import access_request
+from members.people.invitation_views import access_request
 
 app_name = "applications"
 urlpatterns = [
-    path("", status.list_applications, name="list"),
-    path(pgettext_lazy("url", "new/"), filling.new, name="new"),
+    path("", status_views.list_applications, name="list"),
+    path(pgettext_lazy("url", "new/"), views.new, name="new"),
     path(pgettext_lazy("url", "access/"), colleagues.ask_access, name="access"),
-    path("<int:pk>/", status.detail, name="detail"),
-    path("<int:pk>/review/", filling.review, name="review"),
-    path(pgettext_lazy("url", "<int:pk>/preview/"), status.preview, name="preview"),
-    path(pgettext_lazy("url", "<int:pk>/ask/"), status.ask, name="ask"),
-    path(pgettext_lazy("url", "<int:pk>/copy/<int:number>/"), status.copy, name="copy"),
-    path(pgettext_lazy("url", "<int:pk>/copy/<int:number>/pdf/"), status.copy, {"as_pdf": True}, name="copy-pdf"),
-    path("<int:pk>/answer/", status.answer, name="answer"),
-    path("<int:pk>/withdraw/", status.withdraw, name="withdraw"),
+    path("<int:pk>/", status_views.detail, name="detail"),
+    path("<int:pk>/review/", views.review, name="review"),
+    path(pgettext_lazy("url", "<int:pk>/preview/"), status_views.preview, name="preview"),
+    path(pgettext_lazy("url", "<int:pk>/ask/"), status_views.ask, name="ask"),
+    path(pgettext_lazy("url", "<int:pk>/copy/<int:number>/"), status_views.copy, name="copy"),
+    path(pgettext_lazy("url", "<int:pk>/copy/<int:number>/pdf/"), status_views.copy, {"as_pdf": True}, name="copy-pdf"),
+    path("<int:pk>/answer/", status_views.answer, name="answer"),
+    path("<int:pk>/withdraw/", status_views.withdraw, name="withdraw"),
     path("<int:pk>/attachments/", attachments.edit_attachments, name="attachments"),
     path("<int:pk>/attachments/<int:attachment_pk>/", attachments.attachment, name="attachment"),
     path("<int:pk>/attachments/<int:attachment_pk>/remove/", attachments.remove_attachment, name="attachment-remove"),
@@ -36,7 +36,7 @@ urlpatterns = [
         {"model": ApplicationAccessRequest},
         name="access-request",
     ),
-    path("<int:pk>/<slug:section>/", filling.section, name="section"),
+    path("<int:pk>/<slug:section>/", views.section, name="section"),
 ]
 
 ballot_urls = [

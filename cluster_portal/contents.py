@@ -11,35 +11,35 @@ from django.db.models import Exists
 from django.db.models.signals import post_migrate
 from django.utils.translation import gettext_lazy as _
 
+import applications.access
 import applications.ballot.waiting
 import applications.desk.admin
 import applications.desk.dossier
 import applications.desk.reports
 import applications.desk.rule
 import applications.desk.start_page
-import applications.erasure
 import applications.mail_kinds
 import applications.member_facts
-import applications.recalling
+import applications.privacy
 import applications.retention
 import applications.tasks
 import cluster_portal.desk.notes
-import cluster_portal.identity.admin
+import cluster_portal.identity.desk
 import cluster_portal.identity.start_page
 import cluster_portal.identity.totals
-import cluster_portal.mail.admin
+import cluster_portal.mail.desk
 import cluster_portal.mail.mail_kinds
 import cluster_portal.mail.start_page
-import cluster_portal.operations.admin
 import cluster_portal.operations.checks
+import cluster_portal.operations.desk.backups
+import cluster_portal.operations.desk.retention
+import cluster_portal.operations.desk.start_page
 import cluster_portal.operations.mail_kinds
-import cluster_portal.operations.retention_page
-import cluster_portal.operations.start_page
 import cluster_portal.pages.context
 import cluster_portal.pages.key_figures
-import cluster_portal.reports.access
-import cluster_portal.reports.admin
-import cluster_portal.reports.pages
+import cluster_portal.reports.desk.introduction
+import cluster_portal.reports.desk.views
+import cluster_portal.reports.permissions
 import members.accounts.adapter
 import members.accounts.second_factor
 import members.addressees
@@ -59,67 +59,67 @@ import members.desk.reports
 import members.desk.start_page
 import members.desk.tags
 import members.directory.member_page
+import members.fees.access
 import members.fees.billing
 import members.fees.desk.admin
+import members.fees.desk.log
 import members.fees.desk.settings
 import members.fees.desk.start_page
 import members.fees.desk.urls
-import members.fees.history
-import members.fees.leaving
-import members.fees.mail_kinds
+import members.fees.mail.access
+import members.fees.mail.mail_kinds
 import members.fees.permissions
 import members.fees.privacy
-import members.fees.redirecting
 import members.fees.reports
 import members.fees.upgrading
-import members.figures.desk
-import members.figures.log
+import members.figures.desk.log
+import members.figures.desk.views
 import members.figures.mail_kinds
 import members.figures.merging
 import members.figures.publishing
 import members.figures.reports
-import members.files.admin
+import members.forwarding_emails
+import members.import_export.desk
 import members.mail_kinds
 import members.mailings
 import members.organisation.views
-import members.passing_on
-import members.people.addresses
-import members.people.shutting_out
+import members.people.access
+import members.people.email_addresses
 import members.privacy.erasure
 import members.privacy.member_tables
 import members.privacy.tables
 import members.retention
 import members.vocabulary.loading
-import news.admin
-import news.calls.leaving
+import news.calls.access
+import news.calls.answers
+import news.calls.desk.start_page
 import news.calls.mail_kinds
 import news.calls.reports
-import news.calls.start_page
-import news.calls.upkeep
 import news.cluster_file
-import news.erasure
-import news.events.admin
-import news.events.freeing
+import news.desk.admin
+import news.desk.involvement
+import news.desk.mailings
+import news.desk.mistakes
+import news.desk.start_page
+import news.events.access
+import news.events.desk.admin
+import news.events.desk.start_page
 import news.events.mail_kinds
 import news.events.registering
 import news.events.reports
-import news.events.start_page
-import news.involvement
-import news.mail_kinds
-import news.mistakes
+import news.mail.access
+import news.mail.mail_kinds
 import news.pages.links
 import news.pages.start_page
 import news.permissions
+import news.privacy
+import news.proposals.access
+import news.proposals.desk.start_page
 import news.proposals.mail_kinds
 import news.proposals.privacy
-import news.proposals.start_page
-import news.proposals.upkeep
-import news.recalling
 import news.scheduled_changes
-import news.start_page
-import news.writing
 from applications.models import Application, DecisionRule
-from cluster_portal.desk import entrance, navigation, rows, site, start_page
+from cluster_portal.desk import entry_checks, navigation, rows, site, start_page
 from cluster_portal.desk.log import trails
 from cluster_portal.desk.navigation import Page
 from cluster_portal.desk.permissions import DeskArea, is_coordinator, is_lead, works_on
@@ -127,14 +127,14 @@ from cluster_portal.identity import cluster_file, current
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail import files, kinds, topics
 from cluster_portal.mail.models import OutgoingMail, Subscription, Wording
-from cluster_portal.operations import checks, metrics, month, retention
+from cluster_portal.operations import checks, metrics, monthly_email, retention
 from cluster_portal.operations.backup import resuming
 from cluster_portal.operations.models import Backup
 from cluster_portal.page_cache import generation
 from cluster_portal.reports import building, tables
 from members.models import Area, FeeClass, Mailing, Member, Tag, User
 from members.models.mailings import MEMBERS_OF_EVENT
-from members.people import recalling
+from members.people import waiting_emails
 from members.permissions import roles_of
 from news.models import Post
 
@@ -164,12 +164,12 @@ def register_start_page() -> None:
     """Register each app's items for the admin's start page: to-dos, set-up checklist, dates, figures and forms."""
     start_page.WAITING += [
         *applications.desk.start_page.WAITING,
-        *cluster_portal.operations.start_page.WAITING,
+        *cluster_portal.operations.desk.start_page.WAITING,
         *cluster_portal.mail.start_page.WAITING,
-        *news.proposals.start_page.WAITING,
-        *news.events.start_page.WAITING,
-        *news.calls.start_page.WAITING,
-        *news.start_page.WAITING,
+        *news.proposals.desk.start_page.WAITING,
+        *news.events.desk.start_page.WAITING,
+        *news.calls.desk.start_page.WAITING,
+        *news.desk.start_page.WAITING,
         *members.fees.desk.start_page.WAITING,
         *members.desk.start_page.WAITING,
         *cluster_portal.desk.notes.WAITING,
@@ -179,31 +179,31 @@ def register_start_page() -> None:
         *members.desk.start_page.FOUNDERS_CHECKLIST,
         *applications.desk.start_page.CHECKLIST,
         *cluster_portal.mail.start_page.CHECKLIST,
-        *cluster_portal.operations.start_page.CHECKLIST,
+        *cluster_portal.operations.desk.start_page.CHECKLIST,
         *members.desk.start_page.LOG_IN_CHECKLIST,
     ]
     cluster_portal.identity.start_page.FEE_IS_STATED += [lambda: Exists(FeeClass.objects.all())]
     start_page.DATES += [
         *applications.desk.start_page.DATES,
-        *news.events.start_page.DATES,
-        *news.calls.start_page.DATES,
-        *news.start_page.DATES,
+        *news.events.desk.start_page.DATES,
+        *news.calls.desk.start_page.DATES,
+        *news.desk.start_page.DATES,
         *members.desk.start_page.DATES,
         *cluster_portal.desk.notes.DATES,
     ]
-    start_page.TODAY += news.events.start_page.TODAY
+    start_page.TODAY += news.events.desk.start_page.TODAY
     start_page.PARTS += cluster_portal.mail.start_page.PARTS
     start_page.FIGURES += [
         *members.desk.start_page.FIGURES,
         *members.fees.desk.start_page.FIGURES,
-        *news.events.start_page.FIGURES,
+        *news.events.desk.start_page.FIGURES,
         *applications.desk.start_page.FIGURES,
-        *news.calls.start_page.FIGURES,
+        *news.calls.desk.start_page.FIGURES,
     ]
     start_page.NEW += [
-        *news.start_page.NEW,
-        *news.events.start_page.NEW,
-        *news.calls.start_page.NEW,
+        *news.desk.start_page.NEW,
+        *news.events.desk.start_page.NEW,
+        *news.calls.desk.start_page.NEW,
         *news.pages.start_page.NEW,
         *members.desk.start_page.NEW,
     ]
@@ -221,8 +221,8 @@ def register_desk_navigation() -> None:
         "news": [Post, Page(_("Pages"), "admin:news_post_pages", news.permissions.may_manage_posts)],
         "mail": [Mailing, OutgoingMail],
         "reports": [
-            Page(_("Yearly report"), "admin:report-year", cluster_portal.reports.access.may_see),
-            Page(members.figures.desk.TITLE, "admin:figures", members.figures.desk.may_see),
+            Page(_("Yearly report"), "admin:report-year", cluster_portal.reports.permissions.may_see),
+            Page(members.figures.desk.views.TITLE, "admin:figures", members.figures.desk.views.may_see),
             Page(_("Log"), "admin:log"),
         ],
         "settings": [
@@ -249,7 +249,7 @@ def register_desk_navigation() -> None:
             Page(
                 _("How long data are kept"),
                 "admin:retention",
-                cluster_portal.operations.retention_page.may_see,
+                cluster_portal.operations.desk.retention.may_see,
                 _("When the portal erases what is old"),
             ),
         ],
@@ -275,10 +275,10 @@ def register_desk_urls() -> None:
     site.PAGES += [
         members.desk.colleagues.urls,
         members.fees.desk.urls.urls,
-        members.figures.desk.urls,
-        cluster_portal.operations.retention_page.urls,
-        cluster_portal.reports.pages.urls,
-        news.writing.urls,
+        members.figures.desk.views.urls,
+        cluster_portal.operations.desk.retention.urls,
+        cluster_portal.reports.desk.views.urls,
+        news.desk.mailings.urls,
     ]
     site.REDIRECTS |= {
         "tour/": "admin:index",
@@ -290,25 +290,25 @@ def register_desk_urls() -> None:
         "members/certificate/": "admin:members_member_changelist",
         "mail/badaddress/": "admin:mail_outgoingmail_changelist",
     }
-    entrance.CHECKS += [members.accounts.second_factor.before_the_desk]
+    entry_checks.CHECKS += [members.accounts.second_factor.before_the_desk]
 
 
 def register_desk_search_and_log() -> None:
     """Register the records that the admin's search looks in, and the change histories that its log page shows."""
     rows.SEARCHED += [
         *applications.desk.start_page.SEARCHED,
-        *news.start_page.SEARCHED,
+        *news.desk.start_page.SEARCHED,
         *members.desk.start_page.SEARCHED,
         *members.fees.desk.start_page.SEARCHED,
-        *news.events.start_page.SEARCHED,
+        *news.events.desk.start_page.SEARCHED,
         *cluster_portal.mail.start_page.SEARCHED,
     ]
     trails.TRAILS += [
         *applications.desk.dossier.TRAILS,
         trails.history_of(Post),
         *members.desk.log.TRAILS,
-        *members.figures.log.TRAILS,
-        *members.fees.history.TRAILS,
+        *members.figures.desk.log.TRAILS,
+        *members.fees.desk.log.TRAILS,
         trails.history_of(Wording),
         trails.history_of(Identity),
     ]
@@ -319,17 +319,17 @@ def register_member_hooks() -> None:
 
     Also register the activities by which a member's involvement is judged.
     """
-    members.desk.involvement.ACTIVITIES += news.involvement.ACTIVITIES
-    members.desk.renaming.TITLED += news.start_page.SEARCHED
+    members.desk.involvement.ACTIVITIES += news.desk.involvement.ACTIVITIES
+    members.desk.renaming.TITLED += news.desk.start_page.SEARCHED
     members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
-    members.desk.merging.PREPARATIONS += [news.calls.upkeep.keep_one_answer, news.calls.upkeep.keep_one_partnership]
+    members.desk.merging.PREPARATIONS += [news.calls.answers.keep_one_answer, news.calls.answers.keep_one_partnership]
     members.desk.merging.PREPARATIONS += [members.figures.merging.keep_one_row_a_year]
     members.desk.merging.PREPARATIONS += [members.figures.merging.move_published_answers]
-    members.desk.merging.PREPARATIONS += [news.proposals.upkeep.discard_if_merged_into_former]
+    members.desk.merging.PREPARATIONS += [news.proposals.access.discard_if_merged_into_former]
     members.desk.mistakes.OBSTACLES += [applications.member_facts.why_no_mistake]
-    members.desk.mistakes.EFFECTS += [news.mistakes.effects]
-    members.desk.mistakes.DETACHERS += [news.mistakes.detach]
-    members.organisation.views.AFTER_STAYING += [members.fees.leaving.update_notices]
+    members.desk.mistakes.EFFECTS += [news.desk.mistakes.effects]
+    members.desk.mistakes.DETACHERS += [news.desk.mistakes.detach]
+    members.organisation.views.AFTER_STAYING += [members.fees.access.update_notices]
 
 
 def register_reports() -> None:
@@ -337,7 +337,7 @@ def register_reports() -> None:
 
     The reports are the yearly one and the one on the cluster's readiness for a quality label.
     """
-    month.COUNTED += [*applications.desk.reports.COUNTED, *members.desk.reports.COUNTED]
+    monthly_email.COUNTED += [*applications.desk.reports.COUNTED, *members.desk.reports.COUNTED]
     building.CHAPTERS += [
         members.desk.reports.chapter,
         news.events.reports.chapter,
@@ -365,10 +365,10 @@ def register_emails() -> None:
         kind.template: kind
         for kind in [
             *members.mail_kinds.KINDS,
-            *members.fees.mail_kinds.KINDS,
+            *members.fees.mail.mail_kinds.KINDS,
             *members.figures.mail_kinds.KINDS,
             *applications.mail_kinds.KINDS,
-            *news.mail_kinds.KINDS,
+            *news.mail.mail_kinds.KINDS,
             *news.events.mail_kinds.KINDS,
             *news.calls.mail_kinds.KINDS,
             *news.proposals.mail_kinds.KINDS,
@@ -378,20 +378,20 @@ def register_emails() -> None:
     }
     members.addressees.ADDRESSEES |= {
         "": members.mailings.ChosenMembers,
-        "event": news.writing.Participants,
-        "call": news.writing.Interested,
-        MEMBERS_OF_EVENT: news.writing.AllMembers,
+        "event": news.desk.mailings.Participants,
+        "call": news.desk.mailings.Interested,
+        MEMBERS_OF_EVENT: news.desk.mailings.AllMembers,
     }
     files.NEEDED_ELSEWHERE += [members.mailings.files_of_drafts]
-    topics.KEPT_ON_FAILURE |= news.mail_kinds.KEPT_ON_FAILURE | news.calls.mail_kinds.KEPT_ON_FAILURE
+    topics.KEPT_ON_FAILURE |= news.mail.mail_kinds.KEPT_ON_FAILURE | news.calls.mail_kinds.KEPT_ON_FAILURE
     topics.RESTRICTED["colleagues"] = lambda user: user.is_superuser or is_lead(user)
     topics.RESTRICTED["fee"] = lambda user: works_on(user, DeskArea.FEES)
     topics.RESTRICTED["proposal"] = lambda user: works_on(user, DeskArea.NEWS)
     topics.TOPICS |= {
         **members.mail_kinds.TOPICS,
-        **members.fees.mail_kinds.TOPICS,
+        **members.fees.mail.mail_kinds.TOPICS,
         **applications.mail_kinds.TOPICS,
-        **news.mail_kinds.TOPICS,
+        **news.mail.mail_kinds.TOPICS,
         **news.proposals.mail_kinds.TOPICS,
         **news.calls.mail_kinds.TOPICS,
         **cluster_portal.mail.mail_kinds.TOPICS,
@@ -428,79 +428,79 @@ def register_account_hooks() -> None:
         "ballots:list": lambda user: bool(applications.ballot.waiting.waiting_for_vote_of(user)),
         "for-members": lambda user: roles_of(user).has_start_page,
     }
-    members.people.addresses.MOVED_ALONG += [
+    members.people.email_addresses.MOVED_ALONG += [
         Subscription.objects.move,
         members.fees.billing.change_address,
         news.events.registering.change_address,
-        news.calls.upkeep.change_address,
+        news.calls.answers.change_address,
     ]
-    members.people.shutting_out.PREVIEWS += [
-        news.proposals.upkeep.preview,
-        news.calls.leaving.preview,
-        news.proposals.upkeep.preview_of_events,
-        news.events.freeing.preview,
+    members.people.access.PREVIEWS += [
+        news.proposals.access.preview,
+        news.calls.access.preview,
+        news.proposals.access.preview_of_events,
+        news.events.access.preview,
     ]
-    members.people.shutting_out.CONSEQUENCES += [
+    members.people.access.CONSEQUENCES += [
         # Proposals are locked before posts.
-        news.proposals.upkeep.carry_out,
-        news.calls.leaving.close_calls,
-        news.events.freeing.free_places,
+        news.proposals.access.carry_out,
+        news.calls.access.close_calls,
+        news.events.access.free_places,
     ]
 
 
 def register_recalling() -> None:
     """Register which waiting emails of each topic a person keeps after leaving a member, and which go to others."""
-    members.people.shutting_out.ADDRESS_PREVIEWS += [members.fees.billing.preview]
-    members.people.shutting_out.ADDRESS_CONSEQUENCES += [members.fees.billing.stop_billing_person]
-    members.people.shutting_out.STAYING_ADDRESSES += [members.fees.billing.describe_staying]
-    recalling.KEEPS |= {
-        "": recalling.keeps_email_without_topic,
-        "account": recalling.always,
-        "subscription": recalling.always,
-        "registration": recalling.always,
-        "colleagues": recalling.while_staff,
-        "month": recalling.while_staff,
-        "test": recalling.while_staff,
-        "member": recalling.keeps_email_about_member,
-        "fee": members.fees.redirecting.keeps_email_about_fee,
-        "mailing": news.recalling.keeps_mailing,
-        "post": news.recalling.keeps_email_about_post,
-        "answer": news.recalling.keeps_answer,
-        "proposal": news.recalling.keeps_email_about_proposal,
-        "application": applications.recalling.keeps_email_about_application,
-        "rule": applications.recalling.while_voter,
+    members.people.access.ADDRESS_PREVIEWS += [members.fees.billing.preview]
+    members.people.access.ADDRESS_CONSEQUENCES += [members.fees.billing.stop_billing_person]
+    members.people.access.STAYING_ADDRESSES += [members.fees.billing.describe_staying]
+    waiting_emails.KEEPS |= {
+        "": waiting_emails.keeps_email_without_topic,
+        "account": waiting_emails.always,
+        "subscription": waiting_emails.always,
+        "registration": waiting_emails.always,
+        "colleagues": waiting_emails.while_staff,
+        "month": waiting_emails.while_staff,
+        "test": waiting_emails.while_staff,
+        "member": waiting_emails.keeps_email_about_member,
+        "fee": members.fees.mail.access.keeps_email_about_fee,
+        "mailing": news.mail.access.keeps_mailing,
+        "post": news.mail.access.keeps_email_about_post,
+        "answer": news.mail.access.keeps_answer,
+        "proposal": news.mail.access.keeps_email_about_proposal,
+        "application": applications.access.keeps_email_about_application,
+        "rule": applications.access.while_voter,
     }
-    recalling.PASSED_ON += [members.passing_on.pass_on_message, members.passing_on.pass_on_mailing]
+    waiting_emails.PASSED_ON += [members.forwarding_emails.pass_on_message, members.forwarding_emails.pass_on_mailing]
 
 
 def register_personal_data() -> None:
     """Register the tables with personal data, for download and erasure, and the rules for how long it is stored."""
-    members.privacy.erasure.HOOKS += applications.erasure.HOOKS
+    members.privacy.erasure.HOOKS += applications.privacy.HOOKS
     members.privacy.tables.TABLES += [
         *members.fees.privacy.TABLES,
-        *applications.erasure.TABLES,
-        *news.erasure.TABLES,
+        *applications.privacy.TABLES,
+        *news.privacy.TABLES,
         *news.proposals.privacy.TABLES,
     ]
     members.privacy.member_tables.OF_MEMBER += [
         *members.fees.privacy.OF_MEMBER,
-        applications.erasure.OF_MEMBER,
-        *news.erasure.OF_MEMBER,
+        applications.privacy.OF_MEMBER,
+        *news.privacy.OF_MEMBER,
         *news.proposals.privacy.OF_MEMBER,
     ]
     members.privacy.tables.WITHOUT_PERSONAL_DATA |= {
-        **applications.erasure.WITHOUT_PERSONAL_DATA,
-        **news.erasure.WITHOUT_PERSONAL_DATA,
+        **applications.privacy.WITHOUT_PERSONAL_DATA,
+        **news.privacy.WITHOUT_PERSONAL_DATA,
     }
     rules = [
         *applications.retention.RULES,
         *members.retention.RULES,
         *members.fees.privacy.RULES,
-        *news.erasure.RULES,
+        *news.privacy.RULES,
         *news.proposals.privacy.RULES,
     ]
     retention.RULES |= {rule.name: rule for rule in rules}
-    retention.FORGET_ADDRESS += [news.erasure.forget, members.fees.privacy.forget_address]
+    retention.FORGET_ADDRESS += [news.privacy.forget, members.fees.privacy.forget_address]
 
 
 def register_operations() -> None:

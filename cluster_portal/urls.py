@@ -26,7 +26,7 @@ from cluster_portal.pages.home import home
 from cluster_portal.pages.media import media
 from cluster_portal.pages.sitemaps import sitemap
 from members.accounts.changes import stop_change
-from members.accounts.entrance import AddressView, CodeView
+from members.accounts.log_in_by_code import AddressView, CodeView
 from members.accounts.lost_factor import reset_second_factor
 from members.accounts.one_time_link import one_time_link
 from members.accounts.second_factor import put_off
@@ -34,11 +34,10 @@ from members.accounts.views import confirm_address, log_in_again, log_ins, my_de
 from members.certificates import certificate, certificate_pdf
 from members.contacts.question import answer_question
 from members.contacts.views import contacts
-from members.directory.picture import picture
+from members.directory.social_image import picture
 from members.fees.views import organisation_fees, organisation_notice
-from members.figures.answering import organisation_figures
+from members.figures.views import organisation_figures
 from members.organisation import people
-from members.organisation.confirming import confirm_organisation
 from members.organisation.photos import organisation_photos
 from members.organisation.views import (
     edit_organisation,
@@ -49,7 +48,8 @@ from members.organisation.views import (
     stay_in_cluster,
     withdraw_change,
 )
-from members.people.access_pages import access_request, invitation
+from members.organisation.yearly_confirmation import confirm_organisation
+from members.people.invitation_views import access_request, invitation
 from members.privacy.download import my_data
 from members.privacy.erasure import ask_erasure
 from members.vocabulary.suggestions import suggest_tags

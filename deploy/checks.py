@@ -14,8 +14,8 @@ from pathlib import Path
 from urllib.parse import quote, urlsplit
 
 from cluster_portal.base import environment
-from cluster_portal.mail.causes import cause_of
 from cluster_portal.mail.connection import MailConnection, SslMailConnection, greeting_name
+from cluster_portal.mail.microsoft_errors import cause_of
 from cluster_portal.mail.oauth import LOOPBACK, OAuthClient, TokenError
 from deploy.environment_file import read_environment
 from deploy.server import ENVIRONMENT_FILE, SITE, Refusal, has_systemd, say

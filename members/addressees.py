@@ -13,8 +13,8 @@ from django.db.models import Model
 from cluster_portal.desk.navigation import Link
 from cluster_portal.mail.outbox import Recipient
 from cluster_portal.mail.words import Words
+from members.mailing_recipients import Reach
 from members.models import Mailing, User
-from members.reach import Reach
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise

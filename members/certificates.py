@@ -17,7 +17,7 @@ from django.views.decorators.http import require_safe
 from qrcode.image.svg import SvgPathImage
 
 from cluster_portal.base.numbering import next_number
-from cluster_portal.desk.entrance import asks_staff
+from cluster_portal.desk.entry_checks import asks_staff
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.identity.current import identity
 from cluster_portal.reports.documents import typeset

@@ -20,7 +20,7 @@ from cluster_portal.mail.placeholders import context_value, link_placeholder, ma
 from cluster_portal.mail.topics import Topics
 from members.accounts.log_ins import browser
 from members.accounts.lost_factor import LINK_SECONDS
-from members.directory.writing import CODE_SECONDS
+from members.directory.message_form import CODE_SECONDS
 from members.models import Invitation, Mailing, Member, Representative, User
 
 # An email shows at most this many characters of an old or new field value.

@@ -21,9 +21,9 @@ from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, queue_mai
 from cluster_portal.mail.words import Words, sendable
 from members.addressees import Addressees, Readers, addressees_of
 from members.emails import to_people
+from members.mailing_recipients import reach_among
 from members.models import Mailing, Member, MembershipStep, Representative, User
 from members.people.represented import listed_address, listed_addresses
-from members.reach import reach_among
 
 TEXT = "{text}"
 

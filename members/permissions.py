@@ -14,7 +14,7 @@ from django.shortcuts import render
 
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.base.requests.memo import once_per_page
-from cluster_portal.desk.entrance import asks_staff
+from cluster_portal.desk.entry_checks import asks_staff
 from cluster_portal.desk.permissions import is_coordinator, keeps_rights
 from members.models import Member, Representative, User
 from members.people.represented import former_members_of, members_of_address

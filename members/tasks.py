@@ -10,9 +10,9 @@ from django.db.models import Exists, OuterRef, Q
 from django.utils import timezone
 
 from members.desk import steps
-from members.files import left_waiting
+from members.import_export import legacy_uploads
 from members.models import AccountChange, LogIn, Member, Upload, User
-from members.organisation import confirming
+from members.organisation import yearly_confirmation
 from members.people import voters
 from members.privacy import erasure
 
@@ -54,7 +54,7 @@ def ask_for_confirmation() -> int:
     """
     if timezone.localtime().hour not in OFFICE_HOURS:
         return 0
-    return confirming.ask_owners()
+    return yearly_confirmation.ask_owners()
 
 
 @shared_task
@@ -107,4 +107,4 @@ def take_up_uploads() -> int:
     this task is not scheduled.
     """
     forget_uploads()
-    return left_waiting.take_up()
+    return legacy_uploads.take_up()

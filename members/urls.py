@@ -3,7 +3,7 @@
 from django.urls import path
 from django.utils.translation import pgettext_lazy
 
-from members.directory import member_page, picture, views, writing
+from members.directory import member_page, message_form, social_image, views
 
 app_name = "members"
 urlpatterns = [
@@ -11,6 +11,6 @@ urlpatterns = [
     path("export.csv", views.export, {"kind": "csv"}, name="csv"),
     path("export.json", views.export, {"kind": "json"}, name="json"),
     path("<slug:slug>/", member_page.detail, name="detail"),
-    path(pgettext_lazy("url", "<slug:slug>/write/"), writing.write, name="write"),
-    path("<slug:slug>/share.png", picture.picture, name="picture"),
+    path(pgettext_lazy("url", "<slug:slug>/write/"), message_form.write, name="write"),
+    path("<slug:slug>/share.png", social_image.picture, name="picture"),
 ]

@@ -8,7 +8,7 @@ from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils.translation import gettext
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 from cluster_portal.base.text.bilingual import text_language
 from cluster_portal.base.uploads.photos import size_of
 from cluster_portal.page_cache.parts import cached_part

@@ -10,11 +10,11 @@ from cluster_portal.base.uploads.inspection import OFFICE_KINDS
 from cluster_portal.mail.models import MailFile
 from cluster_portal.reports.documents import record
 from members.demo_drawings import drawing_files
-from members.files.downloads import workbook
+from members.import_export.downloads import workbook
 from members.mailings import send
 from members.models import Mailing, Member, Representative, User
-from news import audiences, emails
 from news.events.emails import key_of
+from news.mail import audiences, emails
 from news.models import CallAnswer, CallPartner, Document, Picture, Post, Proposal, Registration
 from news.pictures import insert_picture
 from news.proposals.emails import tell_of_publication, tell_of_return

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
     from cluster_portal.desk.steps import Step
     from members.models import Member, User
-    from news.forms import PostForm
+    from news.desk.forms import PostForm
     from news.models import Post
     from news.respondents import Respondent
 

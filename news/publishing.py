@@ -8,7 +8,7 @@ from django.db import transaction
 from django.utils import timezone
 
 from members.models import User
-from news import emails
+from news.mail import emails
 from news.models import Post, PostQuerySet
 from news.proposals.emails import recall_news_of_publication
 

@@ -7,10 +7,11 @@ from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 
-from news import audiences, confirmations, emails, pictures
+from news import pictures
 from news.calls import emails as call_emails
-from news.events import freeing, registering
+from news.events import access, registering
 from news.kinds import registered_kinds
+from news.mail import audiences, confirmations, emails
 from news.models import Post
 from news.proposals.emails import tell_of_publication
 
@@ -69,7 +70,7 @@ def free_places_left_over() -> None:
     The people are emailed, and their places go to the waiting list. Such registrations exist only if the access was
     ended by an earlier version of the portal or directly in the database.
     """
-    freeing.free_places_left_over()
+    access.free_places_left_over()
 
 
 @shared_task

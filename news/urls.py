@@ -5,7 +5,7 @@ from django.utils.translation import pgettext_lazy
 
 from news import views
 from news.feeds import feed
-from news.subscription import confirm, subscribe
+from news.mail.subscription import confirm, subscribe
 
 app_name = "news"
 urlpatterns = [

@@ -14,7 +14,7 @@ from django.views.decorators.http import require_safe
 
 from cluster_portal.base.required import required
 from cluster_portal.base.uploads.kept import attachment_response
-from cluster_portal.desk.entrance import asks_staff
+from cluster_portal.desk.entry_checks import asks_staff
 from cluster_portal.page_cache.pages import public_page
 from members.permissions import may_read_for_members
 from news.article import article_at, article_context

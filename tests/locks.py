@@ -9,7 +9,8 @@ from django.db import connection
 
 from cluster_portal.base.forms import editor
 from cluster_portal.base.text.converting import SimpleConverter
-from news import mail_kinds, text
+from news import text
+from news.mail import mail_kinds
 from news.proposals import forms
 
 LOCKING = re.compile(r"^LOCK TABLE| FOR (NO KEY )?UPDATE")

@@ -78,7 +78,7 @@ MEMBERS_ROOMS = [
     "desk",
     "fees",
     "figures",
-    "files",
+    "import_export",
     "accounts",
     "organisation",
     "vocabulary",
@@ -117,7 +117,7 @@ def test_the_rooms_of_members_read_from_top_to_bottom(name):
 
 def test_what_the_verbs_of_an_application_need_knows_no_forms_and_pages():
     """The verbs, their emails and minutes, and the models must not import forms or views."""
-    below = {"models", "workflow", "minutes.py", "minutes_words.py", "emails.py", "vote_links.py", "copies.py"}
+    below = {"models", "workflow", "minutes.py", "minutes_text.py", "emails.py", "vote_links.py", "copies.py"}
     wrong = [
         f"{path.relative_to(ROOT)}:{line} imports {module}"
         for path in sorted((ROOT / "applications").rglob("*.py"))

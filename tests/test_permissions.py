@@ -35,12 +35,12 @@ from members.accounts.lost_factor import token_for
 from members.accounts.one_time_link import new_link
 from members.certificates import issue
 from members.models import AccountChange, BankEntry, Member, MemberInvitation, Representative, User, YearlyConfirmation
-from members.organisation import confirming
+from members.organisation import yearly_confirmation
 from members.people import invitations
 from members.people.invitations import ask_for_access, token_of
 from members.people.voters import create_voter
-from news.confirmations import SALT
 from news.events.registering import register
+from news.mail.confirmations import SALT
 from news.models import Post, Proposal
 from news.respondents import Respondent
 from tests import factories
@@ -511,7 +511,7 @@ def create_records() -> World:
         "invitation, expired": [token_of(invited[1])],
         **{name: [member.slug] for name in OWN_PAGES},
         "confirm-organisation": [
-            confirming.link(YearlyConfirmation.objects.create(member=member), owner).split("/")[-2]
+            yearly_confirmation.link(YearlyConfirmation.objects.create(member=member), owner).split("/")[-2]
         ],
         "organisation-notice": [member.slug, notice.pk],
         "certificate": [certificate.token],

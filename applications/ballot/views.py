@@ -14,8 +14,8 @@ from django.utils import translation
 from django.utils.translation import gettext, pgettext
 from django.views.decorators.http import require_safe
 
+from applications.ballot.authentication import Paper, by_link, by_log_in, for_voters, typed_words
 from applications.ballot.forms import BallotForm, ObjectionForm, RecusalForm
-from applications.ballot.paper import Paper, by_link, by_log_in, for_voters, typed_words
 from applications.exceptions import Refused
 from applications.minutes import LANGUAGES, checked_pdf
 from applications.models import Application, Attachment, Minutes, Scan, Status, Vote
@@ -25,7 +25,7 @@ from applications.workflow import voting
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.unsent import keeps_typed
 from cluster_portal.base.uploads.kept import attachment_response
-from cluster_portal.desk.entrance import asks_staff
+from cluster_portal.desk.entry_checks import asks_staff
 from members.accounts.second_factor import is_asked_of_voter
 from members.models import Member
 from members.permissions import waits_until

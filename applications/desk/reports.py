@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy
 from applications.models import Application, Ballot
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.models import Announcement, Subscription
-from cluster_portal.operations.month import Counted
+from cluster_portal.operations.monthly_email import Counted
 from cluster_portal.reports.tables import ReportRow, ReportTable, Value, listed
 from members.models import Kind, Mailing, Member, User
 from members.models.mailings import TO_MEMBERS

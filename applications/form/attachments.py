@@ -13,7 +13,7 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
-from applications.form.filling import locked_application, moved_on, own_application
+from applications.form.views import locked_application, moved_on, own_application
 from applications.models import Attachment, DraftEdit
 from applications.permissions import may_edit, may_see_attachments
 from cluster_portal.base.forms import unsent
@@ -21,7 +21,7 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import keeps_typed
 from cluster_portal.base.uploads.attachments import ACCEPT, CheckedFile, CheckedFileField, checked_files, size_limit
 from cluster_portal.base.uploads.kept import attachment_response
-from cluster_portal.desk.entrance import asks_staff
+from cluster_portal.desk.entry_checks import asks_staff
 from members.permissions import signed_in
 
 

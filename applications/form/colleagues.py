@@ -12,14 +12,14 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from applications.form.filling import own_application
 from applications.form.forms import ACCESS_SALT
+from applications.form.views import own_application
 from applications.models import Application, ApplicationAccessRequest, Colleague, ColleagueRole
 from applications.permissions import is_applicant, may_see_status
 from members.models import Member
 from members.people import invitations
-from members.people.access_pages import InvitationForm, invite, offer, send_again
 from members.people.forms import NameForm
+from members.people.invitation_views import InvitationForm, invite, offer, send_again
 from members.people.invitations import ask, ask_for_access
 from members.permissions import acting_for, signed_in
 

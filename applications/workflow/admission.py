@@ -15,11 +15,11 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.mail.words import Words
 from members.fees.joining import FirstFees
-from members.fees.recalling import recall_reminders
-from members.fees.redirecting import redirect_emails
+from members.fees.mail.access import redirect_emails
+from members.fees.mail.outdated import recall_reminders
 from members.models import Member, Representative, User
+from members.people.access import loss_of_person, stop_emails
 from members.people.own_access import reporting_own_access
-from members.people.shutting_out import loss_of_person, stop_emails
 from news.announcement import announce
 
 

@@ -14,7 +14,7 @@ from django.urls import NoReverseMatch, reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 
 if TYPE_CHECKING:
     from cluster_portal.desk.admin import DeskAdmin

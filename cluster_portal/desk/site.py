@@ -30,7 +30,7 @@ from cluster_portal import __version__
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk import start_page, to_do
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
-from cluster_portal.desk.entrance import answer_before
+from cluster_portal.desk.entry_checks import answer_before
 from cluster_portal.desk.filters import SavedFilterForm, filter_of
 from cluster_portal.desk.guide import read_tasks, tasks_of_section
 from cluster_portal.desk.log.forms import LogForm
@@ -298,9 +298,9 @@ class CoordinatorSite(admin.AdminSite):
         """Wrap a view with the admin's access checks, and run each POST in a transaction.
 
         A logged-in user who is not staff, or has no access to the view's model admin, gets 403 instead of another
-        log-in form. Staff must also pass the checks in `entrance.py`, such as two-factor authentication. The rights are
-        checked again at the end of a POST, because they may have been revoked while it waited for a lock. The
-        transaction is then rolled back.
+        log-in form. Staff must also pass the checks in `entry_checks.py`, such as two-factor authentication. The
+        rights are checked again at the end of a POST, because they may have been revoked while it waited for a lock.
+        The transaction is then rolled back.
 
         A view that is a method of a model admin belongs to that admin. For a plain function, name it in `part_of`.
         """

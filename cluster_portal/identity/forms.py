@@ -21,7 +21,7 @@ from cluster_portal.base.text.shortening import shorten
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from cluster_portal.identity import totals
 from cluster_portal.identity.cluster_file import Fault, File
-from cluster_portal.identity.mark import mark_from_upload
+from cluster_portal.identity.logo import mark_from_upload
 from cluster_portal.identity.models import PLAIN_PRIMARY, Identity
 from cluster_portal.identity.picture import PictureField, PictureInput
 

@@ -15,7 +15,7 @@ from django.utils.translation import get_language
 from django.utils.translation import gettext_lazy as _
 from phonenumber_field.modelfields import PhoneNumberField
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import (
@@ -28,7 +28,7 @@ from cluster_portal.base.text.cleaning import (
 )
 from cluster_portal.base.uploads.files import RowFileField
 from cluster_portal.identity import colours, totals
-from cluster_portal.identity.mark import clean_mark, coloured, in_page
+from cluster_portal.identity.logo import clean_mark, coloured, in_page
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise

@@ -8,7 +8,7 @@ from django.views.decorators.http import require_safe
 
 from cluster_portal.identity import colours
 from cluster_portal.identity.current import identity
-from cluster_portal.identity.mark import square_icon
+from cluster_portal.identity.logo import square_icon
 from cluster_portal.page_cache.pages import public_page
 
 

@@ -14,7 +14,7 @@ from cluster_portal.mail.connection import MailConnection, SslMailConnection, gr
 from cluster_portal.mail.oauth import AccessToken, OAuthClient, TokenError, TokenRefused
 
 # Every new email starts a delivery run, even during an outage. To spare the token server, a process does not ask it
-# again for this long after a failure. The shortest pause of an outage is longer (see `stoppage.py`).
+# again for this long after a failure. The shortest pause of an outage is longer (see `outages.py`).
 REST_SECONDS = 10.0
 
 

@@ -16,9 +16,9 @@ from django.db import InterfaceError, OperationalError, connection, transaction
 from django.db.models import Exists, F, Max, OuterRef, Q, QuerySet
 from django.db.models.functions import Now
 
-from cluster_portal.mail.conversation import DATA_TIMEOUT
 from cluster_portal.mail.models import Content, OutgoingMail, Pace, Stoppage
-from cluster_portal.mail.pace import RUN_SECONDS, latest_possible_slot
+from cluster_portal.mail.send_rate import RUN_SECONDS, latest_possible_slot
+from cluster_portal.mail.smtp import DATA_TIMEOUT
 
 logger = logging.getLogger(__name__)
 Status = OutgoingMail.Status

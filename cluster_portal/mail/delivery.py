@@ -27,10 +27,16 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.required import required
 from cluster_portal.identity.current import identity, read_once
-from cluster_portal.mail import expiry, stoppage
+from cluster_portal.mail import expiry, outages
 from cluster_portal.mail.backend import EmailBackend
 from cluster_portal.mail.claims import claim, due, mark_abandoned, retry_on_disconnect
-from cluster_portal.mail.conversation import (
+from cluster_portal.mail.files import EncodedFiles, UnreadableFile
+from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
+from cluster_portal.mail.outages import growing_pause
+from cluster_portal.mail.outbox import closed_addresses
+from cluster_portal.mail.refusals import About
+from cluster_portal.mail.send_rate import RUN_SECONDS, may_send_early, reserve_slot
+from cluster_portal.mail.smtp import (
     POLL_SECONDS,
     DeliveryUnknown,
     NotDelivered,
@@ -40,12 +46,6 @@ from cluster_portal.mail.conversation import (
     reason,
     reset_or_close,
 )
-from cluster_portal.mail.files import EncodedFiles, UnreadableFile
-from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
-from cluster_portal.mail.outbox import closed_addresses
-from cluster_portal.mail.pace import RUN_SECONDS, may_send_early, reserve_slot
-from cluster_portal.mail.refusals import About
-from cluster_portal.mail.stoppage import growing_pause
 from cluster_portal.mail.topics import is_kept_on_failure
 
 logger = logging.getLogger(__name__)
@@ -159,8 +159,8 @@ class DeliveryRun:
                 if attempt.status == Status.SENT:
                     self.note_success(mail)
                 self.last_was_sent = attempt.status == Status.SENT
-                if attempt.refused is About.SENDER and self.is_main and not stoppage.is_confirmed():
-                    stoppage.suspect(attempt.fields["error"], mail)
+                if attempt.refused is About.SENDER and self.is_main and not outages.is_confirmed():
+                    outages.suspect(attempt.fields["error"], mail)
                 elif attempt.refused in (About.SESSION, About.SENDER):
                     self.report_outage(attempt.fields["error"], mail)
                     break
@@ -305,7 +305,7 @@ class DeliveryRun:
         `refused` is the email that was just rejected, if any. Only a main run records anything.
         """
         if self.is_main:
-            stoppage.stop(answer, refused)
+            outages.stop(answer, refused)
 
     def record(self, attempt: Attempt) -> None:
         """Save the result of an attempt to send an email, retrying if the database connection breaks."""
@@ -313,12 +313,12 @@ class DeliveryRun:
         if attempt.refused is About.ADDRESS:
             self.bad_addresses.add(attempt.mail.to.lower())
         elif self.is_main and attempt.refused in (About.MAIL, About.MAILBOX):
-            stoppage.note_refusal(attempt.mail, attempt.refused, attempt.fields["error"])
+            outages.note_refusal(attempt.mail, attempt.refused, attempt.fields["error"])
 
 
 def _end_outage() -> None:
     """End the SMTP outage, if there is one, retrying if the database connection breaks."""
-    retry_on_disconnect(lambda _is_retry: stoppage.end())
+    retry_on_disconnect(lambda _is_retry: outages.end())
 
 
 @transaction.atomic(savepoint=False)
@@ -416,7 +416,7 @@ def result_of_refusal(mail: OutgoingMail, about: About, answer: str) -> Attempt:
     """Return the result for an email that the server did not accept. Only its address or its size fails it at once."""
     if about in (About.ADDRESS, About.SIZE):
         return Attempt(mail, Status.FAILED, {"error": answer}, about)
-    if about is About.SENDER and retry_on_disconnect(lambda _is_retry: stoppage.is_singled_out(mail)):
+    if about is About.SENDER and retry_on_disconnect(lambda _is_retry: outages.is_singled_out(mail)):
         about = About.MAIL
     if about in (About.SESSION, About.SENDER):
         return Attempt(mail, Status.QUEUED, {"error": answer, "attempts": mail.attempts - 1}, about)

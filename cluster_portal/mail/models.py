@@ -21,8 +21,8 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.erased import is_erased
 from cluster_portal.base.text.cleaning import AddressField
 from cluster_portal.base.uploads.kept import KeptFile
-from cluster_portal.mail.causes import Cause, cause_of
 from cluster_portal.mail.kinds import KINDS
+from cluster_portal.mail.microsoft_errors import Cause, cause_of
 from cluster_portal.mail.refusals import is_sending_limit
 
 # Recipients share one `Content`, which has this marker in place of each recipient's own unsubscribe URL.

@@ -26,7 +26,7 @@ MAX_ERROR_LENGTH = 400
 # A token is used for this share of its lifetime, which at Microsoft is about an hour.
 USED_SHARE = 0.9
 DEFAULT_LIFETIME_SECONDS = 600
-# The errors' texts begin with these words, by which `causes.py` recognises them.
+# The errors' texts begin with these words, by which `microsoft_errors.py` recognises them.
 NOT_ISSUED = "No token from"
 REFUSED = "The token was refused"
 

@@ -7,7 +7,7 @@ retried. Only `About.ADDRESS` and `About.SIZE` fail an email at once, so their p
 import re
 from enum import Enum
 
-from cluster_portal.mail.causes import cause_of
+from cluster_portal.mail.microsoft_errors import cause_of
 
 
 class About(Enum):

@@ -1,7 +1,7 @@
 from celery import shared_task
 from django.utils import timezone
 
-from cluster_portal.mail import claims, delivery, outbox, pace
+from cluster_portal.mail import claims, delivery, outbox, send_rate
 from cluster_portal.mail.models import OutgoingMail
 
 
@@ -19,7 +19,7 @@ def deliver(sweep: bool = False) -> int:
     refused = OutgoingMail.objects.filter(status__in=["queued", "failed"], claimed_at__range=(began, timezone.now()))
     # A run that tried nothing must end the chain, which would otherwise spin.
     if (sent or refused.exists()) and not joins_others and claims.due().exists():
-        outbox.wake_up(after=pace.interval())
+        outbox.wake_up(after=send_rate.interval())
     return sent
 
 

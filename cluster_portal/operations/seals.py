@@ -1,7 +1,7 @@
 """Making and verifying seals, a daily hash chain that shows whether the recorded history was changed later.
 
 The owner of the tables could change a row and recompute all later seals. But the seal value that the monthly email
-(`month.py`) has sent out would then be missing from the chain.
+(`monthly_email.py`) has sent out would then be missing from the chain.
 """
 
 from datetime import datetime

@@ -1,6 +1,6 @@
 from celery import shared_task
 
-from cluster_portal.operations import month, retention, seals
+from cluster_portal.operations import monthly_email, retention, seals
 
 
 @shared_task
@@ -12,7 +12,7 @@ def seal_record() -> bool:
 @shared_task
 def mail_month() -> None:
     """Email the coordinator's staff a summary of last month, unless that has been done."""
-    month.queue_monthly_email()
+    monthly_email.queue_monthly_email()
 
 
 @shared_task

@@ -11,9 +11,9 @@ from django.utils import translation
 from django.utils.encoding import escape_uri_path
 from django.utils.functional import SimpleLazyObject
 
-from cluster_portal.base.addresses import address, address_in
+from cluster_portal.base.cached_urls import address, address_in
 from cluster_portal.identity.current import cached_identity
-from members.directory.picture import SIZE
+from members.directory.social_image import SIZE
 from members.models import User
 from members.permissions import Roles, roles_of
 from news.models import Post

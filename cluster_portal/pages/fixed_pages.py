@@ -7,7 +7,7 @@ from typing import NamedTuple
 from django.conf import settings
 from django.utils.translation import gettext, gettext_noop, override
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 from cluster_portal.country.lt.search import is_filler
 from cluster_portal.identity.current import identity
 from members.directory.highlight import Marker

@@ -18,7 +18,7 @@ from cluster_portal.identity.current import identity
 from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
 from cluster_portal.pages.key_figures import counted_members, key_figures
-from members.directory.exchange import commonest
+from members.directory.offers_and_needs import commonest
 from members.directory.tags import ShownTag, distinct_names, once_each, shown_tags
 from members.models import Member
 from members.models.tags import TagGroup

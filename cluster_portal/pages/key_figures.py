@@ -10,8 +10,8 @@ from django.utils.translation import ngettext, npgettext, pgettext
 from cluster_portal.base.money import euros, write_amount
 from cluster_portal.identity.models import Identity
 from members.figures.disclosure import published_totals
+from members.figures.outliers import describe_doubtful_answers
 from members.figures.publishing import totals_once_published
-from members.figures.slips import describe_doubtful_answers
 from members.models import Member, PublishedTotal
 
 FIGURES_SHOWN = 3

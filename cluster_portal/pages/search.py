@@ -9,7 +9,7 @@ from django.shortcuts import render
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 from cluster_portal.country.lt.search import query_words, searched
 from cluster_portal.pages.fixed_pages import find_fixed_pages
 from members.directory.cards import cards, for_cards

@@ -10,7 +10,7 @@ from django.contrib.sitemaps import Sitemap, views
 from django.http import Http404, HttpRequest, HttpResponse
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 from cluster_portal.page_cache.pages import public_page
 from members.models import Member
 from news.kinds import flag_fields

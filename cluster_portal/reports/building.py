@@ -8,9 +8,9 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
 from cluster_portal.desk.permissions import Account
-from cluster_portal.reports.access import cluster_existed_in, records_began
 from cluster_portal.reports.models import ReportIntroduction
 from cluster_portal.reports.parts import Chapter, KeyFigure, Listing, Report, format_value, with_today
+from cluster_portal.reports.permissions import cluster_existed_in, records_began
 from cluster_portal.reports.tables import READINESS, ReportRow, figures, fill
 
 # Each function returns a chapter of the yearly report for a year and a reader, or None if it has nothing to say.

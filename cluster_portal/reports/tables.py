@@ -12,7 +12,7 @@ from django.utils.functional import Promise
 from django.utils.http import urlencode
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.operations.month import COUNTED
+from cluster_portal.operations.monthly_email import COUNTED
 
 # A decimal is an amount in euros.
 Value = int | Decimal | str | None

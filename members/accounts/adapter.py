@@ -34,7 +34,7 @@ from members.accounts.changes import address_changes_before, stop_url
 from members.accounts.log_ins import record, steps
 from members.accounts.one_time_link import came_by_link
 from members.models import AccountChange, LogIn, User
-from members.people.addresses import move_along
+from members.people.email_addresses import move_along
 from members.permissions import signed_in
 
 # Maps the URL name of a page to the test of whether a user's log-in leads there. The first test that the user passes

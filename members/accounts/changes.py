@@ -26,7 +26,7 @@ from django.utils import timezone
 from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link, only_for
 from cluster_portal.base.requests.sessions import end_sessions
 from members.models import AccountChange, User
-from members.people.addresses import move_along, people_with
+from members.people.email_addresses import move_along, people_with
 
 # A change is recorded just after it is made, so a second factor can be slightly older than the record of its addition.
 RECORDING_DELAY = timedelta(minutes=1)

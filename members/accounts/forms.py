@@ -16,7 +16,7 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.requests.sessions import ENDS_WITH_BROWSER
 from members.accounts.attempts import count_try
 from members.models import LogIn
-from members.people.addresses import release
+from members.people.email_addresses import release
 
 EMAIL = _("Enter your email address, for example, vardas@example.org.")
 NO_PASSKEY = _("The passkey was not accepted. Try again, or choose another way.")

@@ -9,7 +9,7 @@ from django.core.files.base import ContentFile
 from PIL import Image
 
 from cluster_portal.base.uploads.photos import QUALITY, SMALL_SIDE, PhotoFiles, new_photo_name, small_copy
-from cluster_portal.base.uploads.redrawing import drawn, encoded
+from cluster_portal.base.uploads.reencoding import drawn, encoded
 
 FOLDER = Path(__file__).parent
 # Larger files, or a higher effort of the WebP encoder (0 to 6), would delay the start of the demo by seconds.

@@ -30,11 +30,11 @@ from members.models import Member, MemberInvitation, Representative
 from members.organisation.forms import MemberForm
 from members.organisation.logo import scale_logo
 from members.organisation.photo_forms import GalleryForm, scale_photos
+from members.people.access import contact_replaced, public_email_replaced
 from members.people.access_list import everybody_with_access, losses_on_removal
-from members.people.access_pages import revoke
 from members.people.contact_persons import invite_contacts, outdated, unrepresented
+from members.people.invitation_views import revoke
 from members.people.own_access import reporting_own_access
-from members.people.shutting_out import contact_replaced, public_email_replaced
 from members.permissions import signed_in
 
 MERGE_CANDIDATES_SHOWN = 20

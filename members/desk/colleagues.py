@@ -23,7 +23,7 @@ from cluster_portal.desk.permissions import DeskArea, is_lead, staff
 from cluster_portal.desk.site import CoordinatorSite
 from members import emails
 from members.models import FeeSettings, Representative, User
-from members.people.addresses import people_with
+from members.people.email_addresses import people_with
 from members.permissions import signed_in
 
 

@@ -41,7 +41,7 @@ from members.directory.highlight import former_name
 from members.export_limit import EXPORTS
 from members.fees.desk.register import UnpaidFilter, balance_cells
 from members.fees.permissions import may_open_fees
-from members.files.downloads import DownloadForm, chosen_filters
+from members.import_export.downloads import DownloadForm, chosen_filters
 from members.mailings import new_mailing
 from members.models import Member, Transfer
 from members.people.contact_persons import to_invite, unrepresented

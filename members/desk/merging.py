@@ -26,9 +26,9 @@ from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.steps import Preview, StepRefused
 from members.certificates import revoke
 from members.directory.export import PRIVATE_COLUMNS
-from members.fees import corrections, notices
+from members.fees import notices, register_corrections
 from members.fees.desk.membership import TouchesFees
-from members.fees.redirecting import redirect_emails
+from members.fees.mail.access import redirect_emails
 from members.models import (
     Certificate,
     Departure,
@@ -44,8 +44,8 @@ from members.models import (
     YearlyConfirmation,
 )
 from members.organisation.forms import TAGS_MAX, refuse_joining_too_late
+from members.people.access import contact_replaced
 from members.people.own_access import reporting_own_access
-from members.people.shutting_out import contact_replaced
 
 FIELDS = (
     "name",
@@ -291,7 +291,7 @@ class Merge(TouchesFees):
         if counts:
             sentences.append(_("These will move to the remaining member:") + " " + "; ".join(counts))
         if self.shows_fees:
-            sentences += corrections.describe_merge(kept, other)
+            sentences += register_corrections.describe_merge(kept, other)
         return Preview(sentences)
 
     def take(self, by: User) -> str:
@@ -320,7 +320,7 @@ def merge(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> list
         _mark_as_merged(kept, other, now, gives_up_logo="logo" in chosen)
         _remove_conflicting_rows(kept, other, by, now)
         _line_up_photos(kept, other)
-        corrections.merge_fees(kept, other)
+        register_corrections.merge_fees(kept, other)
         _move_related_rows(kept, other)
 
         areas = chosen.pop("areas", None)

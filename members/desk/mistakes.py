@@ -14,10 +14,10 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.desk.steps import Preview
 from members.certificates import revoke as revoke_certificate
-from members.fees import corrections
+from members.fees import register_corrections
 from members.fees.desk.membership import TouchesFees
 from members.models import Departure, Member, MembershipStep, RecordChange, User
-from members.people import shutting_out
+from members.people import access
 from members.people.invitations import revoke as revoke_invitation
 
 # Other apps add functions to these lists in `contents.py`. Each function receives the member.
@@ -53,7 +53,7 @@ class EnteredByMistake(TouchesFees):
             reason = obstacle(member)
             if reason:
                 return reason
-        return corrections.why_no_mistake(member)
+        return register_corrections.why_no_mistake(member)
 
     def preview(self) -> Preview:
         """Describe the effects of removing the wrongly entered member, for the confirmation page."""
@@ -74,11 +74,11 @@ class EnteredByMistake(TouchesFees):
             sentences.append(_("Its photographs are deleted."))
         for certificate in member.certificates.filter(revoked_at=None):
             sentences.append(_("Certificate no. %(number)s will be revoked.") % {"number": certificate.number})
-        sentences += shutting_out.preview(shutting_out.loss_of_membership(member, leaves=True))
+        sentences += access.preview(access.loss_of_membership(member, leaves=True))
         for effects in EFFECTS:
             sentences += effects(member)
         if self.shows_fees:
-            sentences += corrections.describe_waiving(member)
+            sentences += register_corrections.describe_waiving(member)
         sentences.append(_("Its history is kept, with your name and the reason. This cannot be undone."))
         return Preview(sentences)
 
@@ -97,10 +97,10 @@ class EnteredByMistake(TouchesFees):
         _close_open_requests(member, by)
         for certificate in member.certificates.filter(revoked_at=None):
             revoke_certificate(certificate, by)
-        shutting_out.shut_out(shutting_out.loss_of_membership(member, leaves=True))
+        access.shut_out(access.loss_of_membership(member, leaves=True))
         member.representatives.all().delete()
         member.photos.all().delete()
-        corrections.waive_all(member)
+        register_corrections.waive_all(member)
         _mark_as_mistake(member)
         for detach in DETACHERS:
             detach(member)

@@ -14,7 +14,7 @@ from members.desk.contacts import contacts_of, people_prefetch
 from members.desk.duplicates import resembling
 from members.desk.involvement import ACTIVITIES, activity_entries, entries_by_activity, figures_of
 from members.desk.steps import legal_steps
-from members.fees import history
+from members.fees.desk import log
 from members.fees.desk.register import FeesCard, fees_card
 from members.fees.permissions import may_open_fees
 from members.models import (
@@ -61,7 +61,7 @@ def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Membe
         card = fees_card(member)
     lines = lines_about(
         member,
-        also_for=history.LOGGED_FOR if filled.intersection(FEE_RELATIONS) else (),
+        also_for=log.LOGGED_FOR if filled.intersection(FEE_RELATIONS) else (),
         at_least=_lines_needed(request),
         loaded=_loaded_records(member, card),
         unused_keys=unused_keys,
@@ -129,17 +129,17 @@ def _timeline(
     """Return the member's timeline. An activity is among its filters only once its figure has been opened."""
     topics = {activity.name: activity.title for activity in ACTIVITIES if activity.name == request.GET.get("show")}
     if filled.intersection(FEE_RELATIONS):
-        topics[history.TOPIC] = _("Fees")
+        topics[log.TOPIC] = _("Fees")
     entries = [entry_for(line) for line in lines if line.record.model is Member] + activities
     if filled & {"mailings", "merged"}:
         entries += _email_entries(member)
-    entries += history.member_entries(lines)
+    entries += log.member_entries(lines)
     return Timeline(request, member, entries, {EMAILS: _("Emails"), **topics})
 
 
 def _lines_needed(request: HttpRequest) -> int | None:
     """Return how many of the log's newest lines the timeline needs, or None if its filter must look through all."""
-    if request.GET.get("show") == history.TOPIC:
+    if request.GET.get("show") == log.TOPIC:
         return None
     # One more than is shown tells whether there are earlier ones.
     return number_asked_for(request) + 1

@@ -31,10 +31,10 @@ from members.desk.account_steps import ErasePerson, GrantSuperuser, ResetSecondF
 from members.desk.filters import LastLogInFilter, MemberFilter, RoleFilter
 from members.desk.representatives import RepresentativeInline, show_consequences
 from members.models import Member, Representative, User
-from members.people.addresses import may_be_corrected
+from members.people.access import Loss, account_closed, stop_emails
+from members.people.email_addresses import may_be_corrected
 from members.people.forms import PersonForm
 from members.people.own_access import reporting_own_access
-from members.people.shutting_out import Loss, account_closed, stop_emails
 from members.permissions import signed_in
 from members.privacy.download import data_of
 from members.privacy.erasure import obstacles, open_request

@@ -17,9 +17,9 @@ from django.utils.translation import gettext_lazy, ngettext
 from cluster_portal.base.dates import short_date
 from cluster_portal.desk.permissions import Account
 from cluster_portal.identity.current import identity
-from cluster_portal.operations.month import Counted
-from cluster_portal.reports.access import years_until
+from cluster_portal.operations.monthly_email import Counted
 from cluster_portal.reports.parts import BarChart, Chapter, ChapterPart, ChartPoint, Prose
+from cluster_portal.reports.permissions import years_until
 from cluster_portal.reports.tables import ReportRow, ReportTable, list_url, listed
 from members.desk.involvement import took_part_in
 from members.models import Member, ReceivedMessage, User

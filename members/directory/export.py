@@ -12,7 +12,7 @@ from phonenumber_field.phonenumber import PhoneNumber
 from cluster_portal.base.text.typed_lists import join_phrases
 from members.models import Member
 
-# These columns are a released file format. `members.files.reading` reads them back.
+# These columns are a released file format. `members.import_export.reading` reads them back.
 CSV_COLUMNS = (
     "name",
     "legal_name",

@@ -12,14 +12,14 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
 from members.contacts.listing import listed_people_of
 from members.directory import schema_org
 from members.directory.gallery import gallery
 from members.directory.partners import Partner, partners_of
-from members.directory.picture import SIZE
+from members.directory.social_image import SIZE
 from members.directory.tags import ShownTag, once_each
 from members.models import Member, MemberPhoto
 from members.permissions import may_read_for_members, roles_of

@@ -9,7 +9,7 @@ from django.db.models import F, Func, IntegerField, Q, QuerySet
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 from cluster_portal.country.lt.search import array
 from members.directory.tags import ShownTag, join_html, shown_tags
 from members.models import Member, Tag

@@ -15,16 +15,16 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext, pgettext
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 from cluster_portal.base.concurrency import refused_while_busy
 from cluster_portal.country.lt import outlines
 from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
 from members.directory.api import json_file
 from members.directory.cards import Card, Chosen, cards, members_for_cards
-from members.directory.exchange import OFFERS_SHOWN, Match, commonest, has_needs_met, matches
 from members.directory.export import csv_file, member_rows
 from members.directory.filters import FILTERS, filters, labelled_values, members_by_choice, members_by_group
+from members.directory.offers_and_needs import OFFERS_SHOWN, Match, commonest, has_needs_met, matches
 from members.directory.partial_matches import partial_cards
 from members.directory.query import CHOICES, PAGE_SIZE, DirectoryQuery
 from members.directory.tags import shown_tags, told_apart

@@ -10,7 +10,7 @@ from decimal import Decimal
 from django.db.models import F, Q, QuerySet, Sum
 
 from cluster_portal.base.money import ZERO
-from members.fees.asking import fees_on_hold, is_lowered_by_departure
+from members.fees.collectable import fees_on_hold, is_lowered_by_departure
 from members.models import Fee, Member, Payment
 from members.models.fees import FeeQuerySet
 

@@ -7,12 +7,12 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.history import user_key
+from members.fees.mail.access import redirect_emails
 from members.fees.permissions import sees_fees
-from members.fees.redirecting import redirect_emails
 from members.models import Billing, BillingEvent, Member, Representative
-from members.people.addresses import people_with
+from members.people.access import Loss
+from members.people.email_addresses import people_with
 from members.people.represented import listed_address
-from members.people.shutting_out import Loss
 from members.permissions import is_owner
 
 ENTER_EMAIL = _("Enter an email address, such as name@example.org.")

@@ -14,8 +14,8 @@ from cluster_portal.base.money import ZERO
 from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.base.required import required
 from members.fees import ledger
-from members.fees.proposals import proposals_for
 from members.fees.statements.keys import first_key
+from members.fees.yearly_amounts import proposals_for
 from members.models import BankEntry, Billing, Fee, FeeClass, FeeSettings, Member, Payment, PaymentNotice, User
 
 IBAN = "LT121000011101001000"

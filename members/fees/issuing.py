@@ -11,10 +11,10 @@ from django.utils import timezone
 
 from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.base.required import required
-from members.fees.asking import fees_to_ask_for
-from members.fees.emails import email_notices
-from members.fees.recalling import unsent_notices
-from members.fees.recipients import Payer
+from members.fees.collectable import fees_to_ask_for
+from members.fees.mail.emails import email_notices
+from members.fees.mail.outdated import unsent_notices
+from members.fees.mail.recipients import Payer
 from members.models import Fee, FeeSettings, PaymentNotice, User
 
 

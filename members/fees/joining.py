@@ -7,7 +7,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.money import euros
 from members.fees import ledger
-from members.fees.proposals import FeeProposal, proposals_for
+from members.fees.yearly_amounts import FeeProposal, proposals_for
 from members.models import Fee, FeeSettings, Member, MembershipStep
 
 # A member that is entered later than this after joining is an old one, whose entry fee was settled outside the portal.

@@ -21,8 +21,8 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.money import ZERO
 from cluster_portal.desk.steps import StepRefused
 from members.fees.allocation import load_books
-from members.fees.recalling import recall_reminders
-from members.fees.unsent import update_unsent_emails
+from members.fees.mail.outdated import recall_reminders
+from members.fees.mail.updating import update_unsent_emails
 from members.models import BankEntry, Fee, Member, Payment, ReplacedPayment, User
 
 

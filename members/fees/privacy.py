@@ -9,10 +9,10 @@ from cluster_portal.operations.retention import Rule
 from members.fees import payers
 from members.fees.account import visible_fees
 from members.fees.ledger import lock_ledger
-from members.fees.redirecting import redirect_emails
+from members.fees.mail.access import redirect_emails
 from members.models import Billing, FeeSettings, Member, Payment, User
 from members.permissions import owning
-from members.privacy.excerpts import RECORD, Excerpt, PersonalDataTable, addressed
+from members.privacy.table_types import RECORD, Excerpt, PersonalDataTable, addressed
 
 
 @transaction.atomic

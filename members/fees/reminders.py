@@ -1,7 +1,7 @@
 """Reminders of overdue fees. Only the coordinator's press sends them, and a member gets at most one a day.
 
 A reminder states the balance at the moment of that press. If the balance changes while the email waits in the outbox,
-the ledger recalls it (`recalling.py`).
+the ledger recalls it (`mail/outdated.py`).
 """
 
 from collections.abc import Collection
@@ -16,12 +16,12 @@ from django.utils import timezone
 from cluster_portal.base.money import ZERO
 from cluster_portal.base.required import required
 from cluster_portal.identity.current import read_once
-from members.fees.asking import sent_fees_and_debts
-from members.fees.emails import email_reminder
+from members.fees.collectable import sent_fees_and_debts
 from members.fees.ledger import lock_ledger
+from members.fees.mail.emails import email_reminder
+from members.fees.mail.outdated import recall_reminders
+from members.fees.mail.recipients import Payer, payers
 from members.fees.notices import by_member, to_remind
-from members.fees.recalling import recall_reminders
-from members.fees.recipients import Payer, payers
 from members.fees.statements.questions import credits_in_question
 from members.models import Fee, FeeSettings, UnansweredEntry
 from members.models.fees import FeeQuerySet

@@ -11,11 +11,11 @@ from django.views.decorators.http import require_safe
 from cluster_portal.desk.admin import submitted_data
 from members.fees.account import account_of
 from members.fees.billing import BillingEmailForm, billing_of
+from members.fees.mail.access import redirect_emails
 from members.fees.notice_pdf import pdf_response
-from members.fees.redirecting import redirect_emails
 from members.models import FeeSettings, Member, PaymentNotice
-from members.organisation.confirming import may_act_as_owner
 from members.organisation.views import for_its_people
+from members.organisation.yearly_confirmation import may_act_as_owner
 from members.permissions import is_owner, organisations_of, signed_in
 
 

@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.base.forms.editing import SeenField
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.money import AmountField, read_amount, write_amount
-from members.figures.slips import describe_tenfold_change
+from members.figures.outliers import describe_tenfold_change
 from members.figures.totals import write_figure
 from members.models import YearlyFigures
 from members.models.figures import Figure

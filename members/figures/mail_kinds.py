@@ -3,7 +3,7 @@
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.mail.placeholders import main_link, text_placeholder
-from members.figures.answering import answer_url
+from members.figures.views import answer_url
 from members.mail_kinds import MEMBER, TO_MEMBERS, kind
 
 PLACEHOLDERS = (

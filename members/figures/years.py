@@ -7,7 +7,7 @@ from django.http import Http404, HttpRequest
 from django.urls import reverse
 from django.utils import timezone
 
-from cluster_portal.reports.access import selectable_years
+from cluster_portal.reports.permissions import selectable_years
 from members.models import Member, PublishedTotal, YearlyFigures
 
 

@@ -18,7 +18,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 from phonenumber_field.modelfields import PhoneNumberField
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 from cluster_portal.base.dates import day_until_now, year_until_now
 from cluster_portal.base.forms.editor import FormattedField
 from cluster_portal.base.slugs import PageSlugField, free_slug

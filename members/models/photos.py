@@ -5,7 +5,7 @@ import pgtrigger
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.base.uploads.files import RowFileField

@@ -136,7 +136,7 @@ class Departure(MemberRequest):
     confirmed_reason = LineField(max_length=500, blank=True, db_default="")
     confirmed_by = models.ForeignKey(settings.AUTH_USER_MODEL, models.PROTECT, null=True, related_name="+")
     confirmed_at = models.DateTimeField(null=True)
-    # What happens to the member's open fees on the confirmed day. `members/fees/leaving.py` writes and reads it.
+    # What happens to the member's open fees on the confirmed day. `members/fees/access.py` writes and reads it.
     about_fees = models.JSONField(null=True, editable=False)
 
     class Meta(MemberRequest.Meta):

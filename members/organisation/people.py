@@ -12,10 +12,10 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.forms.editing import SeenForm
 from members.models import Member, MemberInvitation, MemberRole, Representative, User
+from members.people.access import preview_of_removal
 from members.people.access_list import listed_access
-from members.people.access_pages import InvitationForm, invite, offer, revoke
+from members.people.invitation_views import InvitationForm, invite, offer, revoke
 from members.people.roles import is_last_owner, people_of, set_roles
-from members.people.shutting_out import preview_of_removal
 from members.people.voters import left_without_voter
 from members.permissions import acting_for, is_owner, organisations_of, signed_in
 

@@ -25,12 +25,12 @@ from cluster_portal.mail.models import BadAddress
 from members import emails
 from members.directory import member_page
 from members.models import Departure, Member, RecordChange
-from members.organisation import missing
-from members.organisation.confirming import confirm, may_act_as_owner
+from members.organisation import page_checklist
 from members.organisation.forms import ProfileForm, RecordForm
 from members.organisation.history import photo_revisions, revisions
 from members.organisation.logo import scale_logo
 from members.organisation.photo_forms import scale_photos
+from members.organisation.yearly_confirmation import confirm, may_act_as_owner
 from members.permissions import founder_of, keeps_organisation, keeps_ownership, organisations_of, roles_of, signed_in
 
 View = Callable[[HttpRequest, Member], HttpResponse]
@@ -143,7 +143,7 @@ def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
     # The form has written the submitted values into the instance. The rest of the page must show the stored ones.
     member = Member.objects.select_related("municipality").get(pk=member.pk)
     waiting = RecordChange.waiting_of(member)
-    parts = missing.parts(member, waiting)
+    parts = page_checklist.parts(member, waiting)
     valid_certificates = (
         certificate for certificate in member.certificates.filter(revoked_at=None) if certificate.is_valid
     )

@@ -5,9 +5,9 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 
 from members.models import Member
+from members.people.access import Loss, loss_of_membership, preview
 from members.people.represented import listed_address, was_removed
 from members.people.roles import people_of
-from members.people.shutting_out import Loss, loss_of_membership, preview
 
 
 class AccessHolder(NamedTuple):

@@ -11,9 +11,9 @@ from cluster_portal.base.forms.editing import EditForm, RecordRows
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import RecordSelect
 from members.models import Representative, User
-from members.people.addresses import people_with
+from members.people.access import removing
+from members.people.email_addresses import people_with
 from members.people.roles import announcing
-from members.people.shutting_out import removing
 from members.people.voters import ask_about_voters, left_without_voter
 
 

@@ -34,9 +34,9 @@ from members.models import (
     User,
 )
 from members.models.invitations import MemberRole
-from members.people.addresses import people_with
+from members.people.access import removing
+from members.people.email_addresses import people_with
 from members.people.own_access import reporting_own_access
-from members.people.shutting_out import removing
 
 # Invitations go to strangers, so each user may send only this many a day. Staff have no limit.
 INVITED_A_DAY = 20

@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.text.cleaning import bare_words
 from members.models import Member, User
-from members.people.addresses import addresses_ever
+from members.people.email_addresses import addresses_ever
 
 CONTACT_FIELDS = ("contact_name", "contact_email", "contact_phone")
 # The billing email is not here, because fewer people may see it. `members/fees/billing.py` decides about it.

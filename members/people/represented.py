@@ -17,7 +17,7 @@ from django.conf import settings
 from django.db.models import Case, Exists, OuterRef, Q, QuerySet, TextField, Value, When
 from django.db.models.functions import Lower
 
-from cluster_portal.base.addresses import address_in
+from cluster_portal.base.cached_urls import address_in
 from cluster_portal.base.requests.memo import once_per_page
 from members.models import Member, Representative, User
 

@@ -22,8 +22,8 @@ from cluster_portal.desk.permissions import keeps_rights
 from cluster_portal.mail.models import BadAddress
 from members import emails
 from members.models import Billing, Member, MemberInvitation, Representative, User
+from members.people.access import loss_of_person, members_naming, removing, stop_emails
 from members.people.own_access import reporting_own_access
-from members.people.shutting_out import loss_of_person, members_naming, removing, stop_emails
 from members.people.voters import ask_about_voters, left_without_voter, tell_of_changes
 from members.permissions import is_owner
 

@@ -23,13 +23,13 @@ from django.views.decorators.http import require_safe
 
 from cluster_portal.base.concurrency import ConcurrencyLimit, refused_while_busy
 from cluster_portal.base.forms.changes import in_words
-from cluster_portal.desk.entrance import asks_staff
+from cluster_portal.desk.entry_checks import asks_staff
 from cluster_portal.desk.log.trails import entry_words
 from cluster_portal.reports import documents
 from members.models import Member, User
 from members.permissions import owning, signed_in
-from members.privacy.excerpts import Excerpt
 from members.privacy.member_tables import OF_MEMBER
+from members.privacy.table_types import Excerpt
 from members.privacy.tables import TABLES
 
 VERSION = 1  # The version of the JSON file's format.

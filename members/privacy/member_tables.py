@@ -5,7 +5,7 @@
 
 from django.utils.translation import gettext_lazy as _
 
-from members.privacy.excerpts import Excerpt
+from members.privacy.table_types import Excerpt
 
 OF_MEMBER = [
     Excerpt(

@@ -12,8 +12,8 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.models import SavedFilter
 from cluster_portal.mail.models import LEAVE_MARK, Content
-from members.privacy import forgetting
-from members.privacy.excerpts import BY_NUMBER, RECORD, PersonalDataTable, about, addressed, invited, named_in_public
+from members.privacy import anonymising
+from members.privacy.table_types import BY_NUMBER, RECORD, PersonalDataTable, about, addressed, invited, named_in_public
 
 # The tables are listed in the order of the download. They are erased in reverse order, so that the account and its
 # email addresses are available until the end.
@@ -25,7 +25,7 @@ TABLES = [
         fields="email first_name last_name job_title phone in_contacts language date_joined last_login is_active"
         " is_staff desk_areas desk_until",
         of="pk",
-        erase=forgetting.close_account,
+        erase=anonymising.close_account,
     ),
     PersonalDataTable(
         key="addresses",
@@ -44,7 +44,7 @@ TABLES = [
         model="usersessions.UserSession",
         title=_("Where you are logged in"),
         fields="created_at last_seen_at ip user_agent",
-        erase=forgetting.forget_sessions,
+        erase=anonymising.forget_sessions,
     ),
     PersonalDataTable(
         key="log_ins",
@@ -113,8 +113,8 @@ TABLES = [
         title=_("Members whose contact person you are"),
         fields="name contact_name contact_email contact_phone",
         of=addressed("contact_email"),
-        erase=forgetting.clear_contact,
-        effects=forgetting.contact_effects,
+        erase=anonymising.clear_contact,
+        effects=anonymising.contact_effects,
     ),
     # This follows the table above so that it is erased first, while the members still have the person's address.
     PersonalDataTable(
@@ -123,8 +123,8 @@ TABLES = [
         title=_("Members whose public contact person you are"),
         fields="name public_contact",
         of=named_in_public,
-        erase=forgetting.clear_public_contact,
-        effects=forgetting.public_contact_effects,
+        erase=anonymising.clear_public_contact,
+        effects=anonymising.public_contact_effects,
     ),
     PersonalDataTable(
         key="emails",
@@ -142,7 +142,7 @@ TABLES = [
             ),
             "attachments": StringAgg("content__files__name", ", ", default=Value(""), output_field=TextField()),
         },
-        erase=forgetting.forget_mails,
+        erase=anonymising.forget_mails,
     ),
     PersonalDataTable(
         key="answers_to",
@@ -186,7 +186,7 @@ TABLES = [
         title=_("What was done with your account at the desk"),
         fields="action_time change_message",
         of=about,
-        erase=forgetting.erase_from_log,
+        erase=anonymising.erase_from_log,
     ),
     PersonalDataTable(
         key="changes",

@@ -3,7 +3,7 @@
 from django import template
 
 from cluster_portal.desk.permissions import DeskArea, works_on
-from cluster_portal.reports.access import selectable_years
+from cluster_portal.reports.permissions import selectable_years
 from members.figures.publishing import years_awaiting_publication
 from members.figures.totals import label_of, write_figure
 from members.figures.years import foremost_figures

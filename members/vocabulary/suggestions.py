@@ -7,7 +7,7 @@ from django.views.decorators.http import require_safe
 
 from cluster_portal.base.text.cleaning import bare_words
 from cluster_portal.country.lt.search import QUERY_WORDS, bare
-from members.directory.exchange import commonest
+from members.directory.offers_and_needs import commonest
 from members.directory.tags import distinct_names, shown_tags
 from members.models import Member, Tag, TagName
 from members.models.organisation import TAG_LENGTH

@@ -1,4 +1,4 @@
-"""The emails that follow a published call for partners. The call itself is sent by `news.emails.send_post`."""
+"""The emails that follow a published call for partners. The call itself is sent by `news.mail.emails.send_post`."""
 
 from datetime import datetime, time, timedelta
 
@@ -10,10 +10,10 @@ from cluster_portal.desk.permissions import DeskArea, staff
 from cluster_portal.mail.outbox import queue_mails
 from cluster_portal.mail.placeholders import lazy_url
 from members.emails import to_people
+from members.mailing_recipients import Reach, reach_among
 from members.mailings import people_by_member
 from members.models import Member
-from members.reach import Reach, reach_among
-from news.audiences import not_yet_emailed
+from news.mail.audiences import not_yet_emailed
 from news.models import Post
 
 # The staff are reminded this long before a call's last day, at this local time.

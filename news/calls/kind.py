@@ -18,8 +18,10 @@ from cluster_portal.base.required import required
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.base.text.typed_lists import listed
 from members.models import Member, User
-from news.calls import answering, checks, desk, overview
-from news.calls.steps import STEPS
+from news.calls import views
+from news.calls.desk import overview, validation
+from news.calls.desk import views as desk_views
+from news.calls.desk.steps import STEPS
 from news.events import calendar
 from news.kinds import PostKind
 from news.models import Post
@@ -28,7 +30,7 @@ from news.respondents import Respondent
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
-    from news.forms import PostForm
+    from news.desk.forms import PostForm
 
 OUTCOME_LENGTH_IN_LIST = 80
 
@@ -54,7 +56,7 @@ class CallKind(PostKind):
         Return error messages by field name. `data` is the form's cleaned data, and `stored` is the post before the
         edit.
         """
-        return checks.call_faults(data, stored)
+        return validation.call_faults(data, stored)
 
     @classmethod
     def finish_cleaning(cls, form: "PostForm") -> None:
@@ -63,7 +65,7 @@ class CallKind(PostKind):
         Writing the call's outcome closes it. Changing the last day reopens a call that was closed early.
         """
         if "is_closed_early" in form.cleaned_data:
-            form.cleaned_data["is_closed_early"] = checks.is_closed_early(form.cleaned_data, form.instance)
+            form.cleaned_data["is_closed_early"] = validation.is_closed_early(form.cleaned_data, form.instance)
 
     @classmethod
     def after_edit(cls, request: HttpRequest, post: Post, before: Post, *, has_changed: bool) -> None:
@@ -73,7 +75,7 @@ class CallKind(PostKind):
         """
         if before.is_call:
             post.raise_sequence()
-            desk.keep_emails_true(post, before)
+            desk_views.keep_emails_true(post, before)
 
     # The rest of the desk
 
@@ -118,7 +120,7 @@ class CallKind(PostKind):
 
     def publishing_notes(self) -> list[str]:
         """Return the publishing page's notes on the call: its last day, and which members offer what it seeks."""
-        return desk.as_called(self.post)
+        return desk_views.as_called(self.post)
 
     def why_too_late(self, at: datetime) -> str:
         """Return an error message if the call would be closed at the publication time `at`, or else an empty string."""
@@ -139,7 +141,7 @@ class CallKind(PostKind):
 
     def panel_context(self, user: User | AnonymousUser, person: Respondent | None) -> dict[str, Any]:
         """Return the context of the panel with the answer forms on the call's page."""
-        return answering.panel(self.post, user, person)
+        return views.panel(self.post, user, person)
 
     def feed_updated_at(self) -> datetime:
         """Return when the call's Atom feed entry last changed: its publication, last edit or passed deadline.
@@ -199,4 +201,4 @@ class CallKind(PostKind):
 
     def respond(self, request: HttpRequest, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
         """Serve the page on which the person answers the call. `afterwards` is the response to return on success."""
-        return answering.answer(request, self.post, person, afterwards)
+        return views.answer(request, self.post, person, afterwards)

@@ -10,7 +10,7 @@ from cluster_portal.mail.kinds import SUBSCRIBED, Context, EmailKind, Placeholde
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import link_placeholder, main_link, text_placeholder
 from cluster_portal.mail.topics import Topics
-from news.mail_kinds import LINK, WHOLE_TEXT, post_url
+from news.mail.mail_kinds import LINK, WHOLE_TEXT, post_url
 
 ANSWERED = _("You received this email because your organisation responded to this partner search.")
 

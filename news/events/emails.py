@@ -17,9 +17,9 @@ from django.utils.translation import pgettext
 
 from cluster_portal.mail.models import LETTER, REMINDER, OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import AttachedFile, Recipient, queue_mails, queue_notification
-from news.confirmations import REGISTRATION_TOPIC
 from news.events.calendar import CANCELLED, CONFIRMED, for_attendee
 from news.events.outsiders import addresses_of_outsiders
+from news.mail.confirmations import REGISTRATION_TOPIC
 from news.models import Post, Registration
 from news.respondents import Respondent
 

@@ -13,20 +13,22 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.required import required
 from members.models import User
-from news import audiences
-from news.events import answering, calendar, checks, desk, marks, overview, views
-from news.events.copying import CopyEvent
+from news.events import calendar, registration_views, status_labels, views
+from news.events.desk import overview, validation
+from news.events.desk import views as desk_views
+from news.events.desk.copying import CopyEvent
+from news.events.desk.steps import STEPS
 from news.events.organisations import organisations_coming
 from news.events.outsiders import addresses_of_outsiders
-from news.events.steps import STEPS
 from news.kinds import PostKind
+from news.mail import audiences
 from news.models import Post
 from news.respondents import Respondent
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
-    from news.forms import PostForm
+    from news.desk.forms import PostForm
 
 
 class EventKind(PostKind):
@@ -53,12 +55,12 @@ class EventKind(PostKind):
 
         `data` is the form's cleaned data, and `stored` is the post before the edit.
         """
-        return checks.event_faults(data, stored)
+        return validation.event_faults(data, stored)
 
     @classmethod
     def finish_cleaning(cls, form: "PostForm") -> None:
         """Ask for a confirmation if the event is postponed but its registration would stay closed."""
-        if not form.errors and checks.stays_closed(form.cleaned_data, form.instance):
+        if not form.errors and validation.stays_closed(form.cleaned_data, form.instance):
             message = gettext(
                 "This day has passed, so registration for the postponed event would stay closed. Choose a later day or "
                 "clear the field. To keep registration closed, save again."
@@ -75,9 +77,9 @@ class EventKind(PostKind):
         if not post.is_event:
             return
         if post.members_only and not before.members_only and not post.is_hidden:
-            desk.warn_of_remaining_guests(request, post)
+            desk_views.warn_of_remaining_guests(request, post)
         if has_changed:
-            desk.notify_of_change(request, post, before)
+            desk_views.notify_of_change(request, post, before)
 
     # The rest of the desk
 
@@ -120,7 +122,7 @@ class EventKind(PostKind):
 
     def publishing_notes(self) -> list[str]:
         """Return the publishing page's notes: the event's time, venue and terms, and the waiting list it invites."""
-        notes = [desk.as_announced(self.post)]
+        notes = [desk_views.as_announced(self.post)]
         count = sum(len(audience.people) for audience in audiences.waiting_list(self.post))
         if count:
             message = ngettext(
@@ -159,16 +161,16 @@ class EventKind(PostKind):
     facts_template = "news/events/facts.html"
     panel_template = "news/events/post_panel.html"
 
-    def tile_mark(self) -> marks.Mark:
+    def tile_mark(self) -> status_labels.Mark:
         """Return the state that the event's tile shows to everybody."""
-        return marks.state_with_places(self.post)
+        return status_labels.state_with_places(self.post)
 
     def panel_context(self, user: User | AnonymousUser, person: Respondent | None) -> dict[str, Any]:
         """Return the context of the registration panel on the event's page, and the organisations that are coming.
 
         The person who proposed the event also gets the number of people who have a place.
         """
-        context = answering.panel(self.post, user, person)
+        context = registration_views.panel(self.post, user, person)
         context["organisations"] = organisations_coming(self.post, user)
         if user.is_authenticated and self.post.acting_author() == user:
             context["places_given"] = self.post.registrations.coming().count()
@@ -208,4 +210,4 @@ class EventKind(PostKind):
 
     def respond(self, request: HttpRequest, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
         """Serve the page on which the person registers or cancels. Return the response `afterwards` on success."""
-        return answering.answer(request, self.post, person, afterwards)
+        return registration_views.answer(request, self.post, person, afterwards)

@@ -8,7 +8,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.mail.kinds import GAVE_ADDRESS, SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import link_placeholder, main_link, text_placeholder
-from news.mail_kinds import LINK, WHOLE_TEXT, post_url
+from news.mail.mail_kinds import LINK, WHOLE_TEXT, post_url
 from news.models import Registration
 
 REGISTERED = _("You received this email because this address was used to register for the event.")

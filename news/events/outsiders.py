@@ -1,6 +1,6 @@
 """Finding people who have lost access but are still registered for an event that admits no guests.
 
-`freeing.py` cancels such registrations when a person loses access. Data of version 1.1.0 can still contain them, so
+`access.py` cancels such registrations when a person loses access. Data of version 1.1.0 can still contain them, so
 code that gives a place or shows the link to join checks here as well.
 """
 

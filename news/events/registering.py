@@ -15,10 +15,10 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.desk.steps import StepRefused
 from members.people.represented import represented_by, was_removed
-from news.emails import recall, renew_invitations, renew_text_of_invitations
 from news.events import emails
 from news.events.namesakes import find_namesake, is_same_name, is_same_organisation, without_repeats
 from news.events.outsiders import registrations_of_outsiders
+from news.mail.emails import recall, renew_invitations, renew_text_of_invitations
 from news.models import Post, Registration
 from news.models.registration import RegistrationQuerySet
 from news.respondents import Respondent

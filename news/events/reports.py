@@ -11,8 +11,8 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.required import required
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import Account
-from cluster_portal.reports.access import records_began
 from cluster_portal.reports.parts import BarChart, Chapter, ChapterPart, ChartPoint, Listing
+from cluster_portal.reports.permissions import records_began
 from cluster_portal.reports.tables import ReportRow, list_url
 from members.models import Member
 from news.models import Post, Registration

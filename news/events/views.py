@@ -16,7 +16,7 @@ from cluster_portal.page_cache.parts import cached_part
 from members.directory import schema_org
 from members.permissions import may_read_for_members
 from news.events.calendar import for_everybody
-from news.events.marks import marked_events
+from news.events.status_labels import marked_events
 from news.models import Post
 from news.permissions import readable_posts
 

@@ -10,7 +10,7 @@ from django.contrib.postgres.expressions import ArraySubquery
 from django.db.models.functions import JSONObject
 from django.utils.translation import get_language
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 from cluster_portal.base.text.shortening import shorten
 from news.models import Post
 from news.pages.kind import PageKind

@@ -27,9 +27,9 @@ from cluster_portal.base.uploads.pictures import KeepsPicture
 from members.models import Member, User
 from members.organisation.forms import TagsField
 from news import text
-from news.calls.checks import call_faults
-from news.events.checks import event_faults
-from news.forms import DAY_AND_TIME
+from news.calls.desk.validation import call_faults
+from news.desk.forms import DAY_AND_TIME
+from news.events.desk.validation import event_faults
 from news.models import Picture, Post, Proposal
 from news.models.proposal import BODY_LENGTH
 from news.pictures import resize_upload

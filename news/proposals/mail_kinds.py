@@ -5,7 +5,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.mail.kinds import EmailKind
 from cluster_portal.mail.placeholders import main_link, text_placeholder
 from cluster_portal.mail.topics import Topics
-from news.mail_kinds import LINK
+from news.mail.mail_kinds import LINK
 
 PROPOSED = _("You received this email because you proposed a post in the cluster’s portal.")
 # A required placeholder cannot stand in the subject, which the outbox keeps after the text has been erased.

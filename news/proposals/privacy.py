@@ -12,11 +12,11 @@ from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import forget_mails
 from cluster_portal.operations.retention import Rule
 from members.models import User
-from members.privacy.excerpts import Excerpt, PersonalDataTable
+from members.privacy.table_types import Excerpt, PersonalDataTable
 from news.models import Post, PostQuerySet, Proposal
 from news.models.proposal import ProposalQuerySet
+from news.proposals.access import describe_deletion_for_author
 from news.proposals.discarding import discard
-from news.proposals.upkeep import describe_deletion_for_author
 
 
 def _effects_on_posts(user: User) -> list[str]:

@@ -3,7 +3,7 @@
 from django import template
 from django.template import Context
 
-from news.emails_tab import count_rows, rows_about
+from news.desk.emails_tab import count_rows, rows_about
 from news.models import Post
 from news.tasks import posts_to_mail
 

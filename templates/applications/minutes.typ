@@ -1,5 +1,5 @@
 // The layout of the minutes, with the cluster's logo and primary colour.
-// All text comes as data from applications/minutes_words.py and is never parsed as markup.
+// All text comes as data from applications/minutes_text.py and is never parsed as markup.
 //
 // A section has a heading and any of: `facts` (pairs of label and text), `labels` with `figures` (one row of numbers),
 // `columns` with `votes` (founder: names, vote, lines), `sentences`.

@@ -12,7 +12,7 @@ from django.utils import timezone
 from applications import tasks
 from applications.desk import dossier
 from applications.exceptions import Refused, VotingClosed
-from applications.minutes_words import words_of
+from applications.minutes_text import words_of
 from applications.models import Application, DecisionRule, Status
 from applications.models.application import end_of_day
 from applications.workflow import balloting, voting

@@ -17,8 +17,8 @@ from members import emails
 from members.models import Departure, MembershipStep, Representative
 from members.people.invitations import owner_of
 from members.people.roles import set_roles
-from news.audiences import subscribers
-from news.emails import send_post
+from news.mail.audiences import subscribers
+from news.mail.emails import send_post
 from news.models import Post
 from tests import factories
 

@@ -11,7 +11,7 @@ from django.test import Client
 from django.utils import timezone, translation
 
 from applications import tasks
-from applications.form import filling
+from applications.form import views
 from applications.form.forms import SECTION_FORMS, OrganisationForm
 from applications.models import Application, Status
 from applications.workflow import admission, balloting, closing, joining, voting
@@ -216,7 +216,7 @@ def test_what_else_the_database_refuses_of_a_draft_is_told_as_no_open_applicatio
     """Only the constraint that allows one open application is turned into a message for the user."""
     draft.outside_decision = "Posėdis"
     with pytest.raises(IntegrityError, match="outside_decision_admits"):
-        filling.save(HttpRequest(), SECTION_FORMS["activity"](instance=draft))
+        views.save(HttpRequest(), SECTION_FORMS["activity"](instance=draft))
 
 
 def test_what_else_the_database_refuses_of_a_submission_is_told_as_no_open_application(draft, monkeypatch):
@@ -866,7 +866,7 @@ def test_the_list_asks_the_same_of_the_database_however_many_there_are(
 def test_one_person_begins_few_applications_a_day(client, applicant):
     """The limit protects storage: each application may have ten files, which a discarded draft keeps."""
     client.force_login(applicant, backend="django.contrib.auth.backends.ModelBackend")
-    for _number in range(filling.BEGUN_A_DAY):
+    for _number in range(views.BEGUN_A_DAY):
         assert client.post(NEW["lt"], code()).status_code == 302
         joining.withdraw(applicant.applications.get(status="draft"), applicant)
     answer = client.post(NEW["lt"], code(company_code="121215434"))

@@ -19,7 +19,7 @@ from hypothesis import HealthCheck, given, settings, strategies
 from PIL import Image
 
 from applications.minutes import LANGUAGES, LAYOUT, checked_pdf, rendered
-from applications.minutes_words import at, on, words_of
+from applications.minutes_text import at, on, words_of
 from applications.models import Application, DecisionRule, Minutes, Status
 from applications.vote_links import VoteLink
 from applications.workflow import admission, balloting, joining, voting

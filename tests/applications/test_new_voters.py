@@ -13,7 +13,7 @@ from django.urls import reverse
 from django.utils import timezone, translation
 
 from applications.exceptions import NotEntitled
-from applications.minutes_words import words_of
+from applications.minutes_text import words_of
 from applications.models import Vote
 from applications.vote_links import VoteLink
 from applications.workflow import voting

@@ -7,7 +7,7 @@ from django.utils import timezone, translation
 
 from applications import tasks
 from applications.exceptions import LinkSpent, NotEntitled, Refused, VotingClosed, WrongStatus
-from applications.minutes_words import words_of
+from applications.minutes_text import words_of
 from applications.models import Application, Ballot, DecisionRule, Status, Vote
 from applications.vote_links import VoteLink
 from applications.workflow import admission, balloting, closing, voting

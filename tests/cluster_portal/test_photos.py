@@ -13,7 +13,7 @@ from PIL import Image, ImageDraw, ImageFont, ImageStat
 from cluster_portal.base.templatetags.photos import light
 from cluster_portal.base.uploads.light_copies import LOGO_BYTES
 from cluster_portal.base.uploads.photos import LARGE_BYTES, QUALITY, SMALL_BYTES, resize_photo
-from cluster_portal.base.uploads.redrawing import encoded, webp_within
+from cluster_portal.base.uploads.reencoding import encoded, webp_within
 from members.organisation.logo import small_png
 from tests import photographs
 

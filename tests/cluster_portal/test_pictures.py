@@ -12,8 +12,8 @@ import pytest
 from django.core.exceptions import ValidationError
 from PIL import Image, ImageCms
 
-from cluster_portal.base.uploads import confined, pictures
-from cluster_portal.base.uploads.redrawing import SRGB, opened, read_picture, redrawn
+from cluster_portal.base.uploads import pictures, sandbox
+from cluster_portal.base.uploads.reencoding import SRGB, opened, read_picture, redrawn
 from tests.fuzzing.files import png, png_of
 
 CASES = Path(__file__).parents[1] / "cases"
@@ -226,7 +226,7 @@ def test_files_are_read_one_at_a_time_and_one_more_may_wait():
     """Reading many at once would use up all memory and every thread of the web server."""
     content = encoded(PALETTE)
     with ThreadPoolExecutor() as others:
-        with confined.READERS.slot():
+        with sandbox.READERS.slot():
             sent = [others.submit(pictures.redrawn, content, MEGABYTE) for _number in range(4)]
             refused = [future.exception() for future in islice(as_completed(sent), 3)]
             assert [getattr(error, "code", "") for error in refused] == ["busy"] * 3
@@ -243,6 +243,6 @@ def test_what_reads_a_file_has_neither_much_memory_nor_the_portals_secrets_and_w
         "import cluster_portal",
     ):
         program.write_text(f"import os\nos.chdir({str(tmp_path)!r})\n{attack}\n")
-        assert confined.read_by(str(program), b"").returncode != 0, attack
+        assert sandbox.read_by(str(program), b"").returncode != 0, attack
     program.write_text("import sys\nsys.stdout.write(sys.stdin.read())")
-    assert confined.read_by(str(program), b"Alfa").stdout == b"Alfa"
+    assert sandbox.read_by(str(program), b"Alfa").stdout == b"Alfa"

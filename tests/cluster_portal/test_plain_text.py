@@ -12,8 +12,9 @@ from cluster_portal.base.text import plain, rendering
 from cluster_portal.base.text.cleaning import CleanTextMiddleware
 from cluster_portal.base.text.shortening import shorten, word_start
 from cluster_portal.reports.glyphs import settable
-from members.directory.picture import first_lines, font
-from news import email_text, text
+from members.directory.social_image import first_lines, font
+from news import text
+from news.mail import email_text
 from tests.meanings import as_read, each_meaning
 
 

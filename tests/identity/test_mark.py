@@ -6,7 +6,7 @@ import pytest
 from django.core.exceptions import ValidationError
 from django.utils import translation
 
-from cluster_portal.identity.mark import DEPTH_MAX, LENGTH_MAX, clean_mark, coloured, in_page
+from cluster_portal.identity.logo import DEPTH_MAX, LENGTH_MAX, clean_mark, coloured, in_page
 from cluster_portal.identity.models import PLAIN_MARK
 
 HEAD = '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 10 10" fill="currentColor">'

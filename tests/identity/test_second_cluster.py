@@ -19,9 +19,9 @@ from applications.models import Application, DecisionRule
 from applications.workflow import admission
 from cluster_portal.base.required import required
 from cluster_portal.identity import cluster_file
+from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.mail.wire import message_bytes
-from members.directory import picture
+from members.directory import social_image
 from members.models import Member, User
 from tests import factories
 
@@ -136,16 +136,16 @@ def test_no_minutes_do(second):
 
 def test_no_share_picture_does(second, monkeypatch):
     written = {}
-    draw = picture.ImageDraw.ImageDraw.text
+    draw = social_image.ImageDraw.ImageDraw.text
 
     def noted(self: Any, at: Any, text: str, fill: str, font: Any) -> None:
         written[text] = f"{text} {fill}"
         draw(self, at, text, fill, font)
 
-    monkeypatch.setattr(picture.ImageDraw.ImageDraw, "text", noted)
+    monkeypatch.setattr(social_image.ImageDraw.ImageDraw, "text", noted)
     for language in ("lt", "en"):
         with translation.override(language):
-            picture.share_picture(second)
+            social_image.share_picture(second)
     assert ours(written) == {}
     assert {"Baltijos medienos klasteris #7a1f5c", "Baltic Wood cluster #7a1f5c"} <= set(written.values())
 

@@ -19,7 +19,7 @@ from applications.models import Application, Colleague, Status
 from applications.workflow.transitions import guard_lifted
 from cluster_portal.desk.navigation import Subject
 from members.models import Member, MemberInvitation, RecordChange, User, YearlyConfirmation
-from members.organisation.confirming import link
+from members.organisation.yearly_confirmation import link
 from members.people.invitations import ask_for_access, invite, token_of
 from news.models import CallAnswer, Document, Post, Proposal, Registration
 from news.respondents import Respondent

@@ -11,7 +11,7 @@ from applications.models import Recusal
 from applications.vote_links import VoteLink
 from applications.workflow import joining
 from members.models import User, YearlyConfirmation
-from members.organisation.confirming import link
+from members.organisation.yearly_confirmation import link
 from members.people.invitations import ask_for_access
 from tests import factories
 from tests.journeys.test_organisation import SVG

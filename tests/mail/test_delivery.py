@@ -14,11 +14,11 @@ from django.db.models import F
 from django.utils import timezone
 
 from cluster_portal.base.required import required
-from cluster_portal.mail import claims, delivery, outbox, pace
-from cluster_portal.mail.conversation import DeliveryUnknown, Refusal
+from cluster_portal.mail import claims, delivery, outbox, send_rate
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
+from cluster_portal.mail.outages import growing_pause
 from cluster_portal.mail.refusals import About
-from cluster_portal.mail.stoppage import growing_pause
+from cluster_portal.mail.smtp import DeliveryUnknown, Refusal
 from tests.mail.sink import queued, state
 from tests.processes import free_port
 
@@ -249,7 +249,7 @@ def test_a_rate_too_slow_for_this_run_leaves_the_rest_for_later(sink, settings):
 def test_a_clock_put_back_stops_neither_mail_nor_rate(sink, settings):
     settings.MAIL_RATE = 6000
     Pace.objects.create(pk=1, next_at=timezone.now() + timedelta(hours=2))
-    assert required(pace.reserve_slot(60)) < 10
+    assert required(send_rate.reserve_slot(60)) < 10
     Pace.objects.update(next_at=timezone.now())
     mail = queued(due_at=timezone.now() + timedelta(hours=2))
     OutgoingMail.objects.update(created_at=timezone.now() + timedelta(hours=2))

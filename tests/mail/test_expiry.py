@@ -15,7 +15,7 @@ from cluster_portal.mail.words import default_words
 from members import emails
 from members.accounts.adapter import AccountAdapter
 from members.models import MemberInvitation
-from news.confirmations import ask_to_confirm_subscription
+from news.mail.confirmations import ask_to_confirm_subscription
 from tests import factories
 from tests.mail.sink import queued, state
 

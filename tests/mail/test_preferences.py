@@ -6,9 +6,9 @@ from email import message_from_bytes, policy
 import pytest
 
 from cluster_portal.base.required import required
+from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import BadAddress, OutgoingMail, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
-from cluster_portal.mail.wire import message_bytes
 from news.models import Post
 
 pytestmark = pytest.mark.django_db

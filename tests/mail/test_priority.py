@@ -11,7 +11,7 @@ from django.conf import settings as project
 from django.db.models import F
 from django.utils import timezone
 
-from cluster_portal.mail import claims, conversation, delivery, pace
+from cluster_portal.mail import claims, delivery, send_rate, smtp
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import OutgoingMail, Pace
 from cluster_portal.mail.outbox import Recipient, queue_mails
@@ -63,7 +63,7 @@ def test_a_code_does_not_wait_for_the_rate_but_the_others_wait_for_it(sink, sett
     code = log_in_code()
     assert delivery.deliver_due() == 1
     assert (state(announcement)[0], state(code)[0]) == ("queued", "sent")
-    assert Pace.objects.get().next_at == next_at + pace.interval()  # The code used up a send slot.
+    assert Pace.objects.get().next_at == next_at + send_rate.interval()  # The code used up a send slot.
 
 
 @pytest.mark.slow
@@ -81,11 +81,11 @@ def test_however_many_codes_strangers_ask_for_every_fifth_place_is_the_others_an
         assert [place for place, to in enumerate(sink.recipients) if to.startswith("a")] == [4, 9, 14]
         return
     delivery.deliver_due()
-    assert len(sink.recipients) == pace.MAX_SLOTS_EARLY + 1
+    assert len(sink.recipients) == send_rate.MAX_SLOTS_EARLY + 1
     for _turn in range(4):  # Each turn advances time by one send slot.
-        Pace.objects.update(next_at=F("next_at") - pace.interval())
+        Pace.objects.update(next_at=F("next_at") - send_rate.interval())
         delivery.deliver_due()
-    assert len(sink.recipients) == pace.MAX_SLOTS_EARLY + 5
+    assert len(sink.recipients) == send_rate.MAX_SLOTS_EARLY + 5
     assert [place for place, to in enumerate(sink.recipients) if to.startswith("a")] == [4, 9, 14]
 
 
@@ -134,7 +134,7 @@ def test_a_code_leaves_while_the_server_takes_its_time_over_another_email(sink, 
     delivery.deliver_due()
     assert sink.recipients == ["laukia@example.org", slow.to]
     assert (state(slow), OutgoingMail.objects.get(urgent=True).status) == (("sent", 1), "sent")
-    assert claims.LEASE.total_seconds() > 2 * conversation.DATA_TIMEOUT >= 240
+    assert claims.LEASE.total_seconds() > 2 * smtp.DATA_TIMEOUT >= 240
 
 
 def test_a_code_lives_as_long_as_its_mail_says_longer_than_the_slowest_queue():

@@ -9,8 +9,8 @@ from cluster_portal.mail import delivery
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from members.models import Representative
-from news.audiences import subscribers
-from news.emails import send_post
+from news.mail.audiences import subscribers
+from news.mail.emails import send_post
 from news.models import Post
 from tests import factories
 from tests.mail.sink import queued, state

@@ -7,7 +7,7 @@ import pytest
 from django.db.models import F
 from django.utils import timezone
 
-from cluster_portal.mail import delivery, outbox, stoppage
+from cluster_portal.mail import delivery, outages, outbox
 from cluster_portal.mail.models import BadAddress, OutgoingMail, Pace, Stoppage
 from cluster_portal.mail.start_page import delivery_problems
 from cluster_portal.operations.checks import work
@@ -208,7 +208,7 @@ def test_a_refused_sender_costs_no_attempt_and_one_try_at_a_time(sink):
 
 
 def test_pauses_grow_to_two_minutes():
-    pauses = [stoppage.growing_pause(tries, stoppage.LONGEST_STOP).total_seconds() for tries in (1, 2, 9999)]
+    pauses = [outages.growing_pause(tries, outages.LONGEST_STOP).total_seconds() for tries in (1, 2, 9999)]
     assert [11 < pauses[0] < 19, 23 < pauses[1] < 37, 95 < pauses[2] < 145] == [True, True, True]
 
 

@@ -8,9 +8,9 @@ from django.utils import timezone
 from applications.models import Application
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail import delivery
+from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import Content, OutgoingMail
 from cluster_portal.mail.outbox import AttachedFile, Recipient, queue_mails
-from cluster_portal.mail.wire import message_bytes
 from cluster_portal.mail.words import Words
 from tests.processes import Inbox, smtp_server
 

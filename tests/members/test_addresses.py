@@ -7,7 +7,7 @@ from django.urls import reverse
 
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members.models import User
-from members.people.addresses import may_be_corrected, people_with
+from members.people.email_addresses import may_be_corrected, people_with
 from members.people.voters import create_voter
 from tests import factories
 from tests.forms import filled_in

@@ -14,7 +14,7 @@ from django.utils import timezone
 
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members.models import Member, Representative, YearlyConfirmation
-from members.organisation.confirming import ask_owners, link
+from members.organisation.yearly_confirmation import ask_owners, link
 from tests import desk_pages, factories
 from tests.markup import markup
 

@@ -13,7 +13,7 @@ from django.contrib.admin.utils import flatten_fieldsets
 from members.desk import merging
 from members.directory.api import MemberDetailOut
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
-from members.files.rows import Cells
+from members.import_export.rows import Cells
 from members.models import Member
 from members.organisation.forms import ProfileForm, RecordForm
 from members.organisation.views import TEXTS
@@ -104,7 +104,7 @@ def places() -> dict[str, tuple]:
             {"takes_messages", "public_contact", *CONTACT},
         ),
         "members/directory/export.py: CSV_COLUMNS or PRIVATE_COLUMNS": ([*CSV_COLUMNS, *PRIVATE_COLUMNS], NOT_IN_FILES),
-        "members/files/rows.py: Cells.readers, unless a cell is taken as it is": (
+        "members/import_export/rows.py: Cells.readers, unless a cell is taken as it is": (
             Cells(False).readers,
             {"legal_name", "address", "contact_name", *SUMMARIES, *DESCRIPTIONS, *NOT_IN_FILES},
         ),

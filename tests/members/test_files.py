@@ -16,12 +16,12 @@ from openpyxl import Workbook, load_workbook
 from cluster_portal.mail.outbox import Recipient
 from members.desk.merging import Merge
 from members.desk.steps import take_step
-from members.files.reading import read_table
-from members.files.titles import recognised
+from members.import_export.column_titles import recognised
+from members.import_export.reading import read_table
 from members.models import Area, Member, MemberInvitation, Municipality, Representative, Transfer, Upload, User
 from members.people.contact_persons import invite_contacts
 from members.tasks import UPLOADS_KEPT, forget_uploads
-from news.emails import queue_invitations
+from news.mail.emails import queue_invitations
 from tests import factories
 from tests.markup import markup
 
@@ -372,7 +372,7 @@ def test_a_workbook_that_unpacks_to_any_size_is_refused(desk):
 
 
 def test_a_file_of_50_mb_is_refused_before_it_is_read(desk, monkeypatch):
-    monkeypatch.setattr("members.files.admin.read_table", None)
+    monkeypatch.setattr("members.import_export.desk.read_table", None)
     assert "Failas didesnis nei 10 MB" in text(choose(desk, bytes(50 * 1024**2)))
 
 
@@ -398,7 +398,7 @@ def test_of_two_presses_of_the_button_the_first_counts(desk, coordinator, monkey
         desk.post(PAGE, {"file": SimpleUploadedFile("pirmas.csv", content), "choose": ""})
         return read_table(content)
 
-    monkeypatch.setattr("members.files.admin.read_table", read_twice)
+    monkeypatch.setattr("members.import_export.desk.read_table", read_twice)
     answer = desk.post(PAGE, {"file": SimpleUploadedFile("antras.csv", b"name\nAlfa\n"), "choose": ""})
     assert answer.url == PAGE
     assert Upload.objects.get().name == "pirmas.csv"

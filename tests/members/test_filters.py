@@ -8,7 +8,7 @@ from django.db import connection
 from django.http import QueryDict
 from django.test.utils import CaptureQueriesContext
 
-from members.directory.exchange import commonest
+from members.directory.offers_and_needs import commonest
 from members.directory.query import DirectoryQuery
 from members.directory.views import FEW
 from members.models import Area, Tag

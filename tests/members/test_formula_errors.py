@@ -11,7 +11,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import translation
 
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
-from members.files.reading import read_table
+from members.import_export.reading import read_table
 from members.models import Area, Member
 from tests import factories
 from tests.members import workbooks

@@ -60,7 +60,7 @@ WHAT_TO_DO = """
 Register each in the list TABLES, as one line that serves both:
     PersonalDataTable("key_in_json", "app.Model", _("Title in the PDF"), "fields that the person gets",
         "field_with_the_person")
-  of members, or of an app below it: members/privacy/tables.py; of applications: applications/erasure.py;
+  of members, or of an app below it: members/privacy/tables.py; of applications: applications/privacy.py;
   another app: a list of its own, which cluster_portal/contents.py adds.
 The rows are deleted when the person is erased. Otherwise add erase=function(user), or stays="why they are left".
 Rows that know an address but no account: addressed("email") in the place of the field's name.

@@ -18,19 +18,19 @@ from members import emails, mailings
 from members.desk.merging import merge
 from members.desk.steps import STEPS
 from members.desk.steps.applying import apply_step
-from members.fees.emails import email_remaining_debt
+from members.fees.mail.emails import email_remaining_debt
+from members.fees.mail.recipients import payer_of
 from members.fees.notices import send_again, send_notices
-from members.fees.recipients import payer_of
 from members.fees.reminders import send_reminders
 from members.models import Billing, Fee, FeeSettings, Member, MemberInvitation, PaymentNotice, Representative, User
 from members.people import invitations
+from members.people.access import public_email_replaced
 from members.people.named_fields import NAMING_FIELDS
-from members.people.recalling import KEEPS
 from members.people.roles import set_roles
-from members.people.shutting_out import public_email_replaced
+from members.people.waiting_emails import KEEPS
 from members.privacy.erasure import anonymise
-from news.audiences import all_members
-from news.emails import queue_invitations, send_post
+from news.mail.audiences import all_members
+from news.mail.emails import queue_invitations, send_post
 from tests import factories
 from tests.desk_pages import waits
 from tests.forms import filled_in
@@ -455,8 +455,8 @@ def test_every_email_field_of_a_member_has_a_decision_for_a_removal():
     decided = {
         **{f"Member.{name}": "cleared or shown by named_fields.py" for name in NAMING_FIELDS},
         "Billing.email": "cleared or shown by fees/billing.py",
-        "MemberInvitation.email": "revoked by shutting_out.py",
-        "Registration.email": "cancelled by events/freeing.py",
+        "MemberInvitation.email": "revoked by access.py",
+        "Registration.email": "cancelled by events/access.py",
         "CallAnswer.email": "written to only while it acts for the member",
         "Application.contact_email": "not written to after the admission",
         "MemberEvent.email": "history, which is never written to",

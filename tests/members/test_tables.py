@@ -7,8 +7,8 @@ import pytest
 from openpyxl import Workbook
 
 from cluster_portal.country.lt.days import months_come_first, possible_days
-from members.files.reading import read_table
-from members.files.titles import recognised
+from members.import_export.column_titles import recognised
+from members.import_export.reading import read_table
 
 TITLES = ["Pavadinimas", "Įmonės kodas", "Savivaldybė"]
 ALFA = ["Alfa", "301844044", "Kaunas"]

@@ -9,8 +9,8 @@ from members.mailings import people_of
 from members.models import Member, MemberInvitation, Representative, User
 from members.people.contact_persons import invite_contacts
 from members.people.represented import members_addresses, members_of_address, represented_by
-from news.audiences import all_members
-from news.emails import send_post
+from news.mail.audiences import all_members
+from news.mail.emails import send_post
 from tests import factories
 from tests.forms import filled_in
 from tests.news.calls.answers import logged_in

@@ -8,7 +8,7 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 from lxml import html
 
-from news.desk_lists import ROWS_ON_PAGE
+from news.desk.lists import ROWS_ON_PAGE
 from news.models import CallAnswer, Post, Registration
 from tests import factories
 

@@ -13,7 +13,7 @@ from cluster_portal.base.models import ChosenFile
 from cluster_portal.base.tasks import forget_expired
 from cluster_portal.base.uploads.attachments import checked
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS, OLD_OFFICE
-from members.files.downloads import workbook
+from members.import_export.downloads import workbook
 from news.models import Document, Post
 from tests import factories
 from tests.forms import filled_in

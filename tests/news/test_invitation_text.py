@@ -6,7 +6,8 @@ from lxml import html
 from cluster_portal.base.text import plain
 from cluster_portal.mail.models import OutgoingMail, Wording
 from cluster_portal.mail.outbox import Recipient
-from news import email_text, emails, text
+from news import text
+from news.mail import email_text, emails
 from tests import factories
 
 PAGE = "https://example.org/naujienos/mokymai/"

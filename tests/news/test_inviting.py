@@ -5,8 +5,9 @@ from django.utils import timezone
 
 from cluster_portal.mail.models import Content, OutgoingMail, Subscription
 from members.models import Member, Representative, User
-from news import inviting, publishing
+from news import publishing
 from news.events import registering
+from news.mail import inviting
 from news.models import Post
 from news.tasks import mail_new_posts
 from tests import factories

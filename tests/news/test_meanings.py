@@ -8,7 +8,7 @@ from django.core.exceptions import ValidationError
 from lxml import etree
 
 from cluster_portal.base.forms.changes import in_words, own_field
-from news.mail_kinds import post_summary
+from news.mail.mail_kinds import post_summary
 from news.models import Post
 from news.text import as_html
 from tests import factories

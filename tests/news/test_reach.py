@@ -6,7 +6,7 @@ from lxml import html
 
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import Member, Representative, User
-from news import audiences
+from news.mail import audiences
 from news.models import CallAnswer, Post
 from news.tasks import mail_new_posts
 from tests import factories

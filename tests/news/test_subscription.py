@@ -9,7 +9,7 @@ from django.utils import timezone
 
 from cluster_portal.base.required import required
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Subscription
-from news import confirmations
+from news.mail import confirmations
 from news.models import Post
 from news.tasks import forget_unconfirmed, mail_new_posts
 

@@ -10,8 +10,8 @@ from django.utils import timezone
 from cluster_portal.mail.models import LETTER, OutgoingMail, Subscription, Wording
 from cluster_portal.reports.tables import READINESS
 from members.models import Mailing, Member
-from news import erasure, tasks
-from news.emails_tab import count_rows, rows_about
+from news import privacy, tasks
+from news.desk.emails_tab import count_rows, rows_about
 from news.events import emails, registering
 from news.models import Post
 from tests import factories
@@ -163,9 +163,9 @@ def test_the_tab_has_a_row_for_each_written_email_and_for_each_batch(desk, event
 def test_what_was_written_to_participants_is_kept_as_long_as_their_registrations(desk, coordinator, event):
     send(desk, draft(desk, event))
     to_members = Mailing.objects.create(author=coordinator)
-    erasure.erase_old(timedelta(days=1))
+    privacy.erase_old(timedelta(days=1))
     assert Mailing.objects.count() == 2
-    erasure.erase_old(timedelta())
+    privacy.erase_old(timedelta())
     assert Mailing.objects.get() == to_members
 
 
@@ -225,7 +225,7 @@ def test_a_notice_to_all_members_belongs_to_those_who_work_on_members(desk, meet
 
 def test_a_notice_to_all_members_outlives_the_registrations_and_the_event(desk, meeting):
     page = notice(desk, meeting)
-    erasure.erase_old(timedelta())
+    privacy.erase_old(timedelta())
     Post.objects.update(status="draft")
     desk.post(f"/admin/news/post/{meeting.pk}/delete/", {"post": "yes"})
     assert not Post.objects.exists()

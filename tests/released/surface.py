@@ -18,14 +18,14 @@ from django.utils import translation
 from ninja import NinjaAPI
 
 from applications.ballot.forms import BallotForm
-from applications.form.filling import ConsentForm
 from applications.form.forms import SECTION_FORMS
+from applications.form.views import ConsentForm
 from cluster_portal.base.environment import WANTED
 from cluster_portal.identity.cluster_file import TABLES
 from cluster_portal.pages.api import api
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
 from members.fees.desk.statement import StatementForm
-from news.forms import PostForm
+from news.desk.forms import PostForm
 from tests.released import python_interface
 from tests.released.python_interface import OURS, is_ours
 

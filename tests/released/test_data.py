@@ -15,7 +15,7 @@ from django.test import Client
 from django.utils import translation
 from lxml import html
 
-from applications.minutes_words import words_of
+from applications.minutes_text import words_of
 from applications.models import Minutes
 from cluster_portal.base.requests.emailed_links import NOT_VALID
 from cluster_portal.desk.permissions import DeskArea, is_lead
@@ -31,8 +31,8 @@ from members.fees.statements.matching import match
 from members.models import Member, Tag, User
 from members.vocabulary.reading import DEFAULT_FILE, read_vocabulary
 from news.calls import emails as call_emails
-from news.emails import mails_about
 from news.events.emails import mails_to_registered
+from news.mail.emails import mails_about
 from news.models import Post
 from tests.members.fees import factories as fees
 from tests.members.fees.statements.by_hand import read
@@ -250,7 +250,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
 
     monkeypatch.setattr(restoring, "load", load_and_look)
     # The desk offers only the reports of recent years, and the archives' years stay the same.
-    monkeypatch.setattr("cluster_portal.reports.access.YEARS", 100)
+    monkeypatch.setattr("cluster_portal.reports.permissions.YEARS", 100)
     with django_db_blocker.unblock():
         if manifest.postgres > postgres_major():
             pytest.skip(f"the backup is of PostgreSQL {manifest.postgres}")

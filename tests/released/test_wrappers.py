@@ -11,7 +11,7 @@ from applications.workflow import joining, voting
 from cluster_portal.country.lt.search import array
 from cluster_portal.identity.current import identity
 from cluster_portal.identity.models import Identity
-from members.files.admin import check
+from members.import_export.desk import check
 from members.models import Area, Departure, Member, RecordChange, Transfer, Upload, User, YearlyConfirmation
 from members.tasks import UPLOADS_KEPT, take_up_uploads
 from news.models import Post

@@ -13,10 +13,10 @@ from openpyxl import load_workbook
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.identity.current import identity
 from cluster_portal.identity.models import Identity
-from cluster_portal.reports.access import records_began
 from cluster_portal.reports.building import yearly_report
 from cluster_portal.reports.models import ReportIntroduction
 from cluster_portal.reports.parts import BarChart, Listing, Prose
+from cluster_portal.reports.permissions import records_began
 from members.figures.publishing import publish_totals
 from members.models import Fee, MembershipStep, YearlyFigures
 from news.models import CallAnswer, CallPartner, Post, Registration

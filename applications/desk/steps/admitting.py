@@ -21,12 +21,12 @@ from cluster_portal.mail.outbox import Letter, MailPreview
 from cluster_portal.mail.words import Words, current, faults
 from members.fees.joining import FirstFees
 from members.fees.permissions import sees_fees
+from members.mailing_recipients import Reach, reach_among
 from members.mailings import people_by_member
 from members.models import Member
-from members.reach import Reach, reach_among
 from news.announcement import announcement
-from news.audiences import subscribers
-from news.emails import send_post
+from news.mail.audiences import subscribers
+from news.mail.emails import send_post
 from news.models import Post
 
 

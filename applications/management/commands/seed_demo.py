@@ -25,7 +25,7 @@ from applications.workflow import balloting, closing, joining, voting
 from applications.workflow.transitions import Verb, guard_lifted
 from cluster_portal.base.numbering import next_number
 from cluster_portal.base.required import required
-from cluster_portal.base.uploads.redrawing import drawn
+from cluster_portal.base.uploads.reencoding import drawn
 from cluster_portal.country.lt.codes import company_code_is_valid
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.permissions import DeskArea

@@ -5,7 +5,7 @@ Other links use `{% url %}`, because the cache would keep their arguments, which
 
 from django import template
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 
 register = template.Library()
 register.simple_tag(address)

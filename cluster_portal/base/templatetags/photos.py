@@ -4,7 +4,7 @@ from django import template
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 from cluster_portal.base.uploads.light_copies import LOGO_SUFFIX
 from cluster_portal.base.uploads.photos import source_attributes
 

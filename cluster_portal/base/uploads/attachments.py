@@ -16,9 +16,9 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads import inspection
 from cluster_portal.base.uploads.chosen import KeepsFiles
-from cluster_portal.base.uploads.confined import read_by
 from cluster_portal.base.uploads.names import with_extension
 from cluster_portal.base.uploads.pictures import HEIC_PHOTO, is_heic, is_picture, redrawn
+from cluster_portal.base.uploads.sandbox import read_by
 
 # The content type and the file extensions of each picture format, by its first bytes.
 PICTURES = {

@@ -1,4 +1,4 @@
-"""A script that identifies an uploaded ZIP file, office document or PDF. `confined.py` runs it in a subprocess.
+"""A script that identifies an uploaded ZIP file, office document or PDF. `sandbox.py` runs it in a subprocess.
 
 `inspection.py < upload` exits with one of the statuses below and prints a JSON list. The list has the names of the
 documents in a signed container (ASiC-E, ADOC), or the extension of an acceptable office document.

@@ -1,7 +1,7 @@
 """Light copies of stored pictures that are too heavy for a page. They are made on request, and kept only in memory.
 
 A logo is stored as a PNG, which the API offers to other sites. The small copies of photographs had no limit on their
-bytes up to release 1.1.0. Both are the output of `redrawing.py` and not what somebody uploaded, so they can be decoded
+bytes up to release 1.1.0. Both are the output of `reencoding.py` and not what somebody uploaded, so they can be decoded
 without the restricted subprocess.
 """
 
@@ -13,7 +13,7 @@ from django.core.files.storage import default_storage
 from PIL import Image
 
 from cluster_portal.base.uploads.photos import QUALITY, SMALL_BYTES, SMALL_ENDING
-from cluster_portal.base.uploads.redrawing import FORMATS, webp_within
+from cluster_portal.base.uploads.reencoding import FORMATS, webp_within
 
 # The name of a logo's light copy is that of the logo with this suffix.
 LOGO_SUFFIX = ".webp"

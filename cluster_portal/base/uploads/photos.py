@@ -18,7 +18,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.required import required
 from cluster_portal.base.uploads.pictures import redrawn
-from cluster_portal.base.uploads.redrawing import QUALITY_MIN
+from cluster_portal.base.uploads.reencoding import QUALITY_MIN
 
 # A photograph whose longer side has more pixels than this also gets a small copy.
 SMALL_SIDE = 720

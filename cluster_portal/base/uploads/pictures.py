@@ -7,9 +7,9 @@ from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from cluster_portal.base.uploads import redrawing
+from cluster_portal.base.uploads import reencoding
 from cluster_portal.base.uploads.chosen import KeepsFiles
-from cluster_portal.base.uploads.confined import read_by
+from cluster_portal.base.uploads.sandbox import read_by
 
 NO_PICTURE = gettext_lazy("This is not a PNG, JPEG or WebP picture.")
 HEIC_PHOTO = gettext_lazy(
@@ -40,7 +40,7 @@ class KeepsPicture(KeepsFiles):
         kind = "webp"
         if content.startswith(b"\x89PNG"):
             kind = "png"
-        elif redrawing.is_drawing(content):
+        elif reencoding.is_drawing(content):
             kind = "svg+xml"
         return f"data:image/{kind};base64,{b64encode(content).decode()}"
 
@@ -76,17 +76,17 @@ def redrawn(content: bytes, bytes_max: int, side: int = 0, quality: int = 0) -> 
         accepts_svg = side and not quality
         if not accepts_svg:
             raise ValidationError(NO_PICTURE, code="kind")
-        if not redrawing.is_drawing(content):
+        if not reencoding.is_drawing(content):
             raise ValidationError(_("This is not an SVG, PNG, JPEG or WebP picture."), code="kind")
-    result = read_by(redrawing.__file__, content, side, bytes_max, quality)
-    if result.returncode == redrawing.REFUSED:
+    result = read_by(reencoding.__file__, content, side, bytes_max, quality)
+    if result.returncode == reencoding.REFUSED:
         reason, *numbers = result.stdout.decode().split()
         if numbers:
             width, height, pixels_max = map(int, numbers)
             raise too_large(width, height, pixels_max)
         raise ValidationError(REFUSALS[reason], code=reason)
     if result.returncode:
-        kind = "drawing" if redrawing.is_drawing(content) else "picture"
+        kind = "drawing" if reencoding.is_drawing(content) else "picture"
         raise ValidationError(REFUSALS[kind], code="broken")
     return result.stdout
 

@@ -15,9 +15,9 @@ from redis.exceptions import RedisError
 
 from cluster_portal.base.uploads.files import NoStorage
 from cluster_portal.mail.backend import EmailBackend
-from cluster_portal.mail.causes import cause_of
-from cluster_portal.mail.conversation import close, reason
 from cluster_portal.mail.delivery import can_send
+from cluster_portal.mail.microsoft_errors import cause_of
+from cluster_portal.mail.smtp import close, reason
 from cluster_portal.operations.checks.finding import Finding, fault, fine, warning
 
 TIMEOUT_SECONDS = 5

@@ -9,7 +9,7 @@ from django.utils import timezone
 from cluster_portal.base.restored import restored_copy
 from cluster_portal.mail.claims import queue_age
 from cluster_portal.mail.models import OutgoingMail, Stoppage
-from cluster_portal.mail.stoppage import MANY_RECIPIENTS, count_refused_recipients
+from cluster_portal.mail.outages import MANY_RECIPIENTS, count_refused_recipients
 from cluster_portal.operations import heartbeats
 from cluster_portal.operations.checks.finding import Finding, State, fault, fine, warning
 from cluster_portal.operations.models import Backup

@@ -17,7 +17,7 @@ from members.people.represented import members_of_address
 from members.permissions import may_read_for_members, members_only_refusal, signed_in
 from news.calls.card import open_calls_for
 from news.document_list import documents_card
-from news.events.marks import coming_events
+from news.events.status_labels import coming_events
 from news.models import Post
 
 NEWS_SHOWN = 3

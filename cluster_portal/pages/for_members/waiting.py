@@ -19,7 +19,7 @@ from cluster_portal.base.money import ZERO, euros
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.pages.for_members.proposals import proposals_of
 from members.fees.account import payable_fees
-from members.figures.answering import answer_url
+from members.figures.views import answer_url
 from members.figures.years import foremost_figures
 from members.models import Fee, FeeSettings, Member, MemberAccessRequest, User
 from members.people.represented import members_of_address

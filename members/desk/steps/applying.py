@@ -12,7 +12,7 @@ from cluster_portal.base.dates import short_date
 from cluster_portal.desk.steps import StepRefused
 from members import emails
 from members.models import Departure, Member, MembershipStep, User
-from members.people import shutting_out
+from members.people import access
 
 if TYPE_CHECKING:
     from members.desk.steps.base import MemberStep
@@ -61,10 +61,10 @@ def apply_step(
         else:
             step.save()
             # Collect the people who may lose access first, because the step may remove some of them.
-            loss = shutting_out.loss_of_membership(locked, leaves=kind == Kind.END)
+            loss = access.loss_of_membership(locked, leaves=kind == Kind.END)
             step_class.make(locked, day)
             if locked.status != Status.ACTIVE:
-                shutting_out.shut_out(loss)
+                access.shut_out(loss)
             if departure:
                 departure.decide(Departure.Outcome.ACCEPTED, by)
                 departure.save()

@@ -14,7 +14,7 @@ from cluster_portal.mail.outbox import Letter, MailPreview
 from members import emails
 from members.desk.steps.applying import apply_step, date_error, pending_departure
 from members.models import Departure, Member, MembershipStep, User
-from members.people import shutting_out
+from members.people import access
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -120,8 +120,8 @@ class MemberStep(Step):
         """Describe the effects of this change of membership and the emails it sends, for the confirmation page."""
         sentences = self.effects(self.record)
         if self.ends_access:
-            loss = shutting_out.loss_of_membership(self.record, leaves=self.kind == MembershipStep.Kind.END)
-            sentences += shutting_out.preview(loss)
+            loss = access.loss_of_membership(self.record, leaves=self.kind == MembershipStep.Kind.END)
+            sentences += access.preview(loss)
         if self.announced:
             details = {
                 "person": self.announced.asked_by,

@@ -11,7 +11,7 @@ from cluster_portal.base.required import required
 from cluster_portal.desk.steps import StepRefused
 from members.desk.steps.applying import apply_step
 from members.desk.steps.status import EndOfMembership
-from members.fees.leaving import carry_out_decision, tell_of_remaining_debt
+from members.fees.access import carry_out_decision, tell_of_remaining_debt
 from members.models import Departure, Member
 
 

@@ -7,7 +7,7 @@ from django.utils.translation import gettext_lazy, ngettext
 
 from members.desk.steps.base import MemberStep
 from members.models import Member, MembershipStep, Representative, User
-from members.people import shutting_out
+from members.people import access
 
 Kind = MembershipStep.Kind
 Status = Member.Status
@@ -89,7 +89,7 @@ class EndOfFounding(MemberStep):
             sentences.append(_("Nobody has the role of voter in it."))
         with_other_role = member.representatives.exclude(role=Representative.Role.VOTER).values("user")
         for person in User.objects.filter(representations__member=member).exclude(pk__in=with_other_role):
-            sentences += shutting_out.preview_of_removal(member, person)
+            sentences += access.preview_of_removal(member, person)
         sentences += [
             _("The pages, the directory and the open data no longer name it as a founder."),
             _(
@@ -104,7 +104,7 @@ class EndOfFounding(MemberStep):
         """End the member's founder status and delete its voter roles."""
         member.is_founder = False
         member.save()
-        with shutting_out.removing(member.representatives.all()):
+        with access.removing(member.representatives.all()):
             member.representatives.filter(role=Representative.Role.VOTER).delete()
 
 

@@ -11,12 +11,12 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.base.money import AmountField, euros
 from cluster_portal.desk.steps import Preview
 from members.fees import ledger, notices
+from members.fees.access import forget_that_fee_was_dropped, is_to_be_dropped
 from members.fees.desk.base import FeeStep
 from members.fees.issuing import last_day_to_pay
-from members.fees.leaving import forget_that_fee_was_dropped, is_to_be_dropped
-from members.fees.recipients import payer_of
+from members.fees.mail.recipients import payer_of
+from members.fees.mail.updating import describe_cancelled_emails
 from members.fees.statements.questions import open_question_warnings
-from members.fees.unsent import describe_cancelled_emails
 from members.models import Fee, Member, User
 
 CHANGED_MEANWHILE = gettext_lazy("The fee has just been paid, sent or changed, so nothing was done. Check it again.")

@@ -18,7 +18,7 @@ from members.fees.billing import ENTER_EMAIL, billing_of
 from members.fees.classes import described_classes
 from members.fees.desk.base import YEARS
 from members.fees.ledger import lock_ledger
-from members.fees.redirecting import redirect_emails
+from members.fees.mail.access import redirect_emails
 from members.models import Billing, Fee, FeeSettings, Member, User
 
 

@@ -16,12 +16,12 @@ from cluster_portal.base.forms.editing import SeenField
 from cluster_portal.base.money import ZERO, euros
 from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview, Step
-from members.fees import leaving, ledger
-from members.fees.asking import OnLeaving, fees_on_hold
+from members.fees import access, ledger
+from members.fees.collectable import OnLeaving, fees_on_hold
 from members.fees.desk.base import YEARS
 from members.fees.joining import FirstFees, day_of_first_attempt
+from members.fees.mail.outdated import recall_reminders
 from members.fees.permissions import sees_fees
-from members.fees.recalling import recall_reminders
 from members.fees.statements.questions import open_question_warnings
 from members.models import Departure, Fee, Member, MembershipStep, User
 
@@ -65,7 +65,7 @@ class AsksAboutFees(DatedStep):
         super().adapt_to(user)
         if not self.shows_fees:
             return
-        self.open_fees = tuple(leaving.open_fees(self.record, self.typed_day))
+        self.open_fees = tuple(access.open_fees(self.record, self.typed_day))
         self.fields["seen_fees"] = SeenField(label="", required=False)
         self.initial["seen_fees"] = " ".join(self._fingerprint(choice) for choice in OnLeaving)
         if not self.open_fees:
@@ -86,13 +86,13 @@ class AsksAboutFees(DatedStep):
 
     def _has_later_years(self) -> bool:
         """Return whether an open fee is for a year after the membership, and the answer decides about that."""
-        if leaving.readmission_undone_by(self.record.pk, self.typed_day):
+        if access.readmission_undone_by(self.record.pk, self.typed_day):
             return False
-        return any(leaving.is_for_later_year(fee, self.typed_day) for fee in self.open_fees)
+        return any(access.is_for_later_year(fee, self.typed_day) for fee in self.open_fees)
 
     def _changes(self, choice: str) -> dict[Fee, Decimal]:
         """Return the fees that this answer changes, with their new amounts."""
-        amounts = {fee: leaving.amount_on_leaving(fee, choice, self.typed_day) for fee in self.open_fees}
+        amounts = {fee: access.amount_on_leaving(fee, choice, self.typed_day) for fee in self.open_fees}
         return {fee: amount for fee, amount in amounts.items() if amount != fee.amount}
 
     def _fingerprint(self, choice: str) -> str:
@@ -152,7 +152,7 @@ class AsksAboutFees(DatedStep):
             return cleaned
         # The page had no question if all was paid, but an earlier day can make a paid fee one of a later year.
         is_unanswered = "seen_fees" in self.data and "open_fees" not in self.data
-        if is_unanswered and not leaving.readmission_undone_by(self.record.pk, self.typed_day):
+        if is_unanswered and not access.readmission_undone_by(self.record.pk, self.typed_day):
             self.add_error("open_fees", _("Choose what happens to the open fees."))
         current = self.initial["seen_fees"]
         seen = self.data.get("seen_fees") or current
@@ -174,9 +174,9 @@ class AsksAboutFees(DatedStep):
         if self.shows_fees:
             sentences += open_question_warnings(self.record.pk)
         last = MembershipStep.last_standing(self.record)
-        if self.shows_fees and last and leaving.readmission_undone_by(self.record.pk, last.day):
+        if self.shows_fees and last and access.readmission_undone_by(self.record.pk, last.day):
             fees = self.record.fees.filter(amount__gt=0)
-            if titles := [fee.title for fee in fees if leaving.is_charged_after(fee, last)]:
+            if titles := [fee.title for fee in fees if access.is_charged_after(fee, last)]:
                 message = _("If you undo the readmission, these fees are dropped even if they are paid: %(fees)s.")
                 sentences.append(message % {"fees": ", ".join(titles)})
         return replace(preview, sentences=sentences)
@@ -191,24 +191,24 @@ class AsksAboutFees(DatedStep):
         choice = self.cleaned_data.get("open_fees")
         if self.announced and day > timezone.localdate():
             if choice:
-                leaving.decide_ahead(self.announced, self.open_fees, choice)
+                access.decide_ahead(self.announced, self.open_fees, choice)
             elif self.shows_fees and not self.open_fees:
-                leaving.decide_ahead(self.announced, [], OnLeaving.KEEP)
-            leaving.update_notices(self.record, by)
+                access.decide_ahead(self.announced, [], OnLeaving.KEEP)
+            access.update_notices(self.record, by)
             if fees_on_hold().filter(member=self.record).exists():
                 recall_reminders([self.record.pk])
             if choice and self._changes(choice):
                 return f"{message} " + _("The fees change on that day.")
             return message
         if choice:
-            leaving.close_fees(self.record, self.open_fees, choice, day, by)
-        elif leaving.readmission_undone_by(self.record.pk, day):
-            leaving.close_fees(self.record, leaving.open_fees(self.record, day), OnLeaving.KEEP, day, by)
+            access.close_fees(self.record, self.open_fees, choice, day, by)
+        elif access.readmission_undone_by(self.record.pk, day):
+            access.close_fees(self.record, access.open_fees(self.record, day), OnLeaving.KEEP, day, by)
         elif self.announced:
-            leaving.carry_out_decision(self.announced, day, by)
-        leaving.update_notices(self.record, by)
+            access.carry_out_decision(self.announced, day, by)
+        access.update_notices(self.record, by)
         if self.cleaned_data.get("tells", True):
-            leaving.tell_of_remaining_debt(self.record)
+            access.tell_of_remaining_debt(self.record)
         if not self.open_fees:
             return message
         return f"{message} " + _("Fees: %(balance)s.") % {"balance": _balance_in_words(ledger.balance(self.record))}
@@ -246,7 +246,7 @@ class ProposesFirstFees(DatedStep):
             if any(endings.values_list("lowered_fees", flat=True)):
                 sentences.append(_("If you give the day on which it left, its earlier fees are restored instead."))
                 sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
-        elif amounts := leaving.amounts_to_restore(self.record, self.typed_day):
+        elif amounts := access.amounts_to_restore(self.record, self.typed_day):
             message = _("%(fee)s: the amount is %(amount)s again.")
             sentences += [message % {"fee": fee.title, "amount": euros(amount)} for fee, amount in amounts.items()]
             if any(fee.due_on for fee in amounts):
@@ -264,7 +264,7 @@ class ProposesFirstFees(DatedStep):
         if first_fees := self._first_fees(self.cleaned_data["day"], entered_on):
             first_fees.charge()
         else:
-            leaving.restore_fees(self.record, by)
+            access.restore_fees(self.record, by)
         # An email about its debt would still say that the membership has ended.
         recall_reminders([self.record.pk])
         return message

@@ -12,9 +12,9 @@ from cluster_portal.desk.navigation import Link
 from cluster_portal.desk.timeline import Timeline
 from members.fees import ledger, refunds
 from members.fees.desk.base import row_url
+from members.fees.desk.log import fee_entries
 from members.fees.desk.rows import rows_of
-from members.fees.history import fee_entries
-from members.fees.recipients import payer_of
+from members.fees.mail.recipients import payer_of
 from members.fees.statements.questions import open_question_warnings
 from members.models import Fee, Payment, ReplacedPayment
 

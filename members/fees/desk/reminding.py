@@ -9,9 +9,9 @@ from django.utils.translation import gettext_lazy, ngettext
 
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import MailPreview
-from members.fees.asking import fees_on_hold, fees_to_ask_for
+from members.fees.collectable import fees_on_hold, fees_to_ask_for
 from members.fees.desk.base import YearStep
-from members.fees.emails import email_reminder
+from members.fees.mail.emails import email_reminder
 from members.fees.notices import some_names, to_remind
 from members.fees.reminders import Debtor, debtors, send_reminders
 from members.fees.statements.periods import gap_warnings

@@ -12,11 +12,11 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext, pgettext
 
-from cluster_portal.base.addresses import address
+from cluster_portal.base.cached_urls import address
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import euros
 from cluster_portal.desk.navigation import Link
-from members.fees.recalling import last_emailed_at
+from members.fees.mail.outdated import last_emailed_at
 from members.models import Fee, Member, Payment, PaymentNotice
 
 

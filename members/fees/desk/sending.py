@@ -18,12 +18,12 @@ from cluster_portal.base.numbering import number_after_the_last
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.steps import Preview
 from members.fees import notices
-from members.fees.asking import fees_on_hold
+from members.fees.collectable import fees_on_hold
 from members.fees.desk.base import FeeStep, YearStep
 from members.fees.issuing import last_day_to_pay, notice_as_of_today
+from members.fees.mail.outdated import emails_about
+from members.fees.mail.recipients import Payer, payer_of, payers
 from members.fees.notice_pdf import pdf_response
-from members.fees.recalling import emails_about
-from members.fees.recipients import Payer, payer_of, payers
 from members.fees.statements.questions import may_have_paid_warnings, open_question_warnings
 from members.models import Fee, FeeSettings, Member, PaymentNotice, User
 

@@ -16,10 +16,10 @@ from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source, Urgency, facts
 from cluster_portal.desk.start_page import FigureSource
-from members.fees.asking import fees_to_ask_for
+from members.fees.collectable import fees_to_ask_for
 from members.fees.notices import to_send
-from members.fees.proposals import to_propose
 from members.fees.reminders import not_reminded_lately, sums_to_remind_of
+from members.fees.yearly_amounts import to_propose
 from members.models import Fee, FeeSettings, Member, PaymentNotice
 from members.models.fees import NOTICE_PREFIX
 

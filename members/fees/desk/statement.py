@@ -27,7 +27,7 @@ from members.fees.demo_statement import has_sample, sample_statement
 from members.fees.desk.dismissing import DISMISSED
 from members.fees.desk.statement_review import StatementReview
 from members.fees.desk.statement_rows import ReviewPage
-from members.fees.desk.statement_words import result_in_words
+from members.fees.desk.statement_texts import result_in_words
 from members.fees.ledger import lock_ledger
 from members.fees.statements import camt, reading
 from members.fees.statements.matching import own_ibans

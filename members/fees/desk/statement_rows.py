@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.money import ZERO, euros
 from members.fees.desk.statement_review import LATER, RowAnswer, StatementReview
-from members.fees.desk.statement_words import GROUP_ANSWERS, ReviewWords
+from members.fees.desk.statement_texts import GROUP_ANSWERS, ReviewWords
 from members.fees.statements.findings import Doubt, EntryFinding, Ground
 
 # Longer lists are folded away. Unmatched credits then get the list of fees only on request, since it is long too.

@@ -20,8 +20,8 @@ from members.fees import ledger, undoing
 from members.fees.desk.choices import UnpaidFeeField, fees_to_move_to
 from members.fees.desk.payments import day_field
 from members.fees.desk.refunds import UndoRefund
+from members.fees.mail.updating import describe_cancelled_emails
 from members.fees.statements.questions import open_question_warnings
-from members.fees.unsent import describe_cancelled_emails
 from members.models import Fee, Payment, ReplacedPayment, User
 
 ANSWER_NEEDED = gettext_lazy("Choose whether it is the same money or separate money.")

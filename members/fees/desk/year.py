@@ -21,9 +21,9 @@ from members.fees import ledger
 from members.fees.desk.base import YEARS, year_url
 from members.fees.desk.rows import FeeRow, rows_of
 from members.fees.notices import to_send
-from members.fees.proposals import to_propose
 from members.fees.reminders import not_reminded_lately
 from members.fees.statements.periods import find_gaps
+from members.fees.yearly_amounts import to_propose
 from members.models import Fee, FeeSettings, Member, UnansweredEntry
 
 Standing = Fee.Standing

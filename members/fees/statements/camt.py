@@ -2,7 +2,7 @@
 
 Usage: `camt.py IBAN… < statement.xml`
 
-`confined.py` runs it in a subprocess that imports nothing of the portal. Ordinary debits, such as wages, and the
+`sandbox.py` runs it in a subprocess that imports nothing of the portal. Ordinary debits, such as wages, and the
 entries of other accounts never leave that process. The values are copied as texts, and `reading.py` interprets them.
 """
 

@@ -6,8 +6,8 @@ from decimal import Decimal
 from itertools import combinations
 
 from cluster_portal.base.money import ZERO
-from members.fees.statements.books import Books
 from members.fees.statements.findings import WEEK, Booking, EntryFinding, Receipt
+from members.fees.statements.ledger_snapshot import Books
 from members.models import Fee
 
 YEAR = timedelta(days=366)

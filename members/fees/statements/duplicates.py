@@ -6,9 +6,9 @@ from dataclasses import replace
 from datetime import date
 from decimal import Decimal
 
-from members.fees.statements.books import Books
 from members.fees.statements.findings import MONTH, WEEK, Doubt, EntryFinding
 from members.fees.statements.keys import next_key
+from members.fees.statements.ledger_snapshot import Books
 from members.fees.statements.reading import StatementEntry
 from members.fees.statements.recognising import name_words, squeezed
 from members.models import BankEntry

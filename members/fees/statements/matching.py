@@ -3,10 +3,10 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from members.fees.statements.books import Books
 from members.fees.statements.credits import offer_bookings
 from members.fees.statements.duplicates import flag_possible_duplicates, unrecorded
 from members.fees.statements.findings import Choice, EntryFinding
+from members.fees.statements.ledger_snapshot import Books
 from members.fees.statements.questions import recall_dismissals
 from members.fees.statements.reading import StatementEntry
 from members.fees.statements.recognising import Recogniser

@@ -8,9 +8,9 @@ from django.db.models import Prefetch
 from django.utils.translation import gettext as _
 
 from members.fees.notices import some_names
-from members.fees.statements.books import Books
 from members.fees.statements.findings import Dismissal, Doubt, EntryFinding
 from members.fees.statements.keys import next_key
+from members.fees.statements.ledger_snapshot import Books
 from members.models import BankEntry, DismissedEntry, Fee, Member, Payment, UnansweredEntry
 
 

@@ -11,7 +11,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from cluster_portal.base.uploads.confined import read_by
+from cluster_portal.base.uploads.sandbox import read_by
 from members.fees.statements import camt
 from members.fees.statements.batches import transfers_of
 from members.fees.statements.keys import Coverage, EqualPayments, first_key

@@ -8,8 +8,8 @@ from itertools import accumulate
 
 from cluster_portal.base.text.cleaning import bare
 from cluster_portal.country.lt.search import LEGAL_FORMS
-from members.fees.statements.books import Books
 from members.fees.statements.findings import Clues, Ground
+from members.fees.statements.ledger_snapshot import Books
 from members.fees.statements.reading import StatementEntry
 from members.models import Fee
 from members.models.fees import NOTICE_PREFIX

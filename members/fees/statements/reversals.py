@@ -5,7 +5,6 @@ from collections.abc import Hashable, Sequence
 from dataclasses import replace
 from decimal import Decimal
 
-from members.fees.statements.books import Books
 from members.fees.statements.findings import (
     MONTH,
     WEEK,
@@ -18,6 +17,7 @@ from members.fees.statements.findings import (
     Lookalike,
     Receipt,
 )
+from members.fees.statements.ledger_snapshot import Books
 from members.fees.statements.reading import StatementEntry
 from members.fees.statements.recognising import Recogniser, plain, squeezed
 from members.models import BankEntry, Fee

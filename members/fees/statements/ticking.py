@@ -5,9 +5,9 @@ from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
 
-from members.fees.statements.books import Books
 from members.fees.statements.credits import book_credit, unconfirmed_payments
 from members.fees.statements.findings import MONTH, WEEK, Doubt, EntryFinding, Ground
+from members.fees.statements.ledger_snapshot import Books
 from members.models import Fee
 
 # These are the days of entries by their keys, for each member's primary key and amount.

@@ -16,10 +16,10 @@ from cluster_portal.base.text.cleaning import clean_address
 from cluster_portal.desk.permissions import DeskArea, is_coordinator
 from cluster_portal.operations.command import ServerCommand
 from members.accounts.attempts import owner
-from members.accounts.entrance import account_of
+from members.accounts.log_in_by_code import account_of
 from members.accounts.one_time_link import SECONDS, new_link
 from members.models import Representative, User
-from members.people.addresses import release
+from members.people.email_addresses import release
 
 
 class Command(ServerCommand):

@@ -13,9 +13,9 @@ from django.utils import translation
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.shortening import shorten
-from members.files.importing import Importer, RowEffect
-from members.files.reading import MemberTable, read_table
-from members.files.titles import recognised
+from members.import_export.column_titles import recognised
+from members.import_export.importing import Importer, RowEffect
+from members.import_export.reading import MemberTable, read_table
 from members.models import Member, Tag
 
 QUOTED_LENGTH_MAX = 60

@@ -10,7 +10,7 @@ from django.db import transaction
 from django.utils.text import slugify
 
 from cluster_portal.country.lt.codes import check_digit
-from members.adding import NewMember, add_members
+from members.bulk_creation import NewMember, add_members
 from members.models import Area, Kind, Member, Municipality
 from members.vocabulary.loading import extend_default
 from members.vocabulary.reading import DEFAULT_FILE, TermEntry, read_vocabulary

@@ -22,7 +22,7 @@ from members.desk.reports import who_joined
 from members.desk.steps import end_confirmed
 from members.fees import ledger, notices
 from members.fees.account import account_of
-from members.fees.proposals import to_propose
+from members.fees.yearly_amounts import to_propose
 from members.models import (
     Departure,
     Fee,

@@ -14,7 +14,7 @@ from cluster_portal.identity.models import Identity, SecondFactor
 from cluster_portal.mail.models import OutgoingMail
 from members.fees import demo, ledger
 from members.fees.demo_statement import sample_statement
-from members.fees.recipients import payers
+from members.fees.mail.recipients import payers
 from members.fees.statements.findings import Ground
 from members.fees.statements.matching import match
 from members.fees.statements.saving import save

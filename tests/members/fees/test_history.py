@@ -8,7 +8,8 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.utils.translation import override
 
-from members.fees import history, ledger
+from members.fees import ledger
+from members.fees.desk import log
 from members.models import BankEntry, FeeClass, FeeSettings, Payment
 from tests import factories
 from tests.markup import markup
@@ -39,7 +40,7 @@ def test_everything_that_happens_to_a_fee_is_told_with_its_amount_and_without_th
     ledger.change_amount(fee, Decimal(0))
 
     with override("en"):
-        timeline = " ".join(" ".join([one.what, *one.details]) for one in history.fee_entries(fee))
+        timeline = " ".join(" ".join([one.what, *one.details]) for one in log.fee_entries(fee))
     paths = ["log/", f"log/?of=members.member:{fee.member_id}", f"members/member/{fee.member_id}/?show=fees"]
     pages = [markup(desk.get(f"/admin/{path}")) for path in paths]
     assert all("Membership fee for 2025" in page for page in pages)

@@ -10,7 +10,7 @@ from django.utils import timezone
 from cluster_portal.mail.models import OutgoingMail
 from members.desk.steps import end_confirmed
 from members.fees import ledger
-from members.fees.leaving import amount_on_leaving
+from members.fees.access import amount_on_leaving
 from members.models import Departure, Fee, Member
 from tests import factories
 from tests.forms import filled_in

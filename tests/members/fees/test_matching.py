@@ -10,9 +10,9 @@ import pytest
 from cluster_portal.desk.steps import StepRefused
 from members.fees import ledger
 from members.fees.payers import erase_payers
-from members.fees.statements.books import Books
 from members.fees.statements.findings import Dismissal, Doubt, Ground
 from members.fees.statements.keys import next_key
+from members.fees.statements.ledger_snapshot import Books
 from members.fees.statements.matching import match, own_ibans
 from members.fees.statements.questions import store_questions
 from members.fees.statements.reading import StatementEntry

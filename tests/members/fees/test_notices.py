@@ -12,8 +12,8 @@ from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
 from cluster_portal.mail.outbox import resend
 from members.fees import ledger, notices
 from members.fees.desk.rows import rows_of
+from members.fees.mail.recipients import payer_of
 from members.fees.notice_pdf import pdf_file
-from members.fees.recipients import payer_of
 from members.models import Billing, Fee, FeeSettings, Member, PaymentNotice, Representative
 from tests import factories
 from tests.members.fees import factories as fees

@@ -9,8 +9,8 @@ from django.utils import timezone
 from members.fees import ledger
 from members.fees.account import account_of
 from members.models import Billing, BillingEvent, FeeClass, Member, Payment, Representative
-from members.people.addresses import move_along
-from members.people.shutting_out import contact_replaced, removing
+from members.people.access import contact_replaced, removing
+from members.people.email_addresses import move_along
 from tests import factories
 from tests.forms import filled_in
 from tests.markup import markup

@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils import timezone, translation
 
 from cluster_portal.mail.models import OutgoingMail
-from members.fees.proposals import months_left, proposals_for, share, to_propose
+from members.fees.yearly_amounts import months_left, proposals_for, share, to_propose
 from members.models import Billing, Departure, Fee, FeeClass, Member, YearlyFigures
 from tests import factories
 from tests.forms import filled_in

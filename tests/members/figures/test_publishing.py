@@ -98,7 +98,7 @@ def test_only_the_package_of_figures_reads_answers_or_their_live_totals():
     assert readers == {
         "cluster_portal/pages/for_members/waiting.py",
         "members/desk/overview.py",
-        "members/fees/proposals.py",
+        "members/fees/yearly_amounts.py",
         "members/privacy/member_tables.py",
         "members/templatetags/yearly_figures.py",
     }

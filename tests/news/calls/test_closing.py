@@ -9,8 +9,8 @@ from lxml import html
 
 from members.desk.merging import merge
 from members.models import Member
-from news import mistakes
 from news.calls.reports import joint_projects
+from news.desk import mistakes
 from news.models import CallPartner, Post
 from news.tasks import mail_new_posts
 from tests import factories

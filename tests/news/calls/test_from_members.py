@@ -12,8 +12,10 @@ from members.desk.merging import merge
 from members.models import Representative, User
 from members.people.roles import set_roles
 from members.privacy.erasure import anonymise
-from news import erasure, inviting, mistakes
+from news import privacy
 from news.calls import forwarding
+from news.desk import mistakes
+from news.mail import inviting
 from news.models import Post
 from news.tasks import mail_new_posts
 from tests import desk_pages, factories
@@ -210,10 +212,10 @@ def test_the_text_leaves_the_outbox_with_the_answer(desk, call, members, coordin
         Representative.objects.filter(member=members["Beta"]).update(role="editor")
         anonymise(User.objects.get(email="beta@example.org"))
     elif how == "address":
-        erasure.forget("beta@example.org")
+        privacy.forget("beta@example.org")
     elif how == "age":
         clock(at(15, 9) + timedelta(days=730))
-        erasure.erase_old(timedelta(days=730))
+        privacy.erase_old(timedelta(days=730))
     elif how == "removal":
         who = call.answers.get().pk
         desk.post(f"/admin/news/post/{call.pk}/remove-answer/?who={who}", {"who": who})

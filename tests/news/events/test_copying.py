@@ -6,8 +6,8 @@ import pytest
 from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail, Subscription
-from news import erasure
-from news.events.copying import moved_copy, proposed_start
+from news import privacy
+from news.events.desk.copying import moved_copy, proposed_start
 from news.models import Document, Post, Registration
 from news.tasks import mail_new_posts
 from tests import factories
@@ -129,7 +129,7 @@ def full_event():
 def test_the_waiting_list_is_invited_once_and_only_when_the_copy_appears(desk, full_event):
     copy = copy_of(desk, full_event)
     assert invited(copy) == []
-    erasure.forget("rasa@example.org")
+    privacy.forget("rasa@example.org")
     Subscription.objects.choose("petras@example.org", "news", False, "lt")
     Subscription.objects.choose("jonas@example.org", "news", True, "lt")
     publish = f"/admin/news/post/publish/?post={copy.pk}"

@@ -11,7 +11,7 @@ from pypdf import PdfReader
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member
 from members.privacy.erasure import anonymise
-from news import erasure
+from news import privacy
 from news.events import registering, reports
 from news.models import Post, Registration
 from tests import factories
@@ -281,7 +281,7 @@ def test_a_guest_without_an_account_is_forgotten_by_the_command(event):
 
 
 def test_names_and_addresses_go_after_their_time_and_the_figures_stay(event, clock):
-    (rule,), kept = erasure.RULES, timedelta(days=30)
+    (rule,), kept = privacy.RULES, timedelta(days=30)
     event.registrations.update(attended=True, organisation="Kolegija")
     register(factories.event("istrintas"), "petras")[0].post.delete()
     clock(event.ends_at + kept)

@@ -12,15 +12,15 @@ from cluster_portal.base.database import lock_for_share
 from members.desk.merging import merge
 from members.desk.steps import end_confirmed, take_step
 from members.models import AccountChange, Departure, Member, MemberInvitation, Representative, User
+from members.people.access import preview_of_removal
 from members.people.invitations import invite
 from members.people.roles import set_roles
-from members.people.shutting_out import preview_of_removal
 from members.permissions import keeps_vote
 from members.privacy.erasure import anonymise
 from members.tasks import forget_account_changes
-from news.audiences import all_members
-from news.emails import send_post
 from news.events import emails, registering
+from news.mail.audiences import all_members
+from news.mail.emails import send_post
 from news.models import Post, Registration
 from news.tasks import free_places_left_over
 from tests import factories

@@ -8,7 +8,7 @@ from django.utils import translation
 
 from members.models import Member, Representative
 from news.events import registering
-from news.events.marks import COMING_SHOWN, coming_events, marked_events
+from news.events.status_labels import COMING_SHOWN, coming_events, marked_events
 from news.respondents import Respondent
 from tests import factories
 from tests.markup import markup

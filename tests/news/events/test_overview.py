@@ -7,8 +7,8 @@ from django.test.utils import CaptureQueriesContext
 from lxml import html
 
 from members.models import Mailing
-from news import audiences, emails
 from news.events import registering
+from news.mail import audiences, emails
 from news.models import Post, Registration
 from tests import factories
 from tests.forms import filled_in

@@ -11,10 +11,10 @@ import pytest
 from django.db import IntegrityError, connection, transaction
 from icalendar import Calendar
 
+from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import Announcement, Content, OutgoingMail, Subscription
-from cluster_portal.mail.wire import message_bytes
 from members.models import Representative
-from members.people.addresses import move_along
+from members.people.email_addresses import move_along
 from news.events import registering
 from news.events.registering import RegistrationRefused
 from news.models import Post, Registration

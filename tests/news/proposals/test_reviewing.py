@@ -13,7 +13,7 @@ from django.utils import timezone, translation
 from cluster_portal.mail.models import LEAVE_MARK, OutgoingMail, Subscription
 from members.models import Member, Representative
 from news import publishing
-from news.events.copying import moved_copy
+from news.events.desk.copying import moved_copy
 from news.models import Picture, Post, Proposal
 from news.proposals.accepting import accept
 from news.tasks import mail_new_posts

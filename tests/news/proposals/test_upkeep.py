@@ -10,7 +10,7 @@ from cluster_portal.mail.models import Content, OutgoingMail
 from members.desk.merging import merge
 from members.desk.steps import end_confirmed, take_step
 from members.models import Departure, Member, MembershipStep, User
-from members.people import shutting_out
+from members.people import access
 from members.people.roles import set_roles
 from news.models import Picture, Post, Proposal
 from tests import factories
@@ -75,11 +75,11 @@ def beta(alfa):
 def test_only_leaving_closes_the_members_own_searches_as_the_preview_says(alfa, beta, change):
     factories.call("koordinatoriaus", member=alfa)
     event = factories.event(member=alfa, is_from_member=True)
-    loss = shutting_out.loss_of_membership(alfa, leaves=change == "leaving")
+    loss = access.loss_of_membership(alfa, leaves=change == "leaving")
     if change == "removal":
-        loss = shutting_out.loss_of_person(alfa, account("ona"))
-    preview = shutting_out.preview(loss)
-    shutting_out.shut_out(loss)
+        loss = access.loss_of_person(alfa, account("ona"))
+    preview = access.preview(loss)
+    access.shut_out(loss)
 
     leaves = change == "leaving"
     assert ("Bus baigtos 3 nario partnerių paieškos." in preview) == leaves
@@ -144,7 +144,7 @@ def test_a_person_who_only_changes_roles_keeps_hers(alfa):
 @pytest.mark.parametrize("who", ["ona", "jonas"])
 def test_a_closed_account_loses_all(alfa, beta, who):
     User.objects.filter(pk=account(who).pk).update(is_active=False)
-    assert DELETED in " ".join(shutting_out.account_closed(account(who)))
+    assert DELETED in " ".join(access.account_closed(account(who)))
     assert who not in authors(alfa) + authors(beta) + still_emailed()
 
 
@@ -153,7 +153,7 @@ def replace_contact(member, address, name):
     member.contact_email = address
     member.contact_name = name
     member.save()
-    return " ".join(shutting_out.contact_replaced(member, *previous))
+    return " ".join(access.contact_replaced(member, *previous))
 
 
 @pytest.mark.parametrize("status", ["active", "suspended"])

@@ -1,0 +1,323 @@
+"""The applicant's views of an application: list, status page, copies, questions, answers and withdrawal."""
+
+from datetime import datetime, timedelta
+from hashlib import sha256
+from typing import TYPE_CHECKING
+
+from django import forms
+from django.contrib import messages
+from django.core.exceptions import ValidationError
+from django.db import transaction
+from django.db.models import Max
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import get_language, gettext
+from django.utils.translation import gettext_lazy as _
+from django.views.decorators.http import require_safe
+
+from applications import copies, emails
+from applications.exceptions import Refused, WrongStatus
+from applications.form.sections import answers, missing_with_addresses, next_section, section_address, tasks
+from applications.form.views import moved_on, own_application
+from applications.models import Application, DecisionRule, Section, Status
+from applications.models.application import FOR_APPLICANT
+from applications.models.revision import clarifications
+from applications.models.rule import voting_time
+from applications.permissions import is_applicant, may_edit, may_withdraw
+from applications.workflow import joining
+from applications.workflow.admission import already_member, member_to_be
+from cluster_portal.base.forms import unsent
+from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.forms.unsent import keeps_typed
+from cluster_portal.base.requests.rate_limits import DAY, count_and_allow
+from cluster_portal.mail.models import LETTER, OutgoingMail
+from members.directory import member_page
+from members.models import User
+from members.permissions import signed_in
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+# How many questions one user may send to the coordinator in a day.
+A_DAY = 10
+
+
+class QuestionForm(Prompts, forms.Form):
+    """A question from the applicant or a colleague to the coordinator."""
+
+    prompts = {"question": _("Write your question.")}
+
+    question = forms.CharField(label=_("Your question"), max_length=2000, widget=forms.Textarea(attrs={"rows": 5}))
+
+
+@keeps_typed
+def ask(request: HttpRequest, pk: int) -> HttpResponse:
+    """Show the question form, and on POST email the question to the coordinator's staff, who reply by email."""
+    application = own_application(request, pk)
+    person = signed_in(request)
+    form = QuestionForm(request.POST if request.method == "POST" else unsent.typed(request))
+    if request.method == "POST" and form.is_valid():
+        if count_and_allow("questions", str(person.pk), amount=A_DAY, seconds=DAY):
+            queue_question(application, person, form.cleaned_data["question"])
+            messages.success(
+                request,
+                gettext("Your question has been sent. Replies will go to %(address)s.") % {"address": person.email},
+            )
+            return redirect(application)
+        too_many = gettext("You can send up to %(count)d questions a day. Try again tomorrow.")
+        form.add_error("question", ValidationError(too_many % {"count": A_DAY}))
+    context = {"application": application, "form": form}
+    return render(request, "applications/ask.html", context, status=422 if form.errors else 200)
+
+
+@transaction.atomic
+def queue_question(application: Application, person: User, question: str) -> None:
+    """Queue an email with the user's question to the coordinator's staff, with the user as Reply-To.
+
+    The same question from the same user is emailed only once.
+    """
+    # The key contains a hash of the text, so the same question is emailed only once however often it is submitted.
+    digest = sha256(question.encode()).hexdigest()[:20]
+    emails.queue(
+        application,
+        "applicant_asks",
+        emails.staff(),
+        {"person": person, "question": question},
+        key=f"{application.topic}:applicant_asks:{person.pk}-{digest}",
+        series=_series_of_questions(application, person),
+        kind=LETTER,
+        reply_to=person.email,
+    )
+
+
+def _series_of_questions(application: Application, person: User) -> str:
+    """Return the key that groups, in the outbox, the emails with this user's questions about the application."""
+    return f"questions:{application.pk}:{person.pk}"
+
+
+def asked_at(application: Application, person: User) -> datetime | None:
+    """Return when the user last sent a question about the application, or None if the outbox has no such email."""
+    asked = OutgoingMail.objects.filter(series=_series_of_questions(application, person))
+    return asked.aggregate(last=Max("created_at"))["last"]
+
+
+# The stages of the progress indicator on the status page.
+PROGRESS_STAGES = {
+    Status.SUBMITTED: _("Review"),
+    Status.VOTING: _("Founders vote"),
+    Status.APPROVED: _("Decision"),
+    Status.ADMITTED: _("Member"),
+}
+# Statuses that have no stage of their own, and the stage at which each is shown.
+SHOWN_AT_STAGE = {
+    Status.INFORMATION_REQUESTED: Status.SUBMITTED,
+    Status.LAPSED: Status.VOTING,
+    Status.REJECTED: Status.VOTING,
+}
+
+
+class AnswerForm(Prompts, forms.Form):
+    """The applicant's answer to the coordinator's question."""
+
+    prompts = {"answer": _("Write your answer.")}
+
+    answer = forms.CharField(label=_("Your answer"), max_length=5000, widget=forms.Textarea(attrs={"rows": 5}))
+
+
+def list_applications(request: HttpRequest) -> HttpResponse:
+    """List the applications in which the user is the applicant or a colleague, and what the user's draft lacks."""
+    person = signed_in(request)
+    applications = list(Application.objects.shown_to(person).select_related("applicant"))
+    drafts = (one for one in applications if one.status == Status.DRAFT and one.applicant == person)
+    draft = next(drafts, None)
+    context = {
+        "applications": [application for application in applications if application is not draft],
+        "draft": draft,
+        "missing": missing_with_addresses(draft) if draft else [],
+    }
+    return render(request, "applications/list.html", context)
+
+
+def detail(request: HttpRequest, pk: int, answer: AnswerForm | None = None) -> HttpResponse:
+    """Show the status page: where the application is, what happens next and by when.
+
+    `answer` is a bound form to display again, passed by the `answer` view.
+    """
+    application = own_application(request, pk)
+    if application.status == Status.DRAFT:
+        return draft(request, application)
+    public_status = Status(application.public_status)
+    voting_days = DecisionRule.current().voting_days
+    # Restore an answer that the applicant had begun before leaving to edit a section.
+    begun = unsent.typed(request, reverse("applications:answer", args=[application.pk]))
+    initial = {}
+    if begun:
+        initial["answer"] = begun.get("answer", "")
+    missing = []
+    if application.is_editable:
+        missing = missing_with_addresses(application)
+    # The page cites the minutes only for a decision that the applicant may know about.
+    decision = None
+    if public_status in (Status.APPROVED, Status.ADMITTED, Status.REJECTED):
+        decision = application.minutes.listed().filter(edition=1).last()
+    context = {
+        "application": application,
+        "public_status": public_status,
+        "ballot": getattr(application, "ballot", None),
+        "answer_form": answer or AnswerForm(initial=initial),
+        "missing": missing,
+        "decision": decision,
+        "closing_reason": FOR_APPLICANT.get(application.closing_reason, ""),
+        "is_applicant": is_applicant(request.user, application),
+        "may_edit": may_edit(request.user, application),
+        "may_withdraw": may_withdraw(request.user, application),
+        "steps": progress_steps(public_status),
+        "voting_time": voting_time(voting_days),
+        "voted_by": timezone.localdate() + timedelta(days=voting_days),
+        "sections": Section.choices,
+        "first_section": section_address(application, application.question_section or Section.ORGANISATION),
+        "clarifications": clarifications(application),
+        "asked_at": asked_at(application, signed_in(request)),
+        "copies": application.revisions.defer("answers").order_by("-number"),
+    }
+    status = 422 if answer and request.method == "POST" else 200
+    return render(request, "applications/detail.html", context, status=status)
+
+
+def progress_steps(public_status: Status) -> "list[tuple[StrOrPromise, str]]":
+    """Return (label, CSS class) for each stage of the progress indicator on the applicant's status page.
+
+    The class is "is-done", "is-current" or empty. No stage is marked if the application was withdrawn or closed.
+    """
+    current = SHOWN_AT_STAGE.get(public_status, public_status)
+    if current not in PROGRESS_STAGES:
+        return [(label, "") for label in PROGRESS_STAGES.values()]
+    current_index = list(PROGRESS_STAGES).index(current)
+    steps: list[tuple[StrOrPromise, str]] = []
+    for index, label in enumerate(PROGRESS_STAGES.values()):
+        if index < current_index:
+            steps.append((label, "is-done"))
+        elif index == current_index:
+            steps.append((label, "is-current"))
+        else:
+            steps.append((label, ""))
+    return steps
+
+
+def draft(request: HttpRequest, application: Application) -> HttpResponse:
+    """Render the overview of a draft: a checklist of its sections and a link to the next incomplete one."""
+    missing = missing_with_addresses(application)
+    context = {
+        "application": application,
+        "tasks": tasks(application),
+        "sections": answers(application),
+        "missing": missing,
+        "next_url": section_address(application, next_section(application)),
+        "asked_at": asked_at(application, signed_in(request)),
+        "is_applicant": is_applicant(request.user, application),
+        "may_edit": may_edit(request.user, application),
+    }
+    return render(request, "applications/draft.html", context)
+
+
+@require_safe
+def copy(request: HttpRequest, pk: int, number: int, as_pdf: bool = False) -> HttpResponse:
+    """Show the submitted version `number` of the application as a printable page, or download it as a PDF."""
+    application = own_application(request, pk)
+    revision = get_object_or_404(application.revisions, number=number)
+    if as_pdf:
+        name, content = copies.pdf(revision, get_language())
+        return HttpResponse(
+            content, content_type="application/pdf", headers={"Content-Disposition": f'attachment; filename="{name}"'}
+        )
+    context = {"application": application, "revision": revision, "sections": copies.sections_of(revision)}
+    return render(request, "applications/copy.html", context)
+
+
+@require_safe
+def preview(request: HttpRequest, pk: int) -> HttpResponse:
+    """Show how the organisation's directory page would look after admission.
+
+    The member is created and rendered in a transaction that is then rolled back.
+    """
+    application = own_application(request, pk)
+    if message := already_member(application):
+        messages.error(request, message)
+        return redirect(application)
+    with transaction.atomic():
+        member = member_to_be(application)
+        member.name = str(application)
+        member.joined_on = None
+        member.takes_messages = False
+        member.save()
+        member.areas.set(application.areas.all())
+        response = member_page.preview(request, member.slug, "applications/preview.html")
+        transaction.set_rollback(True)
+    return response
+
+
+@keeps_typed
+def answer(request: HttpRequest, pk: int) -> HttpResponse:
+    """Handle the applicant's answer to the coordinator's question, and submit the application again.
+
+    If the POST parameter `change` names a section of the form, redirect to that section instead, and store the
+    unfinished answer until the user returns.
+    """
+    application = own_application(request, pk)
+    typed_before = unsent.typed(request)
+    section = request.POST.get("change")
+    if section in Section.values and application.status == Status.INFORMATION_REQUESTED:
+        response = redirect(section_address(application, section))
+        unsent.keep(request, answer, response)
+        return response
+    sent = request.POST if request.method == "POST" else typed_before
+    if sent is None:
+        return redirect(application)
+    form = AnswerForm(sent)
+    if request.method == "POST" and application.status == Status.INFORMATION_REQUESTED and form.is_valid():
+        try:
+            joining.resubmit(application, signed_in(request), form.cleaned_data["answer"])
+        except WrongStatus:
+            application.refresh_from_db()
+        except Refused as refusal:
+            messages.error(request, refusal.message)
+        else:
+            messages.success(
+                request, gettext("Your answer is sent. The coordinator will continue with the application.")
+            )
+            return redirect(application)
+    if application.status == Status.INFORMATION_REQUESTED:
+        return detail(request, pk, form)
+    text = sent.get("answer", "").strip()
+    if not text:
+        return moved_on(request, application)
+    if text == application.answer:
+        # After a double click, the first request has already saved this answer.
+        return redirect(application)
+    return moved_on(request, application, typed=[(str(form.fields["answer"].label), text)])
+
+
+def withdraw(request: HttpRequest, pk: int) -> HttpResponse:
+    """Show a confirmation page, and on POST withdraw the application or discard the draft."""
+    application = own_application(request, pk)
+    if application.status == Status.DRAFT:
+        done = gettext("The draft is discarded.")
+    else:
+        done = gettext("The application is withdrawn.")
+    if request.method == "POST":
+        try:
+            joining.withdraw(application, signed_in(request))
+        except Refused:
+            # The refusal's message is not shown, because it could reveal a decision the applicant does not know yet.
+            application.refresh_from_db()
+            # After a double click the application is already withdrawn, which is not an error.
+            if application.status != Status.WITHDRAWN:
+                return moved_on(request, application)
+        else:
+            messages.success(request, done)
+        return redirect(application)
+    if not may_withdraw(request.user, application):
+        return moved_on(request, application)
+    return render(request, "applications/withdraw.html", {"application": application})

@@ -1,0 +1,209 @@
+"""The personal data in applications: what a user can download, and what happens when the user is erased."""
+
+from django.db.models import Case, CharField, DateTimeField, F, Q, TextField, Value, When
+from django.db.models.fields.json import KT
+from django.db.models.functions import Cast
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from applications.models import Application, RecusalHistory, Revision, Status, VoteHistory
+from members.models import User
+from members.privacy.erasure import ErasureHook
+from members.privacy.table_types import BY_NUMBER, Excerpt, PersonalDataTable, addressed, invited
+
+EFFECT = _(
+    "Drafts and the contact data in applications are erased; what was submitted, votes and history stay on record, and"
+    " the name in the minutes of decisions."
+)
+
+
+def lock(user: User) -> None:
+    """Lock the applications that have the user as applicant or contact person, until the transaction ends."""
+    theirs = Application.objects.filter(Q(applicant=user) | IS_CONTACT(user))
+    list(theirs.select_for_update().order_by("pk").values_list("pk"))
+
+
+def obstacle(user: User) -> str:
+    """Return a message if an open application prevents erasing the user's data, or else an empty string."""
+    if user.applications.open().exists():
+        return gettext("The account has an open application: it must be decided, closed or withdrawn first.")
+    return ""
+
+
+def erase(user: User) -> None:
+    """Delete the user's drafts with their files, and clear the contact person in their submitted applications."""
+    user.applications.filter(submitted_at=None).delete()
+    user.applications.update(**NO_CONTACT)
+
+
+def in_their_minutes(user: User) -> Q:
+    """Return a filter for the minutes of ballots in which the user cast or recorded a vote or declared a recusal."""
+    votes = VoteHistory.objects.filter(voter=user)
+    recusals = RecusalHistory.objects.filter(declared_by=user)
+    return Q(application__ballot__in=votes.values("ballot")) | Q(application__ballot__in=recusals.values("ballot"))
+
+
+# Each of these takes a user and returns a filter for the rows whose contact email address is that user's.
+IS_CONTACT = addressed("contact_email")
+WAS_CONTACT = addressed("answers__contact_email")
+CONTACT_THEN = {"contact": Cast(KT("answers__contact_name"), TextField(_("contact person")))}
+NO_CONTACT = {"contact_name": "", "contact_email": "", "contact_phone": ""}
+DECIDED = "It must be possible to prove a decision; the name is gone with the account, but not from the minutes."
+# Until the coordinator has notified the applicant of a rejection, the download shows the application as still in
+# voting.
+UNTOLD = Q(status="rejected", applicant_told_at=None)
+AS_TOLD = {
+    "public_status": Case(
+        When(UNTOLD, then=Value("voting")), default=F("status"), output_field=CharField(choices=Status.choices)
+    ),
+    "told_on": Case(When(UNTOLD, then=None), default=F("decided_at"), output_field=DateTimeField()),
+    "told_reason": Case(When(UNTOLD, then=Value("")), default=F("rejection_reason"), output_field=TextField()),
+}
+ORGANISATION = (
+    "name legal_name kind company_code vat_code municipality__name_lt address website employees summary_lt summary_en"
+    " description_lt description_en offers seeks motivation created_at submitted_at public_status told_on told_reason"
+)
+TABLES = [
+    PersonalDataTable(
+        key="applications",
+        model="applications.Application",
+        title=_("Your applications"),
+        fields=f"{ORGANISATION} contact_name contact_email contact_phone information_request answer consented_at",
+        of="applicant",
+        worked_out=AS_TOLD,
+        erase=erase,
+    ),
+    PersonalDataTable(
+        key="answers",
+        model="applications.ApplicationHistory",
+        title=_("Questions about your applications, and your answers"),
+        fields="pgh_created_at pgh_obj__name information_request answer",
+        of=lambda user: Q(pgh_obj__applicant=user, status__in=["information_requested", "submitted"]),
+        stays=DECIDED,
+    ),
+    PersonalDataTable(
+        key="attachments",
+        model="applications.Attachment",
+        title=_("Files that you attached"),
+        fields="application__name name size uploaded_at",
+        of="application__applicant",
+        stays=(
+            "They go with a draft; others are part of what was decided on, for as long as the rule for old files says."
+        ),
+    ),
+    PersonalDataTable(
+        key="submitted_versions",
+        model="applications.Revision",
+        title=_("What you submitted, as it was each time"),
+        fields="application__name submitted_at answers files question answer",
+        of="application__applicant",
+        erase=lambda user: Revision.objects.filter(application__applicant=user).forget_contact(),
+    ),
+    PersonalDataTable(
+        key="contact_in_versions",
+        model="applications.Revision",
+        title=_("Submitted versions whose contact person you are"),
+        fields="application__name submitted_at contact",
+        of=WAS_CONTACT,
+        worked_out=CONTACT_THEN,
+        erase=lambda user: Revision.objects.filter(WAS_CONTACT(user)).forget_contact(),
+    ),
+    PersonalDataTable(
+        key="contact_in_applications",
+        model="applications.Application",
+        title=_("Applications whose contact person you are"),
+        fields="name contact_name contact_email contact_phone",
+        of=lambda user: IS_CONTACT(user) & Q(submitted_at__isnull=False),
+        erase=lambda user: Application.objects.filter(IS_CONTACT(user)).update(**NO_CONTACT),
+    ),
+    PersonalDataTable(
+        key="votes",
+        model="applications.Vote",
+        title=_("Votes that you cast or recorded"),
+        fields="cast_at ballot__application__name founder__name choice comment manner objected_at objection",
+        of="voter",
+        stays=DECIDED,
+    ),
+    PersonalDataTable(
+        key="vote_history",
+        model="applications.VoteHistory",
+        title=_("History of these votes"),
+        fields="pgh_created_at ballot__application__name founder__name choice comment manner objection",
+        of="voter",
+        stays=DECIDED,
+    ),
+    PersonalDataTable(
+        key="recusals",
+        model="applications.Recusal",
+        title=_("Recusals that you declared"),
+        fields="declared_at ballot__application__name founder__name interest word",
+        of="declared_by",
+        stays=DECIDED,
+    ),
+    PersonalDataTable(
+        key="recusal_history",
+        model="applications.RecusalHistory",
+        title=_("History of these recusals"),
+        fields="pgh_created_at ballot__application__name founder__name interest word",
+        of="declared_by",
+        stays=DECIDED,
+    ),
+    PersonalDataTable(
+        key="application_invitations",
+        model="applications.Colleague",
+        title=_("Invitations to work on applications"),
+        fields="invited_at organisation__name role email accepted_at revoked_at",
+        of=invited,
+    ),
+    PersonalDataTable(
+        key="application_access_requests",
+        model="applications.ApplicationAccessRequest",
+        title=_("Your requests for access to applications"),
+        fields="asked_at asked_for message answered_at role",
+        of="person",
+    ),
+    PersonalDataTable(
+        key="application_invitations_sent",
+        model="applications.Colleague",
+        title=_("Colleagues you invited or removed"),
+        fields="invited_at organisation__name role revoked_at",
+        of="invited_by revoked_by",
+        stays=BY_NUMBER,
+    ),
+    PersonalDataTable(
+        key="application_access_answers",
+        model="applications.ApplicationAccessRequest",
+        title=_("Requests for access to applications that you answered"),
+        fields="answered_at organisation__name role",
+        of="answered_by",
+        stays=BY_NUMBER,
+    ),
+    PersonalDataTable(
+        key="application_edits",
+        model="applications.DraftEdit",
+        title=_("What you changed in applications"),
+        fields="at application__name fields",
+        of="person",
+        stays=BY_NUMBER,
+    ),
+    PersonalDataTable(
+        key="minutes",
+        model="applications.Minutes",
+        title=_("Minutes that name you"),
+        fields="year sequence edition issued_at",
+        of=in_their_minutes,
+        stays=DECIDED,
+    ),
+]
+WITHOUT_PERSONAL_DATA = {
+    "applications.Scan": "Minutes of a meeting on paper: no one person’s, and part of the decision."
+}
+OF_MEMBER = Excerpt(
+    key="applications",
+    model="applications.Application",
+    title=_("Applications"),
+    fields=ORGANISATION,
+    of="member",
+    worked_out=AS_TOLD,
+)
+HOOKS = [ErasureHook(lock, obstacle, EFFECT)]

@@ -1,0 +1,264 @@
+"""A script that re-encodes an uploaded picture, so that nothing but its pixels remains.
+
+`sandbox.py` runs it in a subprocess that imports nothing of the portal and has none of its secrets:
+
+    reencoding.py SIDE BYTES_MAX QUALITY < upload > picture
+
+`redrawn` explains the arguments. If the picture is rejected, the script prints the reason (see `NotRedrawn`) and exits
+with the status REFUSED.
+"""
+
+import io
+import re
+import sys
+import warnings
+from math import sqrt
+from typing import Any
+from xml.etree import ElementTree
+
+# Without the import of WebPImagePlugin, Pillow would load all its plugins to find that one, which takes a third of the
+# time of a small picture.
+from PIL import Image, ImageChops, ImageCms, ImageFilter, ImageMath, ImageOps, WebPImagePlugin  # noqa: F401
+
+SRGB = ImageCms.createProfile("sRGB")
+FORMATS = ("PNG", "JPEG", "WEBP")
+# The maximum number of decoded pixels. Each copy of such a picture takes 64 MB.
+PIXELS_MAX = 4096 * 4096
+# Phones take photos of 200 megapixels. The JPEG decoder can produce half or a quarter of the width and height directly,
+# so these fit into the same memory.
+JPEG_PIXELS_MAX = 16 * PIXELS_MAX
+# A progressive JPEG, which no camera writes, has to be unpacked as a whole.
+PROGRESSIVE_PIXELS_MAX = 4 * PIXELS_MAX
+REFUSED = 3
+# A WebP that is too heavy loses quality in these steps. Below the lowest quality it would show blocks, so it is then
+# softened instead, by each of these radii in turn.
+QUALITY_STEP = 12
+QUALITY_MIN = 30
+SOFTENING = (0.5, 0.8, 1.2, 2, 4)
+# A grey of this brightness (out of 255) or more is hard to see on white.
+PALE = 220
+# The SVG elements that contain text. resvg omits flowRoot (Inkscape) and foreignObject (HTML).
+TEXT = re.compile(r"\}(?:text|flowRoot|foreignObject)$")
+# The <svg> tag must be within this many bytes. Drawing programs write comments and entities before it.
+SVG_BEGINS = 20_000
+# Pillow scales the 2-bit and 4-bit greys of a PNG to 8 bits, but not its transparent value. These are the factors.
+GREY_STEPS: dict[object, int] = {"L;2": 85, "L;4": 17}
+
+# Typst renders SVG with resvg, which runs no scripts. It loads linked pictures only from below `root`, where there are
+# no files.
+DRAWING = b"""
+#set page(width: auto, height: auto, margin: 0pt, fill: none)
+#let drawing = image(bytes(sys.inputs.drawing), format: "svg")
+#context {
+  let size = measure(drawing)
+  scale(int(sys.inputs.side) * 1pt / calc.max(size.width, size.height) * 100%, reflow: true, drawing)
+}
+"""
+
+
+class NotRedrawn(Exception):
+    """The picture is rejected. The message is one of these reasons:
+
+    - "pixels WIDTH HEIGHT PIXELS_MAX": it has too many pixels to be decoded.
+    - "unseen": the logo is almost white, like its background on all pages.
+    - "text": the SVG contains text. Its font is not available here, so the text would be changed or omitted.
+    """
+
+
+def redrawn(content: bytes, side: int, bytes_max: int, quality: int = 0) -> bytes:
+    """Re-encode a picture and return the new file. Raises NotRedrawn if it is rejected.
+
+    - If `side` is 0, it keeps its format, and is scaled down only if it would exceed `bytes_max`.
+    - With `side`, it becomes a PNG without empty margins that fits a square of that many pixels. It may be an SVG.
+    - With `side` and a `quality` from 1 to 100, it becomes a WebP that fits that square and `bytes_max`.
+    """
+    if is_drawing(content):
+        content = drawn(content, 2 * side)
+    picture, kind = read_picture(content, side)
+    if side and quality:
+        picture.thumbnail((side, side))
+        return webp_within(picture, bytes_max, quality)
+    if side:
+        picture = without_margins(picture)
+        picture.thumbnail((side, side))
+        if is_pale(picture):
+            raise NotRedrawn("unseen")
+        return encoded(picture, "PNG", optimize=True)
+    while True:
+        result = encoded(picture, kind, quality=90)
+        if len(result) <= bytes_max:
+            return result
+        shrink = 0.9 * sqrt(bytes_max / len(result))
+        picture = picture.resize((max(1, int(picture.width * shrink)), max(1, int(picture.height * shrink))))
+
+
+def webp_within(picture: Image.Image, bytes_max: int, quality: int) -> bytes:
+    """Return the best WebP of the picture within `quality` and `bytes_max`, or else the lightest one tried."""
+    result = encoded(picture, "WEBP", quality=quality)
+    while len(result) > bytes_max and quality > QUALITY_MIN:
+        quality = max(quality - QUALITY_STEP, QUALITY_MIN)
+        result = encoded(picture, "WEBP", quality=quality, alpha_quality=quality)
+    for radius in SOFTENING:
+        if len(result) <= bytes_max:
+            break
+        softer = picture.filter(ImageFilter.GaussianBlur(radius))
+        result = encoded(softer, "WEBP", quality=quality, alpha_quality=quality)
+    return result
+
+
+def is_drawing(content: bytes) -> bool:
+    """Return whether the beginning of the content looks like an SVG file."""
+    return content.lstrip(b"\xef\xbb\xbf \t\r\n").startswith(b"<") and b"<svg" in content[:SVG_BEGINS]
+
+
+def drawn(svg: bytes, side: int) -> bytes:
+    """Render an SVG as a PNG whose longer side has `side` pixels. Raises NotRedrawn if it contains text."""
+    # This import is slow, and few uploads need it.
+    import typst
+
+    drawing = svg.decode("utf-8-sig")
+    if has_text(drawing):
+        raise NotRedrawn("text")
+    inputs = {"drawing": drawing, "side": str(side)}
+    # Typst's stubs require `root` to have the same type as the source, although it is a path.
+    options: dict[str, Any] = {"root": "/dev/null", "ignore_system_fonts": True, "format": "png", "ppi": 72.0}
+    return typst.compile(DRAWING, sys_inputs=inputs, **options)
+
+
+def has_text(drawing: str) -> bool:
+    """Return whether the SVG contains text that has not been converted to outlines."""
+    elements = ElementTree.fromstring(drawing).iter()
+    return any(TEXT.search(one.tag) and "".join(one.itertext()).strip() for one in elements)
+
+
+def without_margins(picture: Image.Image) -> Image.Image:
+    """Crop the transparent or white margins of the picture."""
+    # Premultiplied alpha makes all fully transparent pixels equal.
+    flat = picture.convert("RGBa" if picture.mode == "RGBA" else "RGB")
+    corner = flat.getpixel((0, 0))
+    if corner not in ((0, 0, 0, 0), (255, 255, 255, 255), (255, 255, 255)):
+        return picture
+    box = ImageChops.difference(flat, Image.new(flat.mode, flat.size, corner)).getbbox(alpha_only=False)
+    if box is None:
+        return picture
+    return picture.crop(box)
+
+
+def is_pale(picture: Image.Image) -> bool:
+    """Return whether almost none of the picture's pixels would be visible on a white background."""
+    background = Image.new("RGBA", picture.size, "white")
+    histogram = Image.alpha_composite(background, picture.convert("RGBA")).convert("L").histogram()
+    return sum(histogram[:PALE]) < 0.005 * sum(histogram)
+
+
+def encoded(picture: Image.Image, kind: str, **options: Any) -> bytes:
+    """Return the picture as a file in the format `kind`. `options` are passed to Pillow's encoder."""
+    output = io.BytesIO()
+    picture.save(output, kind, **options)
+    return output.getvalue()
+
+
+def read_picture(content: bytes, side: int = 0) -> tuple[Image.Image, str]:
+    """Decode a picture, and return it together with its format, which is one of FORMATS.
+
+    The result is upright, in sRGB and has eight bits per channel (L, RGB or RGBA). Of an animation it is the first
+    frame. A JPEG may be decoded at half its size or less, if `side` needs no more or if it has too many pixels.
+    """
+    # Pillow warns about unusual pictures.
+    with warnings.catch_warnings(action="ignore"):
+        upright, kind = opened(content, side)
+        return on_screen(upright), kind
+
+
+def opened(content: bytes, side: int) -> tuple[Image.Image, str]:
+    """Open a picture, rotate it as its EXIF data says, and return it with its format.
+
+    A JPEG may be decoded at a reduced size, if it is very large or if the caller needs only `side` pixels (0 means the
+    full size). Raises NotRedrawn if the picture has too many pixels.
+    """
+    picture = Image.open(io.BytesIO(content), formats=FORMATS)
+    width, height = picture.size
+    kind = str(picture.format)
+    if kind == "MPO":
+        kind = "JPEG"
+    if kind != "JPEG":
+        pixels_max = PIXELS_MAX
+    elif "progressive" in picture.info:
+        pixels_max = PROGRESSIVE_PIXELS_MAX
+    else:
+        pixels_max = JPEG_PIXELS_MAX
+    if width * height > pixels_max:
+        raise NotRedrawn(f"pixels {width} {height} {pixels_max}")
+    if kind == "JPEG" and side:
+        picture.draft(None, (2 * side, 2 * side))
+    elif width * height > PIXELS_MAX:
+        divisor = 2 if width * height <= 4 * PIXELS_MAX else 4
+        picture.draft(None, (width // divisor, height // divisor))
+    if "transparency" in picture.info:
+        factor = GREY_STEPS.get(picture.tile[0].args)
+        if factor:
+            picture.info["transparency"] *= factor
+    ImageOps.exif_transpose(picture, in_place=True)
+    return picture, kind
+
+
+def on_screen(picture: Image.Image) -> Image.Image:
+    """Convert the picture to 8-bit sRGB or grey, and drop its metadata (locations, people, thumbnails)."""
+    profile = picture.info.get("icc_profile")
+    opacity = opacity_of(picture)
+    if picture.mode.startswith("I"):
+        # The channel has 16 bits. Pillow's own conversion would clip the values instead of scaling them.
+        picture = picture.convert("I").point(lambda value: value * (1 / 257) + 0.5).convert("L")
+    elif picture.mode in ("1", "LA", "La"):
+        picture = picture.convert("L")
+    elif picture.mode not in ("L", "RGB", "CMYK"):
+        picture = picture.convert("RGB")
+    picture = in_srgb(picture, profile)
+    if picture.mode == "CMYK" or (opacity and picture.mode == "L"):
+        picture = picture.convert("RGB")
+    if opacity:
+        picture.putalpha(opacity)
+    # Pillow would write this metadata into the new file.
+    picture.info = {}
+    return picture
+
+
+def opacity_of(picture: Image.Image) -> Image.Image | None:
+    """Return the picture's alpha channel, or None if it has no transparency."""
+    if picture.mode.startswith("I"):
+        transparent_value = picture.info.get("transparency")
+        if not isinstance(transparent_value, int):
+            return None
+        return ImageMath.lambda_eval(
+            lambda args: args["convert"]((args["values"] != transparent_value) * 255, "L"), values=picture.convert("I")
+        )
+    if not picture.has_transparency_data:
+        return None
+    if picture.mode not in ("RGBA", "LA"):
+        picture = picture.convert("RGBA")
+    return picture.getchannel("A")
+
+
+def in_srgb(picture: Image.Image, profile: bytes | None) -> Image.Image:
+    """Convert the picture's colours from its ICC profile to sRGB.
+
+    A profile that is damaged or does not match the picture's mode is ignored, as browsers do.
+    """
+    if not profile:
+        return picture
+    mode = "L" if picture.mode == "L" else "RGB"
+    try:
+        source = ImageCms.ImageCmsProfile(io.BytesIO(profile))
+        converted = ImageCms.profileToProfile(picture, source, SRGB, outputMode="RGB")
+    except (ImageCms.PyCMSError, OSError, ValueError):
+        return picture
+    return (converted or picture).convert(mode)
+
+
+if __name__ == "__main__":
+    Image.MAX_IMAGE_PIXELS = None  # `opened` checks the size itself.
+    try:
+        sys.stdout.buffer.write(redrawn(sys.stdin.buffer.read(), *map(int, sys.argv[1:])))
+    except NotRedrawn as reason:
+        print(reason)
+        sys.exit(REFUSED)

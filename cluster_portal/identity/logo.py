@@ -1,0 +1,237 @@
+"""Sanitising and rendering the cluster's logo, which the code calls its "mark".
+
+A mark is always stored as SVG text. It is inlined in pages, so it must contain no scripts, styles or external
+references. An uploaded SVG is therefore parsed and rebuilt from an allowlist of shapes and attributes. Any other
+picture is stored as a small PNG embedded in an SVG. `currentColor` in a mark means the cluster's primary colour.
+"""
+
+import re
+from base64 import b64encode
+from contextlib import suppress
+from io import BytesIO
+from urllib.parse import quote
+from xml.etree import ElementTree
+
+from django.core.exceptions import ValidationError
+from django.utils.html import format_html
+from django.utils.safestring import SafeString, mark_safe
+from django.utils.translation import gettext as _
+from PIL import Image
+
+from cluster_portal.base.uploads.pictures import redrawn
+from cluster_portal.base.uploads.reencoding import drawn, is_drawing
+
+SVG = "http://www.w3.org/2000/svg"
+# The limits of an SVG mark: its length in characters, and how deeply its groups may be nested.
+LENGTH_MAX = 20_000
+DEPTH_MAX = 30
+SHAPES = {"path", "circle", "ellipse", "rect", "line", "polyline", "polygon"}
+NUMBERS = re.compile(r"[-+0-9.eE,\s%]*")
+LENGTH = re.compile(r"\d+(?:\.\d+)?")
+PAINT = re.compile(r"none|currentColor|#(?:[0-9a-fA-F]{3}){1,2}|rgb\([\d\s.,%]+\)|[a-zA-Z]{3,20}")
+NUMERIC_ATTRIBUTES = (
+    "cx",
+    "cy",
+    "r",
+    "rx",
+    "ry",
+    "x",
+    "y",
+    "x1",
+    "x2",
+    "y1",
+    "y2",
+    "width",
+    "height",
+    "points",
+    "opacity",
+    "stroke-width",
+    "stroke-miterlimit",
+    "stroke-dasharray",
+    "stroke-dashoffset",
+    "fill-opacity",
+    "stroke-opacity",
+)
+# Each allowed attribute has a pattern that its whole value must match.
+ALLOWED_ATTRIBUTES = {
+    **dict.fromkeys(NUMERIC_ATTRIBUTES, NUMBERS),
+    **dict.fromkeys(("fill", "stroke", "color"), PAINT),
+    **dict.fromkeys(("fill-rule", "clip-rule"), re.compile("nonzero|evenodd")),
+    "stroke-linecap": re.compile("butt|round|square"),
+    "stroke-linejoin": re.compile("miter|round|bevel"),
+    "d": re.compile(r"[MmLlHhVvCcSsQqTtAaZz0-9.,eE+\-\s]*"),
+    "transform": re.compile(r"(?:(?:matrix|translate|scale|rotate|skewX|skewY)\([-+0-9.eE,\s]*\)[\s,]*)*"),
+    "viewBox": re.compile(r"[-+0-9.eE]+(?:[\s,]+[-+0-9.eE]+){3}"),
+}
+# Dropping one of these elements would change the picture, so an SVG that contains one is refused instead.
+NOT_SHAPES = {
+    "style",
+    "image",
+    "text",
+    "use",
+    "symbol",
+    "filter",
+    "mask",
+    "clipPath",
+    "pattern",
+    "linearGradient",
+    "radialGradient",
+    "switch",
+    "marker",
+}
+
+
+# A raster logo is scaled to fit a square of this many pixels.
+PICTURE_SIDE = 256
+# This matches exactly the SVG wrapper that `mark_from_upload` writes around a PNG.
+PICTURE = re.compile(
+    rf'<svg xmlns="{SVG}" viewBox="0 0 (\d+) (\d+)"><image width="\d+" height="\d+" '
+    r'href="data:image/png;base64,[A-Za-z0-9+/]+=*"/></svg>'
+)
+# In a page, a raster logo is at most this many times as wide as it is high.
+MAX_ASPECT_RATIO = 3
+
+
+def mark_from_upload(picture: bytes) -> str:
+    """Convert an uploaded logo to safe SVG text. Raise ValidationError if it is not a usable picture.
+
+    An SVG of plain shapes is sanitised. Any other picture becomes a small PNG that is embedded in an SVG.
+    """
+    small = redrawn(picture, bytes_max=0, side=PICTURE_SIDE)
+    # An upload with <image> must not reach `clean_mark`, which accepts the PNG wrapper below without checking the PNG.
+    if is_drawing(picture) and b"<image" not in picture:
+        # An SVG with more than plainly coloured shapes falls back to the PNG.
+        with suppress(ValidationError, UnicodeDecodeError):
+            return clean_mark(picture.decode())
+    width, height = Image.open(BytesIO(small)).size
+    data = b64encode(small).decode()
+    return (
+        f'<svg xmlns="{SVG}" viewBox="0 0 {width} {height}"><image width="{width}" height="{height}" '
+        f'href="data:image/png;base64,{data}"/></svg>'
+    )
+
+
+def clean_mark(text: str) -> str:
+    """Sanitise a logo's SVG text by rebuilding it from allowed shapes and attributes only.
+
+    An SVG that only wraps a PNG, as `mark_from_upload` writes it, is returned unchanged. Raise ValidationError if the
+    text is not an SVG, is too complex, uses unsupported elements or has no shapes.
+    """
+    if PICTURE.fullmatch(text):
+        return text
+    if len(text) > LENGTH_MAX:
+        raise ValidationError(
+            _("The drawing has %(length)d characters; at most %(limit)d are allowed. Simplify it.")
+            % {"length": len(text), "limit": LENGTH_MAX}
+        )
+    # Drawing programs often write a plain DOCTYPE, which is harmless.
+    text = re.sub(r"<!DOCTYPE[^<>\[\]]*>", "", text, count=1, flags=re.IGNORECASE)
+    # Entities could expand without limit while the XML is parsed.
+    if re.search(r"<!(?:DOCTYPE|ENTITY)", text, re.IGNORECASE):
+        raise ValidationError(_("The drawing defines entities, which are not allowed."))
+    try:
+        root = ElementTree.fromstring(text.strip())
+    except ElementTree.ParseError as error:
+        message = _("This is not an SVG drawing: it cannot be read from line %(line)d on.")
+        raise ValidationError(message % {"line": error.position[0]}) from error
+    if root.tag != f"{{{SVG}}}svg":
+        raise ValidationError(
+            _("This is not an SVG drawing: its outermost element must be <svg> of the SVG namespace.")
+        )
+    attributes = cleaned_attributes(root)
+    # The page decides the logo's size and position.
+    width = attributes.pop("width", "")
+    height = attributes.pop("height", "")
+    attributes.pop("x", None)
+    attributes.pop("y", None)
+    if "viewBox" not in attributes:
+        if not (LENGTH.fullmatch(width) and LENGTH.fullmatch(height)):
+            raise ValidationError(_("The drawing does not say its size: it needs a viewBox."))
+        attributes["viewBox"] = f"0 0 {width} {height}"
+    # A shape without a colour would be black, and so invisible in dark mode.
+    attributes.setdefault("fill", "currentColor")
+    inner = "".join(clean_element(child) for child in root)
+    if not inner:
+        raise ValidationError(_("The drawing contains no shape."))
+    return f'<svg xmlns="{SVG}"{format_attributes(attributes)}>{inner}</svg>'
+
+
+def clean_element(element: ElementTree.Element, depth: int = 1) -> str:
+    """Return the sanitised markup of an SVG element, or "" if it draws nothing (scripts, comments, metadata).
+
+    Raise ValidationError for an unsupported element, such as text or a gradient, or if groups are nested too deeply.
+    """
+    namespace, _brace, name = str(element.tag).rpartition("}")
+    if namespace != f"{{{SVG}":
+        return ""
+    if name in NOT_SHAPES:
+        raise ValidationError(
+            _("The drawing uses <%(name)s>. Only shapes with plain colours are allowed: export it as plain paths.")
+            % {"name": name}
+        )
+    if name in SHAPES:
+        return f"<{name}{format_attributes(cleaned_attributes(element))}/>"
+    if name == "g":
+        if depth > DEPTH_MAX:
+            raise ValidationError(
+                _("The drawing has more than %(limit)d groups within each other. Simplify it.") % {"limit": DEPTH_MAX}
+            )
+        inner = "".join(clean_element(child, depth + 1) for child in element)
+        if inner:
+            return f"<g{format_attributes(cleaned_attributes(element))}>{inner}</g>"
+    return ""
+
+
+def cleaned_attributes(element: ElementTree.Element) -> dict[str, str]:
+    """Return the allowed attributes of an SVG element. Declarations in its `style` count as attributes."""
+    attributes = dict(element.attrib)
+    for declaration in attributes.pop("style", "").split(";"):
+        name, colon, value = declaration.partition(":")
+        if colon:
+            attributes[name.strip()] = value.strip()
+    allowed = {}
+    for name, value in attributes.items():
+        value = re.sub(r"px$", "", value.strip())
+        if value.lower() == "currentcolor":
+            # `coloured` replaces exactly this spelling.
+            value = "currentColor"
+        pattern = ALLOWED_ATTRIBUTES.get(name)
+        if pattern and pattern.fullmatch(value):
+            allowed[name] = value
+    return allowed
+
+
+def format_attributes(attributes: dict[str, str]) -> str:
+    """Return cleaned attributes as markup. No allowed value contains a character that needs escaping."""
+    return "".join(f' {name}="{" ".join(value.split())}"' for name, value in attributes.items())
+
+
+def in_page(mark: str, size: int, url: str = "") -> SafeString:
+    """Return the HTML that shows a sanitised logo in a page, `size` pixels high.
+
+    A vector logo is inlined and takes its colour from the CSS `color`. A raster logo is loaded from `url`, or from a
+    data URL if there is none, as in a preview. Screen readers skip the logo, because the cluster's name is next to it.
+    """
+    if picture := PICTURE.fullmatch(mark):
+        width, height = map(int, picture.groups())
+        aspect_ratio = min(max(width / height, 1), MAX_ASPECT_RATIO)
+        shown_width = round(size * aspect_ratio)
+        source = url or f"data:image/svg+xml,{quote(mark)}"
+        return format_html('<img class="brand-mark" src="{}" width="{}" height="{}" alt="">', source, shown_width, size)
+    attributes = format_html(
+        'class="brand-mark" width="{}" height="{}" aria-hidden="true" focusable="false"', size, size
+    )
+    return mark_safe(mark.replace("<svg ", f"<svg {attributes} ", 1))
+
+
+def coloured(mark: str, colour: str) -> str:
+    """Return a sanitised SVG logo with `currentColor` replaced by `colour`, for use as a standalone file."""
+    return mark.replace("currentColor", colour)
+
+
+def square_icon(svg: str, *, side: int, margin: int, background: str) -> Image.Image:
+    """Render an SVG logo in the centre of a square image. `side` and `margin` are in pixels."""
+    mark = Image.open(BytesIO(drawn(svg.encode(), side - 2 * margin)))
+    square = Image.new("RGBA", (side, side), background)
+    square.alpha_composite(mark.convert("RGBA"), ((side - mark.width) // 2, (side - mark.height) // 2))
+    return square

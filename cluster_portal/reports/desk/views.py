@@ -1,0 +1,72 @@
+"""The desk's views that show the reports and download them as files."""
+
+from functools import partial
+
+from django.core.exceptions import PermissionDenied
+from django.http import Http404, HttpRequest, HttpResponse
+from django.urls import URLPattern, path
+from django.utils import timezone
+from django.utils.http import content_disposition_header
+
+from cluster_portal.desk.site import CoordinatorSite
+from cluster_portal.reports.building import readiness_report, yearly_report
+from cluster_portal.reports.documents import pdf, workbook
+from cluster_portal.reports.parts import Listing
+from cluster_portal.reports.permissions import has_report, may_see, selectable_years
+from cluster_portal.reports.tables import YEAR, fill
+
+REPORTS = {"year": yearly_report, "readiness": readiness_report}
+FILES = {"pdf": "application/pdf", "xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"}
+
+
+def urls(site: CoordinatorSite) -> list[URLPattern]:
+    """Return the URL patterns of every report's page and downloads, for the desk's admin site."""
+    patterns = []
+    for name in REPORTS:
+        view = site.admin_view(partial(report_page, site, name))
+        patterns.append(path(f"reports/{name}/", view, name=f"report-{name}"))
+    for name in REPORTS:
+        for extension in FILES:
+            view = site.admin_view(partial(report_file, name, extension))
+            patterns.append(path(f"reports/{name}/<int:year>.{extension}", view, name=f"report-{name}-{extension}"))
+    return patterns
+
+
+def requested_year(request: HttpRequest, year: str) -> int:
+    """Return the year to report on, which is the current one unless `year` has four digits.
+
+    Raise Http404 for a year outside the available range, and PermissionDenied if the user may not see reports.
+    """
+    if not may_see(request):
+        raise PermissionDenied
+    if not year.isdecimal() or len(year) != 4:
+        return timezone.localdate().year
+    if not has_report(int(year)):
+        raise Http404
+    return int(year)
+
+
+def report_page(site: CoordinatorSite, name: str, request: HttpRequest) -> HttpResponse:
+    """Show the named report, or send it as a file if the `download` query parameter gives a file extension."""
+    extension = request.GET.get("download", "")
+    if extension in FILES:
+        return report_file(name, extension, request, request.GET.get("year", ""))
+    year = requested_year(request, request.GET.get("year", ""))
+    report = REPORTS[name](year, request.user)
+    years = selectable_years()
+    return site.show(request, "admin/report.html", report.title, name=name, report=report, year=year, years=years)
+
+
+def report_file(name: str, extension: str, request: HttpRequest, year: int | str) -> HttpResponse:
+    """Send the named report as a download. `extension` is "pdf" or "xlsx"."""
+    year = requested_year(request, str(year))
+    report = REPORTS[name](year, request.user)
+    if extension == "pdf":
+        content = pdf(report)
+    else:
+        listings = report.listings()
+        if name == "year":
+            listings += [Listing.of(filled) for filled in fill(YEAR, year)]
+        content = workbook(listings)
+    disposition = content_disposition_header(as_attachment=True, filename=f"{report.title}.{extension}")
+    return HttpResponse(content, content_type=FILES[extension], headers={"Content-Disposition": disposition})

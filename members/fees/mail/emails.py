@@ -1,0 +1,128 @@
+"""The emails about fees. Each function queues one for a member, or only renders it if `put` is a `MailPreview`."""
+
+from collections.abc import Callable, Sequence
+from datetime import date
+from decimal import Decimal
+from functools import partial
+
+from django.utils.formats import date_format
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.money import euros
+from cluster_portal.mail.models import REMINDER
+from cluster_portal.mail.outbox import queue_mails
+from members.fees.mail.outdated import (
+    NOTHING_LEFT,
+    NOTICE,
+    REMAINING_DEBT,
+    fee_topic,
+    new_occasion,
+    notice_known_to_member,
+)
+from members.fees.mail.recipients import Payer
+from members.fees.notice_pdf import pdf_file, replacement_note
+from members.models import Fee, FeeSettings, PaymentNotice
+
+Put = Callable[..., None]
+
+
+def email_notices(payer: Payer, notices: Sequence[PaymentNotice], put: Put = queue_mails) -> None:
+    """Email a member these notices, with their PDF. They must all name the same account."""
+    first_day = min(notice.due_on for notice in notices)
+    context = {
+        "numbers": ", ".join(notice.number for notice in notices),
+        # The text is written later, in each recipient's language.
+        "fees": lambda: "\n\n".join(_describe_notice(notice, first_day) for notice in notices),
+        "amount": sum(notice.to_pay for notice in notices),
+        "account": notices[0],
+        "day": first_day,
+    }
+    fees = [notice.fee for notice in notices]
+    _queue("fee_notice", payer, fees, context, kind=NOTICE, put=put, attach=partial(pdf_file, notices))
+
+
+def email_reminder(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put: Put = queue_mails) -> None:
+    """Email a member what is left to pay of these fees."""
+    _queue("fee_reminder", payer, fees, _describe_transfer(fees, account), kind=REMINDER, put=put)
+
+
+def email_remaining_debt(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put: Put = queue_mails) -> None:
+    """Email a former member that it still owes these fees."""
+    _queue("fee_remaining_debt", payer, fees, _describe_transfer(fees, account), kind=REMAINING_DEBT, put=put)
+
+
+def _describe_transfer(fees: Sequence[Fee], account: FeeSettings) -> dict[str, object]:
+    """Return the context of an email that asks for one payment of all these fees."""
+    numbers = [fee.notice.number for fee in fees if fee.notice]
+    return {
+        "numbers": lambda: ", ".join(numbers or [fee.title for fee in fees]),
+        "fees": lambda: "\n\n".join(_describe_unpaid(fee) for fee in fees),
+        "amount": sum(fee.left for fee in fees),
+        "account": account,
+    }
+
+
+def email_nothing_left(payer: Payer, fee: Fee, balance: Decimal, put: Put = queue_mails) -> None:
+    """Email a member that a fee's notice need not be paid, because the fee was waived or lowered to what is paid."""
+    context = {"number": notice_known_to_member(fee).number, "fee": partial(_describe_settled, fee), "balance": balance}
+    _queue("fee_nothing_left", payer, [fee], context, kind=NOTHING_LEFT, put=put, balance=balance)
+
+
+def _queue(
+    name: str,
+    payer: Payer,
+    fees: Sequence[Fee],
+    context: dict[str, object],
+    *,
+    put: Put,
+    balance: Decimal | None = None,
+    **options: object,
+) -> None:
+    """Queue the email `members/emails/<name>` about these fees of one member."""
+    context = {"member": payer.member, "may_open_page": payer.may_open_page, **context}
+    put(
+        key=new_occasion(fees, balance),
+        recipients=payer.recipients,
+        template=f"members/emails/{name}",
+        context=context,
+        topic=fee_topic(fees[0].pk),
+        **options,
+    )
+
+
+def _sums(title: str, amount: Decimal, left: Decimal) -> list[str]:
+    """Return the lines that state a fee's amount, and what is paid if anything is."""
+    lines = [f"{title}: {euros(amount)}"]
+    if left < amount:
+        label = _("Already paid or covered by an overpayment")
+        lines.append(f"{label}: {euros(amount - left)}")
+    return lines
+
+
+def _describe_notice(notice: PaymentNotice, first_day: date) -> str:
+    """Return the lines on one notice. They state its last day only if that is later than the email's `first_day`."""
+    lines = _sums(notice.fee.title, notice.amount, notice.to_pay)
+    if notice.due_on != first_day:
+        lines.append(_("This fee may be paid by %(day)s") % {"day": date_format(notice.due_on, "DATE_FORMAT")})
+    if note := replacement_note(notice):
+        lines.append(note)
+    return "\n".join(lines)
+
+
+def _describe_unpaid(fee: Fee) -> str:
+    """Return the lines on one unpaid fee, with its last day if it has had a notice."""
+    lines = _sums(fee.title, fee.amount, fee.left)
+    if fee.due_on:
+        message = _("This fee may be paid by %(day)s")
+        if fee.state == Fee.Standing.OVERDUE:
+            message = _("The last day to pay was %(day)s")
+        lines.append(message % {"day": date_format(fee.due_on, "DATE_FORMAT")})
+    return "\n".join(lines)
+
+
+def _describe_settled(fee: Fee) -> str:
+    """Return the line that says why nothing is left to pay of a fee."""
+    if not fee.amount:
+        return _("%(fee)s: waived.") % {"fee": fee.title}
+    message = _("%(fee)s: the amount is now %(amount)s, and it is paid.")
+    return message % {"fee": fee.title, "amount": euros(fee.amount)}

@@ -1,0 +1,147 @@
+"""What happens to fees when the register is corrected: a record was entered by mistake, or two records are merged."""
+
+from dataclasses import dataclass
+
+from django.db.models import Sum
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.money import ZERO, euros
+from members.fees import ledger
+from members.fees.mail.outdated import recall_emails, recall_reminders
+from members.models import Billing, Fee, Member, MembershipStep, Payment
+
+
+def why_no_mistake(member: Member) -> str:
+    """Return why payments prevent removing the member as a mistake, or an empty string. It names no amount.
+
+    A payment that was itself undone as a mistake is no obstacle. Money that came and was returned is one, because the
+    accountant's records must go on showing it.
+    """
+    payments = Payment.objects.without_cancelled_refunds().filter(fee__member=member)
+    if payments.exclude(cause=Payment.Cause.RETURNED).aggregate(received=Sum("amount"))["received"]:
+        return _("It has made payments, so it is no mistake. If it has left, end its membership instead.")
+    return ""
+
+
+def describe_waiving(member: Member) -> list[str]:
+    """Say which fees are waived if the member is removed as a mistake. Show this only to staff who see fees."""
+    message = _("This is waived without an email: %(fee)s, %(amount)s.")
+    fees = Fee.objects.filter(member=member, amount__gt=0)
+    return [message % {"fee": fee.title, "amount": euros(fee.amount)} for fee in fees]
+
+
+def waive_all(member: Member) -> None:
+    """Waive the fees of a record that is about to be removed as a mistake, and recall the queued emails about them.
+
+    Its billing details are deleted, like its contact person. The caller must hold the ledger's lock.
+    """
+    recall_emails(Fee.objects.filter(member=member))
+    Billing.objects.filter(member=member).delete()
+    for fee in Fee.objects.filter(member=member, amount__gt=0):
+        ledger.change_amount(fee, ZERO)
+
+
+@dataclass(frozen=True)
+class DoubleFee:
+    """Two fees for the same thing, one of each of the two records that are merged."""
+
+    stays: Fee
+    gives_way: Fee
+    # Whether `gives_way` belongs to a membership that had ended before the other began. It is then owed as well.
+    is_owed_too: bool = False
+
+
+def double_fees(kept: Member, other: Member) -> list[DoubleFee]:
+    """Return the pairs of yearly fees for one year, and of entry fees.
+
+    The fee that stays is the one with a payment, or else the one that was sent, or else that of the remaining record.
+    """
+    fees_of_kept = {_subject(fee): fee for fee in _chargeable_once(kept)}
+    doubles = []
+    for theirs in _chargeable_once(other):
+        ours = fees_of_kept.pop(_subject(theirs), None)
+        if ours is None:
+            continue
+        if _left_before(other, kept):
+            doubles.append(DoubleFee(ours, theirs, is_owed_too=True))
+        elif _left_before(kept, other):
+            doubles.append(DoubleFee(theirs, ours, is_owed_too=True))
+        elif _progress(theirs) > _progress(ours):
+            doubles.append(DoubleFee(theirs, ours))
+        else:
+            doubles.append(DoubleFee(ours, theirs))
+    return doubles
+
+
+def _chargeable_once(member: Member) -> list[Fee]:
+    """Return the member's yearly and entry fees that are not waived."""
+    return list(Fee.objects.filter(member=member, amount__gt=0).exclude(kind=Fee.Reason.DEBT))
+
+
+def _subject(fee: Fee) -> int | None:
+    """Return what two fees have in common if they are for the same thing: the year, or None for an entry fee."""
+    if fee.kind == Fee.Reason.ENTRY:
+        return None
+    return fee.year
+
+
+def _progress(fee: Fee) -> tuple[bool, bool]:
+    """Return whether something has been paid for the fee, and whether it has been sent."""
+    return ledger.paid_without_overpayment(fee) > 0, fee.due_on is not None
+
+
+def _left_before(earlier: Member, later: Member) -> bool:
+    """Return whether the membership of one record had ended when that of the other began."""
+    ending = earlier.steps.filter(kind=MembershipStep.Kind.END).first()
+    if earlier.status != Member.Status.FORMER or ending is None or later.joined_on is None:
+        return False
+    return ending.day <= later.joined_on
+
+
+def describe_merge(kept: Member, other: Member) -> list[str]:
+    """Say what a merge does to the fees of the two records. Show this only to staff who see fees."""
+    sentences = []
+    if Fee.objects.filter(member=other).exists():
+        sentences.append(_("Its fees move to the remaining member, with their notices and payments."))
+    for double in double_fees(kept, other):
+        if double.is_owed_too:
+            message = _("%(fee)s: %(stays)s stays, and %(other)s from the earlier membership becomes an earlier debt.")
+        else:
+            message = _(
+                "%(fee)s: %(stays)s stays, and the second one, of %(other)s, is waived without an email. What is paid"
+                " for either counts."
+            )
+        amounts = {"stays": euros(double.stays.amount), "other": euros(double.gives_way.amount)}
+        sentences.append(message % {"fee": double.stays.title, **amounts})
+    return sentences
+
+
+def merge_fees(kept: Member, other: Member) -> None:
+    """Move the fees and the billing details of `other` to `kept`. Notices and payments follow their fees.
+
+    A fee that gives way keeps its notices and payments, so that its number still identifies the member and its money
+    covers the remaining fees. The caller must hold the ledger's lock.
+    """
+    for double in double_fees(kept, other):
+        if double.is_owed_too:
+            double.gives_way.kind = Fee.Reason.DEBT
+            double.gives_way.save(update_fields=["kind"])
+        else:
+            # The member is not told that nothing is left to pay, because it still owes the fee that stays.
+            ledger.change_amount(double.gives_way, ZERO)
+    if Fee.objects.filter(member=other).update(member=kept):
+        recall_reminders([kept.pk])
+    ledger.settle([kept.pk])
+    _merge_billing(kept, other)
+
+
+def _merge_billing(kept: Member, other: Member) -> None:
+    """Fill the gaps in the remaining member's billing details from those of the other record, and delete the latter."""
+    theirs = Billing.objects.filter(member=other).first()
+    if theirs is None:
+        return
+    ours, _created = Billing.objects.get_or_create(member=kept)
+    ours.email = ours.email or theirs.email
+    ours.fee_class = ours.fee_class or theirs.fee_class
+    ours.save()
+    theirs.delete()

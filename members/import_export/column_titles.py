@@ -1,0 +1,198 @@
+"""Recognising the column titles that people use in their lists of members."""
+
+import re
+from functools import cache
+
+from django.conf import settings
+from django.utils.translation import override
+
+from cluster_portal.base.forms.changes import own_field
+from cluster_portal.base.text.cleaning import bare_words
+from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
+from members.import_export.downloads import PORTAL_COLUMNS
+from members.import_export.rows import TEXT_LENGTH_MAX
+from members.models import Member
+
+COLUMNS = (*CSV_COLUMNS, *PRIVATE_COLUMNS)
+# A remark in brackets or after a comma is normally ignored, but not if the title contains one of these words. They
+# either change its meaning, as in "Aprašymas (EN)" and "Kodas (pašto)", or show that the text is a company's name.
+SIGNIFICANT_WORD = re.compile(r"\b(en|eng|angl\w*|pašt\w*|el|buv\w*|uab|ab|mb|vši|iį)\b", re.IGNORECASE)
+# Abbreviations and variant spellings in titles, each with its standard form.
+STANDARD_WORDS = {
+    "im": "imones",
+    "pav": "pavadinimas",
+    "org": "organizacijos",
+    "organization": "organisation",
+    "pavad": "pavadinimas",
+    "jur": "juridinio",
+    "asm": "asmens",
+    "reg": "registracijos",
+    "mok": "moketojo",
+    "internetine": "interneto",
+    "internetinis": "interneto",
+    "sav": "savivaldybe",
+    "adr": "adresas",
+    "darb": "darbuotoju",
+    "sk": "skaicius",
+    "kont": "kontaktinis",
+    "tel": "telefonas",
+    "telef": "telefonas",
+    "telefono": "telefonas",
+    "mob": "mobilusis",
+    "mobilus": "mobilusis",
+    "e": "el",
+    "elektroninis": "el",
+    "elektroninio": "el",
+    "p": "pastas",
+    "pasto": "pastas",
+    "epastas": "el pastas",
+    "elpastas": "el pastas",
+    "email": "el mail",
+    "numeris": "nr",
+    "number": "nr",
+    "no": "nr",
+    "m": "",
+}
+# Common titles for each member field, separated by commas and normalised like the result of `title_key`. The portal's
+# own field names and labels are recognised as well. The last entry lists columns that are ignored.
+TITLES = {
+    "name": (
+        "organizacija, organizacijos pavadinimas, imones pavadinimas, imone, imones, klasterio nariai, nariu sarasas,"
+        " bendrove, bendroves pavadinimas, istaiga, istaigos pavadinimas, firma, narys, nariai, nario pavadinimas,"
+        " juridinis asmuo, organisation, organisation name, company, company name, member, member name"
+    ),
+    "legal_name": (
+        "juridinis pavadinimas, juridinio asmens pavadinimas, pilnas pavadinimas, visas pavadinimas, oficialus"
+        " pavadinimas, legal name, registered name"
+    ),
+    "kind": "rusis, tipas, nario tipas, organizacijos tipas, type",
+    "company_code": (
+        "kodas, i k, registracijos code, juridinio asmens kodas, ja kodas, j a kodas, jar kodas, organizacijos kodas,"
+        " istaigos kodas, registracijos kodas, imones registracijos kodas, legal entity code, registro kodas,"
+        " registracijos nr, imones nr, code, registration code, registration nr, company registration nr, company nr"
+    ),
+    "vat_code": "pvm, pvm kodas, vat, vat id",
+    "municipality": "miestas, rajonas, miestas rajonas, miestas savivaldybe, city, town",
+    "address": (
+        "buveine, buveines adresas, registracijos adresas, imones adresas, pastas adresas, registered address, office"
+        " address"
+    ),
+    "website": (
+        "interneto svetaine, svetaines adresas, tinklapis, tinklalapis, interneto puslapis, interneto adresas,"
+        " puslapis, www, web, web site, web page, webpage, homepage, url"
+    ),
+    "areas": "sritys, veiklos sritys, interesai, area, areas of activity, interests",
+    "summary_lt": "santrauka, trumpas aprasymas, summary",
+    "description_lt": "aprasymas, veiklos aprasymas, apie, apie imone, description",
+    "offers": "siulome, pasiula, offer",
+    "seeks": "ieskome, poreikiai, needs",
+    "founded": (
+        "ikurta, ikurimo, ikurimo data, isteigta, steigimo metai, isteigimo metai, established, year founded, "
+        "year established, year of foundation"
+    ),
+    "employees": (
+        "darbuotoju, darbuotoju skaicius, darbuotoju kiekis, nr of employees, staff, headcount, employee count"
+    ),
+    "joined_on": (
+        "narys nuo, nare nuo, nariai nuo, nario nuo, stojimo data, date of joining, istojo i klasteri, istojimo diena,"
+        " istojimo data, istojimas, priimta, priemimo data, prisijungimo data, prisijunge, narystes pradzia, member"
+        " since, joined, date joined, join date, joining date"
+    ),
+    # Lists rarely say whose email address or phone number they give. These titles therefore map to the private contact
+    # fields. Only the portal's own field names and labels map to the public ones.
+    "contact_name": (
+        "kontaktas, kontaktinio asmens vardas, kontaktinio asmens vardas ir pavarde, vardas ir pavarde, vardas pavarde,"
+        " atsakingas asmuo, atstovas, contact, contact name, representative"
+    ),
+    "contact_email": (
+        "el pastas, el pastas adresas, kontaktinio asmens el pastas, el mail, el mail address, contact el mail"
+    ),
+    "contact_phone": (
+        "telefonas, telefonai, mobilusis, mobilusis telefonas, kontaktinio asmens telefonas, phone, telephone, mobile, "
+        "mobile phone, cell phone"
+    ),
+    "": "nr, eil nr, eiles nr",
+}
+
+
+def title_key(title: str) -> str:
+    """Normalise a column title for comparison. For example, "Įm. kodas" becomes "imones kodas"."""
+    words = []
+    for word in bare_words(title.replace("#", "nr")):
+        standard_word = STANDARD_WORDS.get(word, word)
+        if standard_word and not word.isdigit():
+            words.append(standard_word)
+    return " ".join(words)
+
+
+@cache
+def known_titles() -> dict[str, str]:
+    """Map each known normalised title to its member field, or to an empty string if that column is not imported."""
+    titles = {title_key(column): column for column in COLUMNS}
+    for column, common_titles in TITLES.items():
+        for title in common_titles.split(", "):
+            titles[title] = column
+    for language, _name in settings.LANGUAGES:
+        with override(language):
+            for column in COLUMNS:
+                titles[_label_key(column)] = column
+            for column in PORTAL_COLUMNS:
+                titles[_label_key(column)] = ""
+    return titles
+
+
+def _label_key(column: str) -> str:
+    """Return the normalised verbose name of a member field in the active language."""
+    return title_key(str(own_field(Member, column).verbose_name))
+
+
+def column_for_title(title: str) -> str | None:
+    """Return the member field that a column title stands for.
+
+    Return an empty string for a known column that is not imported, and None for an unknown title.
+    """
+    # Only the exact field name counts here: "email" is the public field, but "Email" could be anybody's.
+    if title in COLUMNS:
+        return title
+    titles = known_titles()
+    if len(title) > TEXT_LENGTH_MAX:
+        return None
+
+    variants = [title]
+    if not SIGNIFICANT_WORD.search(title):
+        # Also try without a remark, as in "Adresas (gatvė, namas)" or "Darbuotojų sk., vnt.".
+        variants.append(re.sub(r"\(.*\)|,.*", "", title))
+    for variant in variants:
+        if not variant:
+            continue
+        key = title_key(variant)
+        if key in titles:
+            return titles[key]
+        key_without_nr = key.removesuffix(" nr").removeprefix("nr ")
+        if key_without_nr in titles:
+            return titles[key_without_nr]
+
+    # A title may be given in two languages, as in "Pavadinimas / Name".
+    if "/" in title:
+        columns = {column_for_title(part) for part in title.split("/")}
+        if len(columns) == 1:
+            return columns.pop()
+    return None
+
+
+def recognised(titles: list[str]) -> list[str | None]:
+    """Return the name of the member field that each column title of an imported file stands for.
+
+    The entry is "" for a known column that is not imported. It is None if the title is unknown, or if an earlier column
+    already has that field. If there is no name column, the column of the legal name maps to "name".
+    """
+    columns: list[str | None] = []
+    for title in titles:
+        column = column_for_title(title)
+        if column and column in columns:
+            column = None
+        columns.append(column)
+    # If the legal name is the only name in the list, it is used as the member's name.
+    if "name" not in columns and "legal_name" in columns:
+        columns[columns.index("legal_name")] = "name"
+    return columns

@@ -1,0 +1,342 @@
+"""The desk's page for importing members from a file.
+
+The import has four stages: upload a file, match its columns to member fields, review the changes, and confirm them. In
+between, the file's contents are stored in the user's `Upload` row.
+"""
+
+from typing import Any, ClassVar
+
+from django import forms
+from django.contrib import admin, messages
+from django.core.exceptions import ValidationError
+from django.core.files.uploadedfile import UploadedFile
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.urls import URLPattern, path, reverse
+from django.utils.text import capfirst
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.database import lock_table
+from cluster_portal.base.forms.changes import Change, own_field
+from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.desk.admin import StaffReads
+from cluster_portal.desk.permissions import DeskArea
+from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
+from members.import_export.column_titles import recognised
+from members.import_export.importing import Importer, RowEffect
+from members.import_export.reading import TOO_LONG, MemberTable, read_table
+from members.models import Member, Tag, Transfer, Upload
+from members.people.contact_persons import outdated, to_invite
+from members.people.invitations import revoke
+from members.people.own_access import reporting_own_access
+from members.permissions import signed_in
+
+BYTES_MAX = 10 * 1024 * 1024
+# The most rows that can be imported within one request. The command `import_members` accepts more.
+ROWS = 3_000
+# The session stores a file's column titles and how the user matched them, in case the file is uploaded again.
+MATCHING_SESSION_KEY = "member_columns"
+EXAMPLES_SHOWN = 3  # Sample values shown for each column while the user matches it.
+
+
+class UploadForm(Prompts, forms.Form):
+    """The form for uploading the file to import."""
+
+    prompts: ClassVar = {"file": _("Choose a file.")}
+
+    file = forms.FileField(
+        label=_("File with members"),
+        help_text=_(
+            "A workbook (Excel or LibreOffice) or a CSV file, up to 10 MB and 3,000 rows. Only the name of the"
+            " organisation must be there. A member is known by its company code, or else by its name."
+        ),
+        widget=forms.FileInput(attrs={"accept": ".xlsx,.xls,.ods,.csv,.txt"}),
+    )
+
+    def clean_file(self) -> UploadedFile:
+        """Parse the uploaded member list into `self.table`, and refuse a file that is unreadable or too large."""
+        upload = self.cleaned_data["file"]
+        if upload.size > BYTES_MAX:
+            raise ValidationError(
+                _("The file is larger than 10 MB. Split it in two, or remove the columns you do not need.")
+            )
+        self.table: MemberTable = read_table(upload.read())
+        if len(self.table.rows) > ROWS:
+            raise ValidationError(TOO_LONG % {"max": ROWS})
+        return upload
+
+
+class MatchingForm(Prompts, forms.Form):
+    """The form that matches each column of the file to a member field. Unmatched columns are not imported."""
+
+    def __init__(self, upload: Upload, *args: Any) -> None:
+        """Add a select box for each column of the uploaded file, to choose the member field that it fills."""
+        super().__init__(*args)
+        choices = [("", gettext("Leave out"))]
+        for column in CSV_COLUMNS:
+            choices.append((column, column_label(column)))
+        for column in PRIVATE_COLUMNS:
+            choices.append((column, gettext("%(column)s – not public") % {"column": column_label(column)}))
+        for index, (title, column) in enumerate(zip(upload.titles, upload.columns, strict=True)):
+            distinct_values = list(dict.fromkeys(cells[index] for _line, cells in upload.rows if cells[index]))
+            self.fields[str(index)] = forms.ChoiceField(
+                label=title or gettext("Column %(number)d, without a title") % {"number": index + 1},
+                choices=choices,
+                required=False,
+                initial=column or "",
+                help_text="; ".join(distinct_values[:EXAMPLES_SHOWN]),
+            )
+
+    def clean(self) -> dict[str, Any]:
+        """Require a column for the name, and reject a member field that is chosen for two columns."""
+        super().clean()
+        chosen = [column for column in self.cleaned_data.values() if column]
+        if "name" not in chosen and not self.errors:
+            raise ValidationError(_("Choose which column has the name of the organisation."))
+        for field_name, column in self.cleaned_data.copy().items():
+            if column and chosen.count(column) > 1:
+                self.add_error(field_name, _("You have chosen this for two columns."))
+        return self.cleaned_data
+
+    @property
+    def columns(self) -> list[str]:
+        """Return the member field chosen for each column of the file, or an empty string if it is left out."""
+        return [self.cleaned_data[field_name] for field_name in self.fields]
+
+
+@admin.register(Transfer)
+class TransferAdmin(StaffReads):
+    """The admin that hosts the import page. Past imports and downloads are read-only and appear in the desk's log."""
+
+    section = "reports"
+    area = DeskArea.MEMBERS
+    list_title = _("Imports and downloads")
+    change_title = _("Import or download")
+
+    def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
+        """Redirect to the audit log, filtered to imports and downloads."""
+        return redirect(f"{reverse('admin:log')}?of={self.opts.label_lower}")
+
+    def change_view(
+        self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None
+    ) -> HttpResponse:
+        """Redirect to the audit log entry of this import or download."""
+        return self.history_view(request, object_id)
+
+    def get_urls(self) -> list[URLPattern]:
+        """Add the URL of the page that imports members from a file."""
+        view = self.admin_site.admin_view(self.import_view)
+        return [path("import/", view, name="members_transfer_import"), *super().get_urls()]
+
+    def import_view(self, request: HttpRequest) -> HttpResponse:
+        """Show the member import page, or handle a POST that uploads, maps, imports or discards the file."""
+        uploads = Upload.objects.filter(person=signed_in(request))
+        if request.method != "POST":
+            return self.render_stage(request, uploads.first())
+
+        upload = uploads.select_for_update().first()
+        if "choose" in request.POST or upload is None:
+            return self.receive_file(request, upload)
+        if "match" in request.POST:
+            return self.match_columns(request, upload)
+        if "discard" in request.POST:
+            upload.delete()
+        elif upload.state != Upload.State.IMPORTED:
+            self.confirm_import(request, upload)
+        return redirect("admin:members_transfer_import")
+
+    def receive_file(self, request: HttpRequest, previous: Upload | None) -> HttpResponse:
+        """Store the uploaded member list as the user's `Upload`, and redirect to the import page.
+
+        `previous` is the user's existing upload, if any, which the new one replaces. If all columns are recognised, the
+        changes that the import would make are worked out at once for review. An invalid file shows the form again.
+        """
+        form = UploadForm(request.POST, request.FILES)
+        if not form.is_valid():
+            return self.render_stage(request, None, form)
+        if previous is None:
+            # There is no row to lock yet, and a double click may be creating one right now.
+            lock_table(Upload)
+            if Upload.objects.filter(person=signed_in(request)).exists():
+                return redirect("admin:members_transfer_import")
+
+        table = form.table
+        matched_titles, columns = request.session.get(MATCHING_SESSION_KEY, ([], []))
+        if matched_titles != table.titles:
+            columns = recognised(table.titles)
+        upload = Upload(
+            person=signed_in(request),
+            name=form.cleaned_data["file"].name[:200],
+            encoding=table.encoding,
+            titles=table.titles,
+            columns=columns,
+            rows=table.rows,
+            state=Upload.State.MATCHING,
+            outcome={"unread": table.unread, "failed_cells": table.failed_cells},
+        )
+        if "name" in columns and None not in columns:
+            check(upload)
+        else:
+            upload.save()
+        return redirect("admin:members_transfer_import")
+
+    def match_columns(self, request: HttpRequest, upload: Upload) -> HttpResponse:
+        """Save which member field the user chose for each column, and work out what the import would change."""
+        form = MatchingForm(upload, request.POST)
+        if not form.is_valid():
+            return self.render_stage(request, upload, form)
+        upload.columns = form.columns
+        request.session[MATCHING_SESSION_KEY] = (upload.titles, upload.columns)
+        check(upload)
+        return redirect("admin:members_transfer_import")
+
+    def confirm_import(self, request: HttpRequest, upload: Upload) -> None:
+        """Import the uploaded member list that the user has reviewed and confirmed.
+
+        If the changes are no longer those that the user reviewed, import nothing and show a warning.
+        """
+        page_is_current = request.POST.get("import") == upload.changed_at.isoformat()
+        imported = False
+        if page_is_current and can_import(upload):
+            imported = write(upload)
+        if not imported:
+            messages.warning(request, gettext("These details have changed since you looked. Review the changes again."))
+
+    def render_stage(self, request: HttpRequest, upload: Upload | None, form: forms.Form | None = None) -> HttpResponse:
+        """Render the member import page at its current stage: choose a file, match columns, review or see the result.
+
+        Pass `form` to show a submitted form with its errors.
+        """
+        template = "admin/members/transfer/import.html"
+        title = _("Import members")
+        if upload is None:
+            return self.show(request, template, title, upload=None, form=form or UploadForm(), is_matching=False)
+
+        if upload.state == Upload.State.CHECKED:
+            # The user can go back from the review to matching the columns.
+            is_matching = "columns" in request.GET
+        else:
+            is_matching = upload.state != Upload.State.IMPORTED
+        if form is None:
+            form = MatchingForm(upload) if is_matching else UploadForm()
+        context = upload_context(upload)
+        return self.show(request, template, title, upload=upload, form=form, is_matching=is_matching, **context)
+
+
+def upload_context(upload: Upload) -> dict[str, Any]:
+    """Return the template context that summarises an upload: its errors, its columns and what to do next."""
+    columns = list(zip(upload.titles, upload.columns, strict=True))
+    errors = upload.outcome.get("errors", [])
+    tags_without_english = 0
+    if upload.state == Upload.State.IMPORTED:
+        tags_without_english = Tag.objects.filter(name_en="").count()
+    return {
+        "faults": errors,
+        "faulty_rows": len({error[0] for error in errors}),
+        "can_import": can_import(upload),
+        "is_broken": upload.state == Upload.State.CHECKED and not can_import(upload) and bool(errors),
+        "seen": upload.changed_at.isoformat(),
+        "left_out": [title for title, column in columns if title and not column],
+        "private": [title or column_label(column) for title, column in columns if column in PRIVATE_COLUMNS],
+        **to_invite(),
+        "nameless": tags_without_english,
+    }
+
+
+def can_import(upload: Upload) -> bool:
+    """Return whether the uploaded member list has reached the review stage and would add or change a member."""
+    return upload.state == Upload.State.CHECKED and bool(upload.outcome.get("changes"))
+
+
+def check(upload: Upload) -> Importer:
+    """Work out what importing the uploaded member list would change, and return the `Importer` that can save it.
+
+    No member is changed. The result is saved in `upload.outcome` for review, with its texts in the active language, and
+    the upload is marked as checked. Possible duplicates are listed first, then the updated members, then the other new
+    members.
+    """
+    failed_cells = upload.outcome.get("failed_cells", [])
+    importer = Importer(upload.titles, upload.columns, upload.rows, failed_cells)
+    duplicates = importer.possible_duplicates()
+    titles = dict(zip(upload.columns, upload.titles, strict=True))
+
+    def title_of(column: str) -> str:
+        """Return the column's title in the file, or the field's label if it has no title."""
+        return titles.get(column) or column_label(column)
+
+    changes = []
+    for effect in sorted(importer.effects, key=lambda effect: (effect.line not in duplicates, effect.is_new)):
+        similar_name = duplicates.get(effect.line, "")
+        changes.append([effect.line, effect.member.name, effect.is_new, differences(effect, similar_name)])
+    upload.outcome = {
+        "errors": [[line, title_of(column), reason, name] for line, column, reason, name in importer.errors],
+        "changes": changes,
+        "left_out": importer.left_out,
+        "alike": len(duplicates),
+        "added": len(importer.added),
+        "updated": len(importer.updated),
+        "unchanged": importer.unchanged,
+        "inactive": [f"{member} ({member.get_status_display()})" for member in importer.inactive],
+        "unread": upload.outcome.get("unread", []),
+        "failed_cells": failed_cells,
+        "skipped_cells": [[line, title_of(column)] for line, column in importer.skipped_cells],
+    }
+    upload.state = Upload.State.CHECKED
+    upload.save()
+    return importer
+
+
+def write(upload: Upload) -> bool:
+    """Lock the member table, import the upload's members, log the import and return True.
+
+    Invitations to replaced contact email addresses are revoked. Return False without importing if the changes differ
+    from those that the user reviewed.
+    """
+    lock_table(Member)
+    reviewed_changes = upload.outcome["changes"]
+    importer = check(upload)
+    if reviewed_changes != upload.outcome["changes"]:
+        return False
+    with reporting_own_access(upload.person):
+        upload.outcome["consequences"] = importer.write()
+
+    old_contact_emails = {}
+    for effect in importer.effects:
+        if "contact_email" in effect.changes:
+            old_email, _new_email = effect.changes["contact_email"]
+            old_contact_emails[effect.member.pk] = old_email
+    for invitation in outdated(old_contact_emails):
+        revoke(invitation, upload.person)
+
+    counts = {"added": len(importer.added), "changed": len(importer.updated)}
+    Transfer.objects.create(
+        person=upload.person,
+        what=Transfer.What.IMPORT,
+        file=upload.name,
+        rows=len(upload.rows),
+        details=gettext("Added: %(added)d, changed: %(changed)d.") % counts,
+    )
+    upload.state = Upload.State.IMPORTED
+    upload.rows = []
+    upload.save()
+    return True
+
+
+def differences(effect: RowEffect, similar_name: str) -> list[list[str]]:
+    """Return [label, old value, new value] for each field that one row of the file changes.
+
+    If `similar_name` is given, the list starts with a warning that the new member may be a duplicate of that one.
+    """
+    rows = []
+    if similar_name:
+        rows.append([gettext("Another member has a similar name"), "", similar_name])
+    for column, (old, new) in effect.changes.items():
+        if column != "name" or not effect.is_new:
+            rows.append([column_label(column), *Change(own_field(Member, column), old, new).difference])
+    return rows
+
+
+def column_label(column: str) -> str:
+    """Return the capitalised verbose name of the member field with this name."""
+    return str(capfirst(own_field(Member, column).verbose_name))

@@ -1,0 +1,90 @@
+"""The functions that erase a user from those tables of `tables.py` whose rows are not simply deleted."""
+
+import json
+
+from allauth.usersessions.models import UserSession
+from django.contrib.admin.models import LogEntry
+from django.db.models import Value
+from django.db.models.functions import Replace
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.erased import stand_in
+from cluster_portal.base.requests.sessions import end_sessions
+from cluster_portal.mail import outbox
+from members.models import Member, User
+from members.people import access
+from members.people.named_fields import contact_cleared
+from members.privacy.table_types import about, addressed, addresses, named_in_public
+
+
+def close_account(user: User) -> None:
+    """Anonymise and deactivate the account. The row remains, because records of past actions refer to it."""
+    user.email = stand_in(user.pk)
+    user.first_name = ""
+    user.last_name = ""
+    user.job_title = ""
+    user.phone = ""
+    user.in_contacts = None
+    user.is_active = False
+    user.last_login = None
+    user.set_unusable_password()
+    user.save()
+
+
+def forget_sessions(user: User) -> None:
+    """Delete the user's sessions. Django's session data also contain the email address used to log in."""
+    UserSession.objects.filter(user=user).delete()
+    end_sessions(user)
+
+
+def forget_mails(user: User) -> None:
+    """Erase the address and text of emails to the user, and cancel queued ones. Subjects and times remain."""
+    for address in addresses(user):
+        outbox.forget(address, stand_in(user.pk))
+
+
+def erase_from_log(user: User) -> None:
+    """Replace the user's name and email address with a placeholder in the admin log.
+
+    They can occur in `object_repr` and in the JSON of `change_message`.
+    """
+    placeholder = Value(f"person-{user.pk}")
+    LogEntry.objects.filter(about(user)).update(object_repr=placeholder)
+    for text in {user.get_full_name(), user.email}:
+        # A single name could also be another person's.
+        if " " not in text and "@" not in text:
+            continue
+        json_escaped = json.dumps(text)[1:-1]
+        for column, stored in (("object_repr", text), ("change_message", json_escaped)):
+            entries = LogEntry.objects.filter(**{f"{column}__contains": stored})
+            entries.update(**{column: Replace(column, Value(stored), placeholder)})
+
+
+def clear_contact(user: User) -> None:
+    """Clear the user's details from members' contact fields, and their address from members' public email field.
+
+    This is part of an erasure. The public address is cleared because it could otherwise give the erased person access
+    to members-only pages again (see `represented.py`).
+    """
+    access.clear_contact(access.with_contact_person(user))
+    Member.objects.filter(addressed("email")(user)).update(email="")
+
+
+def contact_effects(user: User) -> list[str]:
+    """Return sentences that name the members whose contact person or public email an erasure of the user clears."""
+    sentences = [contact_cleared(member) for member in access.with_contact_person(user)]
+    message = _("The public email of “%(member)s” is cleared, because the address is this person’s.")
+    for member in Member.objects.filter(addressed("email")(user)):
+        sentences.append(message % {"member": member})
+    return sentences
+
+
+def clear_public_contact(user: User) -> None:
+    """Clear the user's name from the pages of the members whose public contact person they are."""
+    Member.objects.filter(named_in_public(user)).update(public_contact="")
+
+
+def public_contact_effects(user: User) -> list[str]:
+    """Return sentences that name the members whose public contact person an erasure of the user clears."""
+    message = _("The page of “%(member)s” no longer names this person as its contact.")
+    return [message % {"member": member} for member in Member.objects.filter(named_in_public(user))]

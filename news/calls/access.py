@@ -1,0 +1,33 @@
+"""Closes the calls that a member proposed when it leaves, because it would never get their answers."""
+
+from django.utils.translation import ngettext
+
+from members.people.access import Loss
+from news.calls.closing import close_call
+from news.models import Post, PostQuerySet
+
+
+def preview(loss: Loss) -> list[str]:
+    """Return the sentence that says how many calls are closed, or no sentence if none is."""
+    count = _concerned(loss).count()
+    if not count:
+        return []
+    sentence = ngettext(
+        "The member’s %(count)d open partner search is closed.",
+        "The member’s %(count)d open partner searches are closed.",
+        count,
+    )
+    return [sentence % {"count": count}]
+
+
+def close_calls(loss: Loss) -> None:
+    """Close the open calls of a member that leaves. A suspension or a person's removal closes none."""
+    for post in _concerned(loss).select_for_update().order_by("pk"):
+        close_call(post)
+
+
+def _concerned(loss: Loss) -> PostQuerySet:
+    """Return the open calls that the leaving member proposed. Drafts count too, as they may be published later."""
+    if not loss.member_leaves:
+        return Post.objects.none()
+    return Post.objects.open_calls().filter(member=loss.member, is_from_member=True)

@@ -1,0 +1,92 @@
+"""The coordinator's steps for the answers to a call, and the list of all its steps."""
+
+from typing import Any, cast
+
+from django import forms
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.desk.admin import parse_pk
+from cluster_portal.desk.steps import Preview, Step, StepRefused
+from members.models import Member, User
+from news.calls.closing import CallStep, ChangeDeadline, RecordOutcome
+from news.calls.views import save_answer
+from news.models import CallAnswer, Post
+from news.models.answer import ANSWER_LENGTH
+
+
+class AddAnswer(CallStep):
+    """Record an answer that a member gave by phone or email. This also works after the deadline."""
+
+    title = _("Add an answer")
+    button = _("Add to the list")
+    prompts = {"member": _("Choose the member.")}
+
+    member = forms.ModelChoiceField(
+        Member.objects.none(),
+        label=_("Member"),
+        error_messages={"invalid_choice": _("This member has answered in the meantime, or has left.")},
+    )
+    text = forms.CharField(
+        label=_("Their answer (optional)"),
+        max_length=ANSWER_LENGTH,
+        required=False,
+        widget=forms.Textarea(attrs={"rows": 3}),
+    )
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Offer only the active members that have no current answer to the call and did not propose it."""
+        super().__init__(*args, **kwargs)
+        field = cast(forms.ModelChoiceField, self.fields["member"])
+        members = Member.objects.public().exclude(pk__in=self.record.answers.standing().values("member"))
+        if self.record.source:
+            members = members.exclude(pk=self.record.source.pk)
+        field.queryset = members
+
+    def preview(self) -> Preview:
+        """Explain on the confirmation page who will see the answer, and that nobody is emailed."""
+        sentences = [_("The member’s representatives see the answer; other members do not. Nobody is emailed.")]
+        if self.record.acting_author():
+            sentences.append(
+                _("The partner search’s author does not see it either. If the member agrees, pass it on yourself.")
+            )
+        return Preview(sentences)
+
+    def take(self, by: User) -> str:
+        """Save the answer that the coordinator entered for the chosen member, and return the success message."""
+        save_answer(self.record, self.cleaned_data["member"], self.cleaned_data["text"])
+        return gettext("Saved.")
+
+
+class RemoveAnswer(Step[Post]):
+    """Delete the answer given by the query parameter `who`, if it was a mistake or its author asks for it."""
+
+    title = _("Remove the answer")
+    is_final = True
+    from_address = ("who",)
+
+    def answer(self) -> CallAnswer:
+        """Return the answer named by the query parameter `who`. Raise StepRefused if it has been deleted."""
+        found = self.record.answers.filter(pk=parse_pk(CallAnswer, self.initial.get("who", ""))).first()
+        if found is None:
+            raise StepRefused(gettext("This answer has been removed already."))
+        return found
+
+    def preview(self) -> Preview:
+        """Warn on the confirmation page that the member's answer will be deleted for good."""
+        message = gettext("The answer of “%(name)s” will be deleted, and nobody is emailed. This cannot be undone.")
+        return Preview([message % {"name": self.answer()}])
+
+    def take(self, by: User) -> str:
+        """Delete the member's answer to the call without emailing anybody, and return the success message."""
+        self.answer().delete()
+        return gettext("The answer has been removed.")
+
+
+# Each key is the last segment of the step's URL.
+STEPS: dict[str, type[Step]] = {
+    "deadline": ChangeDeadline,
+    "outcome": RecordOutcome,
+    "add-answer": AddAnswer,
+    "remove-answer": RemoveAnswer,
+}

@@ -1,0 +1,53 @@
+"""Validation of a call's fields in the post form at the desk."""
+
+from datetime import date
+from typing import Any
+
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from news.events.desk.validation import passes_before_publication
+from news.models import CallAnswer, Post
+
+
+def call_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
+    """Validate the call-for-partners fields of a post's form, and return error messages by field name.
+
+    `typed` is the form's cleaned data, and `stored` is the post before the edit. The caller must hold its row lock.
+    """
+    day = typed["answer_by"]
+    if day and day != stored.answer_by and (fault := year_fault(day)):
+        return {"answer_by": fault}
+    if not typed["is_call"]:
+        if CallAnswer.objects.standing().filter(post=stored.pk).exists():
+            return {
+                "is_call": _("Members have answered, so the post stays a partner search. You can close it instead.")
+            }
+        return {}
+    if not day:
+        return {"answer_by": _("Enter the last day to answer.")}
+    if stored.is_scheduled and day < timezone.localdate(stored.published_at):
+        return {"answer_by": passes_before_publication(stored)}
+    return {}
+
+
+def year_fault(day: date) -> str:
+    """Return an error message if the year of a call's last day is probably mistyped, or else an empty string."""
+    if abs(day.year - timezone.localdate().year) > 10:
+        return _("Check the year: it is more than ten years from now.")
+    return ""
+
+
+def is_closed_early(typed: dict[str, Any], stored: Post) -> bool:
+    """Return whether the call for partners should be saved as closed early, given the form's cleaned data `typed`.
+
+    The result follows the checkbox, with two exceptions before the deadline. Writing the outcome closes the call, and
+    changing the deadline reopens a call that was closed early. `stored` is the post before the edit.
+    """
+    deadline = typed.get("answer_by")
+    if deadline and deadline >= timezone.localdate():
+        if typed.get("outcome") and not stored.outcome:
+            return True
+        if stored.is_closed_early and deadline != stored.answer_by:
+            return False
+    return typed["is_closed_early"]

@@ -1,0 +1,235 @@
+"""The pages on which a member answers a call, either logged in or through the link in its email."""
+
+import json
+from typing import Any
+
+from django import forms
+from django.contrib import messages
+from django.contrib.auth.models import AnonymousUser
+from django.db import transaction
+from django.http import HttpRequest, HttpResponseBase, QueryDict
+from django.shortcuts import get_object_or_404, redirect, render
+from django.utils import timezone
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.database import lock_for_share
+from cluster_portal.base.forms import unsent
+from cluster_portal.base.forms.editing import SeenForm, digests
+from cluster_portal.base.required import required
+from members.models import Member, User
+from members.people.represented import members_of_address, represented_by
+from members.permissions import may_read_for_members
+from news.calls import forwarding
+from news.calls.answers import withdraw
+from news.models import CallAnswer, Post
+from news.models.answer import ANSWER_LENGTH
+from news.permissions import readable_posts
+from news.respondents import Respondent, logged_in
+from news.slugs import find_post
+
+PAGE = "news/calls/answer.html"
+
+
+class CallAnswerForm(SeenForm):
+    """The form for one member's answer to a call.
+
+    It is refused once if a colleague changed the answer, or its readers changed, after the page was opened. So nobody
+    overwrites or shares an answer unknowingly.
+    """
+
+    stale = _(
+        "Nothing was saved: your organisation’s answer, or who sees it, has changed since you opened this page. Check"
+        " it and send it again."
+    )
+
+    text = forms.CharField(
+        label=_("What could you contribute? (optional)"),
+        help_text=_("One sentence is enough."),
+        max_length=ANSWER_LENGTH,
+        required=False,
+        widget=forms.Textarea(attrs={"rows": 3}),
+    )
+
+    def __init__(self, post: Post, member: Member, data: QueryDict | None = None) -> None:
+        """Prefill the form with the member's stored answer to the call, even a withdrawn one.
+
+        The form also records the answer and who will read it, to detect a change while the page is open.
+        """
+        self.member = member
+        self.answer: CallAnswer | None = None
+        stored = post.answers.filter(member=member).first()
+        if stored and not stored.is_withdrawn:
+            self.answer = stored
+        # The page's promise, its fingerprint and the saved answer must all rest on the same look-up of the author.
+        self.author = post.acting_author()
+        self.who_reads = post.readers_in_words(has_author=self.author is not None)
+        shown = {"text": self.answer and self.answer.text, "is_shared": post.shares_answers}
+        if self.author:
+            shown["goes_to"] = str(post.member_id)
+        state = json.dumps(digests(shown))
+        # The text of a withdrawn answer is offered again.
+        initial = {"text": stored.text if stored else ""}
+        super().__init__(data, state=state, initial=initial, auto_id=f"id_%s_{member.pk}")
+
+    def repeats(self, person: Respondent) -> bool:
+        """Return whether this person has already saved the submitted text, as after a double click.
+
+        Call `is_valid` first.
+        """
+        if self.answer is None:
+            return False
+        return self.answer.email == person.email and self.answer.text == self.cleaned_data.get("text")
+
+
+def panel(
+    post: Post, user: User | AnonymousUser, person: Respondent | None, sent: CallAnswerForm | None = None
+) -> dict[str, Any]:
+    """Return the context of `news/calls/panel.html`, with an answer form for each member that `person` represents.
+
+    The member that proposed the call gets no form. `sent` is a submitted form to show again. The other members' answers
+    and the call's outcome are included only if `user` is logged in and may read them, because an emailed link can be
+    forwarded.
+    """
+    members = []
+    if person and post.pk:
+        members = members_of_address(person.email).active
+
+    answer_forms = []
+    for member in members:
+        if member == post.source:
+            continue
+        if sent and sent.member == member:
+            answer_forms.append(sent)
+        else:
+            answer_forms.append(CallAnswerForm(post, member))
+
+    context: dict[str, Any] = {
+        "tags": post.tags(),
+        "person": person,
+        "answer_forms": answer_forms,
+        "is_own": post.source in members,
+        "others": [],
+        "outcome": "",
+    }
+    # An emailed link is not enough to read the results, because it can be forwarded.
+    if post.pk and may_read_for_members(user):
+        context |= _results(post, user, members)
+    return context
+
+
+def _results(post: Post, user: User | AnonymousUser, members: list[Member]) -> dict[str, object]:
+    """Return the panel's outcome and the answers that the logged-in user may read.
+
+    `received` has those that went to the user as the call's author. `others` has the remaining shared ones, except
+    those of `members`, which the panel shows with their forms.
+    """
+    is_author = post.acting_author() == user
+    received: list[CallAnswer] = []
+    if is_author:
+        received = list(post.answers.for_author().select_related("member"))
+    remaining = post.answers.standing().exclude(member__in=[*members, *(answer.member for answer in received)])
+    others: list[CallAnswer] = []
+    if post.shares_answers:
+        others = list(remaining.filter(is_shared=True, member__status=Member.Status.ACTIVE).select_related("member"))
+    return {
+        "outcome": post.outcome,
+        "others": others,
+        "is_author": is_author,
+        "received": received,
+        "has_unseen_answers": is_author and remaining.count() > len(others),
+    }
+
+
+@unsent.keeps_typed
+def from_page(request: HttpRequest, slug: str) -> HttpResponseBase:
+    """Show the logged-in user's page for answering a call for partners, or on POST save or withdraw their answer."""
+    post = find_post(readable_posts(request.user).filter(is_call=True), slug)
+    return answer(request, post, required(logged_in(request.user)), redirect(post), unsent.typed(request))
+
+
+@transaction.atomic
+def answer(
+    request: HttpRequest, post: Post, person: Respondent, afterwards: HttpResponseBase, waiting: QueryDict | None = None
+) -> HttpResponseBase:
+    """Show the person's forms for answering a call for partners, or on POST save or withdraw an answer.
+
+    `afterwards` is the response to return on success. `waiting` is form data that was posted before the person had to
+    log in. It is shown again on GET.
+    """
+    is_sent = request.method == "POST"
+    data = waiting or QueryDict()
+    if is_sent:
+        data = request.POST
+
+    represented = represented_by(person.email)
+    member = next((one for one in represented if str(one.pk) == data.get("member")), None)
+    if is_sent and member:
+        post.render_ahead()
+        # Lock the member before the post. A merge locks them in this order, so the two cannot deadlock.
+        if not lock_for_share(represented.filter(pk=member.pk)):
+            member = None
+        post = get_object_or_404(Post.objects.select_for_update(), pk=post.pk)
+
+    form = None
+    if member and member != post.source:
+        form = CallAnswerForm(post, member, data)
+    if is_sent and form and post.takes_answers and not post.is_hidden:
+        if "withdraw" in data:
+            withdraw(post.answers.filter(member=member))
+            messages.success(request, gettext("Your answer has been withdrawn."))
+            return afterwards
+        if form.is_valid():
+            saved = save_answer(post, form.member, form.cleaned_data["text"], person, author=form.author)
+            messages.success(request, _thanks(saved, form.author))
+            return afterwards
+        if form.repeats(person):
+            messages.success(request, _thanks(required(form.answer), form.author))
+            return afterwards
+
+    can_be_corrected = form is not None and post.takes_answers and bool(form.errors)
+    context = {
+        "post": post,
+        "form": form,
+        "is_refused": is_sent and not can_be_corrected,
+        "typed": data.get("text", ""),
+    }
+    context |= panel(post, request.user, person, form)
+    return render(request, PAGE, context, status=422 if is_sent else 200)
+
+
+def _thanks(saved: CallAnswer, author: User | None) -> str:
+    """Return the message that says who has the saved answer. `author` is the call's acting author."""
+    if saved.is_for_author and author:
+        return gettext("Thank you. The coordinator and the member that is looking for a partner have your answer.")
+    return gettext("Thank you. The coordinator has your answer.")
+
+
+def save_answer(
+    post: Post, member: Member, text: str, person: Respondent | None = None, *, author: User | None = None
+) -> CallAnswer:
+    """Create or replace the member's answer to a call, and return it. The caller must hold the post's row lock.
+
+    Without a `person`, the coordinator is recording the answer. It is then never shared, because the member was not
+    warned that others would read it. Pass the call's `author` only if `person` was told that the author gets the
+    answer. It is then emailed to them.
+    """
+    values = {
+        "text": text,
+        "name": "",
+        "email": "",
+        "is_shared": False,
+        "is_for_author": author is not None,
+        "is_withdrawn": False,
+        "changed_at": timezone.now(),
+    }
+    if person:
+        values |= {"name": person.known_name(), "email": person.email, "is_shared": post.shares_answers}
+    same = post.answers.filter(member=member, text=text, email=values["email"], is_for_author=True)
+    has_changed = not same.exists()
+    saved, _is_new = CallAnswer.objects.update_or_create(post=post, member=member, defaults=values)
+    if author:
+        forwarding.forward(saved, author, has_changed=has_changed)
+    else:
+        forwarding.recall([saved])
+    return saved

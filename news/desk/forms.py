@@ -1,0 +1,299 @@
+"""The desk's form for a post: its texts, its picture, its files and the fields of each kind."""
+
+import re
+from typing import Any, ClassVar, cast
+
+from django import forms
+from django.conf import settings
+from django.core.exceptions import ValidationError
+from django.http import QueryDict
+from django.utils import timezone
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.database import lock_table
+from cluster_portal.base.forms.editing import EditForm
+from cluster_portal.base.uploads.attachments import size_limit
+from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField
+from cluster_portal.base.uploads.pictures import KeepsPicture
+from news.desk.documents import as_choice, refuse_too_many
+from news.kinds import PostKind, registered_kinds
+from news.models import Document, Picture, Post
+from news.pictures import insert_picture, refuse_missing, resize_upload
+from news.text import refuse_foreign_pictures
+
+DAY_AND_TIME = _("Enter the day and time, for example, 2027-05-14 10:30.")
+STARTS_WITH_DATE = re.compile(r"\d{4}-\d\d-\d\d: ")
+
+
+class PostForm(EditForm):
+    """Edits a post, inserts an uploaded picture into its texts, and adds or removes its files.
+
+    An empty slug is generated from the Lithuanian title.
+    """
+
+    # The kind of post that the form is for. If it is None, the user chooses the kind by ticking its flag.
+    only_kind: ClassVar[type[PostKind] | None] = None
+
+    picture = forms.FileField(
+        label=_("Picture"),
+        required=False,
+        widget=KeepsPicture(attrs={"accept": "image/jpeg,image/png,image/webp"}),
+        help_text=_("It is put at the head of the text; if there is one already, at the end."),
+    )
+    picture_alt_lt = forms.CharField(
+        label=_("What the picture shows"),
+        max_length=200,
+        required=False,
+        help_text=_("Needed with a picture: it is read out to those who cannot see it."),
+    )
+    picture_alt_en = forms.CharField(label=_("What the picture shows (English)"), max_length=200, required=False)
+    new_files = DocumentsField(label=_("Add files"), required=False)
+    removed_files = RemovedFilesField(label=_("Remove files"), help_text=_("Tick a file to remove it when you save."))
+
+    class Meta:
+        model = Post
+        fields = (
+            "title_lt",
+            "title_en",
+            "summary_lt",
+            "summary_en",
+            "body_lt",
+            "body_en",
+            "corrections_lt",
+            "corrections_en",
+            "members_only",
+            *(name for kind in registered_kinds() for name in kind.form_fields + kind.later_form_fields),
+            *(name for kind in registered_kinds() for name in kind.english_form_fields),
+            "member",
+            # The slug is cleaned last, because cleaning it locks the table.
+            "slug",
+        )
+        labels = {
+            "title_lt": _("Title"),
+            "summary_lt": _("Summary"),
+            "body_lt": _("Text"),
+            "slug": _("End of the link"),
+            "is_event": _("People can come: an event with registration"),
+            "is_call": _("Members can answer: a partner search"),
+            "is_page": _("It has no date: a page of the website"),
+            "short_title_lt": _("Short title"),
+            "is_closed_early": _("Close the partner search before its last day"),
+        }
+        widgets = {
+            name: forms.Textarea(attrs={"rows": 3})
+            for name in ("summary_lt", "summary_en", "corrections_lt", "corrections_en", "outcome")
+        }
+        help_texts = {
+            "members_only": _(
+                "Only members’ representatives see the post, its pictures and its files, after logging in."
+            ),
+            "is_closed_early": _("Another last day opens it again."),
+            "shares_answers": _("They are told so before they answer. Answers that were given earlier stay private."),
+            "outcome": _(
+                "The joint project, bid or stand. Writing it closes the partner search; members read it there, and"
+                " the reports list it. Leave it empty if nothing came of it."
+            ),
+            "venue": _("The address and the room. Leave it empty if the event is online only."),
+            "online_url": _(
+                "Shown only to those who have a place. If you add it later, they are emailed it when you save."
+            ),
+            "places": _("If left empty, there is no limit."),
+            "last_day": _("If left empty, people can register until the event starts."),
+            "admits_guests": _("Otherwise only members’ representatives can register, with their colleagues."),
+            "summary_lt": _("Shown in lists and emails."),
+            "slug": _("If left empty, it is made from the Lithuanian title."),
+            "body_en": _("Without an English text the English page shows the Lithuanian one and says so."),
+            "corrections_lt": _(
+                "What readers should know, one correction per line; shown below the text with its day."
+            ),
+        }
+
+    prompts = {
+        "title_lt": _("Enter the title in Lithuanian."),
+        "body_lt": _("Enter the text in Lithuanian."),
+        "starts_at": DAY_AND_TIME,
+        "ends_at": DAY_AND_TIME,
+    }
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Build the post's form with an optional slug, validators for the texts' pictures, and the file fields.
+
+        The field for removing files is left out if the post has none.
+        """
+        super().__init__(*args, **kwargs)
+        self.kinds = [kind for kind in registered_kinds() if kind.flag in self.fields]
+        if self.only_kind and self.kinds:
+            self.fix_flag(self.only_kind.flag)
+            for name, hint in self.only_kind.help_texts(self.instance).items():
+                self.fields[name].help_text = hint
+        self.fields["slug"].required = False
+        for name in ("body_lt", "body_en"):
+            self.fields[name].validators += [refuse_foreign_pictures, refuse_missing]
+        self.fields["new_files"].help_text = gettext(
+            "PDF, documents, workbooks or slides, up to %(size)s each. Whoever sees the post can open them."
+        ) % {"size": size_limit()}
+        # `upload_size.js` reads these attributes to refuse an upload that is too large before it is sent.
+        too_large = gettext(
+            "At most %(max)d MB can be sent at a time. Choose fewer files, and add the rest after saving."
+        )
+        self.fields["new_files"].widget.attrs |= {
+            "data-bytes-max": settings.PICTURE_MAX_BYTES,
+            "data-too-much": too_large % {"max": settings.PICTURE_MAX_BYTES // 1024**2},
+        }
+        self.documents = self.instance.files()
+        if self.documents:
+            removed_files = cast(RemovedFilesField, self.fields["removed_files"])
+            removed_files.choices = [(document.pk, as_choice(document)) for document in self.documents]
+        else:
+            del self.fields["removed_files"]
+
+    def fix_flag(self, flag: str) -> None:
+        """Set the flag of the form's only kind, and hide its checkbox."""
+        self.initial[flag] = True
+        self.fields[flag].widget = forms.HiddenInput()
+        # A new post gets the flag whatever is sent. The form of a stored post sends it to show that the kind stays.
+        self.fields[flag].disabled = self.instance.pk is None
+
+    def show_as_seen(self, stored: dict[str, Any]) -> None:
+        """Mark the post's `stored` values as seen by the user, so that submitting again overwrites a colleague's edit.
+
+        If the colleague has made the post members-only, tick that box, so that the post does not become public by
+        accident.
+        """
+        became_members_only = stored["members_only"] and "members_only" in self.changed_meanwhile()
+        super().show_as_seen(stored)
+        if became_members_only:
+            # The base class has replaced the data with a mutable copy.
+            cast(QueryDict, self.data)["members_only"] = "on"
+
+    def clean_picture(self) -> Picture | None:
+        """Return the uploaded picture scaled down, or None. The widget keeps it in case the form is shown again."""
+        if not self.cleaned_data["picture"]:
+            return None
+        picture = resize_upload(self.cleaned_data["picture"])
+        self.fields["picture"].widget.keep(self.cleaned_data["picture"].name, picture.file)
+        return picture
+
+    def clean_slug(self) -> str:
+        """Return the slug unchanged. If it is new, lock the table of posts so that no other request takes it too."""
+        slug = self.cleaned_data["slug"]
+        if slug and slug != self.instance.slug:
+            # The lock serialises two requests that choose the same slug at once.
+            lock_table(Post)
+        return slug
+
+    def clean(self) -> dict[str, Any]:
+        """Validate the picture, the files and the fields of an event or call, and fill in derived values.
+
+        Corrections get today's date, and an empty slug is generated from the title. Making a members-only post public
+        must be confirmed by a second submit.
+        """
+        cleaned = super().clean()
+        self.check_picture(cleaned)
+        # The kinds get a copy, because `add_error` removes a field from the cleaned data.
+        self.check_kind(dict(cleaned))
+        self.check_files(cleaned)
+        for name in ("corrections_lt", "corrections_en"):
+            if name in cleaned:
+                cleaned[name] = with_dates(cleaned[name])
+        if not cleaned.get("slug") and "slug" not in self.errors:
+            lock_table(Post)
+            cleaned["slug"] = Post.free_slug(cleaned.get("title_lt", ""))
+        if cleaned.get("body_en") and cleaned.get("corrections_lt") and not cleaned.get("corrections_en"):
+            self.add_error("corrections_en", gettext("Write it in English as well: the post has an English text."))
+        if self.instance.status == Post.Status.FOR_MEMBERS and not (cleaned["members_only"] or self.errors):
+            self.ask_before_opening()
+        for kind in registered_kinds():
+            kind.finish_cleaning(self)
+        return cleaned
+
+    def check_kind(self, data: dict[str, Any]) -> None:
+        """Add form errors if the post has more than one kind, or if the fields of its kind are invalid."""
+        ticked = [kind for kind in self.kinds if data[kind.flag]]
+        if len(ticked) > 1:
+            self.add_error(
+                ticked[-1].flag, gettext("A post is an event, a partner search or a page. Tick only one of them.")
+            )
+        for kind in self.kinds:
+            if self.errors.keys().isdisjoint(kind.form_fields):
+                for name, message in kind.validate(data, self.instance).items():
+                    self.add_error(name, message)
+
+    def ask_before_opening(self) -> None:
+        """Ask for a confirmation before a members-only post becomes public, since copies cannot be recalled."""
+        message = gettext(
+            "Not saved yet: “For members only” is unticked, so everyone would see this post and its files. If that is"
+            " what you want, save again."
+        )
+        self.ask_once("asked", None, message)
+
+    def ask_once(self, question: str, field: str | None, message: str) -> None:
+        """Reject the form with `message` on the first submit only, so that submitting again confirms it.
+
+        The error is shown on `field`. `question` is a key that must start with "asked". The hidden field `seen` stores
+        it to remember that the message was shown.
+        """
+        asked = {name: True for name in self.fingerprints() if name.startswith("asked")}
+        if question not in asked and "_preview" not in self.data:
+            self.show_as_seen({**self.stored, **asked, question: True})
+            self.add_error(field, message)
+
+    def check_files(self, data: dict[str, Any]) -> None:
+        """Add an error if the post would have too many files after this edit."""
+        remaining = [document for document in self.documents if document.pk not in data.get("removed_files", [])]
+        try:
+            refuse_too_many(len(remaining) + len(data.get("new_files", [])))
+        except ValidationError as error:
+            self.add_error("new_files", error)
+
+    def save_files(self) -> bool:
+        """Store the uploaded files, delete the ticked ones, and return whether anything changed.
+
+        The post must be saved first.
+        """
+        data = self.cleaned_data
+        removed = [document for document in self.documents if document.pk in data.get("removed_files", [])]
+        for document in removed:
+            document.delete()
+        for file in data["new_files"]:
+            Document(post=self.instance).keep(*file)
+        return bool(removed or data["new_files"])
+
+    def check_picture(self, data: dict[str, Any]) -> None:
+        """Check that a picture has a description in each language of the post, and that a description has a picture."""
+        if not data.get("picture"):
+            if data.get("picture_alt_lt") and "picture" not in self.errors:
+                self.add_error("picture", gettext("Choose a picture. If you need none, delete its description."))
+            return
+        if not data.get("picture_alt_lt"):
+            self.add_error("picture_alt_lt", gettext("Describe the picture."))
+        if data.get("body_en") and not data.get("picture_alt_en"):
+            self.add_error("picture_alt_en", gettext("Write it in English as well: the post has an English text."))
+
+    def save(self, commit: bool = True) -> Post:
+        """Store an uploaded picture and insert it into the texts, then save the post."""
+        data = self.cleaned_data
+        post = self.instance
+        if picture := data.get("picture"):
+            picture.alt_lt = data["picture_alt_lt"]
+            picture.alt_en = data["picture_alt_en"]
+            picture.save()
+            post.body_lt = insert_picture(post.body_lt, picture, picture.alt_lt)
+            if post.body_en:
+                post.body_en = insert_picture(post.body_en, picture, picture.alt_en)
+        saved: Post = super().save(commit)
+        return saved
+
+
+def with_dates(corrections: str) -> str:
+    """Put today's date before each line that does not start with a date, and drop blank lines."""
+    today = f"{timezone.localdate():%Y-%m-%d}: "
+    lines = []
+    for raw_line in corrections.splitlines():
+        line = raw_line.strip()
+        if STARTS_WITH_DATE.match(line):
+            lines.append(line)
+        elif line:
+            lines.append(today + line)
+    return "\n".join(lines)

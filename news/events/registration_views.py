@@ -1,0 +1,261 @@
+"""The pages on which people register for an event or cancel, either logged in or through an emailed link."""
+
+from datetime import timedelta
+from typing import Any
+
+from django import forms
+from django.contrib import messages
+from django.contrib.auth.decorators import login_not_required
+from django.contrib.auth.models import AnonymousUser
+from django.core.exceptions import ValidationError
+from django.db.models import Q
+from django.http import HttpRequest, HttpResponseBase, QueryDict
+from django.shortcuts import redirect, render
+from django.utils import timezone
+from django.utils.text import format_lazy
+from django.utils.translation import get_language, gettext
+from django.utils.translation import gettext_lazy as _
+from django.views.decorators.csrf import csrf_exempt, csrf_protect
+
+from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.requests.rate_limits import DAY, HOUR, client, count_and_allow
+from cluster_portal.base.text.cleaning import clean_line, mailbox
+from cluster_portal.desk.admin import parse_pk
+from members.models import User
+from members.people.represented import members_of_address
+from news.events import emails, registering
+from news.events.namesakes import is_same_name
+from news.events.outsiders import addresses_of_outsiders
+from news.events.registering import RegistrationRefused
+from news.mail.confirmations import allow_confirmation_request, confirmation_mails
+from news.models import Post, Registration
+from news.models.registration import NAME_LENGTH
+from news.permissions import readable_posts
+from news.respondents import Respondent, logged_in
+from news.slugs import find_post
+
+PAGE = "news/events/registration.html"
+# Each registration sends an email, so one email address may register only this often in an hour.
+HOURLY = 30
+# Anybody can ask for a link to be emailed to any email address, so these daily limits protect third parties.
+LINKS_TO_MAILBOX = 5
+# This limit is high because a whole office may share one IP address.
+LINKS_BY_CLIENT = 100
+# After this many confirmation emails in an hour, the stricter limits of `allow_confirmation_request` apply.
+BUSY = 300
+
+
+class AskForLinkForm(Prompts, forms.Form):
+    """The form on which a visitor who is not logged in asks for a registration link by email."""
+
+    prompts = {
+        "name": _("Enter your first and last name."),
+        "email": _("Enter your email address, for example, vardas@example.org."),
+    }
+
+    name = forms.CharField(
+        label=_("First and last name"), max_length=NAME_LENGTH, widget=forms.TextInput(attrs={"autocomplete": "name"})
+    )
+    email = forms.EmailField(
+        label=_("Your email address"), max_length=254, widget=forms.EmailInput(attrs={"autocomplete": "email"})
+    )
+
+
+class RegistrationForm(Prompts, forms.Form):
+    """The form on which a person with a known email address registers themselves and their colleagues."""
+
+    prompts = {"names": _("Enter the first and last name of everybody who will come.")}
+
+    names = forms.CharField(
+        label=_("Who is coming?"),
+        help_text=format_lazy(
+            _("One full name on each line. You can add colleagues, up to {count} people in all."),
+            count=registering.NAMES_MAX,
+        ),
+        widget=forms.Textarea(attrs={"rows": 3}),
+    )
+    organisation = forms.CharField(
+        label=_("Organisation (optional)"),
+        max_length=200,
+        required=False,
+        widget=forms.TextInput(attrs={"autocomplete": "organization"}),
+    )
+
+    def clean_names(self) -> list[str]:
+        """Split the text into names, one for each line.
+
+        Commas and semicolons are refused, because what follows one may be either a second person or a job title.
+        """
+        names = [name for name in map(clean_line, self.cleaned_data["names"].splitlines()) if name]
+        if not names or any(len(name) > NAME_LENGTH or "," in name or ";" in name for name in names):
+            raise ValidationError(gettext("Write one name on each line, without commas or job titles."))
+        return names
+
+    def clean_organisation(self) -> str:
+        """Return the organisation's name as one cleaned line of text."""
+        return clean_line(self.cleaned_data["organisation"])
+
+
+def panel(
+    post: Post, user: User | AnonymousUser, person: Respondent | None, data: QueryDict | None = None
+) -> dict[str, Any]:
+    """Return the context of `news/events/panel.html`: the person's registrations and the registration form.
+
+    `obstacle` in the context says why the person cannot register, if so. Without a `person`, the form lets a visitor
+    request a registration link by email. `user` is the page's reader, and `data` is posted form data to show again.
+    """
+    free = None
+    if post.is_ahead:
+        free = post.free_places()
+    if person is None:
+        return {"free": free, "obstacle": registering.why_closed(post), "form": AskForLinkForm(data)}
+
+    members = members_of_address(person.email).active
+    rows = list(post.registrations.filter(Q(email=person.email) | Q(member__in=members)))
+    listed = [row for row in rows if row.status != Registration.State.CANCELLED]
+    mine = [row for row in listed if row.email == person.email]
+    if mine and person.email in addresses_of_outsiders(post):
+        mine = []
+    colleagues = [row for row in listed if row.email != person.email and row.name]
+    cancelled = [row for row in rows if row.email == person.email and row.status == Registration.State.CANCELLED]
+    known_name = person.name_on_page(user)
+
+    # A guest's link carries the name that they typed, so a second link suggests a second name.
+    name = person.name
+    if not name and not mine:
+        name = known_name
+        if not name and cancelled:
+            name = cancelled[-1].name
+    initial = {"names": name, "organisation": ""}
+    if any(is_same_name(name, row.name) for row in mine):
+        initial["names"] = ""
+    if mine and not members:
+        initial["organisation"] = mine[-1].comes_from
+    form = RegistrationForm(data, initial=initial)
+    if members:
+        del form.fields["organisation"]
+    return {
+        "free": free,
+        "obstacle": registering.obstacle(post, person),
+        "form": form,
+        "person": person,
+        "mine": mine,
+        "colleagues": colleagues,
+        "is_listed_by_other": any(is_same_name(known_name, row.name) for row in colleagues),
+        "has_cancelled": bool(cancelled) and not mine,
+        "may_join": not post.cancelled_at and any(row.has_place for row in mine),
+    }
+
+
+# The post's page sets no cookie, so it has no CSRF token. An anonymous form only sends an email, and the form of a
+# logged-in user is checked below.
+@login_not_required
+@csrf_exempt
+def registration(request: HttpRequest, slug: str) -> HttpResponseBase:
+    """Handle the form on an event's page: register a logged-in user, or email a link to anybody else."""
+    post = find_post(readable_posts(request.user).filter(is_event=True), slug)
+    if person := logged_in(request.user):
+        return csrf_protect(answer)(request, post, person, redirect(post))
+
+    # Only the form for logged-in users has `names`. It arrives here if the session ended while the page was open.
+    typed = request.POST.get("names", "")
+    data = None
+    if request.POST and not typed:
+        data = request.POST
+    context = {"post": post, "typed": typed, **panel(post, request.user, None, data)}
+    form = context["form"]
+    if request.method == "POST" and not context["obstacle"] and form.is_valid():
+        # The response is the same for every email address, so that nobody can find out which belong to members.
+        # The page behind the link says whether the person may register.
+        person = Respondent(form.cleaned_data["email"].lower(), clean_line(form.cleaned_data["name"]))
+        if refusal := _why_no_link(person.email, client(request)):
+            form.add_error(None, refusal)
+        else:
+            emails.ask_to_confirm(post, person, get_language())
+            return render(request, PAGE, {"post": post, "sent_to": person.email})
+    return render(request, PAGE, context, status=422 if form.errors or typed else 200)
+
+
+def _why_no_link(address: str, ip_address: str) -> str:
+    """Return why a visitor may not be emailed another registration link, or an empty string if they may.
+
+    Calling this counts the request against the rate limits of the email address and the IP address.
+    """
+    last_hour = confirmation_mails().filter(created_at__gte=timezone.now() - timedelta(hours=1))
+    if last_hour.count() >= BUSY and not allow_confirmation_request(ip_address):
+        return gettext("Too many emails have been asked for. Please try again in an hour.")
+    if not count_and_allow("links asked for", ip_address, LINKS_BY_CLIENT, DAY):
+        return gettext("Too many emails have been asked for today. Try again tomorrow, or write to the coordinator.")
+    if not count_and_allow("links to a mailbox", mailbox(address), LINKS_TO_MAILBOX, DAY):
+        return gettext(
+            "We have already sent several emails to this address today. Use the link in one of them, or try again "
+            "tomorrow."
+        )
+    return ""
+
+
+def answer(request: HttpRequest, post: Post, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
+    """Show the person's registrations for an event, or on POST register people or cancel a registration.
+
+    `afterwards` is the response to return on success.
+    """
+    is_sent = request.method == "POST"
+    data = None
+    if is_sent and "cancel" not in request.POST:
+        data = request.POST
+    context = {"post": post, **panel(post, request.user, person, data)}
+    try:
+        if "cancel" in request.POST:
+            take_cancellation(request, post, person)
+            return afterwards
+        if is_sent and context["form"].is_valid():
+            take_registration(request, post, person, **context["form"].cleaned_data)
+            return afterwards
+    except RegistrationRefused as refusal:
+        context["refusal"] = str(refusal)
+    return render(request, PAGE, context, status=422 if is_sent else 200)
+
+
+def take_cancellation(request: HttpRequest, post: Post, person: Respondent) -> None:
+    """Cancel the registration whose primary key was posted as `cancel`, if this person made it.
+
+    The person is emailed, and the place goes to the waiting list. Raise RegistrationRefused if the event has started or
+    was cancelled.
+    """
+    theirs = post.registrations.filter(email=person.email)
+    if row := theirs.filter(pk=parse_pk(Registration, request.POST["cancel"])).first():
+        registering.cancel(post, row.pk)
+        messages.success(request, gettext("Registration cancelled: %(name)s.") % {"name": row})
+
+
+def take_registration(
+    request: HttpRequest, post: Post, person: Respondent, names: list[str], organisation: str = ""
+) -> None:
+    """Register the named people for the event, email `person` a confirmation, and report the result in messages.
+
+    Raise RegistrationRefused if `person` may not register them or has exceeded the hourly rate limit.
+    """
+    if not count_and_allow("registrations", person.email, HOURLY, HOUR):
+        raise RegistrationRefused(gettext("Too many emails have been asked for. Please try again in an hour."))
+    theirs = post.registrations.active().filter(email=person.email)
+    earlier = list(theirs.values_list("pk", flat=True))
+    registering.register(post, person, names, get_language(), organisation)
+    # These are the new registrations, and the existing ones that have moved to this email address.
+    rows = list(theirs.exclude(pk__in=earlier))
+
+    already_listed = [name for name in names if not any(is_same_name(name, row.name) for row in rows)]
+    if already_listed:
+        message = gettext("Already on the list: %(names)s. To register a namesake, add a middle name or an initial.")
+        messages.info(request, message % {"names": ", ".join(already_listed)})
+
+    coming = [row.name for row in rows if row.status == Registration.State.COMING]
+    if coming:
+        message = gettext("Registration confirmed: %(names)s. We have emailed the details to %(address)s.")
+        messages.success(request, message % {"names": ", ".join(coming), "address": person.email})
+
+    waiting = [row.name for row in rows if row.status == Registration.State.WAITING]
+    if waiting:
+        message = gettext(
+            "The event is full. On the waiting list: %(names)s. We will email you if a place becomes free."
+        )
+        messages.warning(request, message % {"names": ", ".join(waiting)})

@@ -1,0 +1,213 @@
+"""Emails a post to an audience, and renews or cancels those emails while they are unsent.
+
+`send_post` is the one way to email a post. `audiences.py` chooses who gets it.
+"""
+
+import re
+from collections.abc import Callable
+from uuid import uuid4
+
+from django.conf import settings
+from django.db.models.functions import Lower
+from django.utils import translation
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from cluster_portal.mail.kinds import KINDS, SUBSCRIBED
+from cluster_portal.mail.models import REMINDER, Announcement, OutgoingMail, OutgoingMailQuerySet, Subscription
+from cluster_portal.mail.outbox import Recipient, queue_mails
+from cluster_portal.mail.placeholders import lazy_url
+from cluster_portal.mail.words import Words, filled, sendable
+from members.mail_kinds import TO_MEMBERS
+from members.mailings import in_languages_of, new_mailing, send_to
+from members.models import Member, User
+from members.people.represented import members_addresses
+from news.mail.audiences import Audience, mails_with_key, not_yet_emailed, split_by_email, who_may_respond
+from news.models import TEXTS, Post
+from news.respondents import Respondent
+
+NEWS_POST = "news/emails/news_post"
+MAILING_SUBJECT_LENGTH = 200
+# The sentence in the footer that says why the recipient got the email, by the audience's announcement.
+REASONS = {Announcement.NEWS.value: SUBSCRIBED, Announcement.MAILINGS.value: TO_MEMBERS}
+# The only guests who are invited without having subscribed are those from an earlier event's waiting list.
+WAITED = gettext_lazy("You received this email because you were on the waiting list of an earlier event.")
+
+
+def send_post(post: Post, audience: Audience, put: Callable[..., None] = queue_mails) -> None:
+    """Email a post to everybody in the audience who has not been emailed it yet.
+
+    People who may register for the event or answer the call get an invitation with a personal link. The others get the
+    news email. A person who belongs to several audiences gets only one email.
+
+    Pass a `MailPreview` as `put` to render the emails without queuing them. That is not supported for an audience with
+    `ordered_by`, whose news email is stored as a `Mailing`.
+    """
+    invited, others = split_by_email(post, audience.people)
+    if invited:
+        queue_invitations(post, invited, audience.announcement, put)
+    if not others:
+        return
+    if audience.ordered_by:
+        # The desk lists and counts this among the coordinator's emails to members, so it is sent as a `Mailing`.
+        mailing = new_mailing(Member.objects.public(), audience.ordered_by, **_mailing_fields(post))
+        send_to(mailing, audience.ordered_by, in_languages_of(mailing, others), key=post.topic)
+        return
+    put(
+        key=post.topic,
+        recipients=others,
+        template=NEWS_POST,
+        context={"post": post, "link": post.emailed_link, "got_because": REASONS[audience.announcement]},
+        topic=post.topic,
+        series=post.topic,
+        announcement=audience.announcement,
+    )
+
+
+def queue_invitations(
+    post: Post, people: list[Recipient], announcement: str, put: Callable[..., None] = queue_mails, key: str = ""
+) -> None:
+    """Queue an invitation to the event or call for each person, with a link for responding without a log-in.
+
+    `announcement` is the `Announcement` category from which the email lets the recipient unsubscribe. `put` is the
+    function that queues the emails. `key` is the deduplication key of a repeated invitation, and is empty for the
+    first. To email a post, call `send_post`.
+
+    An invitation carries the whole text, so people who may not read a members-only post are left out.
+    """
+    if post.members_only:
+        people = who_may_respond(post, people)
+    subscribed = set(Subscription.objects.wanting(Announcement.NEWS).values_list("address", flat=True))
+    recipients = []
+    for person in people:
+        address = person.email.lower()
+        reason = REASONS[announcement]
+        if announcement == Announcement.NEWS and address not in subscribed:
+            reason = WAITED
+        recipients.append(person._replace(alone={"link": Respondent(address).link(post), "got_because": reason}))
+    put(
+        key=key or post.kind.invitation_key,
+        recipients=recipients,
+        template=post.kind.invitation_template,
+        context={"post": post, "has_files": bool(post.files())},
+        topic=post.topic,
+        series=post.topic,
+        kind=REMINDER if key else "",
+        confidential=True,
+        announcement=announcement,
+    )
+
+
+def _mailing_fields(post: Post) -> dict[str, str]:
+    """Return the post's news email as values for a `Mailing`: `subject_lt`, `text_lt`, `subject_en`, `text_en`.
+
+    A language in which the post has no title is left out.
+    """
+    kind = KINDS[NEWS_POST]
+    context = {"post": post, "link": post.emailed_link}
+    fields = {}
+    for language, words in sendable(kind, dict(settings.LANGUAGES)).items():
+        if not getattr(post, f"title_{language}"):
+            continue
+        values = {}
+        with translation.override(language):
+            for placeholder in kind.placeholders:
+                # In the text of a mailing, curly brackets would be read as a placeholder.
+                values[placeholder.name] = re.sub("[{}]", "", str(placeholder.value(context)))
+        fields[f"subject_{language}"] = filled(words.subject, values)[:MAILING_SUBJECT_LENGTH]
+        fields[f"text_{language}"] = filled(words.text, values)
+    return fields
+
+
+def send_test(post: Post, person: User) -> None:
+    """Email a test of the post to one user, in both languages. Its links lead to the post's preview at the desk."""
+    template = NEWS_POST
+    if post.kind.is_inviting:
+        template = post.kind.invitation_template
+    for language, words in sendable(KINDS[template], dict(settings.LANGUAGES)).items():
+        with translation.override(language):
+            subject = _("Test: %(subject)s") % {"subject": words.subject}
+        preview = lazy_url("admin:news_post_look", post.pk, language)
+        queue_mails(
+            key=f"test:{post.topic}:{language}:{uuid4()}",
+            recipients=[Recipient(person.email, language)],
+            template=template,
+            context={"post": post, "link": preview, "page": preview(), "has_files": bool(post.files())},
+            topic=post.topic,
+            # An invitation carries the whole text, and staff who may not read a draft can open the outgoing emails.
+            confidential=post.kind.is_inviting,
+            words={language: Words(subject, words.text)},
+            is_asked_for=True,
+        )
+
+
+def mails_about(post: Post) -> OutgoingMailQuerySet:
+    """Return the emails that announced the post, including repeated invitations.
+
+    For a post about a new member, the admission emails count too.
+    """
+    repeated = OutgoingMail.objects.filter(series=post.topic, kind=REMINDER).exclude(occasion="")
+    return mails_with_key(post.topic) | repeated
+
+
+def renew_invitations(post: Post) -> None:
+    """Cancel the post's pending or failed invitation emails, and queue new ones with its current details."""
+    unsent = mails_about(post).exclude(status__in=[OutgoingMail.Status.SENT, OutgoingMail.Status.DISCARDED])
+    _replace_invitations(post, unsent)
+
+
+def renew_text_of_invitations(post: Post, before: Post) -> None:
+    """Replace the queued invitations if an edit changed the post's text. `before` is the post before the edit.
+
+    A corrected text is no reason to repeat an email that failed or that may have arrived.
+    """
+    if any(getattr(post, name) != getattr(before, name) for name in [*TEXTS, "members_only"]):
+        _replace_invitations(post, mails_about(post).filter(status=OutgoingMail.Status.QUEUED))
+
+
+def _replace_invitations(post: Post, unsent: OutgoingMailQuerySet) -> None:
+    """Cancel the invitations among these unsent emails, and queue them again with the post's current details."""
+    old = list(unsent.filter(confidential=True, recalled=False).select_for_update().order_by("pk"))
+    replaced = OutgoingMail.objects.filter(pk__in=[mail.pk for mail in old])
+    replaced.recall()
+    replaced.free_keys()
+    _delete_personal_bodies(replaced)
+    # A person whose first invitation failed may have a repeated one waiting too, and needs only the later one.
+    latest = {mail.to.lower(): mail for mail in old}
+    groups: dict[tuple[str, str], list[Recipient]] = {}
+    for mail in latest.values():
+        key = mail.occasion if mail.kind == REMINDER else ""
+        groups.setdefault((key, mail.announcement), []).append(Recipient(mail.to, mail.language))
+    for (key, announcement), people in groups.items():
+        queue_invitations(post, not_yet_emailed(key or post.kind.invitation_key, people), announcement, key=key)
+
+
+def recall(post: Post) -> int:
+    """Cancel the unsent emails that announce the post to subscribers and members, and return how many."""
+    return recall_and_free_keys(mails_about(post).filter(announcement__in=[Announcement.NEWS, Announcement.MAILINGS]))
+
+
+def recall_from_outsiders(post: Post) -> int:
+    """Cancel the post's unsent emails to news subscribers who represent no active member, and return how many.
+
+    Call it when the post has become members-only.
+    """
+    mails = mails_about(post).filter(announcement=Announcement.NEWS).alias(address=Lower("to"))
+    return recall_and_free_keys(mails.exclude(address__in=members_addresses()))
+
+
+def recall_and_free_keys(mails: OutgoingMailQuerySet) -> int:
+    """Cancel those of the given emails that are still unsent, and return how many.
+
+    Their deduplication keys are released, so the same emails can be queued again later.
+    """
+    count = mails.recall()
+    _delete_personal_bodies(mails)
+    mails.filter(status=OutgoingMail.Status.DISCARDED).free_keys()
+    return count
+
+
+def _delete_personal_bodies(mails: OutgoingMailQuerySet) -> None:
+    """Delete the bodies of the cancelled invitations among these emails. Each has its own copy of the post's text."""
+    cancelled = mails.filter(status=OutgoingMail.Status.DISCARDED, confidential=True)
+    cancelled.delete_bodies()

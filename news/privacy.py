@@ -1,0 +1,124 @@
+"""The personal data in registrations and answers: their download, their erasure and their retention period."""
+
+from datetime import timedelta
+
+from django.db.models import Q, QuerySet
+from django.utils import timezone
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.base.erased import FORGOTTEN
+from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.outbox import forget_mails
+from cluster_portal.operations.retention import Rule
+from members.models import Mailing
+from members.models.mailings import TO_MEMBERS
+from members.privacy.table_types import Excerpt, PersonalDataTable, addressed, addresses
+from news.calls import answers
+from news.events import privacy
+from news.events.registering import erase
+from news.models import CallAnswer, Registration
+from news.respondents import Respondent
+
+
+def old_registrations(retention: timedelta) -> QuerySet[Registration]:
+    """Return the registrations that still name a person although their event ended more than `retention` ago.
+
+    If the post has stopped being an event, the period also counts from the time of the registration.
+    """
+    cutoff = timezone.now() - retention
+    is_old = Q(post__ends_at__lt=cutoff) | Q(post__is_event=False, created_at__lt=cutoff)
+    return Registration.objects.filter(is_old).exclude(name="")
+
+
+def old_answers(retention: timedelta) -> QuerySet[CallAnswer]:
+    """Return the answers that still hold personal data although their call's last day was more than `retention` ago.
+
+    If the post has stopped being a call, the period also counts from the answer's last change.
+    """
+    cutoff = timezone.now() - retention
+    is_old = Q(post__answer_by__lt=cutoff.date()) | Q(post__is_call=False, changed_at__lt=cutoff)
+    return CallAnswer.objects.filter(is_old).exclude(email="", text="")
+
+
+def count_old(retention: timedelta) -> int:
+    """Return how many event registrations and answers to calls hold personal data older than `retention`."""
+    return old_registrations(retention).count() + old_answers(retention).count()
+
+
+def erase_old(retention: timedelta) -> int:
+    """Erase the personal data in registrations and answers older than `retention`, and return how many there were.
+
+    The recipients of equally old emails about events and calls are erased too, even if the post has been deleted.
+    What the coordinator wrote in them is deleted.
+    """
+    Mailing.objects.exclude(TO_MEMBERS).filter(created_at__lt=timezone.now() - retention).delete()
+    mails = OutgoingMail.objects.filter(Q(series__startswith="event:") | Q(series__startswith="call:"))
+    forget_mails(mails.filter(created_at__lt=timezone.now() - retention), FORGOTTEN)
+    return erase(old_registrations(retention)) + answers.erase(old_answers(retention))
+
+
+def forget(address: str) -> int:
+    """Erase the personal data in an email address's event registrations and answers to calls, and return how many.
+
+    This serves a guest or a member's contact person, who has no account that could be erased. Their places at coming
+    events go to the waiting list. Colleagues whom they registered stay registered.
+    """
+    person = Respondent(address.lower())
+    registrations = privacy.forget([person.email], person.known_name())
+    return registrations + answers.erase(CallAnswer.objects.filter(email=person.email))
+
+
+TABLES = [
+    PersonalDataTable(
+        key="registrations",
+        model="news.Registration",
+        title=_("Your registrations for events"),
+        fields="created_at post__title_lt name email member__name organisation status attended",
+        of=addressed("email"),
+        erase=lambda user: privacy.forget(addresses(user), user.get_full_name()),
+        effects=lambda user: privacy.effects(addresses(user), user.get_full_name()),
+    ),
+    PersonalDataTable(
+        key="call_answers",
+        model="news.CallAnswer",
+        title=_("Your answers to partner searches"),
+        fields="changed_at post__title_lt member__name name email text is_shared is_for_author is_withdrawn",
+        of=addressed("email"),
+        erase=lambda user: answers.erase(CallAnswer.objects.filter(addressed("email")(user))),
+    ),
+]
+OF_MEMBER = [
+    Excerpt(
+        key="call_answers",
+        model="news.CallAnswer",
+        title=_("Answers to partner searches"),
+        fields="changed_at post__title_lt text is_shared is_for_author is_withdrawn",
+        of="member",
+    ),
+    Excerpt(
+        key="call_outcomes",
+        model="news.CallPartner",
+        title=_("Outcomes of partner searches in which the member took part"),
+        fields="post__outcome_on post__title_lt post__outcome post__is_joint_project",
+        of="member",
+    ),
+]
+WITHOUT_PERSONAL_DATA = {
+    "news.PostEvent": "The history of posts records neither `author` nor `to_members_by`.",
+    "news.Document": "The files belong to the coordinator, who can remove them from their post.",
+}
+RULES = [
+    Rule(
+        name="registrations",
+        title=_("Registrations for events and answers to partner searches"),
+        effect=_(
+            "Counted from the end of the event or partner search. Names, addresses and answers are erased; which"
+            " members took part stays."
+        ),
+        days=730,
+        least=30,
+        most=3650,
+        count=count_old,
+        erase=erase_old,
+    )
+]

@@ -1,0 +1,102 @@
+"""Fills the desk's ordinary form for a new post from a proposal, for the button "Edit first".
+
+The form's URL names the proposal, as in `?kind=event&proposal=12`. Nothing changes until the form is saved. The new
+draft then replaces the proposal.
+"""
+
+from typing import Any, ClassVar
+
+from django.core.exceptions import ValidationError
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.utils.http import urlencode
+from django.utils.translation import gettext
+
+from cluster_portal.desk.admin import parse_pk
+from members.models import User
+from news.desk.form_page import FormPage
+from news.desk.forms import PostForm
+from news.models import Post, Proposal
+from news.proposals import accepting
+from news.proposals.discarding import discard
+
+
+class ProposedPostForm(PostForm):
+    """The form of a new post that starts from a proposal, and keeps its member and its author."""
+
+    # The unsaved draft is treated like a stored record, so a change by the author is reported like a colleague's edit.
+    holds_unsaved = True
+    # This is None if the proposal was accepted or withdrawn while the form was open.
+    proposal: ClassVar[Proposal | None] = None
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Fill the form from the proposal. Its member is shown, but cannot be changed."""
+        if self.proposal and not self.obstacle():
+            kwargs["instance"] = accepting.draft_of(self.proposal)
+        super().__init__(*args, **kwargs)
+        if "member" in self.fields:
+            self.fields["member"].disabled = True
+
+    @classmethod
+    def obstacle(cls) -> str:
+        """Return why this form cannot be saved whatever is typed into it, or an empty string."""
+        if cls.proposal is None:
+            return str(accepting.GONE)
+        if cls.only_kind is None or cls.only_kind.name != cls.proposal.kind:
+            return gettext(
+                "The author has made it another kind of post, so nothing was saved. Open the proposal again."
+            )
+        return accepting.why_not_acceptable(cls.proposal)
+
+    def has_changed(self) -> bool:
+        """Return True. An untouched form would otherwise take over the author's changes without showing them."""
+        return True
+
+    def last_editor(self) -> User | None:
+        """Return the author, who is the only one who can change a proposal."""
+        return self.instance.author
+
+    def clean(self) -> dict[str, Any]:
+        """Refuse the form if the proposal can no longer be accepted. What was typed stays on the page."""
+        if obstacle := self.obstacle():
+            raise ValidationError(obstacle)
+        return super().clean()
+
+
+class EditingFirst(FormPage):
+    """The part of `PostAdmin` that fills the form of a new post from a proposal."""
+
+    def add_view(
+        self, request: HttpRequest, form_url: str = "", extra_context: dict[str, object] | None = None
+    ) -> HttpResponse:
+        """Show or save the form of a new post. A POST first locks the proposal that the URL names, if any."""
+        if "proposal" not in request.GET:
+            return super().add_view(request, form_url, extra_context)
+        pk = _proposal_pk(request)
+        proposal = accepting.find_proposal(pk, lock=request.method == "POST")
+        if request.method != "POST" and (proposal is None or accepting.why_not_acceptable(proposal)):
+            # That page says what is in the way.
+            return redirect("admin:news_post_proposal", pk)
+        form_url = "?" + urlencode({"kind": request.GET.get("kind", ""), "proposal": str(pk)})
+        context = {"add_title": gettext("Edit the proposed post"), **(extra_context or {})}
+        return super().add_view(request, form_url, context)
+
+    def get_form(
+        self, request: HttpRequest, obj: Post | None = None, change: bool = False, **kwargs: Any
+    ) -> type[PostForm]:
+        """Return a form class that knows its proposal, if the URL of a new post's form names one."""
+        if obj is None and "proposal" in request.GET:
+            proposal = accepting.find_proposal(_proposal_pk(request))
+            kwargs["form"] = type("ProposedPostForm", (ProposedPostForm,), {"proposal": proposal})
+        return super().get_form(request, obj, change, **kwargs)
+
+    def save_model(self, request: HttpRequest, obj: Post, form: PostForm, change: bool) -> None:
+        """Save the post, and delete the proposal that it was made from."""
+        super().save_model(request, obj, form, change)
+        if isinstance(form, ProposedPostForm):
+            discard(Proposal.objects.filter(pk=_proposal_pk(request)))
+
+
+def _proposal_pk(request: HttpRequest) -> int:
+    """Return the primary key that `?proposal=` names. An invalid one becomes 0, which no proposal has."""
+    return max(parse_pk(Proposal, request.GET["proposal"]) or 0, 0)

@@ -1,0 +1,53 @@
+"""What proposals add to the to-do list of the desk's start page."""
+
+from django.db.models import QuerySet
+from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
+
+from cluster_portal.desk.rows import Row, Source, Urgency, facts
+from members.models import Member
+from news.desk.start_page import POST_PAGE, TITLE
+from news.models import Post, Proposal
+from news.proposals.emails import with_untold_author
+
+
+def _proposals_to_decide() -> QuerySet[Proposal]:
+    """Return the waiting proposals. Those of a suspended member come back when it is active again."""
+    return Proposal.objects.waiting().filter(member__status=Member.Status.ACTIVE)
+
+
+def _describe(row: Row) -> str:
+    """Say which member proposes which kind of post, and since when it waits."""
+    return facts(row.details["member"], Proposal.Kind(row.details["kind"]).label, row.age)
+
+
+TO_REVIEW = Source(
+    name="proposals",
+    title=_("Review the posts that members have proposed"),
+    records=lambda user: _proposals_to_decide(),
+    page="admin:news_post_proposal",
+    label="title",
+    moment="sent_at",
+    row_title=_("Review the proposed post “%(name)s”"),
+    describe=_describe,
+    details={"member": "member__name", "kind": "kind"},
+    icon="newspaper",
+    urgency=Urgency.DECISION,
+    button=pgettext_lazy("to do", "Review"),
+)
+WAITING = [
+    TO_REVIEW,
+    # After "Edit first" the proposal is gone, and nothing else would remind the desk that its author is waiting.
+    Source(
+        name="proposed-drafts",
+        title=_("Publish the drafts that members have proposed"),
+        records=lambda user: with_untold_author().filter(status=Post.Status.DRAFT),
+        only_if=lambda: Post.objects.filter(status=Post.Status.DRAFT, author__isnull=False),
+        page=POST_PAGE,
+        label=TITLE,
+        moment="updated_at",
+        row_title=_("Publish the draft “%(name)s”"),
+        hint=_("A member proposed it and is waiting"),
+        icon="newspaper",
+    ),
+]
