@@ -94,6 +94,7 @@ import news.calls.access
 import news.calls.answers
 import news.calls.desk.start_page
 import news.calls.mail_kinds
+import news.calls.merging
 import news.calls.reports
 import news.cluster_file
 import news.desk.admin
@@ -322,7 +323,7 @@ def register_member_hooks() -> None:
     members.desk.involvement.ACTIVITIES += news.desk.involvement.ACTIVITIES
     members.desk.renaming.TITLED += news.desk.start_page.SEARCHED
     members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
-    members.desk.merging.PREPARATIONS += [news.calls.answers.keep_one_answer, news.calls.answers.keep_one_partnership]
+    members.desk.merging.PREPARATIONS += [news.calls.merging.keep_one_answer, news.calls.merging.keep_one_partnership]
     members.desk.merging.PREPARATIONS += [members.figures.merging.keep_one_row_a_year]
     members.desk.merging.PREPARATIONS += [members.figures.merging.move_published_answers]
     members.desk.merging.PREPARATIONS += [news.proposals.access.discard_if_merged_into_former]

@@ -13,7 +13,7 @@ from cluster_portal.operations.retention import Rule
 from members.models import Mailing
 from members.models.mailings import TO_MEMBERS
 from members.privacy.table_types import Excerpt, PersonalDataTable, addressed, addresses
-from news.calls import answers
+from news.calls.privacy import erase_answers
 from news.events import privacy
 from news.events.registering import erase
 from news.models import CallAnswer, Registration
@@ -54,7 +54,7 @@ def erase_old(retention: timedelta) -> int:
     Mailing.objects.exclude(TO_MEMBERS).filter(created_at__lt=timezone.now() - retention).delete()
     mails = OutgoingMail.objects.filter(Q(series__startswith="event:") | Q(series__startswith="call:"))
     forget_mails(mails.filter(created_at__lt=timezone.now() - retention), FORGOTTEN)
-    return erase(old_registrations(retention)) + answers.erase(old_answers(retention))
+    return erase(old_registrations(retention)) + erase_answers(old_answers(retention))
 
 
 def forget(address: str) -> int:
@@ -65,7 +65,7 @@ def forget(address: str) -> int:
     """
     person = Respondent(address.lower())
     registrations = privacy.forget([person.email], person.known_name())
-    return registrations + answers.erase(CallAnswer.objects.filter(email=person.email))
+    return registrations + erase_answers(CallAnswer.objects.filter(email=person.email))
 
 
 TABLES = [
@@ -84,7 +84,7 @@ TABLES = [
         title=_("Your answers to partner searches"),
         fields="changed_at post__title_lt member__name name email text is_shared is_for_author is_withdrawn",
         of=addressed("email"),
-        erase=lambda user: answers.erase(CallAnswer.objects.filter(addressed("email")(user))),
+        erase=lambda user: erase_answers(CallAnswer.objects.filter(addressed("email")(user))),
     ),
 ]
 OF_MEMBER = [
