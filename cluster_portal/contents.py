@@ -279,7 +279,6 @@ def register_desk_urls() -> None:
         members.figures.desk.views.urls,
         cluster_portal.operations.desk.retention.urls,
         cluster_portal.reports.desk.views.urls,
-        news.desk.mailings.urls,
     ]
     site.REDIRECTS |= {
         "tour/": "admin:index",

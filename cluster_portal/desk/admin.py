@@ -438,8 +438,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     def step_view(self, request: HttpRequest, pk: int, step: type[Step]) -> HttpResponse:
         """Show an action's confirmation page (GET), or lock the record and perform the action on it (POST).
 
-        `step` is the form class that defines the action. Such views must be methods of the admin, because the site
-        finds the required permission through the method's owner.
+        `step` is the form class that defines the action.
         """
         data = None
         files = None

@@ -18,8 +18,8 @@ from cluster_portal.base.forms.changes import values
 from cluster_portal.base.forms.editing import digests
 from cluster_portal.desk.steps import Preview, Step
 from members.models import Member, User
+from news.calls.desk.after_edit import keep_emails_true
 from news.calls.desk.validation import year_fault
-from news.calls.desk.views import keep_emails_true
 from news.models import CallPartner, Post
 from news.models.call import OUTCOME_LENGTH
 

@@ -20,7 +20,8 @@ from cluster_portal.base.text.typed_lists import listed
 from members.models import Member, User
 from news.calls import views
 from news.calls.desk import overview, validation
-from news.calls.desk import views as desk_views
+from news.calls.desk.after_edit import keep_emails_true
+from news.calls.desk.publishing_notes import as_called
 from news.calls.desk.steps import STEPS
 from news.events import calendar
 from news.kinds import PostKind
@@ -75,7 +76,7 @@ class CallKind(PostKind):
         """
         if before.is_call:
             post.raise_sequence()
-            desk_views.keep_emails_true(post, before)
+            keep_emails_true(post, before)
 
     # The rest of the desk
 
@@ -120,7 +121,7 @@ class CallKind(PostKind):
 
     def publishing_notes(self) -> list[str]:
         """Return the publishing page's notes on the call: its last day, and which members offer what it seeks."""
-        return desk_views.as_called(self.post)
+        return as_called(self.post)
 
     def why_too_late(self, at: datetime) -> str:
         """Return an error message if the call would be closed at the publication time `at`, or else an empty string."""

@@ -1,51 +1,48 @@
-"""Posts at the desk: their list and their steps, and what happens when one is saved or deleted."""
+"""The model admin of posts. It adapts Django's list, form and deletion. `urls.py` lists the other pages."""
 
 from datetime import datetime
 from http import HTTPStatus
 from typing import Any
 
+from django import forms
 from django.contrib import admin, messages
+from django.db import models
+from django.db.models import QuerySet
+from django.forms.widgets import Script
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.urls import URLPattern, path
+from django.template.response import TemplateResponse
+from django.urls import URLPattern
 from django.utils import translation
-from django.utils.translation import gettext, gettext_noop
+from django.utils.functional import Promise
+from django.utils.http import urlencode
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.navigation import Link, Subject
+from cluster_portal.desk.overviews import AdminWithOverview
 from cluster_portal.desk.steps import Step
-from news.calls.desk.views import CallPages
 from news.desk.filters import StateFilter, asks_for_any_kind
-from news.desk.form_page import FormPage
+from news.desk.form_page import build_fieldsets, build_offers_field, kind_in_form
 from news.desk.forms import PostForm
-from news.desk.inviting import InvitingPages
-from news.desk.lists import KindLists
 from news.desk.mailings import mailings_about
-from news.desk.overview import OverviewPage
-from news.desk.publishing_views import PublishingPages
-from news.events.desk.views import EventPages
-from news.kinds import registered_kinds
-from news.mail import emails
+from news.desk.overview import post_overview
+from news.desk.preview import preview_unsaved
+from news.desk.publishing_views import PUBLISH_URL_NAME, UNPUBLISH_URL_NAME, redirect_to_step
+from news.desk.saving import save_post
+from news.desk.urls import post_urls
+from news.kinds import PostKind
 from news.models import Post
 from news.pictures import remove_unshown
-from news.proposals.desk.editing_first import EditingFirst
-from news.proposals.desk.views import ProposalPages
+from news.proposals import accepting
+from news.proposals.desk.editing_first import form_class_for_proposal, requested_proposal_pk
+from news.proposals.desk.views import count_waiting_proposals
 from news.proposals.emails import author_awaits_news, tell_of_deletion
 
 
 @admin.register(Post)
-class PostAdmin(
-    PublishingPages,
-    InvitingPages,
-    EventPages,
-    OverviewPage,
-    KindLists,
-    ProposalPages,
-    EditingFirst,
-    FormPage,
-    CallPages,
-):
+class PostAdmin(AdminWithOverview[Post]):
     """The desk's pages for posts. A post is written as a draft, then published or unpublished by a step."""
 
     section = "news"
@@ -54,47 +51,33 @@ class PostAdmin(
     list_select_related = ["member"]
     search_fields = ["title_lt", "title_en"]
     search_help_text = _("Search by title")
+    actions = ["publish", "take_back"]
+    form = PostForm
+    add_title = PostKind.add_title
+    change_title = PostKind.change_title
+    autocomplete_fields = ["member"]
 
-    def lookups(self, request: HttpRequest) -> set[str]:
-        """Return the query parameters that may filter the list of posts, adding those that the reports' links use."""
-        return super().lookups(request) | {"published_at__gte", "title_en__gt", "body_en__gt", "id__in"}
+    class Media:
+        js = [
+            Script("js/post.js", defer=True),
+            Script("js/upload_size.js", defer=True),
+            Script("js/forms.js", defer=True),
+        ]
 
-    def get_list_display(self, request: HttpRequest) -> tuple[str, ...]:
-        """Return the list's columns. The one for events and calls is left out while only plain news is listed."""
-        columns = ("title_lt", "state", "public_from", "member")
-        if asks_for_any_kind(request):
-            return (*columns, "event_day")
-        return columns
-
-    def has_delete_permission(self, request: HttpRequest, obj: Post | None = None) -> bool:
-        """Allow only drafts to be deleted. A published post must be unpublished first."""
-        return self.has_view_permission(request, obj) and (obj is None or obj.status == Post.Status.DRAFT)
-
-    @admin.display(description=_("status"), ordering="status")
-    def state(self, post: Post) -> str:
-        """Return the post's status for the list column. A post with a future publication time reads "scheduled"."""
-        return post.state
-
-    @admin.display(description=_("published at"), ordering="published_at")
-    def public_from(self, post: Post) -> datetime | None:
-        """Return the publication time for the list column, or None for a draft, so it does not look scheduled."""
-        if post.status == Post.Status.DRAFT:
-            return None
-        return post.published_at
-
-    @admin.display(description=_("event or partner search"), ordering="starts_at")
-    def event_day(self, post: Post) -> str | datetime | None:
-        """Return what the list says about the post's kind, such as an event's start or a call's last day."""
-        return post.kind.desk_summary()
+    # The overview and the steps
 
     def get_urls(self) -> list[URLPattern]:
-        """Add the URLs of the coordinator's actions on events and calls."""
-        wrap = self.admin_site.admin_view
-        urls = []
-        for kind in registered_kinds():
-            for name, step in kind.steps.items():
-                urls.append(path(f"<int:pk>/{name}/", wrap(self.step_view), {"step": step}, name=f"news_post_{name}"))
-        return urls + super().get_urls()
+        return [*post_urls(self), *super().get_urls()]
+
+    def overview(self, request: HttpRequest, record: Post) -> HttpResponse:
+        return post_overview(self, request, record)
+
+    def show(self, request: HttpRequest, template: str, title: str | Promise, **context: Any) -> TemplateResponse:
+        """Render a page of this admin. The page of a step belongs to the section of its post's kind."""
+        record = context.get("record")
+        if isinstance(record, Post):
+            context.setdefault("section", record.kind.desk_section)
+        return super().show(request, template, title, **context)
 
     def lock(self, object_id: str | None) -> None:
         """Render the post's stored texts, which its emails and its form need, and then lock it."""
@@ -113,59 +96,138 @@ class PostAdmin(
                 self.log_done(request, self.get_editable_or_404(request, pk), str(step.title))
         return response
 
+    # The list
+
+    def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
+        """Show the list of news, and above it how many proposals wait in the user's to-do list."""
+        count = count_waiting_proposals(request)
+        return super().changelist_view(request, {"waiting_proposals": count, **(extra_context or {})})
+
+    def lookups(self, request: HttpRequest) -> set[str]:
+        """Return the query parameters that may filter the list of posts, adding those that the reports' links use."""
+        return super().lookups(request) | {"published_at__gte", "title_en__gt", "body_en__gt", "id__in"}
+
+    def get_list_display(self, request: HttpRequest) -> tuple[str, ...]:
+        """Return the list's columns. The one for events and calls is left out while only plain news is listed."""
+        columns = ("title_lt", "state", "public_from", "member")
+        if asks_for_any_kind(request):
+            return (*columns, "event_day")
+        return columns
+
+    @admin.display(description=_("status"), ordering="status")
+    def state(self, post: Post) -> str:
+        """Return the post's status for the list column. A post with a future publication time reads "scheduled"."""
+        return post.state
+
+    @admin.display(description=_("published at"), ordering="published_at")
+    def public_from(self, post: Post) -> datetime | None:
+        """Return the publication time for the list column, or None for a draft, so it does not look scheduled."""
+        if post.status == Post.Status.DRAFT:
+            return None
+        return post.published_at
+
+    @admin.display(description=_("event or partner search"), ordering="starts_at")
+    def event_day(self, post: Post) -> str | datetime | None:
+        """Return what the list says about the post's kind, such as an event's start or a call's last day."""
+        return post.kind.desk_summary()
+
+    @admin.action(description=_("Publish …"))
+    def publish(self, request: HttpRequest, posts: QuerySet[Post]) -> HttpResponse:
+        """Redirect to the page that publishes the selected posts."""
+        return redirect_to_step(PUBLISH_URL_NAME, posts)
+
+    @admin.action(description=_("Unpublish…"))
+    def take_back(self, request: HttpRequest, posts: QuerySet[Post]) -> HttpResponse:
+        """Redirect to the page that unpublishes the selected posts."""
+        return redirect_to_step(UNPUBLISH_URL_NAME, posts)
+
+    # The form
+
+    def add_view(
+        self, request: HttpRequest, form_url: str = "", extra_context: dict[str, object] | None = None
+    ) -> HttpResponse:
+        """Show or save the form of a new post. A POST first locks the proposal that the URL names, if any."""
+        if "proposal" not in request.GET:
+            return super().add_view(request, form_url, extra_context)
+        pk = requested_proposal_pk(request)
+        proposal = accepting.find_proposal(pk, lock=request.method == "POST")
+        if request.method != "POST" and (proposal is None or accepting.why_not_acceptable(proposal)):
+            # That page says what is in the way.
+            return redirect("admin:news_post_proposal", pk)
+        form_url = "?" + urlencode({"kind": request.GET.get("kind", ""), "proposal": str(pk)})
+        context = {"add_title": gettext("Edit the proposed post"), **(extra_context or {})}
+        return super().add_view(request, form_url, context)
+
+    def get_fieldsets(self, request: HttpRequest, obj: Post | None = None) -> list[tuple[Any, Any]]:
+        return build_fieldsets(request, obj)
+
+    def formfield_for_dbfield(self, db_field: models.Field, request: HttpRequest, **kwargs: Any) -> forms.Field | None:
+        if db_field.name == "offers":
+            return build_offers_field()
+        return super().formfield_for_dbfield(db_field, request, **kwargs)
+
+    def get_form(
+        self, request: HttpRequest, obj: Post | None = None, change: bool = False, **kwargs: Any
+    ) -> type[PostForm]:
+        """Return a form class for this request that knows its kind of post and its proposal, if it has them."""
+        if obj is None and "proposal" in request.GET:
+            kwargs["form"] = form_class_for_proposal(request)
+        form_class = super().get_form(request, obj, change, **kwargs)
+        return type(form_class.__name__, (form_class,), {"only_kind": kind_in_form(request, obj)})
+
+    def render_change_form(
+        self,
+        request: HttpRequest,
+        context: dict[str, Any],
+        add: bool = False,
+        change: bool = False,
+        form_url: str = "",
+        obj: Post | None = None,
+    ) -> HttpResponse:
+        """Render the form under the title of its kind, unless the context has an `add_title` for a new post.
+
+        The form of a new post keeps its kind in its URL.
+        """
+        kind = context["adminform"].form.only_kind
+        if obj:
+            # The post is loaded again, because an invalid form has written its values into `obj`.
+            stored = Post.objects.get(pk=obj.pk)
+            context |= {"title": stored.kind.change_title, "section": stored.kind.desk_section, "stored": stored}
+        elif kind:
+            title = context.get("add_title", kind.add_title)
+            context |= {"title": title, "section": kind.desk_section, "back_link": kind.link_to_list()}
+            form_url = form_url or f"?kind={kind.name}"
+        return super().render_change_form(request, context, add, change, form_url, obj)
+
+    def preview(self, request: HttpRequest, record: Post) -> HttpResponse:
+        return preview_unsaved(request, record)
+
     def save_model(self, request: HttpRequest, obj: Post, form: PostForm, change: bool) -> None:
-        """Save the post and its files, and delete the pictures that the edit has left unused.
+        save_post(self, request, obj, form)
 
-        Warn of a reused slug or a change of visibility. Editing an event or a call may also send or cancel emails.
-        """
-        before = Post.objects.filter(pk=obj.pk).first()
-        if before and before.is_from_member and obj.member_id != before.member_id:
-            self.detach_author(request, obj)
-        super().save_model(request, obj, form, change)
-        if form.save_files():
-            self.log_done(request, obj, gettext_noop("Files were added or removed."))
-        if "slug" in form.changed_data:
-            self.warn_of_reused_slug(request, obj)
-        if before:
-            if not obj.is_hidden and obj.members_only != before.members_only:
-                self.handle_visibility_change(request, obj)
-            for kind in registered_kinds():
-                kind.after_edit(request, obj, before, has_changed=form.has_changed())
-        remove_unshown([form.initial.get(name) or "" for name in ("body_lt", "body_en")])
+    def response_add(self, request: HttpRequest, obj: Post, post_url_continue: str | None = None) -> HttpResponse:
+        """Lead from a new post to the publishing page or to its overview, according to the pressed button."""
+        return self._respond_to_button(request, obj) or super().response_add(request, obj, post_url_continue)
 
-    def detach_author(self, request: HttpRequest, post: Post) -> None:
-        """Make a proposed post the cluster's own, because its new member did not write it, and say so."""
-        post.is_from_member = False
-        post.author = None
-        message = gettext(
-            "You changed the member, so the post is no longer shown as coming from a member, and its author gets no"
-            " more emails about it."
-        )
-        messages.warning(request, message)
+    def response_change(self, request: HttpRequest, obj: Post) -> HttpResponse:
+        """Lead from an edited post to the publishing page or to its overview, according to the pressed button."""
+        return self._respond_to_button(request, obj) or super().response_change(request, obj)
 
-    def warn_of_reused_slug(self, request: HttpRequest, post: Post) -> None:
-        """Warn the coordinator if another post was once published under this post's slug."""
-        former = Post.objects.formerly_at(post.slug).first()
-        if former:
-            message = gettext(
-                "“%(title)s” had this address before. Old links to it will lead to this post once this one is"
-                " published."
-            )
-            messages.warning(request, message % {"title": former})
+    def _respond_to_button(self, request: HttpRequest, post: Post) -> HttpResponse | None:
+        """Return the redirect for the buttons that publish and save, or None to leave the response to Django."""
+        if "_publish" in request.POST:
+            return redirect_to_step(PUBLISH_URL_NAME, [post])
+        if "_save" in request.POST:
+            # Django's message would call every kind a post.
+            messages.success(request, post.kind.saved_message)
+            return self.response_post_save_change(request, post)
+        return None
 
-    def handle_visibility_change(self, request: HttpRequest, post: Post) -> None:
-        """Warn the coordinator that a published post has become members-only or public.
+    # Deleting a draft
 
-        If it became members-only, also cancel its unsent emails to subscribers who may not read it.
-        """
-        if post.members_only:
-            emails.recall_from_outsiders(post)
-            message = gettext(
-                "Only members see the post now. Copies that others made while it was public cannot be recalled."
-            )
-        else:
-            message = gettext("Everyone sees the post now, with its pictures and files.")
-        messages.warning(request, message)
+    def has_delete_permission(self, request: HttpRequest, obj: Post | None = None) -> bool:
+        """Allow only drafts to be deleted. A published post must be unpublished first."""
+        return self.has_view_permission(request, obj) and (obj is None or obj.status == Post.Status.DRAFT)
 
     def get_deleted_objects(
         self, objs: object, request: HttpRequest

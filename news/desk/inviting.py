@@ -7,7 +7,6 @@ from django import forms
 from django.conf import settings
 from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponseBase, QueryDict
-from django.urls import URLPattern, path
 from django.utils.formats import date_format
 from django.utils.timezone import localdate
 from django.utils.translation import gettext, gettext_noop
@@ -168,27 +167,15 @@ class InviteStep(Step[Post]):
         return gettext("Emails being sent: %(count)d.") % {"count": len(emailed)}
 
 
-class InvitingPages(DeskAdmin):
-    """The part of `PostAdmin` that sends invitations."""
+def invite_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponseBase:
+    """Show who can be invited to the event or the call, or on POST lock the post and invite them.
 
-    def get_urls(self) -> list[URLPattern]:
-        """Add the URL of the page that sends the invitation, and the URL that it had for calls in version 1.1.0."""
-        view = self.admin_site.admin_view(self.invite_view)
-        return [
-            path("<int:pk>/invite/", view, name="news_post_invite"),
-            path("<int:pk>/send-call/", view, name="news_post_send-call"),
-            *super().get_urls(),
-        ]
-
-    def invite_view(self, request: HttpRequest, pk: int) -> HttpResponseBase:
-        """Show who can be invited to the event or the call, or on POST lock the post and invite them.
-
-        `?letter=` names a language, and asks for the email alone, for the iframe on that page.
-        """
-        if request.method == "POST":
-            self.lock(str(pk))
-        post = self.get_editable_or_404(request, pk)
-        step = InviteStep(submitted_data(request), post, may_email_all=may_email_all_members(request.user))
-        if "letter" in request.GET:
-            return framed(request, step.letter_in(request.GET["letter"]).html)
-        return self.run_step(request, step)
+    `?letter=` names a language, and asks for the email alone, for the iframe on that page.
+    """
+    if request.method == "POST":
+        post_admin.lock(str(pk))
+    post = post_admin.get_editable_or_404(request, pk)
+    step = InviteStep(submitted_data(request), post, may_email_all=may_email_all_members(request.user))
+    if "letter" in request.GET:
+        return framed(request, step.letter_in(request.GET["letter"]).html)
+    return post_admin.run_step(request, step)

@@ -6,7 +6,6 @@ from typing import cast
 from django.core.paginator import Paginator
 from django.db.models import Count, Q, Value
 from django.http import HttpRequest, HttpResponse
-from django.urls import URLPattern, path
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -33,68 +32,68 @@ def _found_posts(request: HttpRequest) -> PostQuerySet:
     return posts
 
 
-class KindLists(DeskAdmin):
-    """The part of `PostAdmin` that lists events, calls and pages."""
+def event_list(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
+    """List the coming events, soonest first, then the drafts, and then the past events, latest first."""
+    is_waiting = Q(registrations__status=Registration.State.WAITING, registrations__attended=False)
+    counted = _found_posts(request).annotate(
+        coming_count=Count("registrations", filter=Q(registrations__status=Registration.State.COMING)),
+        waiting_count=Count("registrations", filter=is_waiting),
+        attended_count=Count("registrations", filter=Q(registrations__attended=True)),
+    )
+    events = cast(PostQuerySet, counted).agenda()
+    announced = events.exclude(IS_DRAFT)
+    now = timezone.now()
+    current = {_("Upcoming events"): announced.filter(ends_at__gt=now), _("Drafts"): events.filter(IS_DRAFT)}
+    past = announced.filter(ends_at__lte=now)
+    return _render_grouped_list(
+        post_admin, request, "admin/news/post/events.html", _("Events"), current, _("Past events"), past
+    )
 
-    def get_urls(self) -> list[URLPattern]:
-        """Add the URLs of the three lists."""
-        wrap = self.admin_site.admin_view
-        return [
-            path("events/", wrap(self.events_view), name="news_post_events"),
-            path("calls/", wrap(self.calls_view), name="news_post_calls"),
-            path("pages/", wrap(self.pages_view), name="news_post_pages"),
-            *super().get_urls(),
-        ]
 
-    def events_view(self, request: HttpRequest) -> HttpResponse:
-        """List the coming events, soonest first, then the drafts, and then the past events, latest first."""
-        is_waiting = Q(registrations__status=Registration.State.WAITING, registrations__attended=False)
-        counted = _found_posts(request).annotate(
-            coming_count=Count("registrations", filter=Q(registrations__status=Registration.State.COMING)),
-            waiting_count=Count("registrations", filter=is_waiting),
-            attended_count=Count("registrations", filter=Q(registrations__attended=True)),
-        )
-        events = cast(PostQuerySet, counted).agenda()
-        announced = events.exclude(IS_DRAFT)
-        now = timezone.now()
-        current = {_("Upcoming events"): announced.filter(ends_at__gt=now), _("Drafts"): events.filter(IS_DRAFT)}
-        past = announced.filter(ends_at__lte=now)
-        return self.show_list(request, "admin/news/post/events.html", _("Events"), current, _("Past events"), past)
+def call_list(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
+    """List the open calls, the next to close first, then the drafts, and then the closed calls, latest first."""
+    counted = _found_posts(request).annotate(answer_count=Count("answers", filter=Q(answers__is_withdrawn=False)))
+    calls = cast(PostQuerySet, counted).filter(is_call=True).order_by("answer_by", "pk")
+    announced = calls.exclude(IS_DRAFT)
+    current = {_("Open partner searches"): announced.open_calls(), _("Drafts"): calls.filter(IS_DRAFT)}
+    past = announced.closed_calls()
+    return _render_grouped_list(
+        post_admin,
+        request,
+        "admin/news/post/calls.html",
+        _("Partner searches"),
+        current,
+        _("Closed partner searches"),
+        past,
+    )
 
-    def calls_view(self, request: HttpRequest) -> HttpResponse:
-        """List the open calls, the next to close first, then the drafts, and then the closed calls, latest first."""
-        counted = _found_posts(request).annotate(answer_count=Count("answers", filter=Q(answers__is_withdrawn=False)))
-        calls = cast(PostQuerySet, counted).filter(is_call=True).order_by("answer_by", "pk")
-        announced = calls.exclude(IS_DRAFT)
-        current = {_("Open partner searches"): announced.open_calls(), _("Drafts"): calls.filter(IS_DRAFT)}
-        past = announced.closed_calls()
-        return self.show_list(
-            request, "admin/news/post/calls.html", _("Partner searches"), current, _("Closed partner searches"), past
-        )
 
-    def pages_view(self, request: HttpRequest) -> HttpResponse:
-        """List the pages of the menu and those of the footer in their order, and then the other pages."""
-        pages = _found_posts(request).pages()
-        places = (Post.LinkedFrom.MENU, Post.LinkedFrom.FOOTER)
-        linked = {str(place.label): pages.filter(linked_from=place) for place in places}
-        nowhere = Post.LinkedFrom.NOWHERE
-        others = pages.filter(linked_from=nowhere)
-        return self.show_list(request, "admin/news/post/pages.html", _("Pages"), linked, str(nowhere.label), others)
+def page_list(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
+    """List the pages of the menu and those of the footer in their order, and then the other pages."""
+    pages = _found_posts(request).pages()
+    places = (Post.LinkedFrom.MENU, Post.LinkedFrom.FOOTER)
+    linked = {str(place.label): pages.filter(linked_from=place) for place in places}
+    nowhere = Post.LinkedFrom.NOWHERE
+    others = pages.filter(linked_from=nowhere)
+    return _render_grouped_list(
+        post_admin, request, "admin/news/post/pages.html", _("Pages"), linked, str(nowhere.label), others
+    )
 
-    def show_list(
-        self,
-        request: HttpRequest,
-        template: str,
-        title: str,
-        current: Mapping[str, PostQuerySet],
-        past_heading: str,
-        past: PostQuerySet,
-    ) -> HttpResponse:
-        """Render groups of posts under headings. The `current` groups are on the first page, and `past` is paged."""
-        page = Paginator(past, ROWS_ON_PAGE).get_page(request.GET.get("page"))
-        groups: list[tuple[str, list[Post], int]] = []
-        if page.number == 1:
-            groups += [(heading, list(posts), len(posts)) for heading, posts in current.items() if posts]
-        if page.paginator.count:
-            groups.append((past_heading, list(page), page.paginator.count))
-        return self.show(request, template, title, groups=groups, page=page, words=_searched_words(request))
+
+def _render_grouped_list(
+    post_admin: DeskAdmin,
+    request: HttpRequest,
+    template: str,
+    title: str,
+    current: Mapping[str, PostQuerySet],
+    past_heading: str,
+    past: PostQuerySet,
+) -> HttpResponse:
+    """Render groups of posts under headings. The `current` groups are on the first page, and `past` is paged."""
+    page = Paginator(past, ROWS_ON_PAGE).get_page(request.GET.get("page"))
+    groups: list[tuple[str, list[Post], int]] = []
+    if page.number == 1:
+        groups += [(heading, list(posts), len(posts)) for heading, posts in current.items() if posts]
+    if page.paginator.count:
+        groups.append((past_heading, list(page), page.paginator.count))
+    return post_admin.show(request, template, title, groups=groups, page=page, words=_searched_words(request))

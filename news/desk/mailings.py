@@ -4,8 +4,6 @@ They are written, previewed and sent on the same pages as emails to members (see
 """
 
 import re
-from collections.abc import Callable
-from functools import partial
 from typing import ClassVar, cast
 
 from django import forms
@@ -15,17 +13,15 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
-from django.urls import URLPattern, path
 from django.utils import timezone, translation
 from django.utils.functional import cached_property
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.text.rendering import as_html, as_text
-from cluster_portal.desk.admin import desk_admin_for
+from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
 from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.permissions import DeskArea, works_on
-from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import LETTER
 from cluster_portal.mail.words import LongText, Words, compose
@@ -227,9 +223,10 @@ def mailings_about(post: Post) -> QuerySet[Mailing]:
     return Mailing.objects.filter(about__in=[f"{kind}:{post.pk}" for kind in (Participants.kind, Interested.kind)])
 
 
-def write(addressees_class: type[PostAddressees], request: HttpRequest, pk: int) -> HttpResponse:
+def write_to_addressees(
+    addressees_class: type[PostAddressees], post_admin: DeskAdmin, request: HttpRequest, pk: int
+) -> HttpResponse:
     """Show or save the form for a new email about the post. `?group=` chooses a group of an event's participants."""
-    post_admin = desk_admin_for(Post)
     if request.method == "POST":
         post_admin.lock(str(pk))
     post = post_admin.get_editable_or_404(request, pk)
@@ -256,12 +253,12 @@ def write(addressees_class: type[PostAddressees], request: HttpRequest, pk: int)
     return mailing_admin.write(request, mailing, Member.objects.none(), warning=warning)
 
 
-def write_to_members(request: HttpRequest, pk: int) -> HttpResponse:
+def write_to_members(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
     """Show or save the form for a new email to all members about the event."""
     mailing_admin = cast(MailingAdmin, desk_admin_for(Mailing))
     if not mailing_admin.has_add_permission(request):
         raise PermissionDenied
-    post = desk_admin_for(Post).get_editable_or_404(request, pk)
+    post = post_admin.get_editable_or_404(request, pk)
     if not post.is_event:
         raise Http404
     subject = _as_subject(post.title_lt or post.title)
@@ -288,17 +285,3 @@ def _send_at_once(request: HttpRequest, mailing: Mailing, mailing_admin: Mailing
     mailing.save()
     send_to(mailing, mailing.author, people)
     mailing_admin.report_sent(request, mailing, len(people))
-
-
-def urls(site: CoordinatorSite) -> list[URLPattern]:
-    """Return the URL patterns of the forms for a new email about a post, for the desk's admin site."""
-    views: dict[str, Callable[..., HttpResponse]] = {
-        "write": partial(write, Participants),
-        "write-to-interested": partial(write, Interested),
-        "write-to-members": write_to_members,
-    }
-    patterns = []
-    for name, function in views.items():
-        view = site.admin_view(function, part_of=desk_admin_for(Post))
-        patterns.append(path(f"news/post/<int:pk>/{name}/", view, name=f"news_post_{name}"))
-    return patterns

@@ -3,11 +3,11 @@
 from http import HTTPStatus
 
 from django import forms
-from django.http import HttpRequest, JsonResponse
+from django.http import HttpRequest, HttpResponse, HttpResponseNotAllowed, JsonResponse
 from django.utils.translation import gettext_lazy as _
-from django.views.decorators.http import require_POST
 
 from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.desk.admin import DeskAdmin
 from news.models import Picture
 from news.pictures import resize_upload
 
@@ -25,12 +25,13 @@ class PictureForm(Prompts, forms.Form):
         return resize_upload(self.cleaned_data["file"])
 
 
-@require_POST
-def upload_picture(request: HttpRequest) -> JsonResponse:
+def upload_picture(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     """Store a picture and answer with its `url`, or with an `error` for the user.
 
     Until a post shows the picture, only staff who write posts can open it. `remove_abandoned` deletes it if none does.
     """
+    if request.method != "POST":
+        return HttpResponseNotAllowed(["POST"])
     form = PictureForm(request.POST, request.FILES)
     if not form.is_valid():
         first_errors = next(iter(form.errors.values()))

@@ -1,14 +1,12 @@
-"""The desk's views and list actions that lead to the steps in `news.desk.publishing_steps`."""
+"""The desk's views that lead to the steps in `news.desk.publishing_steps`."""
 
 from collections.abc import Iterable
 
-from django.contrib import admin, messages
-from django.db.models import QuerySet
+from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.urls import URLPattern, path, reverse
+from django.urls import reverse
 from django.utils.translation import gettext
-from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
 from members.permissions import signed_in
@@ -21,56 +19,21 @@ PUBLISH_URL_NAME = "admin:news_post_publish"
 UNPUBLISH_URL_NAME = "admin:news_post_take_back"
 
 
-class PublishingPages(DeskAdmin):
-    """The part of `PostAdmin` that publishes and unpublishes one post or several."""
-
-    actions = ["publish", "take_back"]
-
-    def get_urls(self) -> list[URLPattern]:
-        """Add the URLs of the pages that publish and unpublish posts."""
-        wrap = self.admin_site.admin_view
-        return [
-            path("publish/", wrap(self.publish_view), name="news_post_publish"),
-            path("take-back/", wrap(self.unpublish_view), name="news_post_take_back"),
-            *super().get_urls(),
-        ]
-
-    def response_add(self, request: HttpRequest, obj: Post, post_url_continue: str | None = None) -> HttpResponse:
-        """After a new post is saved, redirect to the publishing page if the user pressed the publish button."""
-        if "_publish" in request.POST:
-            return _redirect_to_step(PUBLISH_URL_NAME, [obj])
-        return super().response_add(request, obj, post_url_continue)
-
-    def response_change(self, request: HttpRequest, obj: Post) -> HttpResponse:
-        """After an edited post is saved, redirect to the publishing page if the user pressed the publish button."""
-        if "_publish" in request.POST:
-            return _redirect_to_step(PUBLISH_URL_NAME, [obj])
-        return super().response_change(request, obj)
-
-    @admin.action(description=_("Publish …"))
-    def publish(self, request: HttpRequest, posts: QuerySet[Post]) -> HttpResponse:
-        """Redirect to the page that publishes the selected posts."""
-        return _redirect_to_step(PUBLISH_URL_NAME, posts)
-
-    @admin.action(description=_("Unpublish…"))
-    def take_back(self, request: HttpRequest, posts: QuerySet[Post]) -> HttpResponse:
-        """Redirect to the page that unpublishes the selected posts."""
-        return _redirect_to_step(UNPUBLISH_URL_NAME, posts)
-
-    def publish_view(self, request: HttpRequest) -> HttpResponse:
-        """Show the confirmation page for publishing the posts. On POST, publish them or send the user a test email."""
-        posts = _selected_posts(request)
-        step = PublishStep(submitted_data(request), posts, may_email_all=may_email_all_members(request.user))
-        if TEST_BUTTON in request.POST and posts.in_news().exists():
-            _send_test_emails(request, posts.in_news())
-        return self.run_step(request, step)
-
-    def unpublish_view(self, request: HttpRequest) -> HttpResponse:
-        """Show the confirmation page for unpublishing the posts, and unpublish them on POST."""
-        return self.run_step(request, UnpublishStep(submitted_data(request), _selected_posts(request)))
+def publish_view(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
+    """Show the confirmation page for publishing the posts. On POST, publish them or send the user a test email."""
+    posts = _selected_posts(request)
+    step = PublishStep(submitted_data(request), posts, may_email_all=may_email_all_members(request.user))
+    if TEST_BUTTON in request.POST and posts.in_news().exists():
+        _send_test_emails(request, posts.in_news())
+    return post_admin.run_step(request, step)
 
 
-def _redirect_to_step(url_name: str, posts: Iterable[Post]) -> HttpResponse:
+def unpublish_view(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
+    """Show the confirmation page for unpublishing the posts, and unpublish them on POST."""
+    return post_admin.run_step(request, UnpublishStep(submitted_data(request), _selected_posts(request)))
+
+
+def redirect_to_step(url_name: str, posts: Iterable[Post]) -> HttpResponse:
     """Redirect to the confirmation page `url_name`, with the primary keys of the posts in the query string."""
     return redirect(reverse(url_name, query={"post": [post.pk for post in posts]}))
 

@@ -15,8 +15,9 @@ from cluster_portal.base.required import required
 from members.models import User
 from news.events import calendar, registration_views, status_labels, views
 from news.events.desk import overview, validation
-from news.events.desk import views as desk_views
+from news.events.desk.after_edit import notify_of_change, warn_of_remaining_guests
 from news.events.desk.copying import CopyEvent
+from news.events.desk.publishing_notes import as_announced
 from news.events.desk.steps import STEPS
 from news.events.organisations import organisations_coming
 from news.events.outsiders import addresses_of_outsiders
@@ -77,9 +78,9 @@ class EventKind(PostKind):
         if not post.is_event:
             return
         if post.members_only and not before.members_only and not post.is_hidden:
-            desk_views.warn_of_remaining_guests(request, post)
+            warn_of_remaining_guests(request, post)
         if has_changed:
-            desk_views.notify_of_change(request, post, before)
+            notify_of_change(request, post, before)
 
     # The rest of the desk
 
@@ -122,7 +123,7 @@ class EventKind(PostKind):
 
     def publishing_notes(self) -> list[str]:
         """Return the publishing page's notes: the event's time, venue and terms, and the waiting list it invites."""
-        notes = [desk_views.as_announced(self.post)]
+        notes = [as_announced(self.post)]
         count = sum(len(audience.people) for audience in audiences.waiting_list(self.post))
         if count:
             message = ngettext(

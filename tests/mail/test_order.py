@@ -11,7 +11,7 @@ from applications import emails as application_emails
 from cluster_portal.mail import claims, delivery, outbox
 from cluster_portal.mail.models import LETTER, REMINDER, OutgoingMail
 from cluster_portal.mail.outbox import Recipient
-from news.calls.desk.views import keep_emails_true
+from news.calls.desk.after_edit import keep_emails_true
 from news.events import registering
 from news.mail import emails
 from news.tasks import remind_of_calls

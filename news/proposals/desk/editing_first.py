@@ -7,18 +7,14 @@ draft then replaces the proposal.
 from typing import Any, ClassVar
 
 from django.core.exceptions import ValidationError
-from django.http import HttpRequest, HttpResponse
-from django.shortcuts import redirect
-from django.utils.http import urlencode
+from django.http import HttpRequest
 from django.utils.translation import gettext
 
 from cluster_portal.desk.admin import parse_pk
 from members.models import User
-from news.desk.form_page import FormPage
 from news.desk.forms import PostForm
-from news.models import Post, Proposal
+from news.models import Proposal
 from news.proposals import accepting
-from news.proposals.discarding import discard
 
 
 class ProposedPostForm(PostForm):
@@ -63,40 +59,12 @@ class ProposedPostForm(PostForm):
         return super().clean()
 
 
-class EditingFirst(FormPage):
-    """The part of `PostAdmin` that fills the form of a new post from a proposal."""
-
-    def add_view(
-        self, request: HttpRequest, form_url: str = "", extra_context: dict[str, object] | None = None
-    ) -> HttpResponse:
-        """Show or save the form of a new post. A POST first locks the proposal that the URL names, if any."""
-        if "proposal" not in request.GET:
-            return super().add_view(request, form_url, extra_context)
-        pk = _proposal_pk(request)
-        proposal = accepting.find_proposal(pk, lock=request.method == "POST")
-        if request.method != "POST" and (proposal is None or accepting.why_not_acceptable(proposal)):
-            # That page says what is in the way.
-            return redirect("admin:news_post_proposal", pk)
-        form_url = "?" + urlencode({"kind": request.GET.get("kind", ""), "proposal": str(pk)})
-        context = {"add_title": gettext("Edit the proposed post"), **(extra_context or {})}
-        return super().add_view(request, form_url, context)
-
-    def get_form(
-        self, request: HttpRequest, obj: Post | None = None, change: bool = False, **kwargs: Any
-    ) -> type[PostForm]:
-        """Return a form class that knows its proposal, if the URL of a new post's form names one."""
-        if obj is None and "proposal" in request.GET:
-            proposal = accepting.find_proposal(_proposal_pk(request))
-            kwargs["form"] = type("ProposedPostForm", (ProposedPostForm,), {"proposal": proposal})
-        return super().get_form(request, obj, change, **kwargs)
-
-    def save_model(self, request: HttpRequest, obj: Post, form: PostForm, change: bool) -> None:
-        """Save the post, and delete the proposal that it was made from."""
-        super().save_model(request, obj, form, change)
-        if isinstance(form, ProposedPostForm):
-            discard(Proposal.objects.filter(pk=_proposal_pk(request)))
+def form_class_for_proposal(request: HttpRequest) -> type[ProposedPostForm]:
+    """Return a form class that knows the proposal which the URL names."""
+    proposal = accepting.find_proposal(requested_proposal_pk(request))
+    return type("ProposedPostForm", (ProposedPostForm,), {"proposal": proposal})
 
 
-def _proposal_pk(request: HttpRequest) -> int:
+def requested_proposal_pk(request: HttpRequest) -> int:
     """Return the primary key that `?proposal=` names. An invalid one becomes 0, which no proposal has."""
     return max(parse_pk(Proposal, request.GET["proposal"]) or 0, 0)

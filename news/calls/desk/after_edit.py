@@ -1,0 +1,29 @@
+"""What an edit of a call does to its unsent emails."""
+
+from cluster_portal.mail.models import OutgoingMail
+from news.calls import forwarding
+from news.mail import emails
+from news.models import Post
+
+# The attributes of a call that its invitation email mentions.
+TERMS = ("answer_by", "offers", "who_reads")
+
+
+def keep_emails_true(post: Post, before: Post) -> None:
+    """Cancel or replace the unsent emails about a call for partners that an edit has made out of date.
+
+    Closing the call cancels its invitations. Changing its text, deadline, offers or the readers of answers queues them
+    again with the new details. A change of the member ends the authorship, so unsent answers are cancelled. `before`
+    is the post as it was before the edit.
+    """
+    if post.member_id != before.member_id:
+        forwarding.recall(post.answers.all())
+    if not post.takes_answers or post.answer_by != before.answer_by:
+        OutgoingMail.objects.filter(topic=post.topic, kind="closes").recall()
+    has_other_terms = any(getattr(post, name) != getattr(before, name) for name in TERMS)
+    if before.takes_answers and not post.takes_answers:
+        emails.recall(post)
+    elif post.takes_answers and has_other_terms:
+        emails.renew_invitations(post)
+    elif post.takes_answers:
+        emails.renew_text_of_invitations(post, before)

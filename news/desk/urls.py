@@ -1,0 +1,57 @@
+"""The URLs below `/admin/news/post/`, besides Django's own and the overview."""
+
+from collections.abc import Callable
+from functools import partial
+
+from django.http import HttpResponseBase
+from django.urls import URLPattern, path
+
+from cluster_portal.desk.admin import DeskAdmin
+from news.calls.desk import views as call_views
+from news.desk import inviting, lists, mailings, picture_upload, preview, publishing_views
+from news.events.desk import views as event_views
+from news.kinds import registered_kinds
+from news.proposals.desk import views as proposal_views
+
+# Each page has its path, its URL name and its view. A view gets the admin of posts before the request.
+PAGES: list[tuple[str, str, Callable[..., HttpResponseBase]]] = [
+    ("events/", "news_post_events", lists.event_list),
+    ("calls/", "news_post_calls", lists.call_list),
+    ("pages/", "news_post_pages", lists.page_list),
+    ("picture/", "news_post_picture", picture_upload.upload_picture),
+    ("<int:pk>/look/<slug:language>/", "news_post_look", preview.preview_saved),
+    ("publish/", "news_post_publish", publishing_views.publish_view),
+    ("take-back/", "news_post_take_back", publishing_views.unpublish_view),
+    ("<int:pk>/invite/", "news_post_invite", inviting.invite_view),
+    # Version 1.1.0 has this URL for the invitation to a call.
+    ("<int:pk>/send-call/", "news_post_send-call", inviting.invite_view),
+    ("<int:pk>/write/", "news_post_write", partial(mailings.write_to_addressees, mailings.Participants)),
+    (
+        "<int:pk>/write-to-interested/",
+        "news_post_write-to-interested",
+        partial(mailings.write_to_addressees, mailings.Interested),
+    ),
+    ("<int:pk>/write-to-members/", "news_post_write-to-members", mailings.write_to_members),
+    ("<int:pk>/participants.pdf", "news_post_pdf", partial(event_views.download_participants, kind="pdf")),
+    ("<int:pk>/participants.xlsx", "news_post_xlsx", partial(event_views.download_participants, kind="xlsx")),
+    ("<int:pk>/add-person/", "news_post_add-person", event_views.add_participant_view),
+    ("<int:pk>/attendance/", "news_post_attendance", event_views.save_attendance_view),
+    ("<int:pk>/answers.xlsx", "news_post_answers", call_views.download_answers),
+    ("proposal/<int:pk>/", "news_post_proposal", proposal_views.review_view),
+    ("proposal/<int:pk>/return/", "news_post_proposal_return", proposal_views.return_view),
+    ("proposal/<int:pk>/look/", "news_post_proposal_look", proposal_views.preview_view),
+]
+
+
+def post_urls(post_admin: DeskAdmin) -> list[URLPattern]:
+    """Return the URL patterns of each kind's steps and of `PAGES`. Only the staff who work on news may open them."""
+    site = post_admin.admin_site
+    step_view = site.admin_view(post_admin.step_view)
+    patterns = []
+    for kind in registered_kinds():
+        for name, step in kind.steps.items():
+            patterns.append(path(f"<int:pk>/{name}/", step_view, {"step": step}, name=f"news_post_{name}"))
+    for route, name, view in PAGES:
+        protected = site.admin_view(partial(view, post_admin), part_of=post_admin)
+        patterns.append(path(route, protected, name=name))
+    return patterns

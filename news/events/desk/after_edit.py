@@ -1,0 +1,35 @@
+"""The emails and the messages that follow an edit of an event."""
+
+from django.contrib import messages
+from django.http import HttpRequest
+from django.utils.translation import gettext
+
+from news.events import registering
+from news.events.desk.steps import recipients, unreachable
+from news.events.desk.validation import warnings_after_change
+from news.models import Post
+
+
+def notify_of_change(request: HttpRequest, post: Post, before: Post) -> None:
+    """Email the registered people whom a saved edit of the event affects, and report the result to the coordinator.
+
+    Places that the edit added are given to the waiting list. `before` is the post as it was before the edit.
+    """
+    concerned, moved_up = registering.changed(post, before)
+    if count := len(recipients(concerned)):
+        messages.success(request, gettext("Emails about the change being sent: %(count)d.") % {"count": count})
+    if moved_up:
+        messages.success(request, gettext("Given a place: %(names)s.") % {"names": ", ".join(map(str, moved_up))})
+    for sentence in unreachable(concerned or moved_up):
+        messages.warning(request, sentence)
+    if before.is_event:
+        for sentence in warnings_after_change(post, before):
+            messages.warning(request, sentence)
+
+
+def warn_of_remaining_guests(request: HttpRequest, post: Post) -> None:
+    """Warn the coordinator that guests stay registered for a coming event that has become members-only."""
+    guests = post.registrations.active().filter(member=None)
+    if post.is_ahead and guests:
+        message = gettext("These guests stay registered, and are still emailed about the event: %(names)s.")
+        messages.warning(request, message % {"names": ", ".join(map(str, guests))})

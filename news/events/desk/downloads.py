@@ -1,0 +1,53 @@
+"""An event's participants as a sign-in sheet and as a workbook."""
+
+from django.utils import timezone
+from django.utils.translation import gettext
+
+from cluster_portal.reports.documents import of_cluster
+from members.import_export.downloads import title, workbook
+from news.events.desk import door
+from news.models import Post, Registration
+
+# The sign-in sheet has this many empty lines for people who come without registering.
+BLANK_LINES = 5
+
+
+def attendance_list(post: Post) -> bytes:
+    """Return the sign-in sheet as a PDF. Funders ask for the participants' signatures."""
+    people = [[str(row), row.comes_from] for row in door.by_name(post.registrations.participants())]
+    texts = {
+        "title": gettext("List of participants"),
+        "event": post.title,
+        "facts": [post.when, post.where],
+        "columns": [gettext("No."), gettext("First and last name"), gettext("Organisation"), gettext("Signature")],
+        "rows": people + [["", ""]] * BLANK_LINES,
+        "signed": gettext("Organiser’s name and signature"),
+    }
+    return of_cluster("attendance.typ", texts)
+
+
+def as_workbook(post: Post) -> bytes:
+    """Return an XLSX file with all registrations, including cancelled ones, in the order in which they were made."""
+    columns = ("name", "member", "organisation", "email", "status", "attended", "created_at")
+    rows = [
+        [
+            str(row),
+            row.member.name if row.member else "",
+            row.organisation,
+            row.email,
+            row.get_status_display(),
+            _attendance_label(row, post),
+            f"{timezone.localtime(row.created_at):%Y-%m-%d %H:%M}",
+        ]
+        for row in post.registrations.select_related("member")
+    ]
+    return workbook([[title(Registration._meta.get_field(name)) for name in columns], *rows])
+
+
+def _attendance_label(row: Registration, post: Post) -> str:
+    """Return "yes" if the person attended, "no" if not, or an empty string if that is not known before the start."""
+    if row.attended:
+        return gettext("yes")
+    if post.has_begun:
+        return gettext("no")
+    return ""
