@@ -3,7 +3,7 @@
 A respondent is an email address that has been verified by a log-in or by a link that was emailed to it.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
 from django.conf import settings
@@ -41,24 +41,24 @@ class Respondent(NamedTuple):
         return next(iter(with_role or members.active), None)
 
     def known_name(self) -> str:
-        """Return this person's name from their account, or else from a member that lists them as its contact, or ""."""
-        account = self.account()
-        if account and account.get_full_name():
-            return account.get_full_name()
-        as_contact = Member.objects.public().filter(contact_email__iexact=self.email)
-        return as_contact.values_list("contact_name", flat=True).first() or ""
+        """Return this person's name, or "". It is also found after their removal, so that their places can be freed."""
+        return self._find_name(self.account(), Member.objects.public().filter(contact_email__iexact=self.email))
 
     def name_on_page(self, reader: User | AnonymousUser) -> str:
-        """Return this person's `known_name` for a page. If they are its reader, that needs no query of its own.
+        """Return this person's name for a page. Its reader's own name comes from the rows that the page has loaded.
 
-        A reader gets no name from a member that has removed them.
+        Those do not include a member that has removed the reader.
         """
-        if not reader.is_authenticated or reader.email.lower() != self.email:
-            return self.known_name()
-        if name := reader.get_full_name():
-            return name
-        for member in members_of_address(self.email).active:
-            if member.contact_email.lower() == self.email:
+        if reader.is_authenticated and reader.email.lower() == self.email:
+            return self._find_name(reader, members_of_address(self.email).active)
+        return self.known_name()
+
+    def _find_name(self, account: User | None, members: Iterable[Member]) -> str:
+        """Return the account's name, or else the one under which one of the members lists this contact person."""
+        if account and account.get_full_name():
+            return account.get_full_name()
+        for member in members:
+            if member.contact_email.lower() == self.email.lower():
                 return member.contact_name
         return ""
 
