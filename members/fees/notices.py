@@ -19,7 +19,8 @@ from members.fees.account import account_of
 from members.fees.collectable import fees_on_hold, fees_to_ask_for
 from members.fees.issuing import draft_notices, last_day_to_pay, queue_notices, renew_notice
 from members.fees.mail.emails import email_nothing_left, email_notices
-from members.fees.mail.outdated import NOTHING_LEFT, emails_about, fee_topic, notice_known_to_member, recall_reminders
+from members.fees.mail.lookups import emails_about, fee_topic
+from members.fees.mail.outdated import NOTHING_LEFT, notice_known_to_member, recall_reminders
 from members.fees.mail.recipients import Payer, payer_of, payers
 from members.fees.mail.updating import update_unsent_emails
 from members.models import Fee, Member, PaymentNotice, User

@@ -7,7 +7,8 @@ from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail
 from members.fees import ledger
 from members.fees.collectable import fees_to_ask_for
-from members.fees.mail.outdated import NOTHING_LEFT, emails_about, fee_topic, unsent_notices
+from members.fees.mail.lookups import emails_about, fee_topic
+from members.fees.mail.outdated import NOTHING_LEFT, unsent_notices
 from members.fees.mail.updating import update_unsent_emails
 from members.models import Fee
 

@@ -21,7 +21,7 @@ from members.fees import notices
 from members.fees.collectable import fees_on_hold
 from members.fees.desk.base import FeeStep, YearStep
 from members.fees.issuing import last_day_to_pay, notice_as_of_today
-from members.fees.mail.outdated import emails_about
+from members.fees.mail.lookups import emails_about
 from members.fees.mail.recipients import Payer, payer_of, payers
 from members.fees.notice_pdf import pdf_response
 from members.fees.statements.questions import may_have_paid_warnings, open_question_warnings

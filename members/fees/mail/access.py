@@ -6,14 +6,8 @@ from members.fees.account import account_of
 from members.fees.collectable import fees_to_ask_for
 from members.fees.issuing import queue_notices, renew_notice
 from members.fees.mail.emails import email_nothing_left, email_remaining_debt, email_reminder
-from members.fees.mail.outdated import (
-    NOTHING_LEFT,
-    NOTICE,
-    REMAINING_DEBT,
-    emails_about,
-    read_fee_pks,
-    recall_reminders,
-)
+from members.fees.mail.lookups import emails_about, mentioned_fee_pks
+from members.fees.mail.outdated import NOTHING_LEFT, NOTICE, REMAINING_DEBT, recall_reminders
 from members.fees.mail.recipients import Payer, payer_of
 from members.models import Fee, FeeSettings, Member
 from members.people.waiting_emails import Leaver
@@ -54,10 +48,10 @@ def _entitled_addresses(payer: Payer) -> set[str]:
 
 def _send_anew(mail: OutgoingMail, payer: Payer) -> None:
     """Write the email again for the payer. A notice that nobody can get goes onto the desk's to-do list."""
-    fee_pks = read_fee_pks(mail.occasion)
     if mail.kind == NOTHING_LEFT:
         email_nothing_left(payer, Fee.objects.get(pk=mail.topic_pk), account_of(payer.member).balance)
         return
+    fee_pks = mentioned_fee_pks([payer.member.pk], OutgoingMail.objects.filter(pk=mail.pk))
     unpaid = fees_to_ask_for().filter(pk__in=fee_pks)
     fees = list(unpaid)
     if not fees:

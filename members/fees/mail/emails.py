@@ -11,14 +11,8 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.money import euros
 from cluster_portal.mail.models import REMINDER
 from cluster_portal.mail.outbox import queue_mails
-from members.fees.mail.outdated import (
-    NOTHING_LEFT,
-    NOTICE,
-    REMAINING_DEBT,
-    fee_topic,
-    new_occasion,
-    notice_known_to_member,
-)
+from members.fees.mail.lookups import fee_topic, new_occasion
+from members.fees.mail.outdated import NOTHING_LEFT, NOTICE, REMAINING_DEBT, notice_known_to_member
 from members.fees.mail.recipients import Payer
 from members.fees.notice_pdf import pdf_file, replacement_note
 from members.models import Fee, FeeSettings, PaymentNotice

@@ -3,17 +3,14 @@
 A recalled email is never sent, and the desk cannot resend it.
 """
 
-import re
 from collections.abc import Collection, Iterable
 from datetime import datetime
-from decimal import Decimal
-from uuid import uuid4
 
-from django.db.models import OuterRef, Q, Subquery, TextField, Value
-from django.db.models.functions import Concat
+from django.db.models import OuterRef, Q, Subquery
 
 from cluster_portal.mail.models import REMINDER, OutgoingMail, OutgoingMailQuerySet
 from members.fees.account import account_of
+from members.fees.mail.lookups import emails_about, fee_topic, mentioned_fee_pks, mentions_fee, states_other_balance
 from members.models import Fee, PaymentNotice
 
 # This is the `OutgoingMail.kind` of an email that has notices.
@@ -23,25 +20,6 @@ NOTHING_LEFT = "nothing_left"
 # This is the kind of the email which tells a former member what it still owes.
 REMAINING_DEBT = "remaining_debt"
 GONE = [OutgoingMail.Status.SENDING, OutgoingMail.Status.SENT, OutgoingMail.Status.UNCERTAIN]
-
-
-def fee_topic(fee_pk: int) -> str:
-    """Return the topic of the emails about a fee. An email about several fees of a member has that of the first."""
-    return f"fee:{fee_pk}"
-
-
-def new_occasion(fees: Iterable[Fee], balance: Decimal | None = None) -> str:
-    """Return the key of a new email. It lists its fees and the balance that it states, for this module to read."""
-    facts = [fee_topic(fee.pk) for fee in fees]
-    if balance is not None:
-        facts.append(f"balance:{balance}")
-    return " ".join([*facts, str(uuid4())])
-
-
-def emails_about(member_pks: Collection[int]) -> OutgoingMailQuerySet:
-    """Return the emails about any fee of these members."""
-    fee_pks = Fee._base_manager.filter(member__in=member_pks).values_list("pk", flat=True)
-    return OutgoingMail.objects.filter(topic__in=[fee_topic(pk) for pk in fee_pks])
 
 
 def recall_emails(fees: Iterable[Fee]) -> None:
@@ -54,31 +32,25 @@ def recall_emails(fees: Iterable[Fee]) -> None:
 def unsent_notices(member_pk: int) -> list[tuple[OutgoingMailQuerySet, set[int]]]:
     """Return each unsent email with notices of the member: its copy for each recipient, and the keys of its fees."""
     unsent = emails_about([member_pk]).filter(kind=NOTICE).unsent()
-    return [
-        (unsent.filter(occasion=occasion), read_fee_pks(occasion))
-        for occasion in set(unsent.values_list("occasion", flat=True))
-    ]
+    emails = [unsent.filter(occasion=occasion) for occasion in set(unsent.values_list("occasion", flat=True))]
+    return [(copies, mentioned_fee_pks([member_pk], copies)) for copies in emails]
 
 
 def find_waiting_fees(member_pks: Collection[int]) -> set[int]:
     """Return the primary keys of these members' fees whose notices can still be sent or resent."""
-    occasions = emails_about(member_pks).filter(kind=NOTICE).unsent().values_list("occasion", flat=True)
-    return {fee_pk for occasion in occasions for fee_pk in read_fee_pks(occasion)}
+    return mentioned_fee_pks(member_pks, OutgoingMail.objects.filter(kind=NOTICE).unsent())
 
 
 def has_notice_left_since(fee: Fee, moment: datetime) -> bool:
     """Return whether an email with a notice of this fee was queued since the moment, and may have reached somebody."""
-    gone = emails_about([fee.member_id]).filter(kind=NOTICE, status__in=GONE, created_at__gte=moment)
-    return any(fee.pk in read_fee_pks(occasion) for occasion in gone.values_list("occasion", flat=True))
+    gone = OutgoingMail.objects.filter(kind=NOTICE, status__in=GONE, created_at__gte=moment)
+    return fee.pk in mentioned_fee_pks([fee.member_id], gone)
 
 
 def last_emailed_at() -> Subquery:
     """Return an annotation for notices: when an email last brought the notice to somebody, or NULL if none has."""
-    fees_of_member = Fee._base_manager.filter(member=OuterRef(OuterRef("fee__member")))
     emails = OutgoingMail.objects.filter(
-        # The topic has an index, but names only the first fee of an email.
-        topic__in=fees_of_member.values(topic=Concat(Value("fee:"), "pk", output_field=TextField())),
-        occasion__contains=Concat(Value("fee:"), OuterRef("fee"), Value(" "), output_field=TextField()),
+        mentions_fee("fee", "fee__member"),
         kind=NOTICE,
         status=OutgoingMail.Status.SENT,
         created_at__gte=OuterRef("issued_at"),
@@ -104,7 +76,7 @@ def fees_of_recalled_debt_email(member_pk: int, since: datetime) -> set[int]:
     from_then_on = emails.filter(Q(occasion=last.occasion) | Q(pk__gt=last.pk))
     if from_then_on.filter(Q(recalled=False) | Q(status__in=GONE)).exists():
         return set()
-    return read_fee_pks(last.occasion)
+    return mentioned_fee_pks([member_pk], emails.filter(pk=last.pk))
 
 
 def recall_failed_copies(member_pk: int, fee_pks: set[int]) -> set[int]:
@@ -131,22 +103,15 @@ def recall_wrong_nothing_left(member_pks: Collection[int]) -> list[Fee]:
     """
     emails = emails_about(member_pks).filter(kind=NOTHING_LEFT)
     fees = []
-    for occasion in set(emails.unsent().values_list("occasion", flat=True)):
-        fee = Fee._base_manager.get(pk__in=read_fee_pks(occasion))
-        # Version 1.2.0 did not note the balance.
-        stated = re.search(r"balance:(\S+)", occasion)
-        if fee.left or (stated and Decimal(stated[1]) != account_of(fee.member).balance):
-            copies = emails.filter(occasion=occasion)
+    for mail in emails.unsent().order_by("occasion").distinct("occasion"):
+        fee = Fee._base_manager.get(pk=mail.topic_pk)
+        copies = emails.filter(occasion=mail.occasion)
+        if fee.left or copies.filter(states_other_balance(account_of(fee.member).balance)).exists():
             statuses = set(copies.values_list("status", flat=True))
             if OutgoingMail.Status.QUEUED in statuses or statuses.isdisjoint(GONE):
                 fees.append(fee)
             copies.recall()
     return fees
-
-
-def read_fee_pks(occasion: str) -> set[int]:
-    """Return the primary keys of the fees that `new_occasion` has listed."""
-    return {int(pk) for pk in re.findall(r"fee:(\d+)", occasion)}
 
 
 def recall_reminders(member_pks: Collection[int]) -> None:

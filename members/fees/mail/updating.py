@@ -25,7 +25,7 @@ from members.models import Fee, FeeSettings, Member, MembershipStep, User
 
 
 def update_unsent_emails(member_pks: Collection[int], by: User | None = None) -> None:
-    """Make these members' emails in the outbox ask for what is left to pay now. If none waits, this takes six queries.
+    """Make these members' emails in the outbox ask for what is left to pay now. If none waits, this takes five queries.
 
     Without `by`, a new notice is issued in the name of whoever issued the old one. The caller must hold the ledger's
     lock.
