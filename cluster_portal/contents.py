@@ -35,7 +35,6 @@ import cluster_portal.operations.desk.backups
 import cluster_portal.operations.desk.retention
 import cluster_portal.operations.desk.start_page
 import cluster_portal.operations.mail_kinds
-import cluster_portal.pages.context
 import cluster_portal.pages.key_figures
 import cluster_portal.reports.desk.introduction
 import cluster_portal.reports.desk.views
@@ -110,7 +109,6 @@ import news.events.registering
 import news.events.reports
 import news.mail.access
 import news.mail.mail_kinds
-import news.pages.links
 import news.pages.start_page
 import news.permissions
 import news.privacy
@@ -124,7 +122,7 @@ from cluster_portal.desk import entry_checks, navigation, rows, site, start_page
 from cluster_portal.desk.log import trails
 from cluster_portal.desk.navigation import Page
 from cluster_portal.desk.permissions import DeskArea, is_coordinator, is_lead, works_on
-from cluster_portal.identity import cluster_file, current
+from cluster_portal.identity import cluster_file
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail import files, kinds, topics
 from cluster_portal.mail.models import OutgoingMail, Subscription, Wording
@@ -401,8 +399,6 @@ def register_emails() -> None:
 
 def register_public_pages() -> None:
     """Register the data that apps add to public pages, and the scheduled changes that invalidate the page cache."""
-    current.READ_ALONG["events_are_for_members"] = cluster_portal.pages.context.events_are_for_members
-    current.READ_ALONG["linked_pages"] = news.pages.links.linked_pages
     cluster_portal.identity.totals.SOURCES += [
         cluster_portal.identity.totals.TotalsSource(
             describe=cluster_portal.pages.key_figures.describe_totals,

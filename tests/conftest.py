@@ -365,5 +365,7 @@ def tiny_default_vocabulary(monkeypatch):
 def identity_read_once(monkeypatch):
     """Cache the identity as a server does, for a test of hundreds of requests that changes no public content."""
     from cluster_portal.identity import current
+    from cluster_portal.pages import menus
 
     monkeypatch.setattr(current, "_read", cache(current._read))
+    monkeypatch.setattr(menus, "_load_linked_posts", cache(menus._load_linked_posts))

@@ -2,16 +2,13 @@
 
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from datetime import date, datetime
+from datetime import date
 from decimal import Decimal
 from typing import Any
 
 from django.conf import settings
 from django.core.exceptions import EmptyResultSet
 from django.db import IntegrityError, connection, models, transaction
-from django.db.backends.base.base import BaseDatabaseWrapper
-from django.db.models.sql.compiler import SQLCompiler
-from django.utils import timezone
 from environ import Env
 
 from cluster_portal.base.required import required
@@ -161,17 +158,3 @@ def count_of(rows: models.QuerySet[Any]) -> models.Subquery:
     # Django's `Count` would add a GROUP BY, and then give no row where there is nothing to count.
     count = models.Func("pk", function="COUNT", output_field=models.IntegerField())
     return models.Subquery(rows.order_by().values(count=count))
-
-
-class CurrentTime(models.Expression):
-    """The value of `timezone.now()` when the query runs, so that a query can be built once and used many times.
-
-    Django's `Now` would read the database server's clock instead.
-    """
-
-    output_field = models.DateTimeField()
-
-    # Django's type stubs allow only strings and integers as parameters.
-    def as_sql(self, compiler: SQLCompiler, connection: BaseDatabaseWrapper) -> tuple[str, tuple[datetime]]:  # type: ignore[override]
-        """Return a placeholder with the current time as its parameter."""
-        return "%s", (timezone.now(),)

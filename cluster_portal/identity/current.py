@@ -4,15 +4,13 @@ All code that needs the cluster's name, texts or colours calls `identity()`. A p
 unsaved identity.
 """
 
-import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from functools import lru_cache
 from typing import Any
 
 from django.db import connection
-from django.db.models import Func, QuerySet, Subquery, TextField
+from django.db.models import Func, TextField
 from django.db.models.signals import post_save
 from django.dispatch import receiver
 
@@ -23,10 +21,6 @@ from cluster_portal.page_cache.parts import cached_part
 _cached: ContextVar[list[Identity] | None] = ContextVar("identity shown", default=None)
 # The identity that this process read last, as a list of at most one item. Error pages use it.
 _last: list[Identity] = []
-# Subqueries for other values that the base template needs, by attribute name. They are annotated onto the identity's
-# query, which is a cached part and so may read only public content. The query is built once, so they must take the
-# time from `CurrentTime`. `contents.py` registers them.
-READ_ALONG: dict[str, Callable[[], Subquery]] = {}
 
 
 def identity() -> Identity:
@@ -48,25 +42,12 @@ def identity() -> Identity:
 
 @cached_part
 def _read() -> Identity:
-    """Query the cluster's `Identity` row, or return a placeholder if the portal has not been set up.
-
-    The same query fetches `row_version`, which changes with every update, and the values that other apps have
-    registered in `READ_ALONG`.
-    """
-    return _query(threading.get_ident()).first() or Identity.unnamed()
-
-
-@lru_cache
-def _query(thread: int) -> QuerySet[Identity]:
-    """Return the unevaluated query of `_read`. It is cached, because building it takes as long as running it.
-
-    Each thread has its own, because Django changes a subquery for a moment while it compiles it.
-    """
+    """Query the cluster's `Identity` row, or return a placeholder if the portal has not been set up."""
     # Every update gives a PostgreSQL row a new location (ctid) or a new transaction ID (xmin).
     version = Func(template="concat(ctid, xmin)", output_field=TextField())
-    annotations = {name: subquery() for name, subquery in READ_ALONG.items()}
     # The type checker objects because the model defines `row_version` too, as the default for an unsaved identity.
-    return Identity.objects.annotate(row_version=version, **annotations)  # type: ignore[no-redef]
+    rows = Identity.objects.annotate(row_version=version)  # type: ignore[no-redef]
+    return rows.first() or Identity.unnamed()
 
 
 def last_known() -> Identity:
@@ -113,10 +94,6 @@ def read_once() -> Iterator[None]:
 def previewing(unsaved: Identity) -> Iterator[None]:
     """Make `identity()` return the given unsaved identity inside the `with` block."""
     unsaved.is_preview = True
-    # The preview's menu and footer need these values, which only the stored identity was read with.
-    stored = identity()
-    for name in READ_ALONG:
-        setattr(unsaved, name, getattr(stored, name))
     token = _cached.set([unsaved])
     try:
         yield

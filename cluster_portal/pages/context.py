@@ -4,7 +4,6 @@ from typing import cast
 
 from django.conf import settings
 from django.contrib.auth.models import AnonymousUser
-from django.db.models import Subquery
 from django.http import HttpRequest
 from django.urls import translate_url
 from django.utils import translation
@@ -16,7 +15,6 @@ from cluster_portal.identity.current import cached_identity
 from members.directory.social_image import SIZE
 from members.models import User
 from members.permissions import Roles, roles_of
-from news.models import Post
 
 
 def portal(request: HttpRequest) -> dict:
@@ -31,7 +29,6 @@ def portal(request: HttpRequest) -> dict:
         "language_links": SimpleLazyObject(lambda: _language_links(request)),
         # This is the (path, width, height) of the picture for link previews. A view may override it.
         "shared_picture": (address("picture"), *SIZE),
-        "has_events": SimpleLazyObject(lambda: has_events(roles)),
         "roles": roles,
     }
 
@@ -60,21 +57,3 @@ def _path_in(language: str, request: HttpRequest) -> str:
     if match and match.url_name and not (match.args or match.kwargs or request.META.get("QUERY_STRING")):
         return address_in(language, match.view_name)
     return translate_url(request.get_full_path(), language)
-
-
-def events_are_for_members() -> Subquery:
-    """Return a boolean subquery for whether all live events and calls for partners are for members only.
-
-    Its value is NULL if there are no such posts.
-    """
-    posts = Post.objects.live().events_and_calls()
-    return Subquery(posts.order_by("members_only").values("members_only")[:1])
-
-
-def has_events(roles: Roles) -> bool:
-    """Return whether the user can see any event or call, which decides whether the menu links to the events."""
-    # The identity's query annotates this value (see READ_ALONG in identity/current.py).
-    members_only = getattr(cached_identity(), "events_are_for_members", None)
-    if members_only is None:
-        return False
-    return not members_only or roles.may_read_for_members

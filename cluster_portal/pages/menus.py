@@ -4,18 +4,19 @@ They take longer to render than the rest of a page's frame, and few things chang
 only the fields of `MenuState`, and no request or user, so that the result can be cached for everybody in that state.
 """
 
+from collections.abc import Mapping
 from typing import NamedTuple
 
+from django.db import InterfaceError, OperationalError
 from django.http import HttpRequest
 from django.template.loader import render_to_string
 from django.utils.safestring import SafeString, mark_safe
 
 from applications.models import Application
-from cluster_portal.identity.current import cached_identity
 from cluster_portal.page_cache.parts import cached_part
-from cluster_portal.pages.context import has_events
 from members.permissions import Roles
-from news.pages.links import PageLinks, links_from
+from news.models import Post
+from news.pages.links import LINK_FIELDS, PageLinks, links_from
 
 
 class MenuState(NamedTuple):
@@ -37,11 +38,12 @@ class MenuState(NamedTuple):
 
 
 class Menus(NamedTuple):
-    """The HTML of each menu's links."""
+    """The HTML of each menu's links, and whether they include the one to the events."""
 
     main: SafeString
     account: SafeString
     footer: SafeString
+    has_events: bool
 
 
 def menus_for(request: HttpRequest, roles: Roles, post_list: str) -> Menus:
@@ -51,14 +53,19 @@ def menus_for(request: HttpRequest, roles: Roles, post_list: str) -> Menus:
     if request.resolver_match:
         view_name = request.resolver_match.view_name
         namespace = request.resolver_match.namespace
-    # The identity's query annotates this value (see READ_ALONG in identity/current.py).
-    pages = getattr(cached_identity(), "linked_pages", [])
+    try:
+        pages, events = _load_linked_posts()
+    except (InterfaceError, OperationalError):
+        # An unknown URL is answered even without the database. Any other page might be cached with the links missing.
+        if request.resolver_match:
+            raise
+        pages, events = [], []
     state = MenuState(
         view_name=view_name,
         namespace=namespace,
         post_list=post_list,
         page_links=links_from(pages, request.path, is_for_member=roles.may_read_for_members),
-        has_events=has_events(roles),
+        has_events=any(roles.may_read_for_members or not event["members_only"] for event in events),
         is_logged_in=roles.user.is_authenticated,
         has_start_page=roles.has_start_page,
         may_read_for_members=roles.may_read_for_members,
@@ -68,6 +75,19 @@ def menus_for(request: HttpRequest, roles: Roles, post_list: str) -> Menus:
         links_applications=not roles.has_start_page or Application.objects.any_shown_to(roles.user),
     )
     return _render(state)
+
+
+@cached_part
+def _load_linked_posts() -> tuple[list[Mapping[str, object]], list[Mapping[str, object]]]:
+    """Return the pages that the menus link to, and at most one event or call, which is public if any of them is.
+
+    Both include posts for members only. Every page of the site needs them, so they share one query.
+    """
+    posts = Post.objects.live()
+    one_event = posts.events_and_calls().order_by("members_only").values("pk")[:1]
+    linked_pages = posts.pages().exclude(linked_from=Post.LinkedFrom.NOWHERE)
+    rows = (posts.filter(pk__in=one_event) | linked_pages).values("is_page", *LINK_FIELDS)
+    return [row for row in rows if row["is_page"]], [row for row in rows if not row["is_page"]]
 
 
 @cached_part
@@ -81,4 +101,5 @@ def _render(state: MenuState) -> Menus:
         main=render_to_string("includes/nav_links.html", context),
         account=account,
         footer=render_to_string("includes/footer_links.html", context),
+        has_events=state.has_events,
     )

@@ -8,7 +8,6 @@ from django.db.models.functions import Coalesce, Concat, Greatest, Replace, StrI
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.database import CurrentTime
 from cluster_portal.country.lt.search import SearchQuerySet
 from cluster_portal.desk.permissions import DeskArea, works_on
 from members.models import Member, User
@@ -45,7 +44,7 @@ class PostQuerySet(SearchQuerySet):
 
         Do not show the result to anonymous visitors.
         """
-        return self.exclude(status=PostStatus.DRAFT).filter(published_at__lte=CurrentTime())
+        return self.exclude(status=PostStatus.DRAFT).filter(published_at__lte=timezone.now())
 
     def visible_to(self, user: User | AnonymousUser) -> "PostQuerySet":
         """Return the posts that the user may read.

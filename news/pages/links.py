@@ -1,13 +1,8 @@
-"""The links to pages in the site's menu and footer.
-
-Every page of the portal shows them, so they are read along with the cluster's identity, without a query of their own.
-"""
+"""The links to pages in the site's menu and footer."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from django.contrib.postgres.expressions import ArraySubquery
-from django.db.models.functions import JSONObject
 from django.utils.translation import get_language
 
 from cluster_portal.base.cached_urls import address
@@ -20,6 +15,7 @@ TITLE_FIELDS = {
     "lt": ("short_title_lt", "title_lt"),
     "en": ("short_title_en", "title_en", "short_title_lt", "title_lt"),
 }
+LINK_FIELDS = ("slug", "linked_from", "members_only", *TITLE_FIELDS["en"])
 TITLE_LENGTH_MAX = 40
 # The room that a wide screen's bar has beside a visitor's fixed entries, and the gap before an entry, in characters.
 ROOM_IN_BAR = 24
@@ -49,15 +45,8 @@ class PageLinks:
         return sum(GAP + len(link.title) for link in self.menu) <= ROOM_IN_BAR
 
 
-def linked_pages() -> ArraySubquery:
-    """Return a subquery for the rows that `links_from` needs. They include the pages for members only."""
-    names = ("slug", "linked_from", "members_only", *TITLE_FIELDS["en"])
-    pages = Post.objects.live().pages().exclude(linked_from=Post.LinkedFrom.NOWHERE)
-    return ArraySubquery(pages.values(row=JSONObject(**{name: name for name in names})))
-
-
 def links_from(rows: Iterable[Mapping[str, object]], current_path: str, *, is_for_member: bool) -> PageLinks:
-    """Turn the result of `linked_pages` into links. Those to pages for members only need `is_for_member`."""
+    """Turn the `LINK_FIELDS` of pages into links. Those to pages for members only need `is_for_member`."""
     readable = [row for row in rows if is_for_member or not row["members_only"]]
     return PageLinks(
         menu=tuple(_link(row, current_path) for row in readable if row["linked_from"] == Post.LinkedFrom.MENU),
