@@ -64,7 +64,7 @@ def pdf(certificate: Certificate) -> bytes:
         url = settings.SITE_URL + reverse("certificate", args=[certificate.token])
     data = {"name": certificate.name, "texts": [text_in(language, certificate) for language in ("lt", "en")]}
     qr_code = qrcode.make(url, image_factory=SvgPathImage, border=0).to_string(encoding="unicode")
-    return typeset(LAYOUT, data, certificate.issued_at, address=url, qr=qr_code)
+    return typeset(LAYOUT, data, certificate.issued_at, url=url, qr=qr_code)
 
 
 def text_in(language: str, certificate: Certificate) -> dict[str, str]:

@@ -18,7 +18,7 @@ def listed_pages(person: User) -> list[str]:
     """Return the URLs of the start page, its housekeeping, the help page and every page in the user's navigation."""
     request = RequestFactory().get(reverse("admin:index"))
     request.user = person
-    pages = [page.address for entry in navigation(request, site._registry) for page in entry.pages]
+    pages = [page.url for entry in navigation(request, site._registry) for page in entry.pages]
     return [reverse("admin:index"), HOUSEKEEPING, reverse("admin:help"), *pages]
 
 

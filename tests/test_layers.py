@@ -3,6 +3,7 @@
 import ast
 import re
 from collections.abc import Iterator
+from graphlib import TopologicalSorter
 from pathlib import Path
 
 import pytest
@@ -113,6 +114,20 @@ def test_the_rooms_of_members_read_from_top_to_bottom(name):
         if f"{module}.".startswith(above)
     ]
     assert wrong == []
+
+
+def test_no_modules_import_each_other_in_a_circle():
+    paths = {
+        ".".join(path.relative_to(ROOT).with_suffix("").parts).removesuffix(".__init__"): path
+        for package in ("applications", "cluster_portal", "members", "news")
+        for path in (ROOT / package).rglob("*.py")
+    }
+    graph = TopologicalSorter()
+    for module, path in paths.items():
+        imported = {name if name in paths else name.rpartition(".")[0] for _line, name in imports(path)}
+        graph.add(module, *imported & paths.keys())
+    # Sorting raises a CycleError that names the modules of a circle.
+    assert set(graph.static_order()) == set(paths)
 
 
 def test_what_the_verbs_of_an_application_need_knows_no_forms_and_pages():

@@ -48,7 +48,7 @@ class Paper:
     link_reference: str = ""
     forms: dict[str, Form] = field(default_factory=dict)
 
-    def address(self, name: str = "") -> str:
+    def url(self, name: str = "") -> str:
         """Return the URL of the ballot page, or of the action `name` ("recuse", "object" or "take-back")."""
         if self.link and name:
             return reverse(f"ballots:link-{name}", args=[self.link_reference])
@@ -60,9 +60,9 @@ class Paper:
     def urls(self) -> dict[str, str]:
         """Return the URLs of the voter's actions on this ballot, keyed by "recuse", "object" and "take_back"."""
         return {
-            "recuse": self.address("recuse"),
-            "object": self.address("object"),
-            "take_back": self.address("take-back"),
+            "recuse": self.url("recuse"),
+            "object": self.url("object"),
+            "take_back": self.url("take-back"),
         }
 
     def after_step(self, request: HttpRequest) -> HttpResponseBase:
@@ -71,7 +71,7 @@ class Paper:
         An emailed vote link works for one action only, so a user who came by one is redirected to a new link.
         """
         if not self.link:
-            return redirect(self.address())
+            return redirect(self.url())
         link = VoteLink.make(self.application.ballot, self.founder, self.person, after=timezone.now())
         return lead_on(request, "ballots:link", link.token)
 

@@ -127,7 +127,7 @@ def recuse(request: HttpRequest, paper: Paper) -> HttpResponseBase:
 def take_back(request: HttpRequest, paper: Paper) -> HttpResponseBase:
     """Withdraw the founder's recusal or vote on POST. Other requests are redirected to the ballot page."""
     if request.method != "POST":
-        return redirect(paper.address())
+        return redirect(paper.url())
     with refusals_shown(request):
         paper.check(voting.to_take_back)
         paper.count_step()
@@ -174,7 +174,7 @@ def shown_again(request: HttpRequest, paper: Paper, name: str, form: type[Form])
     """
     typed_before = unsent.typed(request)
     if typed_before is None:
-        return redirect(paper.address())
+        return redirect(paper.url())
     paper.forms[name] = form(typed_before)
     messages.info(
         request, gettext("Nothing has been sent yet. The form is at the end of the page: check it and send it again.")

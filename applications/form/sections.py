@@ -24,7 +24,7 @@ def section_of(field: str) -> str:
     return "review"
 
 
-def section_address(application: Application, section: str) -> str:
+def section_url(application: Application, section: str) -> str:
     """Return the URL of one section of the application's form."""
     if section in ("attachments", "review"):
         return reverse(f"applications:{section}", args=[application.pk])
@@ -46,7 +46,7 @@ def next_section(application: Application, after: str = "") -> str:
     return "review"
 
 
-def missing_with_addresses(application: Application) -> list[tuple[str, str]]:
+def missing_answers_with_urls(application: Application) -> list[tuple[str, str]]:
     """Return (URL of the input, error message) for each required field that is empty, except the consent."""
     missing = []
     for name, message in missing_fields(application).items():
@@ -54,7 +54,7 @@ def missing_with_addresses(application: Application) -> list[tuple[str, str]]:
             continue
         # The areas are check boxes, so the link points to the first of them.
         input_id = "id_areas_0" if name == "areas" else f"id_{name}"
-        missing.append((f"{section_address(application, section_of(name))}#{input_id}", message))
+        missing.append((f"{section_url(application, section_of(name))}#{input_id}", message))
     return missing
 
 
@@ -68,7 +68,7 @@ def tasks(application: Application) -> list[tuple[str, str, str, str]]:
     states["attachments"] = "done" if application.attachments.exists() else "optional"
     labels = {"done": gettext("Completed"), "to-do": gettext("To be completed"), "optional": gettext("Optional")}
     return [
-        (str(SECTION_TITLES[name]), section_address(application, name), state, labels[state])
+        (str(SECTION_TITLES[name]), section_url(application, name), state, labels[state])
         for name, state in states.items()
     ]
 
@@ -83,5 +83,5 @@ def answers(application: Application) -> list[tuple[str, str, list[Answer]]]:
             value = form.stored.get(field.name)
             if value not in (None, "", []) and not isinstance(field.field, forms.BooleanField):
                 rows.append(Answer(str(field.label), display_value(field, value), language_of(field.name)))
-        sections.append((str(SECTION_TITLES[section]), section_address(application, section), rows))
+        sections.append((str(SECTION_TITLES[section]), section_url(application, section), rows))
     return sections

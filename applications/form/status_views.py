@@ -19,7 +19,7 @@ from django.views.decorators.http import require_safe
 
 from applications import copies, emails
 from applications.exceptions import Refused, WrongStatus
-from applications.form.sections import answers, missing_with_addresses, next_section, section_address, tasks
+from applications.form.sections import answers, missing_answers_with_urls, next_section, section_url, tasks
 from applications.form.views import moved_on, own_application
 from applications.models import Application, DecisionRule, Section, Status
 from applications.models.application import FOR_APPLICANT
@@ -135,7 +135,7 @@ def list_applications(request: HttpRequest) -> HttpResponse:
     context = {
         "applications": [application for application in applications if application is not draft],
         "draft": draft,
-        "missing": missing_with_addresses(draft) if draft else [],
+        "missing": missing_answers_with_urls(draft) if draft else [],
     }
     return render(request, "applications/list.html", context)
 
@@ -157,7 +157,7 @@ def detail(request: HttpRequest, pk: int, answer: AnswerForm | None = None) -> H
         initial["answer"] = begun.get("answer", "")
     missing = []
     if application.is_editable:
-        missing = missing_with_addresses(application)
+        missing = missing_answers_with_urls(application)
     # The page cites the minutes only for a decision that the applicant may know about.
     decision = None
     if public_status in (Status.APPROVED, Status.ADMITTED, Status.REJECTED):
@@ -177,7 +177,7 @@ def detail(request: HttpRequest, pk: int, answer: AnswerForm | None = None) -> H
         "voting_time": voting_time(voting_days),
         "voted_by": timezone.localdate() + timedelta(days=voting_days),
         "sections": Section.choices,
-        "first_section": section_address(application, application.question_section or Section.ORGANISATION),
+        "first_section": section_url(application, application.question_section or Section.ORGANISATION),
         "clarifications": clarifications(application),
         "asked_at": asked_at(application, signed_in(request)),
         "copies": application.revisions.defer("answers").order_by("-number"),
@@ -208,13 +208,13 @@ def progress_steps(public_status: Status) -> "list[tuple[StrOrPromise, str]]":
 
 def draft(request: HttpRequest, application: Application) -> HttpResponse:
     """Render the overview of a draft: a checklist of its sections and a link to the next incomplete one."""
-    missing = missing_with_addresses(application)
+    missing = missing_answers_with_urls(application)
     context = {
         "application": application,
         "tasks": tasks(application),
         "sections": answers(application),
         "missing": missing,
-        "next_url": section_address(application, next_section(application)),
+        "next_url": section_url(application, next_section(application)),
         "asked_at": asked_at(application, signed_in(request)),
         "is_applicant": is_applicant(request.user, application),
         "may_edit": may_edit(request.user, application),
@@ -269,7 +269,7 @@ def answer(request: HttpRequest, pk: int) -> HttpResponse:
     typed_before = unsent.typed(request)
     section = request.POST.get("change")
     if section in Section.values and application.status == Status.INFORMATION_REQUESTED:
-        response = redirect(section_address(application, section))
+        response = redirect(section_url(application, section))
         unsent.keep(request, answer, response)
         return response
     sent = request.POST if request.method == "POST" else typed_before

@@ -23,9 +23,9 @@ from applications.form.sections import (
     SECTION_TITLES,
     STEPS,
     answers,
-    missing_with_addresses,
+    missing_answers_with_urls,
     next_section,
-    section_address,
+    section_url,
 )
 from applications.models import ONE_OPEN_APPLICATION, Application, DraftEdit, Section, Status
 from applications.permissions import is_applicant, may_edit, may_see_status
@@ -263,7 +263,7 @@ def fill_in(
         form.require(required=True)
     action = request.get_full_path()
     if application.pk:
-        action = section_address(application, section)
+        action = section_url(application, section)
     context |= {"application": application, "earlier": earlier, "action": action}
     return render(request, "applications/section.html", context, status=status)
 
@@ -282,7 +282,7 @@ def redirect_after_saving(
     if leaving:
         messages.success(request, _("The draft is saved. You can continue whenever you like."))
         return redirect(application)
-    return redirect(section_address(application, next_section(application, after=section)))
+    return redirect(section_url(application, next_section(application, after=section)))
 
 
 def save(request: HttpRequest, form: SectionForm, earlier: Application | None = None) -> bool:
@@ -362,7 +362,7 @@ def review(request: HttpRequest, pk: int) -> HttpResponse:
         "form": form,
         "is_applicant": is_applicant(request.user, application),
         "refused": request.method == "POST",
-        "missing": missing_with_addresses(application),
+        "missing": missing_answers_with_urls(application),
         "sections": answers(application),
     }
     return render(request, "applications/review.html", context, status=422 if request.method == "POST" else 200)

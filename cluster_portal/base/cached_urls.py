@@ -12,16 +12,16 @@ from django.utils.translation import get_language, override
 CACHE_SIZE = 4096
 
 
-def address(name: str, *args: Any) -> str:
+def cached_reverse(name: str, *args: Any) -> str:
     """Return the URL path of the named view in the current language, like `reverse` but cached.
 
     `args` stay in the process's memory, so never pass user input or a secret token.
     """
-    return address_in(get_language(), name, *args)
+    return cached_reverse_in(get_language(), name, *args)
 
 
 @lru_cache(maxsize=CACHE_SIZE)
-def address_in(language: str | None, name: str, *args: Any) -> str:
+def cached_reverse_in(language: str | None, name: str, *args: Any) -> str:
     """Return the URL path of the named view in `language`. Raises NoReverseMatch if there is none."""
     with override(language):
         return reverse(name, args=args)

@@ -295,14 +295,14 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
     def _history_context(self, record: models.Model) -> dict[str, Any]:
         """Return the template context for the history section of the record's page.
 
-        `editions` lists its changes, newest first. `log_address` is the URL of its audit log. `history_address` links
+        `editions` lists its changes, newest first. `log_url` is the URL of its audit log. `history_url` links
         to the section, or to the log if the section is empty. A record that takes notes has a timeline instead.
         """
         if self.takes_notes:
             return {}
         editions = revisions(record) if hasattr(record, "events") else []
         log_url = Subject(self.model, record.pk).log
-        return {"editions": editions, "log_address": log_url, "history_address": "#history" if editions else log_url}
+        return {"editions": editions, "log_url": log_url, "history_url": "#history" if editions else log_url}
 
     def construct_change_message(self, request: HttpRequest, form: Any, formsets: Any, add: bool = False) -> list[Any]:
         """Build the admin log's message, leaving out what the model's history table already records.

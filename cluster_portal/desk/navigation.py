@@ -14,7 +14,7 @@ from django.urls import NoReverseMatch, reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.cached_urls import address
+from cluster_portal.base.cached_urls import cached_reverse
 
 if TYPE_CHECKING:
     from cluster_portal.desk.admin import DeskAdmin
@@ -44,7 +44,7 @@ class Subject(NamedTuple):
         return f"{label}:{self.key}"
 
     @property
-    def address(self) -> str:
+    def url(self) -> str:
         """Return the URL of the record's page: its overview if it has one, and otherwise its change form."""
         return self.overview or self._url("change")
 
@@ -58,7 +58,7 @@ class Subject(NamedTuple):
 
     def _url(self, page: str) -> str:
         """Return the URL of one of the record's admin pages, such as "change"."""
-        return address(f"admin:{self.model._meta.app_label}_{self.model._meta.model_name}_{page}", self.key)
+        return cached_reverse(f"admin:{self.model._meta.app_label}_{self.model._meta.model_name}_{page}", self.key)
 
     @property
     def log(self) -> str:
@@ -70,7 +70,7 @@ class Link(NamedTuple):
     """The text and the URL of a link."""
 
     title: str | Promise
-    address: str
+    url: str
 
 
 @dataclass(frozen=True)
@@ -86,9 +86,9 @@ class Page:
     purpose: str | Promise = ""
 
     @cached_property
-    def address(self) -> str:
+    def url(self) -> str:
         """Return the URL of the page."""
-        return address(self.name)
+        return cached_reverse(self.name)
 
 
 @dataclass(frozen=True)
@@ -110,18 +110,18 @@ class MenuSection:
         return SECTIONS[self.name]
 
     @property
-    def address(self) -> str:
+    def url(self) -> str:
         """Return the URL that this menu section links to: its first page, or the list of all settings."""
         if self.name == "settings":
             return reverse("admin:settings")
-        return self.pages[0].address
+        return self.pages[0].url
 
     @property
     def shows_tabs(self) -> bool:
         """Return whether the requested page is one of several pages of this section, which then appear as tabs."""
         if self.name == "settings" or len(self.pages) < 2:
             return False
-        return any(page.address == self.request.path for page in self.pages)
+        return any(page.url == self.request.path for page in self.pages)
 
     @cached_property
     def badge(self) -> int:
@@ -148,10 +148,10 @@ def navigation(request: HttpRequest, admins: "Mapping[type[Model], DeskAdmin]") 
 
     section_by_url = {reverse(name): section for name, section in SECTION_OF_PAGE.items()}
     for model, page in list_pages.items():
-        section_by_url[page.address] = admins[model].section
+        section_by_url[page.url] = admins[model].section
     for section, pages in menu.items():
         for page in pages:
-            section_by_url[page.address] = section
+            section_by_url[page.url] = section
 
     # The requested page belongs to the entry whose URL is the longest prefix of its path.
     current_url = max((url for url in section_by_url if request.path.startswith(url)), key=len, default="")
@@ -176,15 +176,15 @@ def way_back(request: HttpRequest, menu: list[MenuSection], edited: Model | None
     section = next((section for section in menu if section.is_current), None)
     if section is None:
         return None
-    page = next((page for page in section.pages if page.address == section.current), None)
-    if page and page.address != request.path:
+    page = next((page for page in section.pages if page.url == section.current), None)
+    if page and page.url != request.path:
         # Django passes the list's search and filters on to the pages of its rows.
         if filters := request.GET.get("_changelist_filters"):
-            return Link(page.title, f"{page.address}?{filters}")
-        return Link(page.title, page.address)
-    if request.path == section.address or section.shows_tabs:
+            return Link(page.title, f"{page.url}?{filters}")
+        return Link(page.title, page.url)
+    if request.path == section.url or section.shows_tabs:
         return None
-    return Link(section.title, section.address)
+    return Link(section.title, section.url)
 
 
 def _list_page(model_admin: "DeskAdmin") -> Page:

@@ -33,7 +33,7 @@ def page_of(record: models.Model | None) -> str:
     """Return the URL of the record's page at the desk, or of the start page if `record` is None."""
     if record is None:
         return reverse("admin:index")
-    return Subject(type(record), record.pk).address
+    return Subject(type(record), record.pk).url
 
 
 def content_types_for(person: Account) -> list[ContentType]:

@@ -18,13 +18,13 @@ class OverviewChangeList(ChangeList):
 
     def url_for_result(self, result: Model) -> str:
         """Return the URL of the record's overview."""
-        return Subject(self.model, result.pk).address
+        return Subject(self.model, result.pk).url
 
 
 class AdminWithOverview(DeskAdmin, Generic[RecordT]):
     """An admin that serves each record's overview at `<pk>/`, under the URL name `admin:<app>_<model>_overview`.
 
-    The rows of the list, saved forms, steps and `Subject.address` all lead to the overview.
+    The rows of the list, saved forms, steps and `Subject.url` all lead to the overview.
     """
 
     def overview(self, request: HttpRequest, record: RecordT) -> HttpResponse:
@@ -52,6 +52,6 @@ class AdminWithOverview(DeskAdmin, Generic[RecordT]):
 
     def response_post_save_change(self, request: HttpRequest, obj: RecordT) -> HttpResponseRedirect:
         """Redirect to the overview of the saved record."""
-        return HttpResponseRedirect(Subject(self.model, obj.pk).address)
+        return HttpResponseRedirect(Subject(self.model, obj.pk).url)
 
     response_post_save_add = response_post_save_change

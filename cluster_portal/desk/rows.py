@@ -82,7 +82,7 @@ class Source:
         """Return the URL of the desk list in which the records can be handled together, or "" if there is none."""
         if not self.whole_list:
             return ""
-        return address_of(self.whole_list)
+        return reverse_with_query(self.whole_list)
 
 
 @dataclass(frozen=True)
@@ -108,12 +108,12 @@ class Row:
         return str(self.source.hint)
 
     @property
-    def address(self) -> str:
+    def url(self) -> str:
         """Return the URL of the record's page."""
         return reverse(self.source.page, args=[self.key])
 
     @property
-    def button_address(self) -> str:
+    def button_url(self) -> str:
         """Return the URL of the step that completes this to-do item."""
         return reverse(self.source.button_page or self.source.page, args=[self.key])
 
@@ -148,7 +148,7 @@ class Group:
         return self.total - len(self.rows)
 
 
-def address_of(page: str) -> str:
+def reverse_with_query(page: str) -> str:
     """Return the URL of `page`, which is a URL name that a query string or a fragment may follow."""
     parts = urlsplit(f"/{page}")
     return parts._replace(path=reverse(parts.path.removeprefix("/"))).geturl()

@@ -17,7 +17,7 @@ from django.utils.translation import gettext
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.models import Snooze
 from cluster_portal.desk.permissions import Account, works_on
-from cluster_portal.desk.rows import Row, Source, address_of, groups_of, worth_reading
+from cluster_portal.desk.rows import Row, Source, groups_of, reverse_with_query, worth_reading
 
 DATES_SHOWN = 6
 FIGURES_SHOWN = 4
@@ -39,7 +39,7 @@ class Item:
     @property
     def address(self) -> str:
         """Return the URL of the page on which the user can complete this checklist item."""
-        return address_of(self.page)
+        return reverse_with_query(self.page)
 
 
 @dataclass(frozen=True)
@@ -79,7 +79,7 @@ class NewEntry:
     @property
     def address(self) -> str:
         """Return the URL of the form."""
-        return address_of(self.page)
+        return reverse_with_query(self.page)
 
 
 # Nobody ticks an item off. Whether it is done is computed from the data.

@@ -143,7 +143,7 @@ class Step(SeenForm, Generic[RecordT]):
 
     def back_url(self) -> str:
         """Return the URL of the page's "go back" link, which by default is the record's page at the desk."""
-        return Subject(type(self.record), self.record.pk).address
+        return Subject(type(self.record), self.record.pk).url
 
     def success_url(self) -> str:
         """Return the URL to redirect to after the action. By default it is that of the page's "go back" link."""

@@ -44,7 +44,7 @@ class Entry:
     # The title of the event, email or other record that the entry is about.
     subject: str = ""
     # The URL of the subject's page. Leave it empty if the user may not open that page.
-    address: str = ""
+    url: str = ""
     who: str = ""
     # What somebody wrote with it, such as a reason. It is escaped unless it is marked as safe HTML.
     text: str = ""
@@ -60,7 +60,7 @@ class FilterLink:
     """A link that narrows the timeline to one topic."""
 
     title: str | Promise
-    address: str
+    url: str
     is_current: bool
 
 
@@ -94,29 +94,29 @@ class Timeline:
         self.tasks = Task.objects.open().about(record).select_related("assignee")
         # The forms of notes and tasks name their record in this way.
         self.about = f"{ContentType.objects.get_for_model(record).pk}-{record.pk}"
-        self.log_address = Subject(type(record), record.pk).log
+        self.log_url = Subject(type(record), record.pk).log
         self.note_kinds = Note.Kind.choices
         self.today = timezone.localdate()
 
     @property
     def filters(self) -> list[FilterLink]:
         """Return a link for each topic, beginning with "All"."""
-        return [FilterLink(title, topic_address(topic), topic == self.topic) for topic, title in self.topics.items()]
+        return [FilterLink(title, topic_url(topic), topic == self.topic) for topic, title in self.topics.items()]
 
     @property
-    def earlier_address(self) -> str:
+    def earlier_url(self) -> str:
         """Return the relative URL that shows more entries, and scrolls to the last one that is shown already."""
         shown = len(self.entries)
         query = {**self.query, "show": self.topic, "entries": shown + SHOWN_EARLIER}
         return f"?{urlencode(query)}#entry-{shown}"
 
     @property
-    def new_task_address(self) -> str:
+    def new_task_url(self) -> str:
         """Return the URL of the form for a new task about the record."""
         return f"{reverse('admin:desk_task_add')}?about={self.about}"
 
 
-def topic_address(topic: str) -> str:
+def topic_url(topic: str) -> str:
     """Return the relative URL that opens the page's timeline at this topic, or at all entries for an empty one."""
     return f"?show={topic}#timeline"
 
@@ -154,7 +154,7 @@ def _note_entries(record: Model) -> list[Entry]:
                 icon=NOTE_ICONS.get(note.kind, "pencil"),
                 what="",
                 subject=capfirst(title),
-                address=reverse("admin:desk_note_change", args=[note.pk]),
+                url=reverse("admin:desk_note_change", args=[note.pk]),
                 who=str(note.author),
                 text=linebreaksbr(note.text),
                 topic=NOTES,

@@ -36,10 +36,10 @@ class ToDo:
     source: Source
     record: str
     title: str | Promise
-    address: str
+    url: str
     line: str
     button: str | Promise
-    button_address: str
+    button_url: str
     count: int | None = None
 
     @property
@@ -73,22 +73,22 @@ def item_for(row: Row) -> ToDo:
     line = row.line
     if source.describe is None and source.urgency != Urgency.HOUSEKEEPING:
         line = facts(line, row.age)
-    return ToDo(source, row.key, row.title, row.address, line, source.button, row.button_address)
+    return ToDo(source, row.key, row.title, row.url, line, source.button, row.button_url)
 
 
 def item_for_all(group: Group) -> ToDo:
     """Return the single to-do item for a source with many records, which names the first of them."""
     source = group.source
-    address = reverse("admin:to-do", args=[source.name])
+    url = reverse("admin:to-do", args=[source.name])
     names = ", ".join(row.label for row in group.rows)
     return ToDo(
         source=source,
         record=ALL,
         title=source.title,
-        address=address,
+        url=url,
         line=gettext("%(names)s and %(count)d more") % {"names": names, "count": group.left_out},
         button=source.step or gettext("Show the list"),
-        button_address=source.whole_list_address or address,
+        button_url=source.whole_list_address or url,
         count=group.total,
     )
 

@@ -15,7 +15,7 @@ from django.utils.translation import get_language
 from django.utils.translation import gettext_lazy as _
 from phonenumber_field.modelfields import PhoneNumberField
 
-from cluster_portal.base.cached_urls import address
+from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import (
@@ -341,7 +341,7 @@ class Identity(models.Model):
     @property
     def style_sheet_path(self) -> str:
         """Return the URL path of the style sheet with the cluster's colours. It changes whenever they change."""
-        return address("colours", colours.VERSION, self.primary_colour[1:], self.signal_colour[1:])
+        return cached_reverse("colours", colours.VERSION, self.primary_colour[1:], self.signal_colour[1:])
 
     def colour(self, name: str, mode: str = "light") -> str:
         """Return the value of a CSS variable, such as "primary", in the cluster's light or dark palette."""
@@ -351,7 +351,7 @@ class Identity(models.Model):
         """Return the HTML that shows the cluster's logo in a page, `size` pixels high."""
         if self.is_preview:
             return in_page(self.mark, size)
-        return in_page(self.mark, size, url=address("mark", "light"))
+        return in_page(self.mark, size, url=cached_reverse("mark", "light"))
 
     def mark_file(self, mode: str = "light") -> str:
         """Return the logo as a standalone SVG, in the primary colour of "light" or "dark" mode."""

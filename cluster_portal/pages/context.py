@@ -10,7 +10,7 @@ from django.utils import translation
 from django.utils.encoding import escape_uri_path
 from django.utils.functional import SimpleLazyObject
 
-from cluster_portal.base.cached_urls import address, address_in
+from cluster_portal.base.cached_urls import cached_reverse, cached_reverse_in
 from cluster_portal.identity.current import cached_identity
 from members.directory.social_image import SIZE
 from members.models import User
@@ -28,7 +28,7 @@ def portal(request: HttpRequest) -> dict:
         "canonical_url": settings.SITE_URL + escape_uri_path(request.path),
         "language_links": SimpleLazyObject(lambda: _language_links(request)),
         # This is the (path, width, height) of the picture for link previews. A view may override it.
-        "shared_picture": (address("picture"), *SIZE),
+        "shared_picture": (cached_reverse("picture"), *SIZE),
         "roles": roles,
     }
 
@@ -55,5 +55,5 @@ def _path_in(language: str, request: HttpRequest) -> str:
     match = request.resolver_match
     # Only a URL without arguments may be cached, because an argument can be a secret.
     if match and match.url_name and not (match.args or match.kwargs or request.META.get("QUERY_STRING")):
-        return address_in(language, match.view_name)
+        return cached_reverse_in(language, match.view_name)
     return translate_url(request.get_full_path(), language)

@@ -9,7 +9,7 @@ from django.shortcuts import render
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.cached_urls import address
+from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.country.lt.search import query_words, searched
 from cluster_portal.pages.fixed_pages import find_fixed_pages
 from members.directory.cards import cards, for_cards
@@ -86,7 +86,7 @@ def search(request: HttpRequest) -> HttpResponse:
             "too_long": too_long,
             "cards": cards(shown_members, words),
             "partial_cards": partial[:room],
-            "directory_url": f"{address('members:list')}?{urlencode({'q': q}, quote_via=quote)}",
+            "directory_url": f"{cached_reverse('members:list')}?{urlencode({'q': q}, quote_via=quote)}",
             "has_more": len(partial) >= room,
             "documents": found_documents[:DOCUMENTS_SHOWN],
             "has_more_documents": len(found_documents) > DOCUMENTS_SHOWN,

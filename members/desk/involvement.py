@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import Account, works_on
-from cluster_portal.desk.timeline import Entry, topic_address
+from cluster_portal.desk.timeline import Entry, topic_url
 from members.models import Member
 
 # The time over which a member's involvement is judged. The interface calls it 12 months.
@@ -77,7 +77,7 @@ def figures_of(member: Member, by_activity: dict[Activity, list[Entry]]) -> list
         figure = Figure(activity.title, turnout.count, total=turnout.out_of)
         if turnout.last:
             line = _("Last time: %(day)s") % {"day": day_in_words(turnout.last)}
-            figure = replace(figure, line=line, url=topic_address(activity.name))
+            figure = replace(figure, line=line, url=topic_url(activity.name))
         figures.append(figure)
     if not any(figure.line or figure.total for figure in figures):
         return []
@@ -90,7 +90,7 @@ def activity_entries(by_activity: dict[Activity, list[Entry]], reader: Account) 
     for activity, own_entries in by_activity.items():
         found = [replace(entry, topic=activity.name) for entry in own_entries]
         if not works_on(reader, activity.area):
-            found = [replace(entry, address="", who="") for entry in found]
+            found = [replace(entry, url="", who="") for entry in found]
         entries += found
     return entries
 

@@ -238,7 +238,7 @@ class MailingAdmin(DeskAdmin):
         if not request.POST:
             return response
         delete_unused_files()
-        return redirect(addressees_of(mailing).seen_by(signed_in(request)).back_link.address)
+        return redirect(addressees_of(mailing).seen_by(signed_in(request)).back_link.url)
 
     # Previewing and sending
 

@@ -188,7 +188,7 @@ class UserAdmin(DeskAdmin):
         """Show or save the form for a new person. It leads back to the member that they are invited to, if any."""
         context = dict(extra_context or {})
         if member := inviting_member(request):
-            context["back_link"] = Link(member.name, Subject(Member, member.pk).address)
+            context["back_link"] = Link(member.name, Subject(Member, member.pk).url)
             context["title"] = gettext("Invite a representative")
             context["is_invitation"] = True
         return super().add_view(request, form_url, context)
@@ -206,7 +206,7 @@ class UserAdmin(DeskAdmin):
     def response_post_save_add(self, request: HttpRequest, obj: User) -> HttpResponseRedirect:
         """Redirect to the member that the person was invited to, or else to the list of people."""
         if member := inviting_member(request):
-            return HttpResponseRedirect(Subject(Member, member.pk).address)
+            return HttpResponseRedirect(Subject(Member, member.pk).url)
         return super().response_post_save_add(request, obj)
 
     def save_model(self, request: HttpRequest, obj: User, form: forms.ModelForm, change: bool) -> None:

@@ -56,11 +56,11 @@ class Rename(Step):
 
     def preview(self) -> Preview:
         """Explain on the confirmation page where the new name will appear, and that the old URL keeps working."""
-        address = {"address": self.record.get_absolute_url()}
+        link = {"address": self.record.get_absolute_url()}
         return Preview(
             [
                 _("The new name will appear on the member’s page, in the directory and in the open data at once."),
-                gettext("The address %(address)s will always lead to this member.") % address,
+                gettext("The address %(address)s will always lead to this member.") % link,
                 _("News posts, minutes and emails that name it stay as they are."),
             ]
         )
@@ -95,7 +95,7 @@ def refuse_taken_name(name: str, member: Member) -> None:
     other = Member.objects.called(name).exclude(pk=member.pk).first()
     if other:
         message = gettext("There is a member with this name: {member}. If it is the same organisation, merge the two.")
-        link = format_html('<a href="{}">{}</a>', Subject(Member, other.pk).address, other)
+        link = format_html('<a href="{}">{}</a>', Subject(Member, other.pk).url, other)
         raise forms.ValidationError(format_html(message, member=link))
 
 

@@ -12,7 +12,7 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.cached_urls import address
+from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
 from members.contacts.listing import listed_people_of
@@ -126,7 +126,7 @@ def _profile(member: Member, *, is_for_member: bool) -> MemberProfile:
     photos = list(member.photos.all())
     context = {
         "member": member,
-        "directory": address("members:list"),
+        "directory": cached_reverse("members:list"),
         "areas": member.areas.all(),
         "offers": offers,
         "needs": needs,
@@ -154,7 +154,7 @@ def _shared_picture(member: Member, photos: list[MemberPhoto]) -> tuple[str, int
     """Return the URL path, width and height of the sharing preview: the first photograph, or else a drawn card."""
     if photos:
         return (photos[0].url, *photos[0].size)
-    return (address("members:picture", member.slug), *SIZE)
+    return (cached_reverse("members:picture", member.slug), *SIZE)
 
 
 def sides(member: Member) -> list[ExchangeSection]:
@@ -205,5 +205,5 @@ def linked_data(member: Member, photos: list[MemberPhoto]) -> list[dict]:
         },
         "memberOf": schema_org.cluster(),
     }
-    crumbs = schema_org.breadcrumbs((_("Members"), address("members:list")), (member.name, ""))
+    crumbs = schema_org.breadcrumbs((_("Members"), cached_reverse("members:list")), (member.name, ""))
     return [{name: value for name, value in organisation.items() if value}, crumbs]

@@ -9,7 +9,7 @@ from django.db.models import F, Func, IntegerField, Q, QuerySet
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
-from cluster_portal.base.cached_urls import address
+from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.country.lt.search import array
 from members.directory.tags import ShownTag, join_html, shown_tags
 from members.models import Member, Tag
@@ -87,12 +87,12 @@ def demand_for(suppliers: list[Member], limit: int) -> Demand:
 
 def list_url(side: str, names: list[str]) -> str:
     """Return the URL of the members that have any of these tags among their "offers" or "seeks", as `side` says."""
-    return f"{address('members:list')}?{_tags_query(side, names)}"
+    return f"{cached_reverse('members:list')}?{_tags_query(side, names)}"
 
 
 def write_url(member: Member, side: str, names: list[str]) -> str:
     """Return the URL for writing to the member about these of its "offers" or its "seeks", as `side` says."""
-    return f"{address('members:write', member.slug)}?{_tags_query(side, names)}"
+    return f"{cached_reverse('members:write', member.slug)}?{_tags_query(side, names)}"
 
 
 def _others(members: list[Member]) -> QuerySet[Member]:

@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext, pgettext
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.cached_urls import address
+from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.base.concurrency import refused_while_busy
 from cluster_portal.country.lt import outlines
 from cluster_portal.page_cache.pages import public_page
@@ -114,7 +114,7 @@ def _listing(parameters: QueryDict) -> SafeString:
         "partial_cards": partial,
         "count": count,
         "count_in_words": count_in_words(count, wanted.view),
-        "clear_url": address("members:list"),
+        "clear_url": cached_reverse("members:list"),
     }
     if is_large:
         context["filters"] = filters(wanted)
@@ -156,7 +156,7 @@ def offers_within_groups(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]
 
 def offer_links(wanted: DirectoryQuery, names: list[str]) -> list[tuple[SafeString, str]]:
     """Return a (label, URL) pair for each of the first few offers. The URL narrows the list down to that offer."""
-    path = address("members:list")
+    path = cached_reverse("members:list")
     tags = told_apart(shown_tags(names[:OFFERS_SHOWN]))
     return [(tag.html, path + wanted.query_string(offers=[tag.value])) for tag in tags]
 
@@ -192,7 +192,7 @@ def chips(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
         for choice in labelled_values(wanted, name, getattr(wanted, name)):
             # Both the pattern and `choice.html` are escaped.
             label = mark_safe(escape(patterns.get(name, "%(tag)s")) % {"tag": choice.html})
-            url = address("members:list") + wanted.query_string(without=(name, choice.value))
+            url = cached_reverse("members:list") + wanted.query_string(without=(name, choice.value))
             result.append((label, url))
     return result
 
@@ -227,7 +227,7 @@ def links(wanted: DirectoryQuery, name: str, values: list[str], current: str) ->
 
     The links keep the rest of the query `wanted`. The link for the value `current` is marked as current.
     """
-    path = address("members:list")
+    path = cached_reverse("members:list")
     result = []
     for value in values:
         url = path + wanted.query_string(without=None, **{name: value})
@@ -251,7 +251,7 @@ def map_context(wanted: DirectoryQuery) -> dict[str, Any]:
 
     def url(code: str) -> str:
         """Return the URL of the list of members in the municipality with this code."""
-        return address("members:list") + wanted.query_string(view="", county=[], municipality=[code])
+        return cached_reverse("members:list") + wanted.query_string(view="", county=[], municipality=[code])
 
     return {
         "map": outlines.country(wanted.labels("municipality"), counts, url),

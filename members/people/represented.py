@@ -17,7 +17,7 @@ from django.conf import settings
 from django.db.models import Case, Exists, OuterRef, Q, QuerySet, TextField, Value, When
 from django.db.models.functions import Lower
 
-from cluster_portal.base.cached_urls import address_in
+from cluster_portal.base.cached_urls import cached_reverse_in
 from cluster_portal.base.requests.memo import once_per_page
 from members.models import Member, Representative, User
 
@@ -198,7 +198,7 @@ def _is_typed_by_representative() -> Q:
 
     That is the case if the history shows that the address was first saved on the "My organisation" page.
     """
-    prefixes = "|".join(address_in(language, "my-organisation") for language, _name in settings.LANGUAGES)
+    prefixes = "|".join(cached_reverse_in(language, "my-organisation") for language, _name in settings.LANGUAGES)
     history = apps.get_model("members.MemberEvent").objects.filter(email__iexact=OuterRef("email"))
     earlier = history.filter(pgh_obj=OuterRef("pgh_obj"), pgh_id__lt=OuterRef("pgh_id"))
     typed = history.filter(~Exists(earlier), pgh_context__metadata__url__regex=f"^({prefixes})[^/]+/$")

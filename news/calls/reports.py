@@ -52,7 +52,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
 def joint_projects(year: int) -> list[ReportRow]:
     """Return a row of the workbook for each of the year's joint projects."""
     return [
-        ReportRow(post.title, [post.outcome, names or None], Subject(Post, post.pk).address)
+        ReportRow(post.title, [post.outcome, names or None], Subject(Post, post.pk).url)
         for post, names in _projects_with_members(year)
     ]
 

@@ -246,7 +246,7 @@ class PostAdmin(AdminWithOverview[Post]):
             return super().delete_view(request, object_id, extra_context)
         context = {
             "section": post.kind.desk_section,
-            "back_link": Link(post.title, Subject(Post, post.pk).address),
+            "back_link": Link(post.title, Subject(Post, post.pk).url),
             "author_is_emailed": author_awaits_news(post),
         }
         response = super().delete_view(request, object_id, context)

@@ -105,7 +105,7 @@ def _turnout(moments: list[datetime], since: datetime, out_of: int = 0) -> Turno
 
 def _entry(post: Post, at: datetime, icon: str, what: str, who: str = "") -> Entry:
     """Return an entry that links to the post's page at the desk."""
-    return Entry(at=at, icon=icon, what=what, subject=post.title, address=Subject(Post, post.pk).address, who=who)
+    return Entry(at=at, icon=icon, what=what, subject=post.title, url=Subject(Post, post.pk).url, who=who)
 
 
 def _names(registrations: list[Registration]) -> str:

@@ -205,7 +205,7 @@ class AllMembers(ChosenMembers):
 
 def _link_to_tab(post: Post) -> Link:
     """Return the link to the post's tab "Emails"."""
-    return Link(post.title, f"{Subject(Post, post.pk).address}?tab=emails")
+    return Link(post.title, f"{Subject(Post, post.pk).url}?tab=emails")
 
 
 def _as_subject(text: str) -> str:
@@ -243,7 +243,7 @@ def write_to_addressees(
             wanted.append("waiting")
         mailing.groups = [name for name in wanted if name in offered]
         _send_at_once(request, mailing, mailing_admin)
-        return redirect(Subject(Post, pk).address)
+        return redirect(Subject(Post, pk).url)
     group = request.GET.get("group", "registered")
     warning = ""
     if group in offered:

@@ -57,7 +57,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
         if has_attendance:
             # An event at which nobody is marked as present had no list, rather than no participants.
             values.append(event.present or None)
-        rows.append(ReportRow(event.title, values, Subject(Post, event.pk).address))
+        rows.append(ReportRow(event.title, values, Subject(Post, event.pk).url))
 
     parts: list[ChapterPart] = []
     columns = [_("Day")]

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from django.utils.translation import get_language
 
-from cluster_portal.base.cached_urls import address
+from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.base.text.shortening import shorten
 from news.models import Post
 from news.pages.kind import PageKind
@@ -58,7 +58,7 @@ def _link(row: Mapping[str, object], current_path: str) -> PageLink:
     """Return the link to one page, in the current language as far as the page is translated."""
     fields = TITLE_FIELDS.get(get_language(), TITLE_FIELDS["lt"])
     field = next((name for name in fields if row[name]), "title_lt")
-    url = address(PageKind.url_name, row["slug"])
+    url = cached_reverse(PageKind.url_name, row["slug"])
     return PageLink(
         title=shorten(str(row[field]), TITLE_LENGTH_MAX),
         language=field.rpartition("_")[2],

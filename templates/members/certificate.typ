@@ -31,10 +31,10 @@
 #set align(left + horizon)
 #grid(
   columns: (64pt, 1fr), column-gutter: 14pt,
-  image(bytes(data.qr), format: "svg", width: 64pt, alt: data.address),
+  image(bytes(data.qr), format: "svg", width: 64pt, alt: data.url),
   text(size: 9.5pt, fill: muted)[
     #lt.issued / #text(lang: "en", en.issued) \
     #lt.check \ #text(lang: "en", en.check) \
-    #link(data.address, data.address)
+    #link(data.url, data.url)
   ],
 )

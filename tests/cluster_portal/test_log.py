@@ -49,7 +49,7 @@ def test_a_change_is_told_with_who_made_it_and_what_was_before(client, coordinat
     typed = {field.html_name: field.value() or "" for field in form}
     typed |= {"title_lt": "Nauja", "body_lt": post.body_lt.replace("120", "150")}
     assert client.post(address, typed).status_code == 302
-    words = text_of(client, client.get(address).context["log_address"])
+    words = text_of(client, client.get(address).context["log_url"])
     assert "Antraštė (lietuviškai): Sena → Nauja" in words
     assert re.search(r"Tekstas \(lietuviškai\): … [^→]{0,99}120 eurų[^→]+ → … [^→]{0,99}150 eurų", words)
     assert "coordinator@example.org" in words
@@ -203,4 +203,4 @@ def test_a_database_of_before_the_log_knows_what_tags_were_called(client, coordi
 
 
 def test_every_subject_has_a_page():
-    assert all(Subject(model, 1).address for trail in trails.TRAILS for model in trail.about)
+    assert all(Subject(model, 1).url for trail in trails.TRAILS for model in trail.about)

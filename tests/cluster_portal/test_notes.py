@@ -30,7 +30,7 @@ def test_a_note_stands_in_the_records_history_and_is_the_staffs_alone(client, co
         "members_user": applicant,
         "applications_application": application,
     }[name]
-    page = Subject(type(record), record.pk).address
+    page = Subject(type(record), record.pk).url
     client.force_login(coordinator)
     typed = {"about": about(markup(client.get(page))), "kind": "call", "day": timezone.localdate()}
     empty = client.post(reverse("admin:desk_note_add"), {**typed, "text": "   "})
@@ -103,7 +103,7 @@ def test_notes_and_tasks_are_of_those_who_work_on_what_they_are_about(client, co
     today = timezone.localdate()
     writer = factories.person(is_staff=True, desk_areas=["news"])
     client.force_login(coordinator)
-    page = client.get(Subject(type(application), application.pk).address).content.decode()
+    page = client.get(Subject(type(application), application.pk).url).content.decode()
     task = {"about": about(page), "text": "Paskambinti", "due_on": today}
     refused = client.post(reverse("admin:desk_task_add"), {**task, "assignee": writer.pk})
     assert "tokių įrašų netvarko" in refused.content.decode()
@@ -120,4 +120,4 @@ def test_notes_and_tasks_are_of_those_who_work_on_what_they_are_about(client, co
 
 def test_the_form_of_a_task_about_no_record_leads_back_to_the_start_page(client, coordinator):
     client.force_login(coordinator)
-    assert client.get(reverse("admin:desk_task_add")).context["back_link"].address == reverse("admin:index")
+    assert client.get(reverse("admin:desk_task_add")).context["back_link"].url == reverse("admin:index")

@@ -68,7 +68,7 @@ def test_decisions_come_first_and_lead_to_their_step_and_only_housekeeping_is_fo
     (admit,) = found["decision"]
     tally = approved.ballot.tally()
     assert shown([admit]) == [("Priimti į klasterį: Alfa", f"Steigėjai pritarė, {tally.for_} iš 5 · šiandien")]
-    assert admit.button_address == reverse("admin:applications_application_admit", args=[approved.pk])
+    assert admit.button_url == reverse("admin:applications_application_admit", args=[approved.pk])
     page = markup(desk.get("/admin/"))
     assert page.count('class="sign decide"') == 1
     assert "nebedaromos atsarginės kopijos" in page
@@ -114,10 +114,10 @@ def test_many_records_are_one_item_that_opens_their_list(desk):
     assert (item.count, item.line) == (5, "Alfa, Beta, Gama ir dar 2")
     seen = {"source": "members-edited", "record": members[0].pk, "from_list": ""}
     rest = desk.post(reverse("admin:snooze"), seen, follow=True)
-    assert rest.wsgi_request.path == item.address
+    assert rest.wsgi_request.path == item.url
     assert [item.record for item in rest.context["items"]] == [str(member.pk) for member in members[1:]]
     Member.objects.update(edited_at=None)
-    assert desk.get(item.address).url == f"/admin/{UNFOLD}"
+    assert desk.get(item.url).url == f"/admin/{UNFOLD}"
 
 
 def test_putting_off_many_records_at_once_does_not_hide_later_ones(desk):
@@ -179,7 +179,7 @@ def test_the_greeting_follows_the_hour_and_has_a_name_only_in_english(client, mo
 def test_every_source_has_an_icon_and_pages_that_exist():
     for source in [*start_page.WAITING, *start_page.TODAY, *start_page.DATES, *SEARCHED]:
         row = Row(source, "1", "Alfa", timezone.now(), {})
-        assert all([icon(source.icon), row.title, row.address, row.button_address]), source.name
+        assert all([icon(source.icon), row.title, row.url, row.button_url]), source.name
 
 
 def test_a_source_with_only_the_released_arguments_is_shown(desk, monkeypatch):
@@ -307,7 +307,7 @@ def test_the_menu_is_short_and_says_where_one_is(desk):
 def test_the_settings_are_one_page_that_says_what_each_is_for(desk):
     page = desk.get(reverse("admin:settings"))
     (settings,) = (section for section in page.context["navigation"] if section.is_current)
-    assert all(one.purpose and f'href="{one.address}"' in page.content.decode() for one in settings.pages)
+    assert all(one.purpose and f'href="{one.url}"' in page.content.decode() for one in settings.pages)
 
 
 def test_a_task_waits_for_its_assignee_from_its_day_until_it_is_done(desk, coordinator):

@@ -41,8 +41,8 @@ def test_each_filter_shows_its_newest_entries(opened):
 
 
 def test_earlier_entries_are_added_within_the_filter_until_none_is_left(opened):
-    second = opened(opened("?show=emails").earlier_address)
-    third = opened(second.earlier_address)
+    second = opened(opened("?show=emails").earlier_url)
+    third = opened(second.earlier_url)
     assert (texts(second)[-1], second.has_earlier) == ("40", True)
     assert (texts(third), third.has_earlier) == (list(map(str, range(1, 45))), False)
 
@@ -65,7 +65,7 @@ def test_a_note_names_the_day_that_it_is_about_and_stays_text(client, coordinato
 def test_a_task_stands_above_the_timeline_until_it_is_done(client, coordinator):
     overview = reverse("admin:members_member_overview", args=[factories.member().pk])
     client.force_login(coordinator)
-    form = client.get(overview).context["timeline"].new_task_address
+    form = client.get(overview).context["timeline"].new_task_url
     assert (
         client.post(form, {**filled_in(client.get(form), "text"), "text": "Paskambinti"}).url == f"{overview}#timeline"
     )

@@ -142,7 +142,7 @@ def beginnings() -> dict[str, list[str]]:
             f"{reverse('admin:members_member_changelist')}?q=niekaip",
             reverse("admin:news_registration_changelist"),
             reverse("admin:news_post_proposal", args=[Proposal.objects.waiting().get().pk]),
-            *(Subject(Post, post.pk).address for post in (today, training, visit)),
+            *(Subject(Post, post.pk).url for post in (today, training, visit)),
             *(reverse("admin:news_post_change", args=[post.pk]) for post in (training, visit, call, for_members)),
             *(
                 reverse("admin:applications_application_overview", args=[one.pk])

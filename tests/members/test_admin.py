@@ -514,7 +514,7 @@ def test_nothing_english_is_left_on_the_registers_pages(desk, founders, name):
     import re
 
     first = {"member": founders[0], "user": founders[0].voter}[name]
-    addresses = {page(f"{name}_changelist"), page(f"{name}_change", first.pk), Subject(type(first), first.pk).address}
+    addresses = {page(f"{name}_changelist"), page(f"{name}_change", first.pk), Subject(type(first), first.pk).url}
     for address in addresses:
         text = re.sub(r"<script.*?</script>|<style.*?</style>|<[^>]+>", " ", markup(desk.get(address)), flags=re.S)
         found = re.findall(r"\b(?:Add|Change|Delete|Save|View|History|Search|Member|Person|Select|and|the|of)\b", text)

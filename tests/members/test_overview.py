@@ -206,10 +206,10 @@ def test_older_history_is_read_only_when_it_is_opened(desk):
     confirm_daily(alfa, 30)
     assert len(reading.lines_about(alfa, at_least=3)) == 6
     first = desk.get(overview(alfa)).context["timeline"]
-    whole = desk.get(overview(alfa) + first.earlier_address).context["timeline"]
+    whole = desk.get(overview(alfa) + first.earlier_url).context["timeline"]
     assert (first.entries, first.has_earlier) == (whole.entries[:10], True)
     assert (len(whole.entries), whole.has_earlier) == (32, False)
-    about_fees = desk.get(overview(alfa) + first.filters[-1].address).context["timeline"]
+    about_fees = desk.get(overview(alfa) + first.filters[-1].url).context["timeline"]
     assert [entry.subject for entry in about_fees.entries] == [fee.title]
 
 

@@ -206,7 +206,7 @@ def test_a_notice_to_all_members_is_listed_with_its_event_and_counts_as_an_email
     assert (mail.to, mail.subject, len(mail.files)) == ("alfa@example.org", "Visuotinis susirinkimas", 1)
     assert [row.recipients for row in desk.get(tab).context["rows"]] == [1]
     sent = desk.get(page).context
-    assert (sent["back_link"].address, list(sent["missed_members"])) == (tab, [unreachable])
+    assert (sent["back_link"].url, list(sent["missed_members"])) == (tab, [unreachable])
     assert page in desk.get(f"/admin/members/member/{Member.objects.get(name='Alfa').pk}/").text
     assert numbers(READINESS, meeting.starts_at.year)["label"]["Laiškai nariams per pastaruosius metus"] == [1]
     Mailing.objects.create(author=Mailing.objects.get().author, about=f"event:{meeting.pk}")
@@ -220,7 +220,7 @@ def test_a_notice_to_all_members_belongs_to_those_who_work_on_members(desk, meet
     assert (page in tab, "/write-to-members/" in tab) == (False, False)
     form = f"/admin/news/post/{meeting.pk}/write-to-members/"
     assert [news.get(page).status_code, news.get(form).status_code, members.get(form).status_code] == [403, 403, 403]
-    assert members.get(page).context["back_link"].address == "/admin/members/mailing/"
+    assert members.get(page).context["back_link"].url == "/admin/members/mailing/"
 
 
 def test_a_notice_to_all_members_outlives_the_registrations_and_the_event(desk, meeting):
@@ -229,7 +229,7 @@ def test_a_notice_to_all_members_outlives_the_registrations_and_the_event(desk, 
     Post.objects.update(status="draft")
     desk.post(f"/admin/news/post/{meeting.pk}/delete/", {"post": "yes"})
     assert not Post.objects.exists()
-    assert desk.get(page).context["back_link"].address == "/admin/members/mailing/"
+    assert desk.get(page).context["back_link"].url == "/admin/members/mailing/"
     send(desk, page)
     assert Mailing.objects.get().mails().count() == 1
 

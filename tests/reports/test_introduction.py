@@ -43,7 +43,7 @@ def test_it_is_saved_for_its_year_shown_in_both_languages_and_logged(client, coo
     page = client.post(form_url, written, follow=True)
     assert '<div class="introduction" lang="lt"><p>Geri <strong>metai</strong></p></div>' in page.text
     assert "Geri" not in client.get(reverse("admin:report-year"), {"year": year - 1}).text
-    [line] = [line for line in client.get(reverse("admin:log")).context["lines"] if line.address == form_url]
+    [line] = [line for line in client.get(reverse("admin:log")).context["lines"] if line.url == form_url]
     assert (line.by, line.name, line.sentences) == (coordinator, f"Report for {year}", ["Changed text (Lithuanian)"])
 
     page = client.post(form_url, {"text_lt": "Geri metai", "text_en": "A good year"}, follow=True)

@@ -41,7 +41,7 @@ class StepLink:
     """A link to the page of a step. `is_final` marks a step that cannot be undone."""
 
     title: str
-    address: str
+    url: str
     is_final: bool
 
 
@@ -63,8 +63,8 @@ def offered_steps(application: Application) -> OfferedSteps:
     """Return links to the next steps, grouped as the overview shows them. Of several usual steps, the first counts."""
     offered = OfferedSteps()
     for step in next_steps(application):
-        address = reverse(f"admin:applications_application_{step.verb.name}", args=[application.pk])
-        link = StepLink(str(step.title_for(application)), address, step.is_final)
+        url = reverse(f"admin:applications_application_{step.verb.name}", args=[application.pk])
+        link = StepLink(str(step.title_for(application)), url, step.is_final)
         if offered.usual is None and step.is_usual_for(application):
             offered.usual = link
         elif step.is_rare:

@@ -136,13 +136,13 @@ def mailbox(address: str) -> str:
     return f"{name.partition('+')[0].replace('.', '')}@{domain}"
 
 
-def clean_website(address: str) -> str:
+def clean_website(url: str) -> str:
     """Return the URL without invisible characters or surrounding spaces, and with its domain in lower-case Unicode."""
-    address = clean_line(address)
+    url = clean_line(url)
     with suppress(ValueError):
-        if domain := urlsplit(address).netloc:
-            return address.replace(domain, clean_domain(domain), 1)
-    return address
+        if domain := urlsplit(url).netloc:
+            return url.replace(domain, clean_domain(domain), 1)
+    return url
 
 
 # Domain labels with letters that IDNA 2008 allows. Python's older codec would change these letters to "ss" and "σ",
@@ -270,10 +270,10 @@ class AddressField(CleanField, models.EmailField):
     clean_value = staticmethod(clean_address)
 
 
-def refuse_mailbox(address: str) -> None:
+def refuse_mailbox(url: str) -> None:
     """Reject an email address that was entered as a website's URL. A browser would open its domain."""
     try:
-        host = urlsplit(address).netloc
+        host = urlsplit(url).netloc
     except ValueError:
         # Django's URL validator reports a malformed URL.
         return

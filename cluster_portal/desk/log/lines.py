@@ -43,7 +43,7 @@ class LogLine:
     kind: str
     name: str
     # The URL of the record's page. It is empty if the record has been deleted or has no page.
-    address: str
+    url: str
     # The record itself, unless it has been deleted.
     instance: Model | None
     sentences: list[str] = field(default_factory=list)
@@ -102,7 +102,7 @@ def empty_line(trail: Trail, row: Any, model_admin: DeskAdmin, records: Records)
         name = model_admin.label(record) if record else str(REMOVED)
     url = ""
     if record and trail.has_page:
-        url = subject.address
+        url = subject.url
     return LogLine(
         at=getattr(row, trail.at),
         by=user,
@@ -110,7 +110,7 @@ def empty_line(trail: Trail, row: Any, model_admin: DeskAdmin, records: Records)
         record=subject,
         kind=str(model_admin.opts.verbose_name),
         name=name,
-        address=url,
+        url=url,
         instance=record,
     )
 

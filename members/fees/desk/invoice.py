@@ -47,7 +47,7 @@ class NoteInvoice(FeeStep):
 
     def back_url(self) -> str:
         """Return the URL of the fee's overview, which shows the invoice number."""
-        return Subject(Fee, self.record.pk).address
+        return Subject(Fee, self.record.pk).url
 
     def success_url(self) -> str:
         """Return the URL of the fee's overview."""

@@ -180,7 +180,7 @@ def member_entries(lines: list[LogLine]) -> list[Entry]:
             icon="euro",
             what="",
             subject=line.instance.title,
-            address=line.address,
+            url=line.url,
             who=_author(line),
             details=line.sentences,
             changes=line.changes,

@@ -74,7 +74,7 @@ class UndoRefund(Step[Payment]):
 
     def back_url(self) -> str:
         """Return the URL of the overview of the refund's fee."""
-        return Subject(Fee, self.record.fee_id).address
+        return Subject(Fee, self.record.fee_id).url
 
     def extra_context(self) -> dict[str, list[str]]:
         """Give the template the fee, to show below the title."""

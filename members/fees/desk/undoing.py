@@ -270,7 +270,7 @@ class UndoPayment(Step[Payment]):
 
     def back_url(self) -> str:
         """Return the URL of the overview of the payment's fee."""
-        return Subject(Fee, self.record.fee_id).address
+        return Subject(Fee, self.record.fee_id).url
 
     def extra_context(self) -> dict[str, Any]:
         """Give the template the fee and the payer, to show below the title."""

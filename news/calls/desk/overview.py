@@ -71,7 +71,7 @@ def _figures(post: Post, answer_count: int, invited: InvitationsSent) -> list[Fi
     if post.outcome and not post.takes_answers:
         # The outcome stands in their place.
         return []
-    overview = Subject(Post, post.pk).address
+    overview = Subject(Post, post.pk).url
     figures = [Figure(pgettext("number of members", "Interested"), answer_count, overview)]
     if invited.people:
         figures.append(Figure(pgettext("number of people", "Invited"), invited.people, f"{overview}?tab=emails"))

@@ -191,7 +191,7 @@ class CopyEvent(Step[Post]):
     def success_url(self) -> str:
         """Return the URL of the copy's form or publishing page, or of its overview if it has appeared already."""
         if not self.copy.is_hidden:
-            return Subject(Post, self.copy.pk).address
+            return Subject(Post, self.copy.pk).url
         if EDIT_BUTTON in self.data:
             return reverse("admin:news_post_change", args=[self.copy.pk])
         return reverse("admin:news_post_publish", query={"post": self.copy.pk})

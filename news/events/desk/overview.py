@@ -58,7 +58,7 @@ def context(request: HttpRequest, post: Post) -> dict[str, object]:
 
 def figures(post: Post, counts: door.Counts) -> list[Figure]:
     """Return the figures above the tabs: places, attendance from the event's day on, and the waiting list."""
-    overview = Subject(Post, post.pk).address
+    overview = Subject(Post, post.pk).url
     shows_places = post.places and not post.cancelled_at
     if shows_places:
         found = [Figure(gettext("Places taken"), counts.coming, overview, total=post.places)]

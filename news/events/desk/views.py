@@ -85,12 +85,12 @@ def save_attendance_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -
         post = _get_event_or_404(post_admin, request, pk)
         # The log-in page leads here if the session had ended before a tick.
         messages.warning(request, gettext("The last tick was not saved. Press the name again."))
-        return redirect(Subject(Post, post.pk).address)
+        return redirect(Subject(Post, post.pk).url)
 
     post_admin.lock(str(pk))
     post = _get_event_or_404(post_admin, request, pk)
     wants_json = request.get_preferred_type(["text/html", "application/json"]) == "application/json"
-    url = Subject(Post, pk).address
+    url = Subject(Post, pk).url
     present, absent = door.posted_ticks(post, request.POST)
     try:
         changed = door.mark(post, present, absent)

@@ -85,7 +85,7 @@ class PublishProposal(PublishingStep[Proposal]):
 
     def success_url(self) -> str:
         """Return the URL of the new post's overview."""
-        return Subject(Post, self.post.pk).address
+        return Subject(Post, self.post.pk).url
 
 
 class ReturnProposal(Step[Proposal]):

@@ -60,7 +60,7 @@ def test_todays_event_counts_who_has_arrived_and_opens_the_door_list(desk):
     event.registrations.filter(name="Ona").update(attended=True)
     (row,) = desk.get("/admin/").context["todays_rows"]
     assert shown([row]) == [("Šiandien: Mokymai", "14:00 · Kaunas · atvyko 1 iš 2")]
-    assert row.button_address == reverse("admin:news_post_overview", args=[event.pk])
+    assert row.button_url == reverse("admin:news_post_overview", args=[event.pk])
 
 
 def test_an_ended_event_asks_for_its_attendance_before_the_follow_up(desk, clock):
