@@ -75,7 +75,7 @@ def keeps_rights(user: Account) -> bool:
 
     If so, the user's row is locked, which stops those rights from being revoked until the transaction ends. Call this
     last, after any other lock that the transaction may have waited for. See "Who may see what" in
-    `docs/architecture.md`.
+    `CONTRIBUTING.md`.
     """
     rights: dict[str, object] = {}
     if user.is_superuser:

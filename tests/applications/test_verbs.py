@@ -13,7 +13,7 @@ from tests import factories
 
 
 def table() -> str:
-    """Render the verbs' declarations as the Markdown table in `docs/architecture.md`."""
+    """Render the verbs' declarations as the Markdown table in `applications/README.md`."""
     rows = ["| Verb | Called by | From status | To status |", "| --- | --- | --- | --- |"]
     for name, declared in sorted(VERBS.items()):
         actor = declared.actor.value + (", the scheduled task" if declared.scheduled else "")
@@ -22,7 +22,7 @@ def table() -> str:
 
 
 def test_the_documents_show_the_table_of_the_verbs():
-    assert table() in Path(settings.BASE_DIR, "docs", "architecture.md").read_text(), table()
+    assert table() in Path(settings.BASE_DIR, "applications", "README.md").read_text(), table()
 
 
 def test_the_coordinator_can_bring_every_application_to_an_end_whatever_the_founders_decide():

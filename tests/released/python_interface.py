@@ -15,7 +15,8 @@ from cluster_portal.celery import app as celery
 from cluster_portal.mail.kinds import KINDS
 
 OURS = ("applications", "cluster_portal", "members", "news")
-# These are the public functions and classes other than models and verbs. Add any that docs/ recommends.
+# These are the public functions and classes other than models and verbs. Add any that CONTRIBUTING.md, a package's
+# README.md or docs/ tells a programmer to use.
 FUNCTIONS = {
     "applications.desk.steps": ["ApplicationStep"],
     "applications.workflow.transitions": ["verb"],
