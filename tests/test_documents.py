@@ -3,16 +3,35 @@
 import re
 import subprocess
 import tomllib
+from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
 import pytest
+from django.apps import apps
+from django.db.migrations import RunSQL
+from django.db.migrations.loader import MigrationLoader
 from django.utils.module_loading import import_string
 
 from cluster_portal.identity.cluster_file import TABLES
 
 ROOT = Path(__file__).resolve().parent.parent
-DOCUMENTS = {str(path.relative_to(ROOT)): path.read_text() for path in [*ROOT.glob("*.md"), *ROOT.glob("docs/*.md")]}
+APPS = ("applications", "cluster_portal", "members", "news")
+
+
+def files_in_apps(pattern: str) -> list[str]:
+    """Return the paths of the apps' files that match the pattern at any depth."""
+    return sorted(str(path.relative_to(ROOT)) for app in APPS for path in (ROOT / app).rglob(pattern))
+
+
+READMES = files_in_apps("README.md")
+PAGES = sorted(str(path.relative_to(ROOT)) for path in [*ROOT.glob("*.md"), *ROOT.glob("docs/*.md")])
+DOCUMENTS = {name: (ROOT / name).read_text() for name in [*PAGES, *READMES]}
+ABOUT_THE_CODE = ["CONTRIBUTING.md", "docs/api.md", "docs/architecture.md", "docs/decisions.md", *READMES]
+SQL_FILES = files_in_apps("sql/*.sql")
+SQL_DEFINITION = re.compile(
+    r"^\s*(CREATE|DROP)(?: OR REPLACE)? (?:FUNCTION|AGGREGATE) (?:IF EXISTS )?(?:public\.)?(\w+)", re.M | re.I
+)
 FENCED = re.compile(r"```.*?```", re.S)
 NAMED = re.compile(r"`(\w[\w./-]*(?:\.(?:py|md|sql|html|typ|toml)|/))`")
 LINKED = re.compile(r"\]\(([^):#]*)(?:#([\w-]+))?\)")
@@ -40,11 +59,81 @@ def test_every_path_that_a_document_names_is_there(document):
     assert missing(DOCUMENTS[document], project_paths()) == []
 
 
-@pytest.mark.parametrize("document", ["docs/architecture.md", "docs/decisions.md"])
+@cache
+def words_of_the_code() -> set[str]:
+    """Return every word in the project's Python and SQL files."""
+    code = " ".join((ROOT / path).read_text() for path in project_paths() if path.endswith((".py", ".sql")))
+    return set(re.findall(r"\w+", code))
+
+
+@pytest.mark.parametrize("document", ABOUT_THE_CODE)
 def test_every_name_of_the_code_that_a_document_names_is_there(document):
     names = set(re.findall(r"`@?(\w+)[`(]", DOCUMENTS[document]))
-    code = " ".join((ROOT / path).read_text() for path in project_paths() if path.endswith((".py", ".sql")))
-    assert names - set(re.findall(r"\w+", code)) == set()
+    assert names - words_of_the_code() == set()
+
+
+def test_the_readme_links_to_every_page_and_the_map_to_the_rules_of_every_package():
+    assert [page for page in PAGES if f"]({page})" not in DOCUMENTS["README.md"]] == ["README.md"]
+    rules = [readme for readme in READMES if "/sql/" not in readme]
+    assert [readme for readme in rules if f"](../{readme})" not in DOCUMENTS["docs/architecture.md"]] == []
+
+
+def test_every_arrow_in_the_diagram_of_the_models_is_a_foreign_key():
+    arrows = re.findall(r"(\w+) (-->|-\.->)(?:\|.+\|)? (\w+)", DOCUMENTS["docs/architecture.md"])
+    assert len(arrows) > 15
+    models = {model.__name__: model for model in apps.get_models()}
+    for source, arrow, target in arrows:
+        is_optional = arrow == "-.->"
+        keys = [(field.related_model, field.null) for field in models[source]._meta.fields]
+        assert (models[target], is_optional) in keys, (source, target)
+
+
+def sql_scripts_in_order() -> Iterator[tuple[str, str]]:
+    """Yield the path and the text of each SQL script that `migrate` runs. Inline SQL has its migration's path."""
+    files = {(ROOT / name).read_text(): name for name in SQL_FILES}
+    graph = MigrationLoader(None).graph
+    plan = dict.fromkeys(key for leaf in graph.leaf_nodes() for key in graph.forwards_plan(leaf))
+    for key in plan:
+        migration = graph.nodes[key]
+        own_path = migration.__module__.replace(".", "/") + ".py"
+        for operation in migration.operations:
+            if isinstance(operation, RunSQL):
+                script = operation.sql
+                if not isinstance(script, str):
+                    script = "\n".join(map(str, script))
+                yield files.get(script, own_path), script
+    # The command itself runs these files, after the migrations.
+    for name in ("cluster_portal/operations/sql/guards.sql", "cluster_portal/operations/sql/rights.sql"):
+        yield name, (ROOT / name).read_text()
+
+
+def sql_table(folder: str) -> list[str]:
+    """Return a Markdown row for each function that the folder defines, with the file that last defines or drops it.
+
+    Functions that are defined inside the migrations beside the folder count too.
+    """
+    own_folders = (folder, str(Path(folder).with_name("migrations")))
+    names = set()
+    current = {}
+    for path, script in sql_scripts_in_order():
+        for action, name in SQL_DEFINITION.findall(script):
+            current[name] = f"`{path}`"
+            if action.upper() == "DROP":
+                current[name] = f"Dropped in `{path}`"
+            if path.startswith(own_folders):
+                names.add(name)
+    return [f"| `{name}` | {current[name]} |" for name in sorted(names)]
+
+
+@pytest.mark.parametrize("folder", sorted({str(Path(name).parent) for name in SQL_FILES}))
+def test_an_sql_folder_says_which_file_has_the_current_version_of_each_function(folder):
+    expected = sql_table(folder)
+    listed = re.findall(r"^\| `.*", DOCUMENTS.get(f"{folder}/README.md", ""), re.M)
+    assert listed == expected, "\n".join(expected)
+
+
+def test_the_tables_of_sql_functions_take_every_sql_file_into_account():
+    assert set(SQL_FILES) - {path for path, _script in sql_scripts_in_order()} == set()
 
 
 def places(document: str) -> set[str]:
@@ -62,9 +151,8 @@ def test_every_link_leads_to_a_file_and_a_heading_that_are_there(document):
 
 
 def test_every_document_that_the_code_names_is_there():
-    listed = subprocess.run(
-        ["git", "grep", "-ohE", r"docs/\w[[:alnum:]_.-]*\.md"], cwd=ROOT, capture_output=True, text=True
-    )
+    pattern = rf"docs/\w[[:alnum:]_.-]*\.md|({'|'.join(APPS)})/[[:alnum:]_/]*README\.md"
+    listed = subprocess.run(["git", "grep", "-ohE", pattern], cwd=ROOT, capture_output=True, text=True)
     assert set(listed.stdout.split()) - set(DOCUMENTS) == set()
 
 
