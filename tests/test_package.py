@@ -67,7 +67,7 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
         assert "Baltijos medienos klasteris" in pages["/"]
         assert re.search(r">\s*Nariai\s*</a>", pages["/"])
         assert "Baltic Wood cluster" in pages["/en/"]
-        assert ":root" in read(port, re.search(r'href="(/static/css/portal[^"]+)"', pages["/"])[1]).text
+        assert ":root" in read(port, re.search(r'href="(/static/css/site/site[^"]+)"', pages["/"])[1]).text
         mails = re.findall(r"\?mail=(\d+)", pages["/demo/mail/"])
         assert any(read(port, f"/demo/mail/?mail={mail}&part=pdf").content.startswith(b"%PDF") for mail in mails)
     finally:

@@ -7,7 +7,7 @@ from django.utils.translation import gettext as _
 
 from members.models import MemberPhoto
 
-# Each shape with the lowest ratio of width to height that it has. `member-page.css` has a frame for each.
+# Each shape with the lowest ratio of width to height that it has. `site/member-page.css` has a frame for each.
 SHAPES = (("panorama", 2.1), ("landscape", 1.15), ("square", 0.87), ("portrait", 0))
 # The shapes of three photographs that make a mosaic.
 MOSAICS = (["landscape", "landscape", "landscape"], ["portrait", "landscape", "landscape"])

@@ -1,6 +1,6 @@
 """Template tags for the components of the desk and of the pages for members.
 
-Their styles are in `static/css/cards.css` and `static/css/components.css`. The site styles a status in `portal.css`.
+Their styles are in `static/css/shared/cards.css` and `static/css/desk/base/components.css`. The site styles a status in `site/site.css`.
 """
 
 from datetime import date, datetime
