@@ -1,7 +1,9 @@
 """Collecting and serving static files, from a folder that two releases share during an upgrade."""
 
 import os
-from collections.abc import Callable
+import posixpath
+import re
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 from uuid import uuid4
@@ -9,11 +11,18 @@ from uuid import uuid4
 from django.conf import settings
 from django.contrib.staticfiles.apps import StaticFilesConfig
 from django.core.files import File
+from django.core.files.base import ContentFile
+from django.core.files.storage import InMemoryStorage, Storage
 from django.http import HttpRequest
 from django.http.response import HttpResponseBase
 from whitenoise.compress import Compressor
 from whitenoise.middleware import WhiteNoiseMiddleware
 from whitenoise.storage import CompressedManifestStaticFilesStorage
+
+CSS_IMPORT = re.compile(r'@import url\("(?P<path>[^"]+)"\);')
+CSS_RELATIVE_URL = re.compile(r'url\("(?![a-z]+:|/|#)(?P<path>[^"]+)"\)')
+# Strings are matched too, so that a "/*" inside one does not start a comment.
+CSS_STRING_OR_COMMENT = re.compile(r"""(?P<string>"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*')|/\*.*?\*/""", re.DOTALL)
 
 
 class UsedFilesConfig(StaticFilesConfig):
@@ -49,6 +58,30 @@ class NewFilesCompressor(Compressor):
         return super().compress(path)
 
 
+def inline_imports(source: Storage, path: str) -> str:
+    """Return a style sheet with each `@import url("…");` replaced by that file, and without comments or indentation.
+
+    Raise ValueError for an import that is written in another way, because it would cost a request or be ignored.
+    """
+
+    def read_part(rule: re.Match[str]) -> str:
+        """Return the imported file, with its URLs made relative to the importing one."""
+        part = inline_imports(source, _resolve(rule["path"], beside=path))
+        return CSS_RELATIVE_URL.sub(lambda url: f'url("{_resolve(url["path"], beside=rule["path"])}")', part)
+
+    with source.open(path) as file:
+        css = CSS_STRING_OR_COMMENT.sub(r"\g<string>", file.read().decode())
+    css = CSS_IMPORT.sub(read_part, css)
+    if "@import" in css:
+        raise ValueError(f'Write each import in {path} as @import url("file.css");')
+    return re.sub(r"(?m)^\s+", "", css)
+
+
+def _resolve(relative_path: str, *, beside: str) -> str:
+    """Return the path that `relative_path` means when it is written in the file `beside`."""
+    return posixpath.normpath(posixpath.join(posixpath.dirname(beside), relative_path))
+
+
 class ReleaseFilesStorage(CompressedManifestStaticFilesStorage):
     """Static file storage that several releases can share. Each has a manifest named after its folder.
 
@@ -74,6 +107,22 @@ class ReleaseFilesStorage(CompressedManifestStaticFilesStorage):
         if (name, force) not in self._urls:
             self._urls[name, force] = super().url(name, force)
         return self._urls[name, force]
+
+    def post_process(
+        self, paths: dict[str, tuple[Storage, str]], dry_run: bool = False
+    ) -> Iterator[tuple[str, str | None, bool | Exception]]:
+        """Inline the imports of our style sheets, so that each takes one request. Then hash and compress all files.
+
+        Inlining comes first, so a style sheet gets a new name whenever one of its parts changes. It reads the sources
+        and writes to memory, because the collected folder may hold the files of another release.
+        """
+        inlined = InMemoryStorage()
+        sources = dict(paths)
+        for name, (source, path) in paths.items():
+            if name.startswith("css/") and name.endswith(".css"):
+                inlined.save(name, ContentFile(inline_imports(source, path).encode()))
+                sources[name] = (inlined, name)
+        return super().post_process(sources, dry_run=dry_run)
 
     def delete(self, name: str) -> None:
         """Keep the static file instead of deleting it, because another release may still be serving it."""

@@ -1,4 +1,4 @@
-"""Tests of serving static files while one release replaces another."""
+"""Tests of collecting static files, and of serving them while one release replaces another."""
 
 import re
 import threading
@@ -8,8 +8,9 @@ import pytest
 from django.conf import settings
 from django.core.files.base import ContentFile
 from django.core.files.storage import FileSystemStorage
+from django.core.management import call_command
 
-from cluster_portal.static_files import ReleaseFilesStorage
+from cluster_portal.static_files import ReleaseFilesStorage, inline_imports
 
 
 @pytest.fixture
@@ -74,3 +75,68 @@ def test_files_are_whole_while_they_are_collected_again(tmp_path, settings):
     while not ended.is_set():
         assert [file.read_bytes() for file in files] == whole
     collecting.join()
+
+
+@pytest.fixture
+def styles(tmp_path, settings) -> Path:
+    """Make `collectstatic` work as on a server, on a style sheet of two parts, and return that style sheet's folder."""
+    source = FileSystemStorage(tmp_path / "source")
+    source.save("css/all.css", ContentFile('@import url("parts/b.css");\n@import url("parts/a.css");\np {}\n'))
+    source.save("css/parts/a.css", ContentFile("a {}\n"))
+    source.save("css/parts/b.css", ContentFile("b {}\n"))
+    source.save("img/line.svg", ContentFile("<svg/>"))
+    settings.STATICFILES_DIRS = [source.location]
+    settings.STATICFILES_FINDERS = ["django.contrib.staticfiles.finders.FileSystemFinder"]
+    settings.STATIC_ROOT = tmp_path / "collected"
+    settings.STORAGES = {
+        **settings.STORAGES,
+        "staticfiles": {"BACKEND": "cluster_portal.static_files.ReleaseFilesStorage"},
+    }
+    return Path(source.path("css"))
+
+
+def collected_file(name: str = "css/all.css") -> Path:
+    """Run `collectstatic` and return the file that pages would load for `name`."""
+    call_command("collectstatic", interactive=False, verbosity=0)
+    storage = ReleaseFilesStorage()
+    return Path(storage.path(storage.stored_name(name)))
+
+
+def test_imports_are_inlined_in_their_order(styles):
+    assert collected_file().read_text() == "b {}\na {}\np {}\n"
+
+
+def test_a_part_of_a_part_still_finds_its_pictures(styles):
+    (styles / "parts/b.css").write_text('@import url("c.css");')
+    (styles / "parts/c.css").write_text('b { mask: url("../../img/line.svg"), url("data:,a//b"), url("#c") }')
+    urls = re.findall(r'url\("(.+?)"\)', collected_file().read_text())
+    assert urls == [f"../img/{collected_file('img/line.svg').name}", "data:,a//b", "#c"]
+
+
+def test_comments_are_left_out_and_strings_are_not(styles):
+    (styles / "all.css").write_text("""/* It's off:\n@import url("gone.css"); */\na {\n  content: "/* ✓ */" '/*';\n}""")
+    assert collected_file().read_text() == """a {\ncontent: "/* ✓ */" '/*';\n}"""
+
+
+def test_a_changed_part_gives_a_new_name_and_the_old_release_keeps_its_file(styles):
+    old = collected_file()
+    assert collected_file() == old
+    (styles / "parts/a.css").write_text("i {}\n")
+    new = collected_file()
+    assert (old.read_text(), new.read_text()) == ("b {}\na {}\np {}\n", "b {}\ni {}\np {}\n")
+
+
+@pytest.mark.parametrize("rule", ['@import "parts/a.css";', '@import url("parts/a.css") print;'])
+def test_an_import_that_cannot_be_inlined_stops_collecting(rule, styles):
+    (styles / "all.css").write_text(rule)
+    with pytest.raises(ValueError, match=r"Write each import in css/all\.css"):
+        collected_file()
+
+
+def test_every_style_sheet_reaches_a_page():
+    source = FileSystemStorage(settings.BASE_DIR / "static")
+    templates = "".join(path.read_text() for path in (settings.BASE_DIR / "templates").rglob("*.html"))
+    linked = "".join(inline_imports(source, name) for name in set(re.findall(r'static "(css/.+?)"', templates)))
+    names = [str(path.relative_to(source.location)) for path in Path(source.path("css")).rglob("*.css")]
+    # Inlining rewrites URLs, so only the text before the first one is compared.
+    assert [name for name in names if inline_imports(source, name).partition("url(")[0] not in linked] == []
