@@ -102,7 +102,7 @@ def versions(tmp_path_factory) -> Path:
     git(code, "switch", "--quiet", "--create", "present")
     commit("present")
     for branch, changed, addition, old_code_works, change in (
-        ("main", "static/css/site/site.css", "/* changed */", True, "ADD COLUMN more integer NOT NULL DEFAULT 0"),
+        ("main", "static/css/site/site.css", ".changed {}", True, "ADD COLUMN more integer NOT NULL DEFAULT 0"),
         ("broken", "cluster_portal/wsgi.py", "raise SystemExit", False, "DROP COLUMN slug CASCADE"),
     ):
         git(code, "switch", "--quiet", "--create", branch)

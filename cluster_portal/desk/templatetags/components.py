@@ -1,6 +1,7 @@
 """Template tags for the components of the desk and of the pages for members.
 
-Their styles are in `static/css/shared/cards.css` and `static/css/desk/base/components.css`. The site styles a status in `site/site.css`.
+Their styles are in `static/css/shared/cards.css` and `static/css/desk/base/components.css`. The site styles a
+status in `static/css/site/base/statuses.css`.
 """
 
 from datetime import date, datetime

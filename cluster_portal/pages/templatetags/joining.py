@@ -1,4 +1,4 @@
-"""Template tags for an invitation to join: `{% fee_card %}` and `{% person_to_call %}`. They need `site/joining.css`."""
+"""Template tags for an invitation to join: `{% fee_card %}` and `{% person_to_call %}`. They need `joining.css`."""
 
 from django import template
 from django.conf import settings
