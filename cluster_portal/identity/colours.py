@@ -14,7 +14,7 @@ HEX = re.compile(r"#[0-9a-f]{6}")
 # The minimum contrast for text in WCAG 2.2, criterion 1.4.3.
 MIN_CONTRAST = 4.5
 
-# These repeat the neutral colours of `static/css/site/site.css` with which the cluster's colours are combined.
+# The cluster's colours are combined with these. A test keeps them equal to those in `static/css/shared/colours*.css`.
 WHITE = "#ffffff"
 BLACK = "#000000"
 GREY_PANEL = "#eff3f0"

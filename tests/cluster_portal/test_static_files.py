@@ -10,6 +10,7 @@ from django.core.files.base import ContentFile
 from django.core.files.storage import FileSystemStorage
 from django.core.management import call_command
 
+from cluster_portal.identity import colours
 from cluster_portal.static_files import ReleaseFilesStorage, inline_imports
 
 
@@ -140,3 +141,11 @@ def test_every_style_sheet_reaches_a_page():
     names = [str(path.relative_to(source.location)) for path in Path(source.path("css")).rglob("*.css")]
     # Inlining rewrites URLs, so only the text before the first one is compared.
     assert [name for name in names if inline_imports(source, name).partition("url(")[0] not in linked] == []
+
+
+def test_contrast_is_calculated_with_the_colours_of_the_style_sheets():
+    light = (settings.BASE_DIR / "static/css/shared/colours.css").read_text()
+    dark = (settings.BASE_DIR / "static/css/shared/colours-dark.css").read_text()
+    assert f"--dark-ink: {colours.TEXT_COLOUR};" in light
+    assert f"--soft: {colours.GREY_PANEL};" in light
+    assert f"--soft: {colours.LIGHTEST_DARK_PANEL};" in dark
