@@ -149,3 +149,9 @@ def test_contrast_is_calculated_with_the_colours_of_the_style_sheets():
     assert f"--dark-ink: {colours.TEXT_COLOUR};" in light
     assert f"--soft: {colours.GREY_PANEL};" in light
     assert f"--soft: {colours.LIGHTEST_DARK_PANEL};" in dark
+
+
+def test_the_portals_own_style_sheets_can_be_collected(styles, settings):
+    """Other tests serve the sources, so they would not notice a wrong URL in a style sheet."""
+    settings.STATICFILES_DIRS = [(folder, settings.BASE_DIR / "static" / folder) for folder in ("css", "img")]
+    assert re.search(r'url\("\.\./\.\./img/line\.\w{12}\.svg"\)', collected_file("css/site/site.css").read_text())
