@@ -39,8 +39,8 @@ SLOWEST = [
     "tests/test_package.py",
     "tests/benchmarks/test_bench.py",
     "tests/released/test_data.py",
-    "tests/operations/test_set_up.py",
-    "tests/operations/test_hosts.py",
+    "tests/cluster_portal/operations/test_database_set_up.py",
+    "tests/cluster_portal/operations/test_several_hosts.py",
     "tests/journeys/test_story.py",
 ]
 
@@ -74,7 +74,7 @@ def pytest_configure(config: pytest.Config) -> None:
     django.setup()
     from django.db.models.signals import post_init, post_migrate
 
-    from tests import database, logs
+    from tests.support import database, logs
 
     post_migrate.connect(database.load_the_cluster)
     post_init.connect(logs.remember_content, "mail.Content")
@@ -96,7 +96,7 @@ def settle_for_tests() -> None:
     # Tests log in before the first request has loaded the middleware, so this module is imported early.
     from cluster_portal.base.requests import sessions  # noqa: F401
     from cluster_portal.mail import delivery
-    from tests.mail.run_clock import RunClock
+    from tests.support.mail.run_clock import RunClock
 
     delivery.time = RunClock()
     settings.STORAGES["staticfiles"] = {"BACKEND": "django.contrib.staticfiles.storage.StaticFilesStorage"}
@@ -124,7 +124,7 @@ def pytest_collection_finish() -> None:
 @pytest.hookimpl(optionalhook=True)
 def pytest_testnodedown(node) -> None:
     """Collect the link tokens from the emails of an xdist worker that has finished."""
-    from tests import logs
+    from tests.support import logs
 
     logs.emailed |= set(getattr(node, "workeroutput", {}).get("emailed", ()))
 
@@ -134,7 +134,7 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
 
     Anyone who could read such a log could vote with the token.
     """
-    from tests import logs
+    from tests.support import logs
 
     if hasattr(session.config, "workeroutput"):
         session.config.workeroutput["emailed"] = list(logs.emailed)
@@ -195,7 +195,7 @@ def django_db_setup(request, django_db_blocker):
     """Create the test database with its guards, and close leftover connections before it is dropped."""
     from cluster_portal.local_services.postgres import RUNTIME_ROLE
     from cluster_portal.operations.management.commands.migrate import create_guards
-    from tests import database
+    from tests.support import database
 
     with django_db_blocker.unblock():
         request.getfixturevalue("django_db_setup")
@@ -287,7 +287,7 @@ def storages_in(folder: Path) -> dict[str, dict]:
 @pytest.fixture
 def founders(db):
     """Create the five founders, each with one voter (`founder.voter`). The third is the coordinating member."""
-    from tests import factories
+    from tests.support import factories
 
     return factories.founders()
 
@@ -295,7 +295,7 @@ def founders(db):
 @pytest.fixture
 def coordinator(db):
     """Create a staff user who acts as the coordinator."""
-    from tests import factories
+    from tests.support import factories
 
     return factories.person("coordinator@example.org", is_staff=True)
 
@@ -303,7 +303,7 @@ def coordinator(db):
 @pytest.fixture
 def applicant(db):
     """Create a user with a verified email address who acts as the applicant."""
-    from tests import factories
+    from tests.support import factories
 
     return factories.person("applicant@example.org")
 
@@ -311,7 +311,7 @@ def applicant(db):
 @pytest.fixture
 def bare(db):
     """Reset the portal to its state before a cluster is set up."""
-    from tests import factories
+    from tests.support import factories
 
     factories.bare_portal()
 
@@ -319,7 +319,7 @@ def bare(db):
 @pytest.fixture
 def superuser(db):
     """Create the superuser, who administers the server and is the first to log in."""
-    from tests import factories
+    from tests.support import factories
 
     return factories.person("superuser@example.org", is_staff=True, is_superuser=True)
 
@@ -340,7 +340,7 @@ def keeping(settings, transactional_db):
 @pytest.fixture
 def no_rendering_under_locks(monkeypatch):
     """Fail the test if the portal renders a post's text or converts the editor's HTML while it holds a lock."""
-    from tests.locks import watching_locks
+    from tests.support.locks import watching_locks
 
     with watching_locks(monkeypatch) as offences:
         yield offences

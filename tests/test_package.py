@@ -10,15 +10,8 @@ from pathlib import Path
 import pytest
 import requests
 
-from tests.cluster_portal.local_services.supervisor import (
-    TIMEOUT,
-    children_of,
-    environment,
-    left_after,
-    read_until_ready,
-    supervisor,
-)
-from tests.processes import free_port
+from tests.support.processes import free_port
+from tests.support.supervisor import TIMEOUT, children_of, environment, left_after, read_until_ready, supervisor
 
 pytestmark = pytest.mark.slow
 ROOT = Path(__file__).resolve().parent.parent

@@ -43,11 +43,11 @@ from news.events.registering import register
 from news.mail.confirmations import SALT
 from news.models import Post, Proposal
 from news.respondents import Respondent
-from tests import factories
-from tests.desk_pages import HOUSEKEEPING
-from tests.forms import filled_in
-from tests.members.fees import factories as fee_factories
-from tests.news.proposals.factories import picture, proposal
+from tests.support import factories
+from tests.support.desk_pages import HOUSEKEEPING
+from tests.support.fees import factories as fee_factories
+from tests.support.forms import filled_in
+from tests.support.news.proposals.factories import picture, proposal
 
 pytestmark = pytest.mark.django_db
 PICTURE = "news/0123456789abcdef-10x10.webp"

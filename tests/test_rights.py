@@ -15,10 +15,10 @@ from cluster_portal.base.database import lock_table
 from members.models import Member, MemberInvitation, Representative, Tag, User
 from members.people.invitations import token_of
 from news.models import Proposal
-from tests import factories
-from tests.forms import filled_in
-from tests.news.proposals.factories import proposal
-from tests.processes import after
+from tests.support import factories
+from tests.support.forms import filled_in
+from tests.support.news.proposals.factories import proposal
+from tests.support.processes import after
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 

@@ -1,6 +1,6 @@
 """The list of tables that contain personal data. Both the data download and the erasure use it.
 
-`contents.py` adds the tables of the higher apps. `tests/members/test_my_data.py` checks all models and reports any that
+`contents.py` adds the tables of the higher apps. `tests/members/privacy/test_download_and_erasure.py` checks all models and reports any that
 are missing here.
 """
 

@@ -33,7 +33,7 @@ def clock(monkeypatch):
 @pytest.fixture(scope="module")
 def cast(module_rows):
     """Create the standard users once for a module that uses this fixture. Each test gets copies."""
-    from tests import factories
+    from tests.support import factories
 
     with module_rows():
         return SimpleNamespace(
@@ -74,7 +74,7 @@ def desk(client, coordinator):
 @pytest.fixture(scope="module")
 def opened(cast, module_rows):
     """Create an application with an open ballot, once per module."""
-    from tests import factories
+    from tests.support import factories
 
     with module_rows():
         return factories.voting(cast.applicant, cast.coordinator, name="Baltijos zona")
@@ -90,7 +90,7 @@ def application(db, opened):
 def standings(cast, module_rows):
     """Create an application in each status, once per module."""
     from applications.models import Status
-    from tests import factories
+    from tests.support import factories
 
     people = cast.applicant, cast.coordinator, cast.founders
     with module_rows():

@@ -1,4 +1,4 @@
-"""Tests that compare the tally with the brute-force count in `by_hand.py`."""
+"""Tests that compare the tally with the brute-force count in `tests/support/applications/reference_count.py`."""
 
 from collections import Counter
 from fractions import Fraction
@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from applications import counting
 from applications.counting import Majority, Result
-from tests.applications import by_hand
+from tests.support.applications import reference_count
 
 HALF = Fraction(1, 2)
 MAJORITY, TWO_THIRDS, UNANIMITY, SHARE = Majority
@@ -24,20 +24,22 @@ def counted(positions: dict[str, int], quorum: Fraction, threshold: str | Fracti
     threshold, share = (SHARE, threshold) if isinstance(threshold, Fraction) else (threshold, counting.ALL)
     return counting.count(
         positions.total(),
-        [choice for choice in by_hand.CAST for _founder in range(positions[choice])],
+        [choice for choice in reference_count.CAST for _founder in range(positions[choice])],
         quorum,
         threshold,
         share=share,
         recused=positions["recused"],
-        recorded=[choice for position, choice in by_hand.RECORDED.items() for _founder in range(positions[position])],
+        recorded=[
+            choice for position, choice in reference_count.RECORDED.items() for _founder in range(positions[position])
+        ],
     )
 
 
 def agrees(positions: dict[str, int], quorum: Fraction, threshold: str | Fraction) -> None:
     """Assert that the portal's tally and the brute-force count agree for these positions."""
     found = counted(positions, quorum, threshold)
-    assert found.outcome == by_hand.outcome(positions, quorum, threshold), (positions, quorum, threshold)
-    assert found.if_closed_now == by_hand.verdict(positions, quorum, threshold), (positions, quorum, threshold)
+    assert found.outcome == reference_count.outcome(positions, quorum, threshold), (positions, quorum, threshold)
+    assert found.if_closed_now == reference_count.verdict(positions, quorum, threshold), (positions, quorum, threshold)
 
 
 # Examples that a reader can check by hand
@@ -144,7 +146,7 @@ def test_nobody_entitled_decides_nothing():
 @pytest.mark.slow
 @pytest.mark.parametrize("founders", range(6))
 def test_every_ballot_of_up_to_five_founders(founders):
-    for positions in combinations_with_replacement(by_hand.POSITIONS, founders):
+    for positions in combinations_with_replacement(reference_count.POSITIONS, founders):
         for quorum in map(Fraction, ("0", "1/3", "1/2", "2/3", "3/4", "1")):
             for threshold in THRESHOLDS:
                 agrees(Counter(positions), quorum, threshold)
@@ -152,7 +154,7 @@ def test_every_ballot_of_up_to_five_founders(founders):
 
 @pytest.mark.parametrize("founders", range(6))
 def test_all_entitled_in_favour_are_a_share_of_one(founders):
-    for positions in combinations_with_replacement(by_hand.POSITIONS, founders):
+    for positions in combinations_with_replacement(reference_count.POSITIONS, founders):
         for quorum in (Fraction(0), HALF, Fraction(1)):
             assert counted(Counter(positions), quorum, UNANIMITY) == counted(Counter(positions), quorum, Fraction(1))
 
@@ -160,15 +162,15 @@ def test_all_entitled_in_favour_are_a_share_of_one(founders):
 def test_an_early_end_waits_for_those_who_have_voted():
     """A decided ballot stays open for a while because in most cases one changed vote could still overturn it."""
     decided = turned = 0
-    for positions in combinations_with_replacement(by_hand.POSITIONS, 5):
+    for positions in combinations_with_replacement(reference_count.POSITIONS, 5):
         for threshold in THRESHOLDS:
-            if by_hand.outcome(Counter(positions), HALF, threshold) != "open":
+            if reference_count.outcome(Counter(positions), HALF, threshold) != "open":
                 decided += 1
-                turned += by_hand.turned(Counter(positions), HALF, threshold)
+                turned += reference_count.turned(Counter(positions), HALF, threshold)
     assert (decided, turned) == (1871, 1359)
 
 
-ballots = st.lists(st.sampled_from(by_hand.POSITIONS), max_size=7)
+ballots = st.lists(st.sampled_from(reference_count.POSITIONS), max_size=7)
 quorums = st.fractions(0, 1, max_denominator=8)
 thresholds = st.one_of(st.sampled_from([MAJORITY, TWO_THIRDS, UNANIMITY]), st.fractions("1/8", 1, max_denominator=8))
 
@@ -192,7 +194,9 @@ def test_what_is_decided_stays_decided_and_what_is_open_can_be_turned(positions,
     ends = set()
     for _game in range(2):
         played = [
-            data.draw(st.sampled_from(by_hand.WAYS_ON)) if position in by_hand.OPEN_POSITIONS else position
+            data.draw(st.sampled_from(reference_count.WAYS_ON))
+            if position in reference_count.OPEN_POSITIONS
+            else position
             for position in positions
         ]
         ends.add(counted(Counter(played), quorum, threshold).if_closed_now)
@@ -200,10 +204,10 @@ def test_what_is_decided_stays_decided_and_what_is_open_can_be_turned(positions,
         assert ends == {before.outcome}
         assert before.if_closed_now == before.outcome
     else:
-        settled = Counter(position for position in positions if position not in by_hand.OPEN_POSITIONS)
+        settled = Counter(position for position in positions if position not in reference_count.OPEN_POSITIONS)
         all_ends = {
             counted(settled + Counter(dict(way)), quorum, threshold).if_closed_now
-            for way in by_hand.completions(len(positions) - settled.total())
+            for way in reference_count.completions(len(positions) - settled.total())
         }
         assert ends <= all_ends
         assert len(all_ends) > 1

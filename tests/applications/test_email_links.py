@@ -20,7 +20,7 @@ from members.people.roles import set_roles
 from news.mail.audiences import subscribers
 from news.mail.emails import send_post
 from news.models import Post
-from tests import factories
+from tests.support import factories
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 LOG_IN = ("/paskyra/login", "/en/account/login")

@@ -12,7 +12,7 @@ from applications.workflow import admission, balloting, closing, joining, voting
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative
 from members.people.voters import create_voter
-from tests import factories
+from tests.support import factories
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 

@@ -30,7 +30,7 @@ from cluster_portal.identity.models import Identity
 from cluster_portal.reports import glyphs
 from cluster_portal.reports.documents import fonts, look
 from members.models import Member, Municipality, User
-from tests import factories
+from tests.support import factories
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("decision", "opened")]
 

@@ -15,8 +15,8 @@ from cluster_portal.operations import retention, seals
 from cluster_portal.operations.checks.finding import State
 from cluster_portal.operations.checks.record import erasing
 from cluster_portal.operations.models import RetentionPeriod, RetentionRun
-from tests import factories
-from tests.processes import after
+from tests.support import factories
+from tests.support.processes import after
 
 pytestmark = pytest.mark.django_db
 

@@ -20,7 +20,7 @@ def main(rounds: int) -> None:
     from django.test import Client, override_settings
 
     from members.models import User
-    from tests.factories import PASSWORD, person
+    from tests.support.factories import PASSWORD, person
 
     # Hashing a password takes up to a second, so all accounts share one hash.
     with override_settings(PASSWORD_HASHERS=["django.contrib.auth.hashers.MD5PasswordHasher"]):

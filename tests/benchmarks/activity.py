@@ -12,8 +12,8 @@ from cluster_portal.identity.models import Identity, SecondFactor
 from members.models import Fee, Member, Representative, User, YearlyFigures
 from members.people.voters import create_voter
 from news.models import CallAnswer, Registration
-from tests import factories
-from tests.members.fees import factories as fees
+from tests.support import factories
+from tests.support.fees import factories as fees
 
 # There are this many coming events, and as many open partner searches.
 POSTS = 3

@@ -57,9 +57,9 @@ def measure(bench: Bench) -> Iterator[Figure]:
 def create_records(founded: int, members: int, files: int) -> None:
     """Copy the database with `founded` members, grow the copy to `members`, and add emails and uploaded files."""
     from applications.models import Attachment
-    from tests import factories
     from tests.benchmarks.mail_work import announce
     from tests.benchmarks.prepare import copy, grow, use
+    from tests.support import factories
 
     copy(f"members_{founded}", DATABASE)
     use(DATABASE)

@@ -20,7 +20,7 @@ from cluster_portal.local_services.folder import ROOT
 from cluster_portal.local_services.processes import Child, port_is_free, stop, wait_until
 from tests.benchmarks import load
 from tests.benchmarks.figures import Figure
-from tests.processes import free_port
+from tests.support.processes import free_port
 
 # These are the WSGI applications that the suites serve.
 PORTAL, REFERENCE, HELLO = "cluster_portal.wsgi", "tests.benchmarks.reference", "tests.benchmarks.hello"

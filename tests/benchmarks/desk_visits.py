@@ -42,7 +42,7 @@ def pages(coordinator) -> list[tuple[str, str]]:
     from applications.models import Application
     from members.models import Member
     from news.models import Post
-    from tests.desk_pages import listed_pages
+    from tests.support.desk_pages import listed_pages
 
     # This member has an owner, a fee, registrations and answers.
     member = Member.objects.filter(registrations__isnull=False).earliest("pk")

@@ -11,7 +11,7 @@ from cluster_portal.local_services.folder import ROOT
 from cluster_portal.local_services.processes import Child, port_is_free, stop, wait_until
 from tests.benchmarks.bench import Bench, Effort, memory
 from tests.benchmarks.figures import Figure
-from tests.processes import free_port
+from tests.support.processes import free_port
 
 MEMBERS = ("small",)
 WORKERS = 2

@@ -12,8 +12,8 @@ import django
 from playwright.sync_api import Browser, Request
 
 from cluster_portal.base.required import required
-from tests import photographs
 from tests.benchmarks.prepare import copy, use
+from tests.support import photographs
 
 KB_WITHOUT_PICTURES = 80
 KB_WITH_PICTURES = 300

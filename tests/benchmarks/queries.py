@@ -13,7 +13,7 @@ from django.db import connection
 from django.test import Client
 
 from tests.benchmarks.prepare import use
-from tests.statements import writing
+from tests.support.sql_statements import writing
 
 
 def main(paths: list[str], databases: list[str]) -> None:

@@ -25,7 +25,7 @@ from cluster_portal.local_services.processes import Child, port_is_free, stop, w
 from tests.benchmarks.bench import Bench, memory
 from tests.benchmarks.figures import Figure
 from tests.benchmarks.load import Round
-from tests.processes import free_port, in_procfile
+from tests.support.processes import free_port, in_procfile
 
 MEMBERS = ("usual",)
 DATABASE = "soak"

@@ -45,8 +45,8 @@ def measure(bench: Bench) -> Iterator[Figure]:
 def main(members: int, rounds: int, sizes: Sequence[int]) -> None:
     """Upload and save statements of these sizes in turn. Each round is rolled back, so that all its credits are new."""
     from cluster_portal.identity.models import Identity, SecondFactor
-    from tests import factories
     from tests.benchmarks.activity import create_fees
+    from tests.support import factories
 
     copy(f"members_{members}", "statement")
     use("statement")
@@ -66,7 +66,7 @@ def year_of_credits(size: int) -> bytes:
     """Return last year's statement. All its entries are credits, which are more work than debits."""
     from members.fees.statements.example import ExampleEntry, statement_xml
     from members.models import PaymentNotice
-    from tests.members.fees.factories import IBAN
+    from tests.support.fees.factories import IBAN
 
     notices = list(PaymentNotice.objects.all())
     first_day = date(notices[0].year - 1, 1, 1)
@@ -88,7 +88,7 @@ def year_of_credits(size: int) -> bytes:
 def upload_and_save(client: Client, content: bytes, size: int) -> dict[str, float]:
     """Return the seconds of the two requests and their sum. Exit unless the matched credits were saved."""
     from members.models import BankEntry
-    from tests.forms import filled_in
+    from tests.support.forms import filled_in
 
     address = reverse("admin:fees-statement")
     begun = perf_counter()

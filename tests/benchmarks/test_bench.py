@@ -37,8 +37,8 @@ from tests.benchmarks import (
 )
 from tests.benchmarks.figures import Figure, table, write
 from tests.benchmarks.visit import Browser
-from tests.processes import Inbox, database_url, smtp_server
-from tests.statements import writing
+from tests.support.processes import Inbox, database_url, smtp_server
+from tests.support.sql_statements import writing
 
 pytestmark = pytest.mark.slow
 KEYS = ["name", "value", "unit", "reference", "reference_value", "ratio", "goal", "ok"]

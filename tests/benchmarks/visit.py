@@ -17,7 +17,7 @@ from playwright.sync_api import sync_playwright
 from tests.benchmarks import phone
 from tests.benchmarks.bench import Bench, Server
 from tests.benchmarks.figures import Figure
-from tests.chromium import CHROMIUM, OPTIONS
+from tests.support.chromium import CHROMIUM, OPTIONS
 
 MEMBERS = ("usual",)
 WITH_PICTURES = "with_pictures"

@@ -11,7 +11,7 @@ from django.urls import reverse
 
 from cluster_portal.mail.models import OutgoingMail
 from members.accounts import forms
-from tests import factories
+from tests.support import factories
 
 SECRET = "tylus-ežeras-už-kalno-" * 3  # This password has 66 characters.
 

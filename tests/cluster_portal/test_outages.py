@@ -11,11 +11,11 @@ from psycopg2.extras import wait_select
 from cluster_portal.base.requests.timeouts import Timeouts
 from cluster_portal.local_services.postgres import RUNTIME_ROLE
 from cluster_portal.mail.models import OutgoingMail
-from tests import factories
-from tests.factories import PASSWORD
-from tests.mail.broker import REFUSALS, Broker
-from tests.processes import as_the_portal, broker_at, database_url, eventually, web_server
-from tests.relay import SOCKET, Relay
+from tests.support import factories
+from tests.support.broker import REFUSALS, Broker
+from tests.support.database_proxy import SOCKET, Relay
+from tests.support.factories import PASSWORD
+from tests.support.processes import as_the_portal, broker_at, database_url, eventually, web_server
 
 pytestmark = pytest.mark.slow
 KEPT, MADE = "/", "/nariai/?q=metalas"  # KEPT is served from the page cache. MADE always needs the database.

@@ -19,8 +19,8 @@ from kombu import Connection
 
 from cluster_portal.base.requests.messages import MessagesCookie
 from cluster_portal.local_services.folder import ROOT
-from tests import factories
-from tests.markup import markup
+from tests.support import factories
+from tests.support.markup import markup
 
 PRODUCTION = {
     "SECRET_KEY": "".join(chr(33 + number % 90) for number in range(0, 360, 5)),

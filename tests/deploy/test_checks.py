@@ -13,8 +13,8 @@ from aiosmtpd.smtp import AuthResult
 from cluster_portal.base import environment
 from deploy import checks
 from deploy.server import Refusal
-from tests.mail.broker import REFUSALS, Broker
-from tests.processes import MailServer, free_port
+from tests.support.broker import REFUSALS, Broker
+from tests.support.processes import MailServer, free_port
 
 HOST = "klasteris.example.org"
 

@@ -13,7 +13,7 @@ from django.conf import settings
 from cluster_portal.base import environment
 from cluster_portal.desk import guide
 from cluster_portal.local_services.processes import Child, stop, wait_until
-from tests.processes import database_url, free_port, in_procfile
+from tests.support.processes import database_url, free_port, in_procfile
 
 DEPLOY = Path(settings.BASE_DIR, "deploy")
 SERVICES = yaml.safe_load((DEPLOY / "compose.yaml").read_text())["services"]

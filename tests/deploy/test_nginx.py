@@ -16,7 +16,7 @@ import requests
 
 from cluster_portal.base.requests.masking import SLASH, TOKEN, masked
 from tests.deploy.machine import PATH
-from tests.processes import eventually, free_port, web_server
+from tests.support.processes import eventually, free_port, web_server
 
 NGINX = Path(__file__).resolve().parents[2] / "deploy" / "nginx"
 # This runs the real site configuration without its certificate, on the test's port and with its log files.

@@ -11,8 +11,8 @@ from schemathesis.specs.openapi.checks import negative_data_rejection, positive_
 from cluster_portal.base.required import required
 from members.models import Area
 from news.models import Post
-from tests import factories
-from tests.fuzzing.values import tries
+from tests.support import factories
+from tests.support.hostile_values import tries
 
 pytestmark = pytest.mark.slow
 HEADERS = [

@@ -35,11 +35,11 @@ from cluster_portal.base.uploads.inspection import OFFICE_KINDS
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Tag, TagName, User
 from members.models.tags import tag_key
-from tests import factories
-from tests.fuzzing.files import FILES
-from tests.fuzzing.robot import Form, Page
-from tests.fuzzing.values import ANYTHING, MARK, encoded, tries
-from tests.savepoints import taken_back
+from tests.support import factories
+from tests.support.hostile_values import ANYTHING, MARK, encoded, tries
+from tests.support.malformed_files import FILES
+from tests.support.page_parser import Form, Page
+from tests.support.savepoints import taken_back
 from tests.test_permissions import addresses
 
 pytestmark = pytest.mark.slow

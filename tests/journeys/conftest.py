@@ -6,8 +6,8 @@ import pytest
 from django.test import Client
 from playwright.sync_api import expect
 
-from tests.chromium import CHROMIUM, OPTIONS, WHOLE_CHROMIUM
-from tests.processes import Inbox, Worker, as_the_portal, smtp_server
+from tests.support.chromium import CHROMIUM, OPTIONS, WHOLE_CHROMIUM
+from tests.support.processes import Inbox, Worker, as_the_portal, smtp_server
 
 # A click returns as soon as the response starts, so tests check the new page with `expect`, which waits. Its default of
 # 5 seconds is too short on a busy machine.
@@ -56,7 +56,7 @@ def inbox(tmp_path: Path):
 @pytest.fixture
 def log_in(live_server):
     """Return a function that gives a browser context the session of a user who has just logged in."""
-    from tests.factories import PASSWORD
+    from tests.support.factories import PASSWORD
 
     def enter(context, email: str) -> None:
         client = Client()

@@ -3,7 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests import factories
+from tests.support import factories
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 

@@ -6,8 +6,8 @@ import pytest
 from playwright.sync_api import expect
 
 from applications.workflow import joining
-from tests import factories
 from tests.journeys.audit import faults
+from tests.support import factories
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 LONG = "Nepaprastailgaspavadinimasbetarpų" * 3

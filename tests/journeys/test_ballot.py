@@ -9,8 +9,8 @@ from applications.models import Vote
 from applications.workflow.voting import cast_vote
 from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail
-from tests import factories
 from tests.journeys.audit import faults
+from tests.support import factories
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 PHONE = (360, 740)

@@ -9,9 +9,9 @@ from playwright.sync_api import expect
 
 from members.models import Representative
 from news.tasks import mail_new_posts
-from tests import factories
 from tests.journeys.hand import Hand
-from tests.processes import eventually
+from tests.support import factories
+from tests.support.processes import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 

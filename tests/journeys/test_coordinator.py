@@ -7,10 +7,10 @@ from playwright.sync_api import expect
 from applications.models import Application, Status
 from members.models import Member, Representative
 from news.models import Post
-from tests import factories
 from tests.journeys.hand import Hand
 from tests.journeys.test_editor import PHOTOGRAPH
-from tests.processes import eventually
+from tests.support import factories
+from tests.support.processes import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 REGISTER = "Pavadinimas;Įmonės kodas;Savivaldybė;El. paštas\r\n" + "".join(

@@ -23,9 +23,9 @@ from members.organisation.yearly_confirmation import link
 from members.people.invitations import ask_for_access, invite, token_of
 from news.models import CallAnswer, Document, Post, Proposal, Registration
 from news.respondents import Respondent
-from tests import factories
-from tests.desk_pages import HOUSEKEEPING
 from tests.journeys.audit import AXE, Fault, faults, note_complaints, wide
+from tests.support import factories
+from tests.support.desk_pages import HOUSEKEEPING
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 WORD = "Nebeprisikiškiakopūsteliaujantiesiems"

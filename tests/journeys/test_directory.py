@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from cluster_portal.base.required import required
 from members.models import Area
-from tests import factories
+from tests.support import factories
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 

@@ -8,7 +8,7 @@ from PIL import Image
 from playwright.sync_api import expect
 
 from news.models import Post
-from tests.cluster_portal.test_pictures import encoded
+from tests.cluster_portal.base.uploads.test_pictures import encoded
 from tests.journeys.audit import faults, note_complaints
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]

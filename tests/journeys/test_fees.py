@@ -8,12 +8,11 @@ from playwright.sync_api import expect
 
 from members.fees.statements.example import ExampleEntry, statement_xml
 from members.models import BankEntry, Fee, PaymentNotice
-from tests import factories
 from tests.journeys.audit import faults
 from tests.journeys.hand import Hand
-from tests.members.fees.factories import IBAN
-from tests.processes import eventually
-from tests.reports import reading
+from tests.support import factories, pdf
+from tests.support.fees.factories import IBAN
+from tests.support.processes import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
@@ -45,7 +44,7 @@ def test_twenty_members_get_notices_in_eight_presses_then_pay_or_are_reminded(pe
     notices = list(PaymentNotice.objects.order_by("member_name"))
     [email] = inbox.to("imone1@example.org")
     [attachment] = email.iter_attachments()
-    assert notices[0].number in reading.text(attachment.get_content())
+    assert notices[0].number in pdf.text(attachment.get_content())
 
     # Sixteen members pay in full, and one pays a part. The statement also has a wage.
     credits = [
@@ -81,6 +80,6 @@ def test_twenty_members_get_notices_in_eight_presses_then_pay_or_are_reminded(pe
     hand.press("link", "Ataskaitos")
     with desk.expect_download() as download:
         hand.press("button", "Atsisiųsti PDF")
-    report = reading.text(download.value.path().read_bytes())
+    report = pdf.text(download.value.path().read_bytes())
     charged, received, owed = "24 010 €", "20 608,50 €", "3 401,50 €"
     assert [amount for amount in (charged, received, owed) if amount not in report] == []

@@ -5,10 +5,10 @@ from django.core.management import call_command
 from playwright.sync_api import expect
 
 from tests.benchmarks import phone
-from tests.identity.test_set_up import TYPED
+from tests.cluster_portal.identity.test_set_up import TYPED
 from tests.journeys.audit import faults
 from tests.journeys.test_passkey import plug_in_a_device
-from tests.members.test_one_time_link import create
+from tests.members.accounts.test_one_time_link import create
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 

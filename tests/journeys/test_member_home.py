@@ -9,10 +9,10 @@ from members.models import Representative
 from news.document_list import ON_START_PAGE
 from news.models import Post
 from news.tasks import mail_new_posts
-from tests import factories
 from tests.journeys import audit
 from tests.journeys.hand import Hand
-from tests.processes import eventually
+from tests.support import factories
+from tests.support.processes import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 PHONE = 390

@@ -4,9 +4,9 @@ import pytest
 from playwright.sync_api import expect
 
 from members.models import Representative
-from tests import factories
 from tests.journeys.audit import faults
 from tests.journeys.hand import Hand
+from tests.support import factories
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 

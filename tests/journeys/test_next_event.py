@@ -9,9 +9,9 @@ from playwright.sync_api import expect
 from cluster_portal.mail.models import OutgoingMail
 from news.models import Post, Registration
 from news.tasks import mail_new_posts
-from tests import factories
 from tests.journeys.audit import faults
 from tests.journeys.hand import Hand
+from tests.support import factories
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 

@@ -3,8 +3,8 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests import factories
-from tests.members.test_photo_editing import jpeg
+from tests.members.organisation.test_photos import jpeg
+from tests.support import factories
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 SVG = b"""<?xml version="1.0" encoding="UTF-8"?><!-- Drawn by hand -->

@@ -15,7 +15,7 @@ from cluster_portal.reports.introduction_text import WITH_EMPHASIS
 from news.proposals.forms import ProposalForm
 from news.text import FULL
 from tests.journeys.audit import note_complaints
-from tests.meanings import MEANINGS, as_read
+from tests.support.text_meanings import MEANINGS, as_read
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 PROPOSAL = ProposalForm.base_fields["body"].widget.profile

@@ -8,9 +8,9 @@ from playwright.sync_api import expect
 from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative
-from tests import factories
 from tests.journeys.audit import faults
 from tests.journeys.test_passkey import plug_in_a_device
+from tests.support import factories
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 

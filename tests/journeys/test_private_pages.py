@@ -5,8 +5,8 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from tests import factories
-from tests.chromium import WHOLE_CHROMIUM
+from tests.support import factories
+from tests.support.chromium import WHOLE_CHROMIUM
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 

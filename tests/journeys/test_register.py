@@ -4,8 +4,8 @@ import pytest
 from playwright.sync_api import expect
 
 from members.models import Member
-from tests import factories
 from tests.journeys.audit import faults
+from tests.support import factories
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 

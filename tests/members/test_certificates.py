@@ -14,7 +14,7 @@ from pypdf import PdfReader
 from members.certificates import issue
 from members.desk.steps import take_step
 from members.models import Certificate, Member
-from tests import factories
+from tests.support import factories
 
 pytestmark = pytest.mark.django_db
 

@@ -9,7 +9,7 @@ from cluster_portal.base.required import required
 from members.models import Area, Member, Tag
 from news.announcement import announce, titles
 from news.models import Post
-from tests import factories
+from tests.support import factories
 
 pytestmark = pytest.mark.django_db
 

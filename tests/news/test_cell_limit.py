@@ -5,10 +5,10 @@ from django.db import transaction
 
 from cluster_portal.base.database import lock_table
 from news.models import Post, Proposal
-from tests import factories
-from tests.forms import filled_in
-from tests.news.proposals.proposing import NEW, NEWS, client_of, editor_of
-from tests.news.test_invitation_text import invitation
+from tests.news.mail.test_email_text import invitation
+from tests.support import factories
+from tests.support.forms import filled_in
+from tests.support.news.proposals.proposing import NEW, NEWS, client_of, editor_of
 
 pytestmark = pytest.mark.django_db
 

@@ -12,8 +12,8 @@ from cluster_portal.pages.search import DOCUMENTS_SHOWN
 from members.models import Member, Representative
 from news.document_list import ON_START_PAGE, PAGE_SIZE
 from news.models import Document, Post
-from tests import factories
-from tests.markup import markup
+from tests.support import factories
+from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
 PAGE = "/nariams/dokumentai/"

@@ -15,10 +15,10 @@ from cluster_portal.base.uploads.attachments import checked
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS, OLD_OFFICE
 from members.import_export.downloads import workbook
 from news.models import Document, Post
-from tests import factories
-from tests.forms import filled_in
-from tests.markup import markup
-from tests.news.events.people import edit
+from tests.support import factories
+from tests.support.forms import filled_in
+from tests.support.markup import markup
+from tests.support.news.registrations import edit
 
 pytestmark = pytest.mark.django_db
 PDF = b"%PDF-1.4 %%EOF"

@@ -16,7 +16,7 @@ from news.models import Post
 from news.models.call import CallDetails
 from news.models.event import EventDetails
 from news.tasks import mail_new_posts
-from tests import factories
+from tests.support import factories
 
 pytestmark = pytest.mark.django_db
 ADD = "/admin/news/post/add/"

@@ -1,6 +1,6 @@
 """Tests that representatives can read a members-only post and that nobody else can find any trace of it.
 
-`test_members_only_hunt.py` hunts as every kind of visitor, and also for proposals, contacts, documents and answers.
+`test_members_only_crawl.py` hunts as every kind of visitor, and also for proposals, contacts, documents and answers.
 """
 
 import re
@@ -20,11 +20,11 @@ from news.events.registering import register
 from news.models import Picture, Post
 from news.respondents import Respondent
 from news.tasks import mail_new_posts
-from tests import factories
-from tests.forms import filled_in
-from tests.news.calls.answers import link, logged_in
-from tests.news.events.people import edit, mails
 from tests.news.test_pictures import upload
+from tests.support import factories
+from tests.support.forms import filled_in
+from tests.support.news.answers import link, logged_in
+from tests.support.news.registrations import edit, mails
 from tests.test_permissions import TABLE
 
 pytestmark = pytest.mark.django_db

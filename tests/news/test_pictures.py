@@ -19,10 +19,10 @@ from cluster_portal.operations import seals
 from news.models import Picture, Post
 from news.pictures import remove_unshown
 from news.tasks import remove_abandoned_pictures
-from tests import factories
-from tests.cluster_portal.test_pictures import encoded, png
-from tests.markup import markup
-from tests.processes import s3_bucket
+from tests.cluster_portal.base.uploads.test_pictures import encoded, png
+from tests.support import factories
+from tests.support.markup import markup
+from tests.support.processes import s3_bucket
 
 pytestmark = pytest.mark.django_db
 ADD = "/admin/news/post/add/"

@@ -2,7 +2,7 @@
 
 from members.models import Representative
 from news.models import Post
-from tests import factories
+from tests.support import factories
 
 
 def test_a_members_visit_costs_few_queries_and_ends_with_their_role(client, keeping, django_assert_num_queries):

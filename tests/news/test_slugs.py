@@ -6,9 +6,9 @@ from icalendar import Calendar
 
 from members.models import Representative
 from news.models import Post
-from tests import factories
-from tests.news.calls.answers import logged_in, said
-from tests.news.events.people import edit, statuses
+from tests.support import factories
+from tests.support.news.answers import logged_in, said
+from tests.support.news.registrations import edit, statuses
 
 pytestmark = pytest.mark.django_db
 

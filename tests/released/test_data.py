@@ -34,9 +34,9 @@ from news.calls import emails as call_emails
 from news.events.emails import mails_to_registered
 from news.mail.emails import mails_about
 from news.models import Post
-from tests.members.fees import factories as fees
-from tests.members.fees.statements.by_hand import read
-from tests.operations.restorable import restorable
+from tests.support.fees import factories as fees
+from tests.support.fees.camt_files import read
+from tests.support.restorable_portal import restorable
 
 pytestmark = pytest.mark.slow
 ARCHIVES = sorted(Path(__file__).parent.glob("*.tar.xz"))

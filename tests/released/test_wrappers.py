@@ -15,7 +15,7 @@ from members.import_export.desk import check
 from members.models import Area, Departure, Member, RecordChange, Transfer, Upload, User, YearlyConfirmation
 from members.tasks import UPLOADS_KEPT, take_up_uploads
 from news.models import Post
-from tests import factories
+from tests.support import factories
 
 pytestmark = pytest.mark.django_db
 

@@ -12,9 +12,9 @@ from PIL import Image
 from playwright.sync_api import Browser, Page, sync_playwright
 
 from cluster_portal.base.folders import ROOT
-from tests.chromium import CHROMIUM, OPTIONS
 from tests.screenshots.demo import running_demo
 from tests.screenshots.scenes import Coordinator, scenes
+from tests.support.chromium import CHROMIUM, OPTIONS
 
 WITH_INTER = {**os.environ, "FONTCONFIG_FILE": str(Path(__file__).with_name("fonts.conf"))}
 # The guide's pictures are just wide enough for the desk to show its whole menu.

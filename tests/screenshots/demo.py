@@ -8,8 +8,8 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from cluster_portal.base.folders import ENV_FILE, ROOT
-from tests.cluster_portal.local_services.supervisor import TIMEOUT, environment, read_until_ready, supervisor
-from tests.processes import free_port
+from tests.support.processes import free_port
+from tests.support.supervisor import TIMEOUT, environment, read_until_ready, supervisor
 
 # Today's event starts at the hour in which the demo is created, and that may be at night.
 MOVE_TODAYS_EVENT = """

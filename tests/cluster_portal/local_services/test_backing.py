@@ -18,15 +18,8 @@ from cluster_portal.local_services.backing import BackingServices
 from cluster_portal.local_services.folder import LocalServiceError
 from cluster_portal.local_services.postgres import socket_dir
 from cluster_portal.local_services.processes import Child
-from tests.cluster_portal.local_services.supervisor import (
-    TIMEOUT,
-    children_of,
-    environment,
-    left_after,
-    processes,
-    supervisor,
-)
-from tests.processes import eventually
+from tests.support.processes import eventually
+from tests.support.supervisor import TIMEOUT, children_of, environment, left_after, processes, supervisor
 
 pytestmark = pytest.mark.slow
 HOLD = (

@@ -11,8 +11,8 @@ from cluster_portal.local_services import processes
 from cluster_portal.local_services.folder import ROOT
 from manage import PACKAGES
 from members.models import Member
-from tests.cluster_portal.local_services.supervisor import environment, refusal
-from tests.processes import database_url
+from tests.support.processes import database_url
+from tests.support.supervisor import environment, refusal
 
 ASCII_OUTPUT = {"PYTHONIOENCODING": "ascii"}
 ASCII_LOCALE = {"LC_ALL": "C", "PYTHONCOERCECLOCALE": "0", "PYTHONUTF8": "0"}

@@ -13,7 +13,8 @@ from cluster_portal.local_services.backing import BackingServices
 from cluster_portal.local_services.environment import use_local_environment
 from cluster_portal.local_services.folder import LocalServiceError, keep_state
 from cluster_portal.local_services.portal import check
-from tests.cluster_portal.local_services.supervisor import (
+from tests.support.processes import free_port
+from tests.support.supervisor import (
     TIMEOUT,
     children_of,
     environment,
@@ -22,7 +23,6 @@ from tests.cluster_portal.local_services.supervisor import (
     refusal,
     supervisor,
 )
-from tests.processes import free_port
 
 as_root = pytest.mark.skipif(os.geteuid() != 0, reason="only root can act as another user")
 

@@ -8,8 +8,8 @@ from django.db import connection
 
 from cluster_portal.local_services.backing import BackingServices
 from cluster_portal.local_services.prepare import refuse_other_version
-from tests.cluster_portal.local_services.supervisor import environment, refusal
-from tests.processes import free_port
+from tests.support.processes import free_port
+from tests.support.supervisor import environment, refusal
 
 OLD_DATA = """
     CREATE TABLE django_migrations (id serial, app varchar(255), name varchar(255), applied timestamptz DEFAULT now());

@@ -6,7 +6,7 @@ import pytest
 @pytest.fixture
 def desk(client, coordinator):
     # pytest can load this file before Django is set up.
-    from tests.members.fees.factories import fee_settings
+    from tests.support.fees.factories import fee_settings
 
     fee_settings()
     client.force_login(coordinator)

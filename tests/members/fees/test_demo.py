@@ -21,9 +21,9 @@ from members.fees.statements.saving import save
 from members.figures.demo import example_figures
 from members.figures.disclosure import published_totals
 from members.models import BankEntry, Fee, FeeClass, Payment, PaymentNotice, YearlyFigures
-from tests import factories
-from tests.members.fees.factories import fee_settings, staff_member
-from tests.members.fees.statements.by_hand import read
+from tests.support import factories
+from tests.support.fees.camt_files import read
+from tests.support.fees.factories import fee_settings, staff_member
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 

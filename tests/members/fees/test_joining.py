@@ -11,8 +11,8 @@ from applications.workflow.admission import admit
 from members.desk.steps import take_step
 from members.fees.joining import RECENTLY, FirstFees
 from members.models import Fee, Member
-from tests import factories
-from tests.members.fees import factories as fees
+from tests.support import factories
+from tests.support.fees import factories as fees
 
 pytestmark = pytest.mark.django_db
 

@@ -9,8 +9,8 @@ from django.db import DatabaseError, transaction
 from cluster_portal.desk.steps import StepRefused
 from members.fees import ledger
 from members.models import BankEntry, Fee, Payment
-from tests import factories
-from tests.members.fees.factories import fee, notice, payment, staff_member
+from tests.support import factories
+from tests.support.fees.factories import fee, notice, payment, staff_member
 
 pytestmark = pytest.mark.django_db
 DAY = date(2024, 3, 1)

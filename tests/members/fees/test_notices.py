@@ -15,8 +15,8 @@ from members.fees.desk.rows import rows_of
 from members.fees.mail.recipients import payer_of
 from members.fees.notice_pdf import pdf_file
 from members.models import Billing, Fee, FeeSettings, Member, PaymentNotice, Representative
-from tests import factories
-from tests.members.fees import factories as fees
+from tests.support import factories
+from tests.support.fees import factories as fees
 
 pytestmark = pytest.mark.django_db
 YEAR = 2031

@@ -16,8 +16,8 @@ from members.fees import ledger
 from members.models import BankEntry, Billing, Payment, Representative, YearlyFigures
 from members.privacy.download import download
 from members.privacy.erasure import anonymise
-from tests import factories
-from tests.members.fees import factories as fees
+from tests.support import factories
+from tests.support.fees import factories as fees
 
 pytestmark = pytest.mark.django_db
 

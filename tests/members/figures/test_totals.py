@@ -11,7 +11,7 @@ from members.figures.disclosure import why_withheld
 from members.figures.totals import Total, totals
 from members.figures.years import members_of, usual_year
 from members.models import Member, MembershipStep, YearlyFigures, YearlyFiguresEvent
-from tests.members.figures.factories import YEAR, answer, known, member
+from tests.support.figures.factories import YEAR, answer, known, member
 
 pytestmark = pytest.mark.django_db
 

@@ -15,7 +15,7 @@ def members(db):
     Each has one representative: alfa@example.org and so on.
     """
     from members.models import Representative  # Django is not yet set up when conftest.py is imported.
-    from tests import factories
+    from tests.support import factories
 
     made = {}
     for name, offers in (("Alfa", ["pjovimas"]), ("Beta", ["dažymas"]), ("Gama", [])):

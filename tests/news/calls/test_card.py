@@ -10,9 +10,9 @@ from members.models import Member, Representative, Tag, User
 from members.people.represented import represented_by
 from news.calls.card import OpenCall, open_calls_for
 from news.models import CallAnswer
-from tests import factories
-from tests.markup import markup
-from tests.news.calls.answers import answer, logged_in
+from tests.support import factories
+from tests.support.markup import markup
+from tests.support.news.answers import answer, logged_in
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("members")]
 

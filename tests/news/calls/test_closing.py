@@ -13,12 +13,12 @@ from news.calls.reports import joint_projects
 from news.desk import mistakes
 from news.models import CallPartner, Post
 from news.tasks import mail_new_posts
-from tests import factories
-from tests.forms import filled_in
-from tests.members.test_my_data import downloaded
-from tests.news.calls.answers import answer, logged_in
-from tests.news.events.moments import at
-from tests.news.events.people import edit, mails
+from tests.members.privacy.test_download_and_erasure import downloaded
+from tests.support import factories
+from tests.support.forms import filled_in
+from tests.support.news.answers import answer, logged_in
+from tests.support.news.moments import at
+from tests.support.news.registrations import edit, mails
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("members")]
 

@@ -18,13 +18,13 @@ from news.desk import mistakes
 from news.mail import inviting
 from news.models import Post
 from news.tasks import mail_new_posts
-from tests import desk_pages, factories
-from tests.forms import filled_in
-from tests.markup import markup
-from tests.news.calls.answers import answer, link, logged_in, said
-from tests.news.events.moments import at
-from tests.news.events.people import edit, mails
-from tests.processes import after
+from tests.support import desk_pages, factories
+from tests.support.forms import filled_in
+from tests.support.markup import markup
+from tests.support.news.answers import answer, link, logged_in, said
+from tests.support.news.moments import at
+from tests.support.news.registrations import edit, mails
+from tests.support.processes import after
 
 pytestmark = pytest.mark.django_db
 PAGE = "/naujienos/stendas/"

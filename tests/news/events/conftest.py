@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.news.events.moments import NOW
+from tests.support.news.moments import NOW
 
 
 @pytest.fixture(autouse=True)

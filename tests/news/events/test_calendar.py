@@ -7,8 +7,8 @@ import pytest
 import vobject
 
 from news.events import registering
-from tests import factories
-from tests.news.events.people import mails, register
+from tests.support import factories
+from tests.support.news.registrations import mails, register
 
 pytestmark = pytest.mark.django_db
 VILNIUS = ZoneInfo("Europe/Vilnius")

@@ -11,8 +11,8 @@ from news.events import registering
 from news.events.registering import RegistrationRefused
 from news.models import Registration
 from news.respondents import Respondent
-from tests import factories
-from tests.news.events.people import mails, register, subjects
+from tests.support import factories
+from tests.support.news.registrations import mails, register, subjects
 
 pytestmark = pytest.mark.django_db
 PAGE = "/naujienos/mokymai/"

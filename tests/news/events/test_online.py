@@ -4,10 +4,10 @@ import pytest
 
 from news.events import registering
 from news.models import Post, Registration
-from tests import factories
-from tests.markup import markup
-from tests.news.events.moments import at
-from tests.news.events.people import edit, entry, mails, register
+from tests.support import factories
+from tests.support.markup import markup
+from tests.support.news.moments import at
+from tests.support.news.registrations import edit, entry, mails, register
 
 pytestmark = pytest.mark.django_db
 LINK = "https://meet.example.org/a"

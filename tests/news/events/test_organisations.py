@@ -11,10 +11,10 @@ from members.models import Member, Representative
 from news.events import registering
 from news.events.organisations import organisations_coming
 from news.respondents import Respondent
-from tests import factories
-from tests.markup import markup
-from tests.news.events.moments import at
-from tests.news.events.people import register
+from tests.support import factories
+from tests.support.markup import markup
+from tests.support.news.moments import at
+from tests.support.news.registrations import register
 
 pytestmark = pytest.mark.django_db
 PAGE = "/naujienos/mokymai/"

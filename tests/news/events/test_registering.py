@@ -20,10 +20,10 @@ from news.events.registering import RegistrationRefused
 from news.models import Post, Registration
 from news.respondents import Respondent
 from news.tasks import mail_new_posts, remind_of_events
-from tests import factories
-from tests.news.events.moments import at
-from tests.news.events.people import edit, entry, mails, register, statuses, subjects
-from tests.processes import after
+from tests.support import factories
+from tests.support.news.moments import at
+from tests.support.news.registrations import edit, entry, mails, register, statuses, subjects
+from tests.support.processes import after
 
 pytestmark = pytest.mark.django_db
 CONFIRMED = "Registracija patvirtinta"

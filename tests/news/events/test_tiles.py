@@ -9,12 +9,12 @@ from django.utils import translation
 from django.utils.html import strip_tags
 
 from news.models import Post
-from tests import factories
-from tests.markup import markup
-from tests.news.calls.answers import logged_in
-from tests.news.events.moments import at
-from tests.news.events.people import register
-from tests.news.test_pages import make_post
+from tests.news.test_views import make_post
+from tests.support import factories
+from tests.support.markup import markup
+from tests.support.news.answers import logged_in
+from tests.support.news.moments import at
+from tests.support.news.registrations import register
 
 pytestmark = pytest.mark.django_db
 HALL = "news/0123456789abcdef-1440x960.webp"

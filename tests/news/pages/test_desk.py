@@ -5,7 +5,7 @@ from django.urls import reverse
 
 from cluster_portal.mail.models import OutgoingMail
 from news.models import Post
-from tests.news.pages.factories import page
+from tests.support.news.pages.factories import page
 
 pytestmark = pytest.mark.django_db
 ADD = "/admin/news/post/add/?kind=page"

@@ -10,9 +10,9 @@ from django.utils import timezone
 
 from members.models import Representative
 from news.models import Post
-from tests import factories
-from tests.markup import markup
-from tests.news.pages.factories import page
+from tests.support import factories
+from tests.support.markup import markup
+from tests.support.news.pages.factories import page
 
 pytestmark = pytest.mark.django_db
 

@@ -6,8 +6,8 @@ from django.core.files.storage import default_storage
 from news.models import Picture, Proposal
 from news.pictures import insert_picture
 from news.proposals.discarding import discard
-from tests import factories
-from tests.news.proposals.factories import picture, proposal
+from tests.support import factories
+from tests.support.news.proposals.factories import picture, proposal
 
 pytestmark = pytest.mark.django_db
 

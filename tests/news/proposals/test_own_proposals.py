@@ -10,10 +10,10 @@ from django.utils import timezone
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative
 from news.models import Proposal
-from tests import factories
-from tests.markup import markup
-from tests.news.proposals.factories import proposal
-from tests.news.proposals.proposing import LIST, NEW, client_of, edit_url, editor_of, form_data
+from tests.support import factories
+from tests.support.markup import markup
+from tests.support.news.proposals.factories import proposal
+from tests.support.news.proposals.proposing import LIST, NEW, client_of, edit_url, editor_of, form_data
 
 pytestmark = pytest.mark.django_db
 NOTE = "Nurodykite kiekį."

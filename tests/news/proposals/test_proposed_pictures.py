@@ -11,9 +11,9 @@ from django.utils import timezone
 from news.models import Picture, Proposal
 from news.pictures import remove_abandoned
 from news.proposals import forms
-from tests import factories
-from tests.markup import markup
-from tests.news.proposals.proposing import LIST, NEW, NEWS, client_of, edit_url, editor_of, form_data, photo
+from tests.support import factories
+from tests.support.markup import markup
+from tests.support.news.proposals.proposing import LIST, NEW, NEWS, client_of, edit_url, editor_of, form_data, photo
 
 pytestmark = pytest.mark.django_db
 

@@ -9,11 +9,11 @@ from members.models import Member, Representative
 from news import text
 from news.models import Proposal
 from news.models.proposal import BODY_LENGTH, WAITING_MAX
-from tests import factories
-from tests.markup import markup
-from tests.news.proposals.factories import proposal
-from tests.news.proposals.proposing import LIST, NEW, NEWS, client_of, edit_url, editor_of, form_data
-from tests.processes import after
+from tests.support import factories
+from tests.support.markup import markup
+from tests.support.news.proposals.factories import proposal
+from tests.support.news.proposals.proposing import LIST, NEW, NEWS, client_of, edit_url, editor_of, form_data
+from tests.support.processes import after
 
 pytestmark = pytest.mark.django_db
 AT_LIMIT = "Metalas: koordinatoriaus sprendimo jau laukia 5 pasiūlyti įrašai."

@@ -8,7 +8,7 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
 from members.models import Member, Representative
-from tests import factories
+from tests.support import factories
 
 pytestmark = pytest.mark.django_db
 NAMED = 'Nario įrašas: <span translate="no">Alfa</span>'

@@ -7,8 +7,8 @@ import pytest
 
 from members.fees.statements.example import ExampleEntry, statement_xml
 from members.fees.statements.keys import next_key
-from tests.members.fees.factories import IBAN
-from tests.members.fees.statements.by_hand import PAYER, document, entry, part, payments, read, section, tags
+from tests.support.fees.camt_files import PAYER, document, entry, part, payments, read, section, tags
+from tests.support.fees.factories import IBAN
 
 REVERSAL = {"way": "DBIT", "more": "<RvslInd>true</RvslInd>"}
 

@@ -7,8 +7,8 @@ from django.utils import timezone
 
 from members.fees.statements.periods import gap_warnings, store_periods
 from members.models import FeeSettings
-from tests.members.fees.factories import fee_settings
-from tests.members.fees.statements.by_hand import document, entry, read, section, tags
+from tests.support.fees.camt_files import document, entry, read, section, tags
+from tests.support.fees.factories import fee_settings
 
 MARCH = {"start": "2025-03-01T00:00:01", "end": "2025-03-31T23:59:59"}
 

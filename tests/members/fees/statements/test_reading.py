@@ -12,8 +12,8 @@ from members.fees.statements import camt
 from members.fees.statements.example import ExampleEntry, statement_xml
 from members.fees.statements.reading import BYTES_MAX, read_statement
 from members.models import BankEntry
-from tests.members.fees.factories import IBAN
-from tests.members.fees.statements.by_hand import PAYER, document, entry, part, payments, read, section, tags
+from tests.support.fees.camt_files import PAYER, document, entry, part, payments, read, section, tags
+from tests.support.fees.factories import IBAN
 
 DAY = date(2025, 3, 4)
 PLAIN = document(section(entry()))

@@ -1,0 +1,177 @@
+"""Tests of the desk's admission page and its email previews."""
+
+from copy import deepcopy
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+
+from applications.models import Status
+from applications.workflow import admission, voting
+from cluster_portal.base.required import required
+from cluster_portal.identity.models import Identity
+from cluster_portal.mail.models import OutgoingMail, Subscription
+from members.models import Member
+from news.models import Post
+from news.tasks import mail_new_posts
+from tests.applications.desk.test_admin import url
+from tests.support import factories
+from tests.support.markup import markup
+
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("approved")]
+
+
+@pytest.fixture(scope="module")
+def approved(cast, module_rows):
+    """Create two approved applications that are waiting for admission."""
+    with module_rows():
+        return [
+            factories.approved(cast.applicant, cast.coordinator, cast.founders, name="Alfa"),
+            factories.approved(factories.person(), cast.coordinator, cast.founders, name="Beta"),
+        ]
+
+
+@pytest.fixture
+def application(db, approved):
+    return deepcopy(approved[0])
+
+
+def test_the_admission_page_names_number_address_titles_and_people(desk, application, applicant, founders):
+    page = desk.get(url(application, "admit")).content.decode()
+    number = max(founder.number for founder in founders) + 1
+    assert f" {number}" in page
+    assert "/nariai/alfa/" in page
+    assert applicant.email in page
+    desk.post(url(application, "admit"))
+    assert Member.objects.get(slug="alfa").number == number
+    assert Post.objects.get(member__slug="alfa").title_lt in page
+
+
+def test_the_welcome_names_the_next_event_with_a_place_and_whom_to_call(desk, application):
+    Identity.objects.update(contact_person="Rasa Vaitkė", contact_phone="+37060000100")
+    soon = timezone.now() + timedelta(days=3)
+    factories.event("juodrastis", starts_at=soon, status="draft")
+    factories.event("uzdarytas", starts_at=soon, last_day=timezone.localdate() - timedelta(days=1))
+    full = factories.event("pilnas", starts_at=soon, places=1)
+    full.registrations.create(name="Ona", email="ona@example.org", status="coming")
+    factories.event("nariams", title_lt="Vizitas", members_only=True)
+    desk.post(url(application, "admit"))
+    text = OutgoingMail.objects.get(kind="member_welcome").text
+    assert "artimiausią renginį „Vizitas“" in text
+    assert "?next=/naujienos/nariams/" in text
+    assert "Rasa Vaitkė: +370 600 00100." in text
+
+
+def test_the_welcome_leaves_out_an_event_and_a_contact_that_do_not_exist(desk, application):
+    desk.post(url(application, "admit"))
+    text = OutgoingMail.objects.get(kind="member_welcome").text
+    assert "Papildyti puslapį" in text
+    assert "renginį" not in text
+    assert "klausimų" not in text
+
+
+ANNOUNCEMENT = {
+    "subject_lt": "Ura: {organisation}",
+    "text_lt": "Sveikiname!\n\n[Skaityti]({post})",
+    "subject_en": "",
+    "text_en": "",
+}
+
+
+def test_the_words_of_an_announcement_hold_for_this_admission_only(desk, application, approved, founders):
+    english = factories.person("english@example.org", language="en")
+    founders[0].representatives.create(user=english, role="editor")
+    desk.post(url(application, "admit"), ANNOUNCEMENT)
+    announcements = OutgoingMail.objects.exclude(announcement="")
+    assert set(announcements.filter(language="lt").values_list("subject", flat=True)) == {"Ura: Alfa"}
+    assert "Sveikiname!" in announcements.filter(language="lt")[0].text
+    assert [mail.subject for mail in announcements.filter(language="en")] == ["“Alfa” has joined the cluster"]
+    desk.post(url(approved[1], "admit"))
+    announcements = announcements.exclude(pk__in=announcements.filter(topic=application.topic))
+    assert {mail.subject for mail in announcements.filter(language="lt")} == {"Prie klasterio prisijungė „Beta“"}
+
+
+def test_a_link_puts_no_words_into_the_announcement(desk, application):
+    assert "Sveikiname!" not in desk.get(url(application, "admit"), ANNOUNCEMENT).context["step"]["text_lt"].value()
+
+
+def test_an_application_without_a_vote_is_not_admitted_by_a_stale_page(desk, applicant):
+    application = factories.submitted(applicant)
+    assert "pateiktas" in desk.get(url(application, "admit")).content.decode()
+    assert "pateiktas" in desk.post(url(application, "admit"), ANNOUNCEMENT).content.decode()
+    application.refresh_from_db()
+    assert application.status == Status.SUBMITTED
+
+
+def test_after_all_recused_the_decision_taken_elsewhere_is_asked_for(desk, approved, applicant, coordinator, founders):
+    application = factories.voting(applicant, coordinator, name="Gama")
+    for founder in founders:
+        voting.recuse(application, founder.voter, "competitor")
+    page = desk.get(url(application, "admit"))
+    assert 'name="outside_decision"' in page.content.decode()
+    assert (
+        len(page.context["preview"].addressed) == len(founders) + 1
+    )  # The emails can be previewed before the decision is entered.
+    assert "Kreipkitės dėl sprendimo kitur" in desk.get(url(application)).content.decode()
+    # This request has two errors, and both are reported.
+    page = desk.post(url(application, "admit"), ANNOUNCEMENT | {"text_lt": "{vardas}"})
+    assert list(page.context["step"].errors) == ["outside_decision", "text_lt"]
+    refused = page.content.decode()
+    assert ("Nurodykite sprendimą" in refused, "Ura: {organisation}" in refused) == (True, True)
+    decision = "2026 m. lapkričio 20 d. visuotinio susirinkimo protokolas Nr. 4"
+    desk.post(url(application, "admit"), {"outside_decision": decision.replace(" d. ", " d.\r\n")})
+    page = desk.get(url(application)).content.decode()
+    assert decision in page
+    assert "Sprendimą reikia priimti ne portale" not in page
+    assert decision in desk.get("/nariai/gama/").content.decode()
+    assert 'name="outside_decision"' not in desk.get(url(approved[1], "admit")).content.decode()
+
+
+def test_words_with_an_unknown_placeholder_admit_nobody_and_stay(desk, application):
+    page = desk.post(url(application, "admit"), ANNOUNCEMENT | {"text_lt": "Sveiki, {vardas}! [Skaityti]({post})"})
+    assert "{vardas}" in page.context["step"].errors["text_lt"][0]
+    assert "Sveiki, {vardas}!" in page.content.decode()
+    application.refresh_from_db()
+    assert application.status == Status.APPROVED
+
+
+def test_each_email_of_an_admission_can_be_looked_at_before_it(desk, application, applicant, coordinator, founders):
+    page = desk.get(url(application, "admit"))
+    letters = page.context["preview"].letters
+    voters = sorted(founder.voter.email for founder in founders)
+    assert [[person.email for person in letter.recipients] for letter in letters] == [[applicant.email], voters]
+    assert f'<summary lang="lt"><span>{letters[0].subject}</span>' in markup(page)
+    typed = desk.post(url(application, "admit"), ANNOUNCEMENT | {"_preview": ""})
+    assert "Sveikiname!" in markup(typed).split('id="letters"')[1]
+    faulty = markup(desk.post(url(application, "admit"), {"text_lt": "{vardas}", "_preview": ""}))
+    assert "{vardas}" not in faulty.split('id="letters"')[1]  # The preview shows the default text instead.
+    application.refresh_from_db()
+    assert (application.status, Post.objects.count()) == (Status.APPROVED, 0)
+    admission.admit(application, coordinator)
+    assert Member.objects.filter(is_founder=False).count() == 1
+
+
+def test_the_emails_shown_before_an_admission_are_those_that_it_sends(desk, application, founders):
+    english = factories.person("english@example.org", language="en")
+    founders[0].representatives.create(user=english, role="editor")
+    for reader, language in (("skaitytoja@example.org", "lt"), (english.email, "en"), ("reader@example.org", "en")):
+        Subscription.objects.choose(reader, "news", True, language)
+    before = OutgoingMail.objects.count(), Member.objects.count(), Post.objects.count()
+    page = desk.get(url(application, "admit"))
+    assert (OutgoingMail.objects.count(), Member.objects.count(), Post.objects.count()) == before
+    letters = page.context["preview"].letters
+    shown = {(to.email, letter.subject, letter.text, letter.html) for letter in letters for to in letter.recipients}
+    assert len(shown) == len(page.context["preview"].addressed) == len(founders) + 4
+    desk.post(url(application, "admit"))
+    mail_new_posts()
+    sent = OutgoingMail.objects.filter(key__startswith="post:")
+    assert {(mail.to, mail.subject, required(mail.content).text, required(mail.content).html) for mail in sent} == shown
+
+
+def test_a_second_admission_is_refused_with_the_present_status(desk, application, coordinator):
+    admission.admit(application, coordinator)
+    page = markup(desk.post(url(application, "admit")))
+    application.refresh_from_db()
+    assert application.get_status_display() in page
+    assert 'type="submit" class="button default"' not in page
+    assert Member.objects.filter(is_founder=False).count() == 1

@@ -1,0 +1,138 @@
+"""Tests of concurrent edits at the desk: the second user to save is warned and loses no input."""
+
+from typing import Any
+
+import pytest
+from django.urls import reverse
+from django.utils import timezone
+
+from applications.models import DecisionRule
+from cluster_portal.desk.models import Task
+from cluster_portal.mail.models import Wording
+from cluster_portal.operations.retention import periods
+from members.models import Mailing, Member, Representative, Tag
+from tests.support import factories
+from tests.support.forms import filled_in
+
+pytestmark = pytest.mark.django_db
+WARNED = "Kol rašėte, šį puslapį pakeitė"
+
+
+@pytest.fixture
+def desk(client, coordinator):
+    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    return client
+
+
+def save(desk: Any, address: str, typed: dict[str, str]) -> Any:
+    """Submit the form, confirm if the page asks for confirmation, and return the final response."""
+    answer = desk.post(address, typed)
+    asks = answer.status_code == 200 and b'name="agreed"' in answer.content
+    return desk.post(address, filled_in(answer, "agreed")) if asks else answer
+
+
+def rule(person):
+    return reverse("admin:applications_decisionrule_add"), "voting_days", lambda: DecisionRule.current().voting_days
+
+
+def retention(person):
+    return reverse("admin:retention"), "drafts", lambda: periods()["drafts"]
+
+
+def words(person):
+    page = reverse("admin:mail_wording_edit", args=["lt", "mail/emails/test"])
+    return page, "subject", lambda: Wording.objects.get().subject
+
+
+def tag(person):
+    made = Tag.objects.create(name_lt="litavimas")
+    return reverse("admin:members_tag_change", args=[made.pk]), "name_en", lambda: Tag.objects.get().name_en
+
+
+def list_of_tags(person):
+    Tag.objects.create(name_lt="litavimas")
+    return reverse("admin:members_tag_changelist"), "form-0-name_en", lambda: Tag.objects.get().name_en
+
+
+def task(person):
+    made = Task.objects.create(text="Paskambinti", due_on=timezone.localdate(), assignee=person)
+    return reverse("admin:desk_task_change", args=[made.pk]), "text", lambda: Task.objects.get().text
+
+
+def draft(person):
+    made = Mailing.objects.create(author=person, roles=["owner"], subject_lt="Mokymai", text_lt="Kviečiame.")
+    return (
+        reverse("admin:members_mailing_change", args=[made.pk]),
+        "subject_lt",
+        lambda: Mailing.objects.get().subject_lt,
+    )
+
+
+def role_on_the_members_page(person):
+    member = factories.founder("Alfa")
+    Representative.objects.filter(member=member).delete()
+    Representative.objects.create(member=member, user=factories.person(), role="editor")
+    page = reverse("admin:members_member_change", args=[member.pk])
+    return page, "representatives-0-role", lambda: Representative.objects.get().role
+
+
+@pytest.mark.parametrize(
+    ("place", "first", "second"),
+    [
+        (rule, "20", "10"),
+        (retention, "100", "200"),
+        (words, "Pirmas", "Antras"),
+        (tag, "welding", "soldering"),
+        (list_of_tags, "welding", "soldering"),
+        (task, "Parašyti", "Susitikti"),
+        (draft, "Pirmas", "Antras"),
+        (role_on_the_members_page, "owner", "voter"),
+    ],
+)
+def test_the_second_of_two_open_tabs_is_told_of_the_first_and_then_decides(place, first, second, desk, coordinator):
+    address, field, stored = place(coordinator)
+    opened = filled_in(desk.get(address), field)
+    assert save(desk, address, {**opened, field: first}).status_code == 302
+
+    refused = save(desk, address, {**opened, field: second})
+    assert WARNED in refused.content.decode()
+    assert str(stored()) == first
+    kept = filled_in(refused, field)
+    assert kept[field] == second
+
+    assert save(desk, address, kept).status_code == 302
+    assert str(stored()) == second
+
+
+def test_what_the_second_has_not_touched_stays_as_the_first_saved_it(desk):
+    tags = [Tag.objects.create(name_lt=name) for name in ("lankstymas", "litavimas")]
+    address = "/admin/members/tag/"
+    opened = filled_in(desk.get(address), "form-0-name_en")
+    assert save(desk, address, {**opened, "form-0-name_en": "bending"}).status_code == 302
+    assert save(desk, address, {**opened, "form-1-name_en": "soldering"}).status_code == 302
+    assert [Tag.objects.get(pk=tag.pk).name_en for tag in tags] == ["bending", "soldering"]
+
+    address, _field, role = role_on_the_members_page(None)
+    opened = filled_in(desk.get(address), "website")
+    assert save(desk, address, {**opened, "representatives-0-role": "owner"}).status_code == 302
+    assert save(desk, address, {**opened, "website": "https://alfa.example"}).status_code == 302
+    assert (role(), Member.objects.get().website) == ("owner", "https://alfa.example")
+
+
+def test_the_default_text_takes_no_words_away_that_somebody_has_written_since(desk):
+    edit, reset = (reverse(f"admin:mail_wording_{name}", args=["lt", "mail/emails/test"]) for name in ("edit", "reset"))
+    opened = filled_in(desk.get(reset))
+    save(desk, edit, {**filled_in(desk.get(edit), "subject"), "subject": "Pirmas"})
+    refused = desk.post(reset, opened)
+    assert "tekstą pakeitė kitas asmuo" in refused.content.decode()
+    assert Wording.objects.get().subject == "Pirmas"
+    assert desk.post(reset, filled_in(refused)).status_code == 302
+    assert not Wording.objects.exists()
+
+
+def test_what_was_typed_on_a_record_that_the_other_tab_has_removed_can_be_copied(desk, coordinator):
+    address, _field, _text = task(coordinator)
+    opened = filled_in(desk.get(address), "due_on")
+    Task.objects.all().delete()
+    refused = desk.post(address, {**opened, "text": "Paskambinti Onai dėl mokymų"})
+    assert (refused.status_code, "Paskambinti Onai dėl mokymų" in refused.content.decode()) == (410, True)

@@ -1,0 +1,248 @@
+"""Tests that an uploaded picture looks the same after re-encoding, whatever its colour mode."""
+
+import io
+import struct
+import zlib
+from concurrent.futures import ThreadPoolExecutor, as_completed
+from itertools import islice
+from pathlib import Path
+from typing import Any
+
+import pytest
+from django.core.exceptions import ValidationError
+from PIL import Image, ImageCms
+
+from cluster_portal.base.uploads import pictures, sandbox
+from cluster_portal.base.uploads.reencoding import SRGB, opened, read_picture, redrawn
+from tests.support.malformed_files import png, png_of
+
+CASES = Path(__file__).parents[1] / "cases"
+MEGABYTE = 1024**2
+
+
+def small_png(content: bytes) -> bytes:
+    return redrawn(content, 480, MEGABYTE)
+
+
+def encoded(picture: Image.Image, image_format: str = "PNG", **options) -> bytes:
+    output = io.BytesIO()
+    picture.save(output, image_format, **options)
+    return output.getvalue()
+
+
+def points(picture: Image.Image) -> list[tuple[int, ...]]:
+    pixels: Any = picture.convert("RGBA").get_flattened_data()
+    return list(pixels)
+
+
+def row(mode: str, *values) -> Image.Image:
+    picture = Image.new(mode, (len(values), 1))
+    for place, value in enumerate(values):
+        picture.putpixel((place, 0), value)
+    return picture
+
+
+PALETTE = row("P", 0, 1)
+PALETTE.putpalette([200, 10, 20, 30, 40, 50])
+RED = (200, 10, 20, 255)
+CLEAR = (30, 40, 50, 0)
+
+
+def grey_png(depth: int, *values: int, transparent: int) -> bytes:
+    """Return a one-row greyscale PNG with `depth` bits per pixel, which Pillow can read but not write."""
+    bits = "".join(f"{value:0{depth}b}" for value in values).ljust(8, "0")
+    header = struct.pack(">IIBBBBB", len(values), 1, depth, 0, 0, 0, 0)
+    return png_of(IHDR=header, tRNS=struct.pack(">H", transparent), IDAT=zlib.compress(bytes([0, int(bits, 2)])))
+
+
+SEEN = {
+    "RGB": (encoded(row("RGB", (200, 10, 20), (1, 2, 3))), [RED, (1, 2, 3, 255)]),
+    "RGBA": (encoded(row("RGBA", RED, CLEAR)), [RED, CLEAR]),
+    "RGB with one colour transparent": (
+        encoded(row("RGB", (200, 10, 20), (30, 40, 50)), transparency=(30, 40, 50)),
+        [RED, CLEAR],
+    ),
+    "palette": (encoded(PALETTE), [RED, (30, 40, 50, 255)]),
+    "palette with transparency": (encoded(PALETTE, transparency=bytes([255, 0])), [RED, CLEAR]),
+    "grey": (encoded(row("L", 7, 200)), [(7, 7, 7, 255), (200, 200, 200, 255)]),
+    "grey with opacity": (encoded(row("LA", (7, 255), (200, 0))), [(7, 7, 7, 255), (200, 200, 200, 0)]),
+    "black and white": (encoded(row("1", 0, 255)), [(0, 0, 0, 255), (255, 255, 255, 255)]),
+    "grey of 16 bits": (encoded(row("I;16", 257 * 7, 257 * 200)), [(7, 7, 7, 255), (200, 200, 200, 255)]),
+    "grey of 16 bits with one value transparent": (
+        encoded(row("I;16", 257 * 7, 257 * 200), transparency=257 * 200),
+        [(7, 7, 7, 255), (200, 200, 200, 0)],
+    ),
+    "grey of 1 bit with one value transparent": (
+        grey_png(1, 0, 1, transparent=1),
+        [(0, 0, 0, 255), (255, 255, 255, 0)],
+    ),
+    "grey of 2 bits with one value transparent": (
+        grey_png(2, 1, 2, transparent=2),
+        [(85, 85, 85, 255), (170, 170, 170, 0)],
+    ),
+    "grey of 4 bits with one value transparent": (
+        grey_png(4, 1, 2, transparent=2),
+        [(17, 17, 17, 255), (34, 34, 34, 0)],
+    ),
+    "WebP": (encoded(row("RGBA", RED, CLEAR), "WEBP", lossless=True, exact=True), [RED, CLEAR]),
+}
+
+
+@pytest.mark.parametrize("mode", SEEN)
+def test_every_mode_looks_as_it_did(mode):
+    content, seen = SEEN[mode]
+    assert points(read_picture(content)[0]) == seen
+    assert points(Image.open(io.BytesIO(small_png(content)))) == seen
+
+
+def near(found: Image.Image, colour: tuple[int, int, int], most: int = 12) -> bool:
+    point: Any = found.convert("RGB").getpixel((4, 4))
+    return all(abs(a - b) <= most for a, b in zip(point, colour, strict=True))
+
+
+def test_colours_of_print_look_as_browsers_show_them():
+    for colour, cmyk in (((255, 255, 255), (0, 0, 0, 0)), ((0, 0, 0), (0, 0, 0, 255)), ((255, 0, 0), (0, 255, 255, 0))):
+        content = encoded(Image.new("CMYK", (8, 8), cmyk), "JPEG", quality=95)
+        assert near(read_picture(content)[0], colour)
+        kept = redrawn(content, 0, MEGABYTE)
+        assert Image.open(io.BytesIO(kept)).mode == "RGB"
+        assert near(Image.open(io.BytesIO(kept)), colour)
+
+
+def wide_profile() -> bytes:
+    """Return an sRGB profile with green and blue swapped, so that applying it has an obvious effect."""
+    content = bytearray(ImageCms.ImageCmsProfile(SRGB).tobytes())
+    count = struct.unpack(">I", content[128:132])[0]
+    tags = {bytes(content[132 + 12 * n : 136 + 12 * n]): 132 + 12 * n for n in range(count)}
+    green, blue = (content[tags[name] + 4 : tags[name] + 12] for name in (b"gXYZ", b"bXYZ"))
+    content[tags[b"gXYZ"] + 4 : tags[b"gXYZ"] + 12] = blue
+    content[tags[b"bXYZ"] + 4 : tags[b"bXYZ"] + 12] = green
+    return bytes(content)
+
+
+@pytest.mark.parametrize("mode", ["RGB", "RGBA", "P"])
+def test_a_profile_of_colours_is_followed_and_left_out(mode):
+    picture = Image.new("RGBA", (8, 8), (10, 250, 20, 255)).convert(mode)
+    content = encoded(picture, icc_profile=wide_profile())
+    read, _format = read_picture(content)
+    assert near(read, (10, 20, 250))
+    assert "icc_profile" not in Image.open(io.BytesIO(small_png(content))).info
+    kept = redrawn(content, 0, MEGABYTE)
+    assert near(Image.open(io.BytesIO(kept)), (10, 20, 250))
+
+
+@pytest.mark.parametrize("mode", ["L", "RGB"])
+def test_a_profile_of_another_kind_or_damaged_is_passed_over(mode):
+    picture = Image.new(mode, (8, 8), 200 if mode == "L" else (200, 10, 20))
+    for profile in (b"<script>", wide_profile() if mode == "L" else b"\0" * 200):
+        assert points(read_picture(encoded(picture, icc_profile=profile))[0]) == points(picture)
+
+
+def test_of_an_animated_picture_the_first_frame_is_taken():
+    content = (CASES / "apng-refused-as-not-png.png").read_bytes()
+    with Image.open(io.BytesIO(content)) as moving:
+        first = points(moving)
+        assert getattr(moving, "n_frames", 1) == 2
+    logo = Image.open(io.BytesIO(small_png(content)))
+    assert (points(logo), getattr(logo, "n_frames", 1)) == (first, 1)
+    kept = Image.open(io.BytesIO(redrawn(content, 0, MEGABYTE)))
+    assert (kept.format, points(kept), getattr(kept, "n_frames", 1)) == ("PNG", first, 1)
+
+
+def fifty_megapixels(image_format: str, **options) -> bytes:
+    return encoded(Image.new("RGB", (8660, 5774)), image_format, **options)
+
+
+REFUSED = {
+    "50 megapixels of WebP in 89 KB": (lambda: fifty_megapixels("WEBP", method=0), "pixels"),
+    "900 megapixels claimed": (lambda: png(30000, 30000), "pixels"),
+    "20 MB of text": (lambda: png(8, 8, zTXt=b"a\0\0" + zlib.compress(bytes(20 * MEGABYTE))), "broken"),
+    "cut short": (lambda: encoded(PALETTE)[:60], "broken"),
+    "a GIF": (lambda: b"GIF89a", "kind"),
+    "a photo as iPhones keep it": (lambda: b"\0\0\0\x1cftypheic\0\0\0\0mif1", "heic"),
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("what", REFUSED)
+def test_a_picture_that_would_take_much_memory_is_refused(what):
+    content, code = REFUSED[what]
+    with pytest.raises(ValidationError) as refusal:
+        pictures.redrawn(content(), MEGABYTE)
+    assert refusal.value.code == code
+
+
+def test_the_refusal_names_the_largest_size_of_that_shape():
+    [words] = pictures.too_large(8660, 5774, 16_000_000).messages
+    assert "8660 × 5774" in words
+    assert "4898 × 3266" in words
+    assert 15_900_000 < 4898 * 3266 <= 16_000_000
+
+
+@pytest.mark.slow
+def test_the_largest_pictures_that_are_taken_fit_into_the_memory_of_their_reader():
+    """This applies to every mode. A 64-megapixel photo is decoded at half size, and a logo is scaled down."""
+    profile = wide_profile()
+    largest = Image.new("RGBA", (4000, 4000), (10, 250, 20, 100))
+    for content, side, size in (
+        (encoded(largest, "WEBP", method=0, icc_profile=profile), 480, (480, 480)),
+        (encoded(Image.new("RGB", (9248, 6936)), "JPEG", progressive=True, subsampling=0), 0, (4624, 3468)),
+    ):
+        assert Image.open(io.BytesIO(pictures.redrawn(content, MEGABYTE, side))).size == size
+
+
+def test_a_photo_of_200_megapixels_comes_in_a_quarter_of_its_width_and_height(monkeypatch):
+    monkeypatch.setattr(Image, "MAX_IMAGE_PIXELS", None)  # The process that reads uploads turns this limit off too.
+    small = encoded(Image.new("L", (8, 8)), "JPEG")
+    size = small.index(b"\xff\xc0") + 5  # This is the offset of the frame's height and width.
+    content = small[:size] + struct.pack(">HH", 12288, 16384) + small[size + 4 :]
+    assert opened(content, 0)[0].size == (4096, 3072)
+
+
+@pytest.mark.parametrize(
+    ("ground", "letters", "is_taken"), [("#fff0", "white", False), ("#fff0", "black", True), ("green", "white", True)]
+)
+def test_a_logo_that_would_not_be_seen_on_white_is_refused(ground, letters, is_taken):
+    logo = Image.new("RGBA", (60, 20), ground)
+    logo.paste(letters, (10, 5, 50, 15))
+    if is_taken:
+        assert pictures.redrawn(encoded(logo), MEGABYTE, 480)
+    else:
+        with pytest.raises(ValidationError, match="logotipo beveik nesimato"):
+            pictures.redrawn(encoded(logo), MEGABYTE, 480)
+
+
+def test_a_picture_that_grows_as_it_is_encoded_again_is_made_to_fit():
+    noise = Image.effect_noise((600, 400), 90).quantize(8)
+    content = encoded(noise)
+    most = len(content)
+    kept = pictures.redrawn(content, most)
+    picture = Image.open(io.BytesIO(kept))
+    assert most / 4 < len(kept) <= most < len(encoded(noise.convert("RGB")))
+    assert picture.width / picture.height == pytest.approx(1.5, abs=0.02)
+
+
+def test_files_are_read_one_at_a_time_and_one_more_may_wait():
+    """Reading many at once would use up all memory and every thread of the web server."""
+    content = encoded(PALETTE)
+    with ThreadPoolExecutor() as others:
+        with sandbox.READERS.slot():
+            sent = [others.submit(pictures.redrawn, content, MEGABYTE) for _number in range(4)]
+            refused = [future.exception() for future in islice(as_completed(sent), 3)]
+            assert [getattr(error, "code", "") for error in refused] == ["busy"] * 3
+        assert [future.exception() for future in sent].count(None) == 1
+
+
+def test_what_reads_a_file_has_neither_much_memory_nor_the_portals_secrets_and_writes_no_file(tmp_path):
+    """These limits must apply even if a malicious file takes over the decoder."""
+    program = tmp_path / "hijacked.py"
+    for attack in (
+        "bytearray(1024**3)",
+        "__import__('pathlib').Path('taken').write_text('x')",
+        "assert {'SECRET_KEY', 'DATABASE_URL'} & set(__import__('os').environ)",
+        "import cluster_portal",
+    ):
+        program.write_text(f"import os\nos.chdir({str(tmp_path)!r})\n{attack}\n")
+        assert sandbox.read_by(str(program), b"").returncode != 0, attack
+    program.write_text("import sys\nsys.stdout.write(sys.stdin.read())")
+    assert sandbox.read_by(str(program), b"Alfa").stdout == b"Alfa"

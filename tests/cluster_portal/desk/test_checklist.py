@@ -1,0 +1,118 @@
+"""Tests of a new portal's checklist: each item is shown until it is done, unless the list is snoozed."""
+
+from datetime import timedelta
+
+import pytest
+from allauth.mfa.models import Authenticator
+from django.urls import reverse
+from django.utils import timezone
+
+from cluster_portal import __version__
+from cluster_portal.desk.models import Snooze
+from cluster_portal.desk.start_page import CHECKLIST, checklist
+from cluster_portal.desk.tasks import forget_snoozed
+from cluster_portal.identity.models import Identity
+from cluster_portal.operations.models import Backup
+from members.models import Member, User
+from members.people.voters import create_voter
+from tests.support import factories
+from tests.support.mail.sink import queued
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def desk(client, coordinator):
+    """Return the coordinator's client, on a portal with one founder that has only a name."""
+    factories.member("Alfa", is_founder=True, is_coordinator=True)
+    client.force_login(coordinator)
+    return client
+
+
+def undone(desk) -> list[str]:
+    """Return the URLs of the open checklist items."""
+    return [item.address for item in desk.get("/admin/").context["checklist"]]
+
+
+def adopt_the_rule(desk, coordinator) -> None:
+    page = desk.get(reverse("admin:applications_decisionrule_changelist")).content.decode()
+    assert reverse("admin:applications_decisionrule_keep") in page
+    for _press in range(2):
+        desk.post(reverse("admin:applications_decisionrule_keep"))
+    after = desk.get(reverse("admin:applications_decisionrule_changelist"))
+    assert (len(after.context["cl"].result_list), "keep/" in after.content.decode()) == (1, False)
+
+
+def back_up() -> None:
+    """Record a local backup, check that it does not count, and then record one stored elsewhere."""
+    for folder, is_apart in (("/var/backups", False), ("/mnt/nas", True)):
+        assert "/admin/operations/backup/" in [item.address for item in checklist(User.objects.get())]
+        Backup.objects.create(made_at=timezone.now(), path=f"{folder}/a.tar", size=2_000_000, is_apart=is_apart)
+
+
+def test_each_item_is_done_when_the_data_say_so_and_the_list_goes_with_the_last(desk, coordinator):
+    coordinator.set_unusable_password()
+    coordinator.save()
+    Identity.objects.update(headline_lt="", fee_lt="")
+    desk.force_login(coordinator)
+    identity = "/admin/identity/identity/"
+    founders = "/admin/members/member/?is_founder__exact=1"
+    steps = [
+        (
+            f"{identity}?part=joining#id_fee_lt",
+            lambda: Identity.objects.update(fee_lt="Nemokama", duties_lt="Dalyvauti"),
+        ),
+        (
+            f"{identity}?part=names#id_contact_email",
+            lambda: Identity.objects.update(contact_email="info@example.org", postal_address="Gatvė 1, Vilnius"),
+        ),
+        (f"{identity}?part=texts#id_headline_lt", lambda: Identity.objects.update(headline_lt="Klasteris")),
+        (founders, lambda: Member.objects.update(company_code="121215434")),
+        (founders, lambda: create_voter(Member.objects.get(), coordinator)),
+        ("/admin/applications/decisionrule/", lambda: adopt_the_rule(desk, coordinator)),
+        ("/admin/mail/outgoingmail/test/", lambda: queued(status="sent", sent_at=timezone.now())),
+        ("/admin/operations/backup/", back_up),
+        ("/paskyra/2fa/", lambda: Authenticator.objects.create(user=coordinator, type="totp", data={})),
+        ("/paskyra/password/set/", lambda: Authenticator.objects.create(user=coordinator, type="webauthn", data={})),
+    ]
+    assert len(steps) == len(CHECKLIST)
+    left = [address for address, _do in steps]
+    assert undone(desk) == left
+    page = desk.get("/admin/").content.decode()
+    for address, do in steps:
+        assert f'href="{address}"' in page
+        do()
+        left.remove(address)
+        assert [item.address for item in checklist(coordinator)] == left
+    assert "Pirmieji" not in desk.get("/admin/").content.decode()
+
+
+def test_each_sees_what_concerns_them(desk):
+    writer = factories.person(is_staff=True, desk_areas=["news"])
+    desk.force_login(writer)
+    assert undone(desk) == ["/paskyra/2fa/"]
+
+
+def test_the_list_can_be_put_off_until_a_day_and_shown_again(desk, coordinator):
+    tomorrow = timezone.localdate() + timedelta(days=1)
+    for come_back in (
+        lambda: desk.post(reverse("admin:snooze"), {"wake": ""}),
+        lambda: Snooze.objects.update(until=timezone.localdate()),
+    ):
+        desk.post(reverse("admin:snooze"), {"source": "checklist", "record": "all", "until": tomorrow})
+        forget_snoozed()  # The scheduled clean-up must not end the snooze early.
+        assert undone(desk) == []
+        come_back()
+        assert undone(desk)
+
+
+def test_the_desk_names_its_version(desk):
+    assert f"versija {__version__}<" in desk.get("/admin/help/").content.decode()
+
+
+def test_the_list_of_backups_says_when_there_is_none_or_no_new_one(desk):
+    page = reverse("admin:operations_backup_changelist")
+    assert "įvykdyti komandą „portal backup“" in desk.get(page).content.decode()
+    for hours, is_late in ((30, True), (20, False)):
+        Backup.objects.create(made_at=timezone.now() - timedelta(hours=hours), path="a.tar", size=1, is_apart=True)
+        assert ("kodėl nėra naujesnės" in desk.get(page).content.decode()) == is_late

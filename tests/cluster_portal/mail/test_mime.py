@@ -1,0 +1,160 @@
+"""Tests of how emails are encoded, against an SMTP server that rejects lines longer than 998 octets."""
+
+import re
+
+import pytest
+from django.utils import timezone
+
+from applications.models import Application
+from cluster_portal.identity.models import Identity
+from cluster_portal.mail import delivery
+from cluster_portal.mail.mime import message_bytes
+from cluster_portal.mail.models import Content, OutgoingMail
+from cluster_portal.mail.outbox import AttachedFile, Recipient, queue_mails
+from cluster_portal.mail.words import Words
+from tests.support.processes import Inbox, smtp_server
+
+pytestmark = pytest.mark.django_db
+QUESTIONS = [
+    f"Prašome patikslinti, kokius gaminius gaminate, kiek žmonių dirba ir kokius sertifikatus turite ({n} klausimas)."
+    for n in range(1, 21)
+]
+LINE_ENDS = {
+    "LF": "\n",
+    "CRLF": "\r\n",
+    "CR": "\r",
+    "VT": "\v",
+    "FF": "\f",
+    "FS": "\x1c",
+    "GS": "\x1d",
+    "RS": "\x1e",
+    "NEL": "\x85",
+    "LS": "\u2028",
+    "PS": "\u2029",
+}
+ENDLESS = "ąžuolynas" * 300  # This is 3,300 octets with no place for a line break.
+MANY_LETTERS = "a@" + "".join(f"{'ąčęėįšųūž' * 3}{n}." for n in range(6)) + "lt"
+LONGEST_ADDRESS = f"{'a' * 64}@{'b' * 63}.{'c' * 63}.{'d' * 58}.lt"  # This has the maximum length of 254 characters.
+
+
+@pytest.fixture
+def inbox(settings):
+    """Provide the inbox of a real SMTP server. aiosmtpd rejects lines that are too long."""
+    inbox = Inbox()
+    with smtp_server(inbox) as url:
+        settings.EMAIL_URL = url
+        settings.EMAIL_HOST = "127.0.0.1"
+        settings.EMAIL_PORT = int(url.rpartition(":")[2])
+        yield inbox
+
+
+def ask(question, words=None, name="Alfa", to="gavejas@example.org", **options):
+    queue_mails(
+        key="test",
+        recipients=[Recipient(to, "lt")],
+        template="applications/emails/information_requested",
+        context={
+            "application": Application(pk=1, name=name, information_request=question, answer_by=timezone.localdate())
+        },
+        words={"lt": words} if words else None,
+        **options,
+    )
+
+
+def delivered(inbox):
+    """Deliver the only email and return its text, HTML and subject as the server received them."""
+    assert (delivery.deliver_due(), OutgoingMail.objects.get().error) == (1, "")
+    [(_recipient, message)] = inbox.mails
+    text, html = (message.get_body((kind,)).get_content().replace("\r\n", "\n") for kind in ("plain", "html"))
+    return text, html, message["Subject"].strip()
+
+
+@pytest.mark.parametrize("end", LINE_ENDS.values(), ids=LINE_ENDS)
+def test_every_line_end_that_people_type_is_a_line_that_the_reader_sees(inbox, end):
+    ask(end.join(QUESTIONS))
+    text, html, _subject = delivered(inbox)
+    assert [line[2:] for line in text.split("\n") if line.startswith("> ")] == QUESTIONS
+    assert "</p><p>".join(QUESTIONS) in html
+
+
+@pytest.mark.parametrize("end", LINE_ENDS.values(), ids=LINE_ENDS)
+def test_the_coordinators_own_words_have_line_ends_of_every_kind(inbox, end):
+    ask("Kiek?", Words("Tema", end.join([*QUESTIONS, "{question}"])))
+    text, html, _subject = delivered(inbox)
+    assert "\n\n".join([*QUESTIONS, "Kiek?"]) in text
+    assert re.findall("<p>(.*?)</p>", html)[1:] == [*QUESTIONS, "Kiek?"]  # The first paragraph is the greeting.
+
+
+def test_answers_go_to_whom_the_email_is_from_and_a_pdf_comes_with_it(inbox):
+    pdf = b"%PDF-1.7\n" + bytes(range(256)) * 20 + b"%%EOF"
+    ask("Kiek?", reply_to="rašantis@žalgiris.lt", attach=lambda language: AttachedFile(f"prašymas-{language}.pdf", pdf))
+    delivered(inbox)
+    [(_recipient, message)] = inbox.mails
+    [attached] = message.iter_attachments()
+    assert (attached.get_filename(), attached.get_content()) == ("prašymas-lt.pdf", pdf)
+    assert str(message["Reply-To"]).endswith("@xn--algiris-cxb.lt")
+
+
+def test_a_line_without_an_end_arrives_whole(inbox):
+    ask(ENDLESS, name=ENDLESS)
+    text, html, subject = delivered(inbox)
+    assert (ENDLESS in text, ENDLESS in html) == (True, True)
+    assert "ąžuolynas" * 20 in subject
+
+
+@pytest.mark.parametrize("subject", ["x" * 250, "ž" * 250, "🏭" * 250], ids=["ASCII", "Lithuanian", "emoji"])
+def test_a_long_subject_is_folded(inbox, subject):
+    ask("Kiek?", Words(subject, "{question}"))
+    assert delivered(inbox)[2] == subject
+
+
+def test_the_server_is_told_domains_in_ascii(inbox):
+    Identity.objects.update(sender_address="portalas@žalgiris.lt")
+    ask("Kiek?", to="rasa@žalgiris.lt")
+    assert delivery.deliver_due() == 1
+    OutgoingMail.objects.all().delete()
+    announce("Naujiena", "ona@žalgiris.lt")
+    assert delivery.deliver_due() == 1
+    domain = "xn--algiris-cxb.lt"
+    assert [recipient for recipient, _message in inbox.mails] == [f"rasa@{domain}", f"ona@{domain}"]
+    for recipient, message in inbox.mails:
+        assert (message["To"], message["From"].addresses[0].addr_spec) == (recipient, f"portalas@{domain}")
+    assert inbox.mails[0][1]["Message-ID"].endswith(f"@{domain}>")
+
+
+def test_what_was_queued_before_line_ends_were_fixed_leaves_too(inbox):
+    OutgoingMail.objects.create(
+        key="old",
+        to="gavejas@example.org",
+        language="lt",
+        subject="Tema",
+        message_id="<1@example.org>",
+        content=Content.objects.create(text="\u2028".join(QUESTIONS), html="\x85".join(QUESTIONS)),
+        due_at=timezone.now(),
+    )
+    assert delivered(inbox)[0].strip() == "\u2028".join(QUESTIONS)
+
+
+def announce(body, to):
+    Content.objects.all().delete()
+    OutgoingMail.objects.create(
+        key="news",
+        to=to,
+        language="lt",
+        subject="Naujiena",
+        message_id="<1@example.org>",
+        announcement="news",
+        content=Content.objects.create(text=body, html=f"<p>{body}</p>"),
+        due_at=timezone.now(),
+    )
+    return OutgoingMail.objects.get().leave_url
+
+
+@pytest.mark.parametrize("address", [LONGEST_ADDRESS, MANY_LETTERS], ids=["ASCII", "Lithuanian"])
+def test_the_longest_link_to_leave_makes_no_line_too_long(inbox, address):
+    link = announce(f"From ąžuolas {'x' * 600} https://leave.invalid/ \nFrom https://leave.invalid/", address)
+    texts = message_bytes(OutgoingMail.objects.get()).partition(b"\r\n\r\n")[2]
+    assert (texts.isascii(), max(map(len, texts.split(b"\r\n"))) <= 76, b"\nFrom " in texts) == (True, True, False)
+    text, html, _subject = delivered(inbox)
+    [(_recipient, message)] = inbox.mails
+    assert (link in text, link in html, message["List-Unsubscribe"].strip()) == (True, True, f"<{link}>")

@@ -1,0 +1,123 @@
+"""Tests of queueing emails: recipients, deduplication, language and tolerance of an unavailable broker."""
+
+import os
+import signal
+
+import pytest
+from django.db import transaction
+
+from cluster_portal.celery import app
+from cluster_portal.mail import outbox
+from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.outbox import AttachedPdf, Recipient, queue_mails
+from tests.support import factories
+from tests.support.broker import Broker, waits_for_broker
+from tests.support.processes import broker_at, eventually
+
+
+@pytest.fixture
+def application(applicant):
+    return factories.application(applicant, name="Alfa & Ko")
+
+
+def welcome(application, *recipients, key="test", **options):
+    from applications.models import DecisionRule
+
+    queue_mails(
+        key=key,
+        recipients=recipients,
+        template="applications/emails/application_submitted",
+        context={"application": application, "rule": DecisionRule(voting_days=14)},
+        **options,
+    )
+
+
+def test_each_recipient_gets_one_email_in_their_language(application):
+    welcome(
+        application,
+        Recipient("a@example.org", "lt"),
+        Recipient("b@example.org", "en"),
+        Recipient("A@example.org", "en"),
+    )
+    mails = list(OutgoingMail.objects.order_by("to").values_list("to", "language", "subject"))
+    assert mails == [
+        ("a@example.org", "lt", "Gavome Jūsų prašymą: „Alfa & Ko“"),
+        ("b@example.org", "en", "We have received the application of “Alfa & Ko”"),
+    ]
+    lithuanian, english = OutgoingMail.objects.order_by("to")
+    assert f"/prasymai/{application.pk}/" in lithuanian.text
+    assert f"/en/applications/{application.pk}/" in english.text
+    assert "Alfa &amp; Ko" in english.html
+    assert "Alfa & Ko" in english.text
+
+
+def test_the_same_occasion_is_mailed_once(application):
+    for _turn in range(2):
+        welcome(application, Recipient("a@example.org", "lt"))
+    welcome(application, Recipient("a@example.org", "lt"), key="another")
+    assert OutgoingMail.objects.count() == 2
+
+
+def test_an_address_is_the_same_however_its_letters_are_written(application):
+    welcome(application, Recipient("Ona@example.org", "lt"))
+    welcome(application, Recipient("ona@EXAMPLE.org", "lt"))
+    assert OutgoingMail.objects.get().to == "Ona@example.org"
+
+
+def test_what_no_longer_holds_is_discarded(application):
+    welcome(application, Recipient("a@example.org", "lt"), key="test")
+    welcome(application, Recipient("a@example.org", "lt"), key="test2")
+    assert OutgoingMail.objects.filter(occasion="test").take_back() == 1
+    assert sorted(OutgoingMail.objects.values_list("status", flat=True)) == ["discarded", "queued"]
+
+
+def test_a_pdf_is_attached_as_in_the_first_release(application):
+    welcome(application, Recipient("a@example.org", "en"), pdf=lambda language: AttachedPdf(f"{language}.pdf", b"%PDF"))
+    content = OutgoingMail.objects.get().content
+    assert (content.file_name, bytes(content.file)) == ("en.pdf", b"%PDF")
+
+
+def test_many_recipients_cost_few_queries(application, django_assert_max_num_queries):
+    with django_assert_max_num_queries(5):
+        welcome(application, *[Recipient(f"p{n}@example.org", "lt") for n in range(200)])
+    assert OutgoingMail.objects.count() == 200
+
+
+def test_one_transaction_wakes_a_worker_once(application, django_capture_on_commit_callbacks):
+    with django_capture_on_commit_callbacks() as callbacks, transaction.atomic():
+        for number in range(3):
+            welcome(application, Recipient("a@example.org", "lt"), key=str(number))
+    assert [callback for callback in callbacks if callback is outbox.wake_up] == [outbox.wake_up]
+
+
+@pytest.mark.slow
+def test_a_broker_that_is_down_or_hangs_holds_nobody_up(tmp_path):
+    def is_reached():
+        outbox.wake_up()
+        return broker.waiting() > 0
+
+    with Broker(tmp_path) as broker, broker_at(broker.url):
+        eventually(is_reached)
+        os.kill(broker.process.pid, signal.SIGSTOP)
+        with waits_for_broker() as while_hung:
+            outbox.wake_up()
+        broker.stop()
+        with waits_for_broker() as while_down:
+            for _more_than_the_pool_holds in range(2 * app.conf.broker_pool_limit):
+                outbox.wake_up()
+        broker.start()
+        eventually(is_reached)
+    assert 1 <= sum(while_hung) <= 2
+    assert sum(while_down) == 0
+
+
+def test_a_forgotten_address_leaves_only_the_line(application, applicant):
+    from cluster_portal.mail.models import BadAddress, Content, Subscription
+
+    welcome(application, Recipient("A@example.org", "lt"))
+    Subscription.objects.choose("a@example.org", "news", True, "lt")
+    BadAddress.objects.create(address="a@example.org", answer="550")
+    outbox.forget("a@example.org", "person-1@anonymised.invalid")
+    mail = OutgoingMail.objects.get()
+    assert (mail.to, mail.status, mail.text) == ("person-1@anonymised.invalid", "discarded", "")
+    assert [model.objects.count() for model in (Content, Subscription, BadAddress)] == [0, 0, 0]

@@ -1,0 +1,75 @@
+"""Tests that the installer, the doctor and the desk show why an SMTP log-in failed, but never the password."""
+
+from base64 import b64encode
+
+import pytest
+from aiosmtpd.smtp import AuthResult
+
+from cluster_portal.mail import delivery
+from cluster_portal.mail.models import Stoppage
+from cluster_portal.operations.checks import services
+from deploy import checks
+from deploy.server import Refusal
+from tests.support.mail.sink import queued
+from tests.support.processes import MailServer
+
+PASSWORD = "slaptas-2027"
+ENCODED = b64encode(f"\0portal\0{PASSWORD}".encode()).decode()
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(
+    ("answer", "hangs_up", "shown"),
+    [
+        ("550 5.7.30 Basic authentication is not supported", False, "550 5.7.30 Basic authentication is not supported"),
+        ("534-5.7.9 Application-specific\r\n534 password required", True, "534 5.7.9 Application-specific password"),
+        (f"535 Wrong: {PASSWORD} in {ENCODED}", False, "535 Wrong: *** in ***"),
+    ],
+)
+def test_the_servers_own_reason_is_shown(settings, tmp_path, answer, hangs_up, shown):
+    def refuse(conversation, session, envelope, mechanism, data):
+        if hangs_up:
+            conversation.loop.call_soon(conversation.transport.close)
+        return AuthResult(success=False, handled=False, message=answer)
+
+    server = MailServer(None)
+    server.SMTP_kwargs |= {"authenticator": refuse, "auth_require_tls": False}
+    server.start()
+    settings.EMAIL_URL = f"smtp://127.0.0.1:{server.port}"
+    settings.EMAIL_HOST = "127.0.0.1"
+    settings.EMAIL_PORT = server.port
+    settings.EMAIL_HOST_USER = "portal"
+    settings.EMAIL_HOST_PASSWORD = PASSWORD
+    queued()
+    try:
+        with pytest.raises(Refusal) as installer:
+            checks.log_in("127.0.0.1", server.port, "portal", PASSWORD, tmp_path / "smtp.env")
+        doctor = services.mail_server()
+        delivery.deliver_due()
+    finally:
+        server.stop(no_assert=True)
+    for said in (str(installer.value), str(doctor), Stoppage.objects.get().answer):
+        assert shown in said
+        assert PASSWORD not in said
+    for said in (str(installer.value), str(doctor)):
+        assert ("docs/email.md" in said) == ("5.7.30" in answer)
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(
+    ("host", "greeting"),
+    [
+        ("portal.example.org", "portal.example.org"),
+        ("ž.example.org", "xn--jha.example.org"),
+        ("192.0.2.1", "[192.0.2.1]"),
+        ("[2001:db8::1]", "[IPv6:2001:db8::1]"),
+    ],
+)
+def test_the_portal_and_the_installer_greet_with_the_sites_host(sink, settings, tmp_path, host, greeting):
+    settings.SITE_URL = f"https://{host}:8443"
+    queued()
+    delivery.deliver_due()
+    file = tmp_path / "smtp.env"
+    file.write_text(f"HOST=127.0.0.1\nPORT={settings.EMAIL_PORT}\nFROM=portal@example.org\n")
+    checks.mail_settings(file, host.strip("[]"))
+    assert sink.greetings == [greeting, greeting]

@@ -1,0 +1,86 @@
+"""Tests of the demo's email page and of the coordinator's view of the outbox."""
+
+import pytest
+from django.utils import timezone
+
+from cluster_portal.mail.models import Content, OutgoingMail
+from tests.support.markup import markup
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def mail():
+    return OutgoingMail.objects.create(
+        key="test",
+        to="a@example.org",
+        language="en",
+        subject="Good news",
+        content=Content.objects.create(text="Text <here>\n", html="<p style='color:red'>HTML</p>"),
+        message_id="<1@example.org>",
+        due_at=timezone.now(),
+    )
+
+
+def test_the_demo_lists_emails_and_shows_one_without_a_cookie(client, mail):
+    page = client.get("/demo/mail/")
+    assert (page.status_code, page.headers["Content-Language"], dict(page.cookies)) == (200, "lt", {})
+    assert f'<a lang="en" href="?mail={mail.pk}">Good news</a>' in markup(page)
+    page = markup(client.get(f"/demo/mail/?mail={mail.pk}"))
+    assert "Text &lt;here&gt;" in page
+    assert f'src="?mail={mail.pk}&amp;part=html"' in page
+
+
+def test_the_demos_emails_are_told_about_in_the_language_of_the_page_that_leads_there(client, mail):
+    assert 'href="/demo/mail/?lang=en"' in client.get("/en/").content.decode()
+    assert 'href="/demo/mail/"' in client.get("/").content.decode()
+    page = client.get("/demo/mail/?lang=en")
+    assert page["Content-Language"] == "en"
+    assert "The demo’s emails" in page.content.decode()
+    assert f'href="?lang=en&amp;mail={mail.pk}"' in page.content.decode()
+    assert 'href="/demo/mail/?lang=en"' in client.get(f"/demo/mail/?lang=en&mail={mail.pk}").content.decode()
+
+
+def test_a_broken_link_of_an_email_says_what_may_be_wrong_with_it(client):
+    for language, words in (
+        ("lt-LT,lt", "nukopijuota ne visa"),
+        ("en-GB,en;q=0.9,lt;q=0.5", "not have been copied in full"),
+    ):
+        answer = client.get("/mail/leave/nera/", follow=True, headers={"Accept-Language": language})
+        assert (answer.status_code, answer["Content-Language"], words in answer.content.decode()) == (
+            404,
+            language[:2],
+            True,
+        )
+
+
+def test_the_demo_without_emails_helps_on(client):
+    assert 'class="empty"' in client.get("/demo/mail/").content.decode()
+
+
+@pytest.mark.parametrize("number", ["0", "99999", "99999999999999999999", "x", "²"])
+def test_an_email_that_is_not_there_is_no_error_of_ours(client, number):
+    assert client.get("/demo/mail/", {"mail": number}).status_code in (200, 404)
+
+
+def test_an_emails_html_may_style_itself_and_nothing_else(client, mail):
+    part = client.get(f"/demo/mail/?mail={mail.pk}&part=html")
+    assert part.content.decode() == mail.html
+    assert part.headers["X-Frame-Options"] == "SAMEORIGIN"
+    rules = dict(rule.split(" ", 1) for rule in part.headers["Content-Security-Policy"].split("; "))
+    assert (rules["default-src"], rules["style-src"], rules["frame-ancestors"], "script-src" in rules) == (
+        "'none'",
+        "'unsafe-inline'",
+        "'self'",
+        False,
+    )
+
+
+def test_staff_read_emails_but_not_confidential_ones(client, mail, coordinator):
+    client.force_login(coordinator)
+    assert "Good news" in client.get("/admin/mail/outgoingmail/").content.decode()
+    address = f"/admin/mail/outgoingmail/{mail.pk}/change/"
+    assert "Text &lt;here&gt;" in client.get(address).content.decode()
+    OutgoingMail.objects.update(confidential=True)
+    assert "Text &lt;here&gt;" not in client.get(address).content.decode()
+    assert client.get("/admin/mail/outgoingmail/add/").status_code == 403

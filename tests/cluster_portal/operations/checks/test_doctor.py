@@ -1,0 +1,265 @@
+"""Tests that `portal doctor` reports each known misconfiguration with a remedy."""
+
+import json
+import os
+import socket
+import ssl
+import subprocess
+import sys
+import threading
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+from aiosmtpd.smtp import AuthResult
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives.asymmetric import ec
+from django.db.migrations.recorder import MigrationRecorder
+from django.utils import timezone
+from redis import Redis
+
+from cluster_portal.base.required import required
+from cluster_portal.base.restored import mark_as_copy
+from cluster_portal.base.uploads.storages import file_storage
+from cluster_portal.local_services.folder import ROOT
+from cluster_portal.mail.models import OutgoingMail, Stoppage
+from cluster_portal.operations.checks import configuration, database, services, work
+from cluster_portal.operations.checks.finding import Finding, State
+from cluster_portal.operations.models import Backup
+from members import checks as of_members
+from members.models import Representative, User
+from tests.support import factories
+from tests.support.broker import Broker
+from tests.support.mail.sink import queued
+from tests.support.processes import MailServer, free_port, s3_bucket
+
+
+def is_named(finding: Finding, state: State, words: str) -> bool:
+    """Assert that the finding has this state, contains `words` and has a remedy. Return True."""
+    assert (finding.state, bool(finding.remedy)) == (state, True), finding
+    assert words in finding.found
+    return True
+
+
+@pytest.mark.slow
+def test_the_doctor_names_wrong_variables_and_goes_on_without_database_and_redis():
+    environment = {
+        **os.environ,
+        "DATABASE_URL": f"postgres://portal@127.0.0.1:{free_port()}/portal",
+        "REDIS_URL": f"redis://127.0.0.1:{free_port()}",
+        "STORAGE_URL": "/var/files",
+        "MAIL_RATE": "-5",
+        "DEBUG": "maybe",
+        "DEMO": "0",
+    }
+    said = subprocess.run(
+        [sys.executable, "manage.py", "doctor", "--json"], cwd=ROOT, env=environment, capture_output=True, text=True
+    )
+    assert (said.returncode, said.stderr) == (2, "")
+    found = {check["check"]: check for check in json.loads(said.stdout)["checks"]}
+    for name in ("STORAGE_URL", "MAIL_RATE", "DEBUG"):
+        assert f"{name} must be" in found["environment"]["found"]
+    faults = {name for name, check in found.items() if check["state"] == "fault"}
+    assert faults == {"environment", "redis", "mail_server", "database"}
+    assert all(found[name]["remedy"] for name in faults)
+
+
+def test_a_variable_that_nothing_reads_any_more_is_named(monkeypatch):
+    assert configuration.environment().state == State.OK
+    monkeypatch.setenv("POSTAL_ADDRESS", "Gamyklos g. 1, Marijampolė")
+    assert is_named(configuration.environment(), State.WARNING, "POSTAL_ADDRESS is set")
+
+
+def test_a_demo_or_debug_pages_on_the_internet_are_named(settings):
+    settings.DEMO = True
+    assert configuration.purpose().state == State.OK
+    settings.SITE_URL = "https://klasteris.example.org"
+    assert is_named(configuration.purpose(), State.FAULT, "DEMO is on")
+    settings.DEBUG = True
+    assert is_named(configuration.purpose(), State.FAULT, "DEBUG and DEMO is on")
+
+
+def test_what_django_warns_of_is_passed_on(settings, monkeypatch):
+    monkeypatch.delenv("DJANGO_ALLOW_ASYNC_UNSAFE")
+    settings.SITE_URL = "https://klasteris.example.org"
+    settings.SECRET_KEY = "short"
+    settings.SECURE_HSTS_SECONDS = 3600
+    assert is_named(configuration.deployment(), State.WARNING, "SECRET_KEY")
+    assert not any(silenced in configuration.deployment().found for silenced in settings.SILENCED_SYSTEM_CHECKS)
+
+
+def test_a_folder_that_cannot_be_written_or_is_nearly_full_is_named(settings, tmp_path, monkeypatch):
+    settings.DATA_DIR = tmp_path
+    assert configuration.disk().state == State.OK
+    monkeypatch.setattr(configuration, "GB", 1024**5)  # No disk has this much free space.
+    assert is_named(configuration.disk(), State.FAULT, "free")
+    settings.DATA_DIR = tmp_path / "nowhere"
+    assert is_named(configuration.disk(), State.FAULT, "cannot be written")
+
+
+def test_a_redis_that_refuses_to_write_or_throws_tasks_away_is_named(settings, tmp_path):
+    with Broker(tmp_path) as broker:
+        settings.REDIS_URL = broker.url
+        assert services.redis().state == State.OK
+        with broker.refusing("out of memory"):
+            assert is_named(services.redis(), State.FAULT, "takes no write")
+        with Redis.from_url(broker.url) as client:
+            client.config_set("maxmemory-policy", "allkeys-lru")
+        assert is_named(services.redis(), State.WARNING, "allkeys-lru")
+
+
+def test_a_refused_password_of_the_mail_server_is_named(settings):
+    def authenticate(server, session, envelope, mechanism, data) -> AuthResult:
+        return AuthResult(success=data.password == b"right", handled=False)
+
+    server = MailServer(None)
+    server.SMTP_kwargs |= {"authenticator": authenticate, "auth_require_tls": False}
+    server.start()
+    try:
+        settings.EMAIL_URL = "smtp://…"
+        settings.EMAIL_HOST = "127.0.0.1"
+        settings.EMAIL_PORT = server.port
+        settings.EMAIL_HOST_USER = "portal"
+        settings.EMAIL_HOST_PASSWORD = "right"
+        assert services.mail_server().state == State.OK
+        settings.EMAIL_HOST_PASSWORD = "wrong"
+        assert is_named(services.mail_server(), State.FAULT, "refuses the name or the password")
+    finally:
+        server.stop(no_assert=True)
+    assert is_named(services.mail_server(), State.FAULT, "cannot be spoken to")
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        settings.EMAIL_PORT = silent.getsockname()[1]
+        settings.EMAIL_TIMEOUT = 0.1
+        assert is_named(services.mail_server(), State.WARNING, "has not answered")
+    settings.EMAIL_URL = ""
+    settings.DEMO = False
+    assert is_named(services.mail_server(), State.FAULT, "EMAIL_URL is not set")
+
+
+@pytest.mark.slow
+def test_a_bucket_that_keeps_no_file_is_named(settings, tmp_path):
+    assert services.bucket().found.startswith("none")
+    with s3_bucket() as url:
+        for url_of, is_kept in ((url, True), (url.replace("/portal", "/another"), False)):
+            settings.STORAGE_URL = url_of
+            settings.STORAGES = {"private": file_storage(url_of, tmp_path / "private")}
+            assert (services.bucket().state == State.OK) == is_kept
+    assert is_named(services.bucket(), State.FAULT, "keeps no file")
+
+
+def certified(folder: Path, days: int) -> ssl.SSLContext:
+    """Return a server SSL context for localhost with a self-signed certificate that is valid for `days` days."""
+    key = ec.generate_private_key(ec.SECP256R1())
+    name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "localhost")])
+    now = datetime.now(UTC)
+    made = x509.CertificateBuilder(name, name, key.public_key(), x509.random_serial_number())
+    made = made.not_valid_before(now - timedelta(days=99)).not_valid_after(now + timedelta(days=days, hours=1))
+    made = made.add_extension(x509.SubjectAlternativeName([x509.DNSName("localhost")]), critical=False)
+    encoding = serialization.Encoding.PEM
+    plain = serialization.NoEncryption()
+    (folder / "certificate.pem").write_bytes(made.sign(key, hashes.SHA256()).public_bytes(encoding))
+    (folder / "key.pem").write_bytes(key.private_bytes(encoding, serialization.PrivateFormat.PKCS8, plain))
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(folder / "certificate.pem", folder / "key.pem")
+    return context
+
+
+@pytest.mark.parametrize(
+    ("days", "is_trusted", "state", "words"),
+    [
+        (90, True, State.OK, "valid until"),
+        (5, True, State.WARNING, "valid until"),
+        (-1, True, State.FAULT, "expired"),
+        (90, False, State.WARNING, "self-signed"),
+    ],
+)
+def test_a_certificate_that_browsers_refuse_or_soon_will_is_named(
+    settings, tmp_path, monkeypatch, days, is_trusted, state, words
+):
+    context = certified(tmp_path, days)
+    if is_trusted:
+        monkeypatch.setenv("SSL_CERT_FILE", str(tmp_path / "certificate.pem"))
+    with socket.create_server(("127.0.0.1", 0)) as listening:
+
+        def shake_hands() -> None:
+            connection, _address = listening.accept()
+            with connection:
+                try:
+                    context.wrap_socket(connection, server_side=True).close()
+                except OSError:
+                    return  # The doctor rejected the certificate.
+
+        server = threading.Thread(target=shake_hands)
+        server.start()
+        settings.SITE_URL = f"https://localhost:{listening.getsockname()[1]}"
+        finding = services.certificate()
+        server.join()
+    assert (finding.state, words in finding.found) == (state, True), finding
+
+
+def test_a_site_that_cannot_reach_itself_is_a_warning(settings):
+    settings.SITE_URL = f"https://localhost:{free_port()}"
+    assert is_named(services.certificate(), State.WARNING, "was not reached from here")
+
+
+@pytest.mark.django_db
+def test_a_clock_that_is_two_minutes_off_is_named(monkeypatch):
+    assert database.clock().state == State.OK
+    now = datetime.now().timestamp()
+    # A test cannot set the system clock.
+    monkeypatch.setattr(database, "time", SimpleNamespace(time=lambda: now - 120))
+    assert is_named(database.clock(), State.FAULT, "behind PostgreSQL’s")
+
+
+@pytest.mark.django_db
+def test_taken_connections_and_missing_migrations_are_named(monkeypatch):
+    assert (database.connections().state, database.migrations().state) == (State.OK, State.OK)
+    monkeypatch.setattr(database, "MAX_CONNECTION_SHARE", 0)
+    assert is_named(database.connections(), State.WARNING, "connections are taken")
+    required(MigrationRecorder.Migration.objects.filter(app="operations").last()).delete()
+    assert is_named(database.migrations(), State.FAULT, "the first is operations")
+
+
+@pytest.mark.django_db
+def test_mail_that_waits_is_named_and_why():
+    assert work.mail().state == State.OK
+    queued(due_at=timezone.now() - timedelta(minutes=30))
+    assert is_named(work.mail(), State.WARNING, "has been due for 30 min")
+    OutgoingMail.objects.update(due_at=timezone.now() - timedelta(days=3))
+    assert is_named(work.mail(), State.FAULT, "has been due for 3 days")
+    Stoppage.objects.create(answer="535 wrong password")
+    assert is_named(work.mail(), State.FAULT, "535 wrong password")
+
+
+@pytest.mark.django_db
+def test_a_restored_portal_that_nobody_has_resumed_is_named_and_not_what_stands_still_in_it():
+    queued(due_at=timezone.now() - timedelta(days=3))
+    assert work.restored().state == State.OK
+    assert [check().state for check in (work.beat, work.worker, work.mail)] == [State.FAULT] * 3
+    mark_as_copy(timezone.now(), is_drill=False)
+    assert is_named(work.restored(), State.WARNING, "no email leaves")
+    assert "portal resume" in work.restored().remedy
+    assert [check().state for check in (work.beat, work.worker, work.mail)] == [State.OK] * 3
+    mark_as_copy(timezone.now(), is_drill=True)
+    assert work.restored().state == State.OK
+
+
+@pytest.mark.django_db
+def test_founders_without_voters_and_demo_accounts_on_a_real_portal_are_named(settings, founders):
+    settings.DEMO = False
+    assert (of_members.founders_voters().state, of_members.demo_accounts().state) == (State.OK, State.OK)
+    Representative.objects.filter(member=founders[0]).delete()
+    assert is_named(of_members.founders_voters(), State.WARNING, f"nobody can vote for {founders[0].name}")
+    User.objects.filter(pk=factories.person().pk).update(is_demo=True)
+    assert is_named(of_members.demo_accounts(), State.FAULT, "1 demo accounts")
+
+
+@pytest.mark.django_db
+def test_a_missing_or_old_backup_is_named():
+    assert is_named(work.backup(), State.WARNING, "there is none")
+    last = Backup.objects.create(made_at=timezone.now(), path="a", size=1, is_apart=True)
+    assert work.backup().state == State.OK
+    Backup.objects.filter(pk=last.pk).update(made_at=timezone.now() - timedelta(days=3))
+    assert is_named(work.backup(), State.FAULT, "the last one is 3 days old")

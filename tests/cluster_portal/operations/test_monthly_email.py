@@ -1,0 +1,59 @@
+"""Tests of the monthly email to the coordinator's staff."""
+
+from datetime import date
+
+import pytest
+from django.utils import timezone
+
+from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.operations import seals, tasks
+from cluster_portal.operations.models import Seal
+from members.models import Member
+from tests.support import factories
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def today(monkeypatch):
+    """Return a function that sets the current date."""
+
+    def set_day(day: date) -> None:
+        monkeypatch.setattr(timezone, "localdate", lambda moment=None, zone=None: moment.date() if moment else day)
+
+    return set_day
+
+
+def test_the_month_is_told_once_in_the_first_days_of_the_next(today):
+    factories.person("lt@example.org", is_staff=True)
+    factories.person("en@example.org", is_staff=True, language="en")
+    factories.person("closed@example.org", is_staff=True, is_active=False)
+    factories.person("other@example.org")
+    factories.member(joined_on=date(2027, 2, 28))
+    factories.member(joined_on=date(2027, 3, 1))
+    assert Member.objects.count() == 2
+
+    today(date(2027, 3, 3))
+    tasks.mail_month()
+    assert not OutgoingMail.objects.exists()  # Nothing has been sealed yet.
+    seals.make_seal()
+    for day in (date(2027, 3, 3), date(2027, 3, 3), date(2027, 3, 7), date(2027, 3, 8)):
+        today(day)
+        tasks.mail_month()
+    lithuanian, english = OutgoingMail.objects.order_by("language").filter(topic="month").reverse()
+    assert (lithuanian.to, lithuanian.subject) == ("lt@example.org", "Mėnesio ataskaita: 2027 m. vasaris")
+    assert (english.to, english.subject) == ("en@example.org", "Monthly report: February 2027")
+    assert "Members admitted: 1\n" in english.text
+    said = "".join(english.text.replace(">", "").split())
+    assert f"portaldoctor--seal{Seal.objects.get().value}" in said
+
+
+def test_a_month_that_nobody_was_told_of_in_time_is_left_out(today):
+    factories.person(is_staff=True)
+    seals.make_seal()
+    today(date(2027, 3, 8))
+    tasks.mail_month()
+    assert not OutgoingMail.objects.exists()
+    today(date(2027, 4, 2))
+    tasks.mail_month()
+    assert OutgoingMail.objects.get().key.startswith("month:2027-03:")

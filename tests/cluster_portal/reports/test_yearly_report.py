@@ -1,0 +1,271 @@
+"""Tests of what the yearly report tells a board, and that its page and its PDF tell the same."""
+
+from datetime import date, datetime, timedelta
+from decimal import Decimal
+from io import BytesIO
+
+import pytest
+from django.contrib.auth.models import AnonymousUser
+from django.utils import timezone, translation
+from lxml import html
+from openpyxl import load_workbook
+
+from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.identity.current import identity
+from cluster_portal.identity.models import Identity
+from cluster_portal.reports.building import yearly_report
+from cluster_portal.reports.models import ReportIntroduction
+from cluster_portal.reports.parts import BarChart, Listing, Prose
+from cluster_portal.reports.permissions import records_began
+from members.figures.publishing import publish_totals
+from members.models import Fee, MembershipStep, YearlyFigures
+from news.models import CallAnswer, CallPartner, Post, Registration
+from tests.support import factories, pdf
+from tests.support.fees import factories as fees
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture(autouse=True)
+def year(db, monkeypatch):
+    """Move the clock to June of the second year after the portal was set up, and return that year."""
+    year = records_began().year + 2
+    monkeypatch.setattr("django.utils.timezone.now", lambda: noon(year, 6))
+    with translation.override("en"):
+        yield year
+
+
+def noon(year: int, month: int) -> datetime:
+    return timezone.make_aware(datetime(year, month, 15, 12))
+
+
+def members(count: int, since: int) -> list:
+    return [factories.member(joined_on=date(since, 1, 1)) for _number in range(count)]
+
+
+def event(start: datetime, present=(), absent=(), **fields) -> Post:
+    """Create an event with a registration for each of these members. None stands for a guest."""
+    post = factories.event(f"renginys-{Post.objects.count()}", starts_at=start, **fields)
+    for attended, people in ((True, present), (False, absent)):
+        for member in people:
+            Registration.objects.create(post=post, name="Ona Dalyvė", member=member, attended=attended, status="coming")
+    return post
+
+
+def project(day: date, partners) -> Post:
+    post = factories.call(f"paieska-{Post.objects.count()}", outcome="Laimėtas užsakymas.", outcome_on=day)
+    CallPartner.objects.bulk_create(CallPartner(post=post, member=member) for member in partners)
+    return post
+
+
+def answer(year: int, given_by, **figures) -> None:
+    for member in given_by:
+        YearlyFigures.objects.create(member=member, year=year, answered_at=timezone.now(), **figures)
+    publish_totals(year)
+
+
+def parts(year: int, title: str, kind: type, reader=None) -> list:
+    """Return the parts of one kind in the chapter with this title."""
+    chapters = yearly_report(year, reader or AnonymousUser()).chapters
+    return [part for chapter in chapters if chapter.title == title for part in chapter.parts if isinstance(part, kind)]
+
+
+def table(year: int, title: str, reader=None) -> list[list]:
+    [listing] = parts(year, title, Listing, reader)
+    return [listing.columns, *([row.label, *row.values] for row in listing.rows)]
+
+
+def sentences(year: int, title: str, reader=None) -> list[str]:
+    return [part.text for part in parts(year, title, Prose, reader)]
+
+
+@pytest.fixture
+def full_year(year):
+    """Give every chapter something to say."""
+    everybody = members(5, since=year - 3)
+    newcomer = factories.member("Naujokė", joined_on=date(year, 2, 1))
+    gone = factories.member("Išėjusi", joined_on=date(year - 3, 1, 1), status="former")
+    MembershipStep.objects.create(member=gone, kind="end", day=date(year, 3, 1), joined_on=gone.joined_on)
+    event(noon(year - 1, 5), everybody[:1])
+    event(noon(year, 2), [*everybody[:2], None], title_lt="Suvirinimo mokymai")
+    project(date(year, 4, 1), [newcomer])
+    fees.fee_settings()
+    fees.payment(fees.fee(everybody[0], "1234.50"), "1000")
+    answer(year - 1, everybody, employees=10, turnover=Decimal(2_000_000))
+    ReportIntroduction.objects.create(year=year, text_lt="Geri **metai**.\n\nAčiū visiems.")
+    return everybody
+
+
+@pytest.mark.parametrize(("name", "language"), [("year", "lt"), ("year", "en"), ("readiness", "lt")])
+def test_the_page_and_the_pdf_show_the_same_in_the_same_order(name, language, client, year, full_year):
+    client.force_login(factories.person(is_staff=True, language=language))
+    page = html.fromstring(client.get(f"/admin/reports/{name}/").text)
+    document = client.get(f"/admin/reports/{name}/{year}.pdf").content
+    [title, status, article] = page.xpath("//h1 | //ul[@class='facts'] | //article")
+
+    with translation.override(language):
+        cluster = identity().name
+    sheets = pdf.pages(document)
+    printed = ""
+    for number, sheet in enumerate(sheets, 1):
+        footer = f"{cluster} · {title.text} {number} / {len(sheets)}"
+        assert sheet.endswith(footer)
+        printed += sheet.removesuffix(footer)
+    shown = cluster + title.text + status.text_content() + article.text_content()
+    assert "".join(printed.split()) == "".join(shown.split())
+
+    structure = ["H1", "H2", "H3", "Table", "TR"]
+    tags_on_page = [element.tag for element in [title, *article.iter("h2", "h3", "table", "tr")]]
+    assert [tag.lower() for tag in pdf.tags(document) if tag in structure] == tags_on_page
+    assert pdf.tags(document).count("TH") == len(article.xpath(".//thead//th"))
+    descriptions = [element["/Alt"] for element in pdf.elements(document) if element["/S"] == "/Figure"]
+    assert descriptions == [cluster, *article.xpath(".//*[@role='img']/@aria-label")]
+    assert pdf.links(document) == []
+    assert len(article.xpath(".//h2")) == {"year": 7, "readiness": 2}[name]
+
+
+def test_key_figures_stand_beside_the_previous_years(year, full_year):
+    report = yearly_report(year, AnonymousUser())
+    assert [(one.label, one.number, one.out_of, one.before) for one in report.key_figures] == [
+        ("Members", "6", "", f"In {year - 1}: 6"),
+        ("Members that took part in something", "3", "of 6", f"In {year - 1}: 1 of 6"),
+        ("Events", "1", "", f"In {year - 1}: 1"),
+        ("Participants in events", "3", "", f"In {year - 1}: 1"),
+    ]
+    assert report.status == f"The year is not over: these are the figures as of 15 June {year}."
+    assert yearly_report(year - 1, AnonymousUser()).status == f"Prepared on 15 June {year}."
+
+
+def test_a_zero_is_shown_only_where_the_portal_could_have_counted(year):
+    for since in (year - 3, year - 1):
+        members(1, since)
+    event(noon(year, 2))
+    assert table(year, "Compared with the previous year") == [
+        [f"{year}", f"{year - 1}"],
+        ["Members", 2, 2],
+        ["Members admitted", 0, 1],
+        ["Events", 1, None],
+    ]
+    # The portal was set up in the course of the year before this one.
+    assert table(year - 1, "Compared with the previous year")[2] == ["Members admitted", 1, None]
+    Identity.objects.update(formed_on=date(year, 1, 1))
+    assert table(year, "In figures") == [[f"{year}"], ["Members", 2], ["Events", 1]]
+    assert parts(year, "Members", BarChart) == []
+
+
+def test_the_charts_say_their_numbers_and_invent_none(year):
+    [member] = members(1, since=year - 2)
+    members(3, since=year)
+    event(noon(year, 2), [member, None], absent=[member])
+    event(noon(year, 2), [None])
+    event(noon(year, 3), absent=[member])
+    event(noon(year, 4), [member], cancelled_at=noon(year, 1))
+    event(noon(year - 3, 2), [None])
+    [growth] = parts(year, "Members", BarChart)
+    assert growth.description == f"Bar chart. {year - 2}: 1; {year - 1}: 1; {year}: 4."
+    assert [bar.height for bar in growth.bars] == [30, 30, 120]
+    [months] = parts(year, "Events", BarChart)
+    assert months.description == "Bar chart. January: 0; February: 3; March: not on record; April: 0; May: 0; June: 0."
+    assert [row[1:] for row in table(year, "Events")[1:]] == [
+        ["15 February", 2],
+        ["15 February", 1],
+        ["15 March", None],
+    ]
+    [before_the_portal] = parts(year - 3, "Events", BarChart)
+    assert [point.value for point in before_the_portal.points] == [None, 1, *[None] * 10]
+
+
+def test_a_member_took_part_if_it_came_answered_or_joined_a_project(year):
+    came, answered, partner, absent, written_about, last_year = members(6, since=year - 3)
+    event(noon(year, 2), [came, came], absent=[absent])
+    event(noon(year - 1, 12), [last_year])
+    call = project(date(year, 1, 1), [partner, came])
+    CallAnswer.objects.create(post=call, member=answered, changed_at=noon(year, 1))
+    CallAnswer.objects.create(post=call, member=absent, changed_at=noon(year, 1), is_withdrawn=True)
+    Post.objects.create(slug="a", title_lt="A", member=written_about, status="published", published_at=noon(year, 1))
+    assert sentences(year, "Members")[0].startswith("3 of 6 members (50%) took part")
+
+
+def test_fees_are_summed_by_their_year_with_earlier_debts_apart(year, coordinator):
+    fees.fee_settings()
+    fees.payment(fees.fee(amount="600"), "700")
+    fees.notice(fees.fee(amount="300.50"))
+    fees.payment(fees.fee(amount="100", kind=Fee.Reason.ENTRY), "40")
+    fees.fee(amount="0")
+    fees.payment(fees.fee(amount="500", year=year - 1), "450")
+    fees.fee(amount="7", kind=Fee.Reason.DEBT)
+    fees.fee(amount="9000", year=year + 1)
+    assert table(year, "Fees", coordinator) == [
+        [f"{year}", f"{year - 1}"],
+        ["Charged", Decimal("1000.50"), 500],
+        ["of which entry fees", 100, 0],
+        ["Received so far", 640, 450],
+        ["Still owed", Decimal("360.50"), 50],
+    ]
+    assert sentences(year, "Fees", coordinator) == [
+        f"Of what is still owed for {year}, no notice has been sent yet for €60.",
+        "All earlier debts together come to €57.",
+    ]
+
+
+@pytest.mark.parametrize("sees_fees", [True, False])
+def test_only_the_staff_of_fees_get_them_in_any_form(sees_fees, client, year, full_year):
+    areas = [area for area in DeskArea.values if sees_fees or area != DeskArea.FEES]
+    client.force_login(factories.person(is_staff=True, desk_areas=areas, language="en"))
+    book = load_workbook(BytesIO(client.get(f"/admin/reports/year/{year}.xlsx").content))
+    found = [
+        "€1,234.50" in client.get("/admin/reports/year/").text,
+        "€1,234.50" in pdf.text(client.get(f"/admin/reports/year/{year}.pdf").content),
+        any(cell.value == 1234.5 and "€" in cell.number_format for sheet in book for row in sheet for cell in row),
+    ]
+    assert found == [sees_fees] * 3
+
+
+def test_totals_need_four_answers_and_say_when_the_years_differ_in_them(year):
+    title = "Members’ figures in total"
+    everybody = members(5, since=year - 3)
+    answer(year, everybody[:3], employees=1)
+    assert parts(year, title, Listing) == []
+    answer(year - 1, everybody[:4], employees=10, turnover=Decimal(5))
+    answer(year - 2, everybody[:4], employees=8)
+    assert table(year, title) == [
+        [f"{year - 1}", f"{year - 2}"],
+        ["Employees", 40, 32],
+        ["members that answered", 4, 4],
+        ["Turnover", 20, None],
+        ["members that answered", 4, ""],
+    ]
+    assert sentences(year, title) == [f"There are no totals for {year} yet, so these are for {year - 1}."]
+    YearlyFigures.objects.filter(year=year - 2, member=everybody[0]).update(member=everybody[4])
+    publish_totals(year - 2, corrected=["employees"])
+    [warning] = sentences(year - 1, title)
+    assert warning.startswith("The members that answered differ")
+
+
+def test_it_names_no_applicant_debtor_participant_or_vote(client, year, applicant, coordinator, founders):
+    application = factories.approved(applicant, coordinator, founders)
+    members(30, since=year - 1)
+    debtor = factories.member("Skolininkė", joined_on=date(year - 1, 1, 1))
+    fees.fee_settings()
+    fees.notice(fees.fee(debtor), due_in=-10)
+    event(noon(year, 2), [debtor], title_lt="Suvirinimo mokymai")
+    client.force_login(coordinator)
+    printed = pdf.text(client.get(f"/admin/reports/year/{year}.pdf").content)
+    names = [application.name, debtor.name, "Ona Dalyvė", "Balsavo", "Suvirinimo mokymai", "Liko sumokėti"]
+    assert [name for name in names if name in printed] == ["Suvirinimo mokymai", "Liko sumokėti"]
+
+
+@pytest.mark.slow
+def test_the_page_asks_the_same_however_much_there_is(
+    client, coordinator, year, full_year, django_assert_num_queries, django_assert_max_num_queries
+):
+    client.force_login(coordinator)
+    with django_assert_max_num_queries(51) as few:
+        client.get("/admin/reports/year/")
+    expected = len(few)
+    for days, member in enumerate(members(3, since=year)):
+        event(noon(year, 3) + timedelta(days=days), [member])
+        project(date(year, 5, 1), [member])
+        fees.fee(member)
+    with django_assert_num_queries(expected):
+        client.get("/admin/reports/year/")

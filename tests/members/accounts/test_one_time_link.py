@@ -1,0 +1,166 @@
+"""Tests of `manage.py create_coordinator` and its one-time link, which opens the desk without an email."""
+
+import re
+from datetime import timedelta
+from io import StringIO
+
+import pytest
+from allauth.account.models import EmailAddress
+from allauth.mfa.models import Authenticator
+from allauth.mfa.totp.internal.auth import (
+    TOTP,
+    format_hotp_value,
+    generate_totp_secret,
+    hotp_value,
+    yield_hotp_counters_from_time,
+)
+from django.core.cache import cache
+from django.core.management import CommandError, call_command
+from django.test import Client
+from django.urls import reverse
+
+from cluster_portal.desk.permissions import DeskArea
+from members.models import LogIn, User
+from tests.support import factories
+from tests.support.markup import markup
+from tests.support.processes import after
+
+pytestmark = pytest.mark.django_db
+ONA = "ona@example.org"
+
+
+def create(address: str = ONA, **options) -> tuple[str, str]:
+    """Run the command and return its message and the path of the link that it prints."""
+    out = StringIO()
+    call_command("create_coordinator", address, stdout=out, **options)
+    *said, link = out.getvalue().splitlines()
+    return " ".join(said), link.removeprefix("http://127.0.0.1:8000")
+
+
+def rights(address: str) -> tuple[bool, bool, list[str]]:
+    return User.objects.values_list("is_staff", "is_superuser", "desk_areas").get(email=address)
+
+
+def test_the_first_one_may_do_all_and_others_work_at_the_desk(applicant):
+    everything = list(DeskArea.values)
+    said, _link = create("  Ona@Example.org ")
+    assert "ona@example.org is an administrator" in said
+    assert "works at the coordinator’s desk" in create("jonas@example.org")[0]
+    create(applicant.email)
+    news = factories.person(is_staff=True, desk_areas=["news"])
+    create(news.email)
+    create("ieva@example.org", administrator=True)
+    assert [rights(one) for one in (ONA, "jonas@example.org", applicant.email, news.email, "ieva@example.org")] == [
+        (True, True, everything),
+        (True, False, everything),
+        (True, False, everything),
+        (True, False, ["news"]),  # The existing desk areas are unchanged.
+        (True, True, everything),
+    ]
+
+
+def test_the_link_logs_in_once_by_its_button_alone(client):
+    _said, link = create()
+    assert EmailAddress.objects.get().verified
+    for _program in range(2):
+        client.head(link, follow=True)
+        page = client.get(link, follow=True)
+    assert (page.status_code, ONA in page.content.decode(), LogIn.objects.count()) == (200, True, 0)
+    assert client.post(link).url == "/admin/"
+    assert LogIn.objects.values_list("user__email", "means", "refusal").get() == (ONA, "link", "")
+    assert client.get("/admin/").status_code == 200
+
+    again = Client().get(link, follow=True)
+    assert (again.status_code, "portal create-coordinator" in again.content.decode()) == (404, True)
+    assert Client().post(link).status_code == 404
+
+
+@pytest.mark.django_db(transaction=True)
+def test_of_two_who_press_the_button_at_once_one_is_let_in():
+    _said, link = create()
+    assert after(lambda: Client().post(link), lambda: Client().post(link)).status_code == 404
+    assert LogIn.objects.get().means == "link"
+
+
+def change_password(person: User) -> None:
+    person.set_password("upė teka pro pilį")
+    person.save()
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        lambda person: create(),
+        lambda person: cache.clear(),  # This simulates expiry after a day.
+        change_password,
+        lambda person: User.objects.update(email="kita@example.org"),
+        lambda person: User.objects.update(is_staff=False),
+        lambda person: User.objects.update(is_active=False),
+        lambda person: Client().post("/paskyra/login/", {"login": ONA, "password": factories.PASSWORD}),
+    ],
+)
+def test_a_newer_link_a_day_or_another_state_of_the_account_ends_it(change, client):
+    factories.person(ONA, is_staff=True)
+    _said, link = create()
+    change(User.objects.get())
+    assert client.post(link).status_code == 404
+    assert not LogIn.objects.filter(means="link").exists()
+
+
+def test_the_link_holds_for_a_day(monkeypatch):
+    kept = []
+    monkeypatch.setattr(cache, "set", lambda name, value, seconds: kept.append(timedelta(seconds=seconds)))
+    create()
+    assert kept == [timedelta(days=1)]
+
+
+def test_no_link_stands_for_the_second_factor(client):
+    person = factories.person(ONA, is_staff=True)
+    TOTP.activate(person, generate_totp_secret())
+    _said, link = create()
+    assert client.post(link).url == reverse("mfa_authenticate")
+    assert client.get("/admin/").status_code == 302
+    assert client.get(link, follow=True).status_code == 200  # The link still works, in case the code was mistyped.
+
+
+@pytest.mark.django_db(transaction=True)  # allauth sends its notification on commit.
+def test_whoever_comes_by_the_link_sets_the_second_factor_up_without_an_email(client, settings):
+    """This must work however long the cluster's set-up took.
+
+    Other users would have to reauthenticate with an emailed code, but email may not work yet.
+    """
+    settings.DEMO = False
+    client.post(create()[1])
+    factories.leave_open(client)
+    assert client.get("/admin/").url == reverse("mfa_index")
+    assert client.get(reverse("account_set_password")).status_code == 200
+    form = client.get(reverse("mfa_activate_totp")).context["form"]
+    code = format_hotp_value(hotp_value(form.secret, next(iter(yield_hotp_counters_from_time()))))
+    client.post(reverse("mfa_activate_totp"), {"code": code})
+    assert Authenticator.objects.filter(user__email=ONA, type="totp").exists()
+    assert client.get("/admin/").status_code == 200
+    factories.leave_open(client)
+    assert client.get(reverse("account_set_password")).url.startswith(reverse("mfa_reauthenticate"))
+
+
+def test_whoever_was_logged_in_before_is_told_and_logged_out_first(client, applicant):
+    client.force_login(applicant)
+    link = create()[1]
+    assert f"<strong>{applicant.email}</strong>; nuo šios" in markup(client.get(link, follow=True))
+    client.post(link)
+    assert client.get("/").wsgi_request.user.email == ONA
+
+
+def test_whoever_opens_the_used_link_again_is_led_to_the_desk(client):
+    link = create()[1]
+    client.post(link)
+    again = markup(client.get(link, follow=True))
+    assert ('href="/admin/">Atverti' in again, "portal create-coordinator" in again) == (True, False)
+
+
+def test_what_cannot_be_is_refused_in_a_sentence():
+    factories.person("sena@example.org", is_active=False)
+    for address, words in (("ona", "“ona” is no email address"), ("sena@example.org", "is closed")):
+        with pytest.raises(CommandError, match=words):
+            create(address)
+    assert re.findall("@", " ".join(User.objects.values_list("email", flat=True))) == ["@"]

@@ -1,0 +1,126 @@
+"""Tests of recording and undoing payments by hand, and of noting the accountant's invoice."""
+
+from datetime import date, timedelta
+from decimal import Decimal
+
+import pytest
+from django.urls import reverse
+from django.utils import timezone
+
+from cluster_portal.mail.models import OutgoingMail
+from members.fees import ledger
+from members.models import BankEntry, Fee, Payment
+from tests.support.fees.factories import fee, notice, payment
+from tests.support.forms import filled_in
+
+DAY = date(2024, 3, 1)
+
+
+def opened(desk, name, key):
+    """Open a step's page, and return its URL and the data that its form would post."""
+    url = reverse(f"admin:{name}", args=[key])
+    return url, filled_in(desk.get(url), "seen")
+
+
+def test_a_payment_of_what_is_left_needs_no_typing_and_a_double_press_records_it_once(desk, coordinator):
+    open_fee = fee(amount="1500.50")
+    payment(open_fee, "300")
+    url, data = opened(desk, "fee-pay", open_fee.pk)
+    assert desk.post(url, data).status_code == 302
+    assert desk.post(url, data).context["step"].has_error("__all__", "stale")
+
+    recorded = open_fee.payments.latest("pk")
+    assert (recorded.amount, recorded.day, recorded.recorded_by) == (
+        Decimal("1200.50"),
+        timezone.localdate(),
+        coordinator,
+    )
+    assert ledger.balance(open_fee.member) == 0
+
+
+def test_the_result_of_an_overpayment_names_it(desk):
+    url, data = opened(desk, "fee-pay", fee().pk)
+    page = desk.post(url, {**data, "amount": "1 200,50"}, follow=True)
+    assert "600,50\N{NO-BREAK SPACE}€" in str(next(iter(page.context["messages"])))
+
+
+@pytest.mark.parametrize(
+    ("name", "days_ahead", "amount"), [("amount", 0, "0"), ("amount", 0, "6OO"), ("day", 1, "600")]
+)
+def test_a_wrong_amount_or_day_is_refused_and_kept(desk, name, days_ahead, amount):
+    url, data = opened(desk, "fee-pay", fee().pk)
+    page = desk.post(url, {**data, "amount": amount, "day": timezone.localdate() + timedelta(days=days_ahead)})
+    assert list(page.context["step"].errors) == [name]
+    assert filled_in(page, "seen")["amount"] == amount
+    assert not Payment.objects.exists()
+
+
+def test_several_fees_are_marked_as_paid_without_notices(desk):
+    whole, part, unticked = (fee(year=2024) for _ in range(3))
+    payment(part, "100")
+    url, data = opened(desk, "fees-mark-paid", 2024)
+    data |= {"fees": [whole.pk, part.pk], "day": DAY}
+    desk.post(url, data)
+    desk.post(url, data)
+
+    assert sorted(Payment.objects.filter(day=DAY).values_list("amount", flat=True)) == [500, 600]
+    assert list(Fee.objects.unpaid()) == [unticked]
+    assert not OutgoingMail.objects.exists()
+
+
+def test_marking_several_is_refused_once_if_an_amount_has_changed(desk):
+    changed = fee(year=2024)
+    url, data = opened(desk, "fees-mark-paid", 2024)
+    ledger.change_amount(changed, Decimal(900))
+    page = desk.post(url, {**data, "fees": [changed.pk]})
+    assert not Payment.objects.exists()
+    desk.post(url, filled_in(page, "seen"))
+    assert Payment.objects.get().amount == 900
+
+
+def test_a_wrong_payment_is_reversed_on_its_own_day_and_not_deleted(desk):
+    open_fee = fee()
+    notice(open_fee, due_in=-1)
+    url, data = opened(desk, "fees-undo", payment(open_fee, day=DAY).pk)
+    desk.post(url, {**data, "cause": "mistake"})
+
+    assert list(Payment.objects.values_list("amount", "day", "cause")) == [(600, DAY, ""), (-600, DAY, "mistake")]
+    assert list(Fee.objects.overdue()) == [open_fee]
+    assert desk.get(url).context["obstacles"]
+
+
+def test_a_returned_overpayment_is_undone_once(desk):
+    overpaid = fee()
+    url, data = opened(desk, "fees-undo", payment(overpaid, "650").pk)
+    for _press in range(2):
+        desk.post(url, {**data, "cause": "returned", "amount": "50"})
+    assert ledger.balance(overpaid.member) == 0
+
+
+def test_a_credit_moves_to_another_members_fee_with_its_entry(desk):
+    wrong, right = fee(), fee()
+    entry = BankEntry.objects.create(key="k", day=DAY, amount=600)
+    url, data = opened(desk, "fees-undo", payment(wrong, day=DAY, bank_entry=entry).pk)
+    desk.post(url, {**data, "cause": "moved", "other_fee": right.pk})
+
+    assert list(Fee.objects.unpaid()) == [wrong]
+    assert list(right.payments.values_list("amount", "day", "bank_entry")) == [(600, DAY, entry.pk)]
+
+
+@pytest.mark.parametrize(
+    ("cause", "amount", "names_fee", "wrong_field"),
+    [("returned", "600,01", False, "amount"), ("moved", "600", False, "other_fee"), ("mistake", "600", True, "cause")],
+)
+def test_undoing_refuses_too_much_and_contradictions(desk, cause, amount, names_fee, wrong_field):
+    other = fee()
+    url, data = opened(desk, "fees-undo", payment(fee()).pk)
+    page = desk.post(url, {**data, "cause": cause, "amount": amount, "other_fee": other.pk if names_fee else ""})
+    assert list(page.context["step"].errors) == [wrong_field]
+    assert Payment.objects.count() == 1
+
+
+def test_the_number_of_the_accountants_invoice_is_kept_with_its_history(desk):
+    open_fee = fee()
+    url, data = opened(desk, "fee-invoice", open_fee.pk)
+    desk.post(url, {**data, "invoice_number": " GIS 0042 "})
+    assert list(open_fee.events.order_by("pk").values_list("invoice_number", flat=True)) == ["", "GIS 0042"]

@@ -1,0 +1,129 @@
+"""Tests of the proposed yearly fees, and of the step that saves them."""
+
+from datetime import date
+from decimal import Decimal
+
+import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
+from django.urls import reverse
+from django.utils import timezone, translation
+
+from cluster_portal.mail.models import OutgoingMail
+from members.fees.yearly_amounts import months_left, proposals_for, share, to_propose
+from members.models import Billing, Departure, Fee, FeeClass, Member, YearlyFigures
+from tests.support import factories
+from tests.support.fees import factories as fees
+from tests.support.forms import filled_in
+
+pytestmark = pytest.mark.django_db
+YEAR = 2024
+URL = reverse("admin:fees-propose", args=[YEAR])
+
+
+def saved() -> dict[str, Decimal]:
+    return dict(Fee.objects.filter(year=YEAR).values_list("member__name", "amount"))
+
+
+@pytest.mark.parametrize(
+    ("joined_on", "yearly", "amount"),
+    [
+        (None, "100", "100"),
+        (date(2023, 12, 31), "100", "100"),
+        (date(2024, 1, 31), "100", "100"),
+        (date(2024, 2, 1), "100", "91.67"),
+        (date(2024, 2, 29), "100", "91.67"),
+        (date(2024, 7, 1), "100.01", "50.01"),
+        (date(2024, 12, 31), "100", "8.33"),
+        (date(2025, 1, 1), "100", "0"),
+    ],
+)
+def test_the_month_of_joining_counts_in_full(joined_on, yearly, amount):
+    assert share(Decimal(yearly), months_left(joined_on, YEAR)) == Decimal(amount)
+
+
+def test_only_active_members_of_the_year_without_a_yearly_fee_are_proposed(applicant, coordinator):
+    def leaving(name, day):
+        confirmed = {"confirmed_reason": "Išeina", "confirmed_by": coordinator, "confirmed_at": timezone.now()}
+        Departure.objects.create(
+            member=factories.member(name), asked_by=applicant, day=day, confirmed_day=day, **confirmed
+        )
+
+    fees.fee_settings()
+    factories.member("Joined on the last day", joined_on=date(YEAR, 12, 31))
+    factories.member("Joined later", joined_on=date(YEAR + 1, 1, 1))
+    factories.member("Suspended", status=Member.Status.SUSPENDED)
+    factories.member("Former", status=Member.Status.FORMER)
+    fees.fee(factories.member("Charged"), year=YEAR)
+    fees.fee(factories.member("Waived"), "0", year=YEAR)
+    fees.fee(factories.member("Entry fee only"), year=YEAR, kind=Fee.Reason.ENTRY)
+    leaving("Leaves before", date(YEAR, 1, 1))
+    leaving("Leaves during", date(YEAR, 1, 2))
+    proposals = proposals_for(list(to_propose(YEAR)), YEAR)
+    assert {proposal.member.name: len(proposal.doubts) for proposal in proposals} == {
+        "Entry fee only": 0,
+        "Joined on the last day": 0,
+        "Leaves during": 1,
+    }
+
+
+@translation.override("en")
+def test_the_class_is_the_chosen_one_or_goes_by_the_latest_known_size():
+    FeeClass.objects.create(name_lt="Large", amount=1200, from_employees=50)
+    FeeClass.objects.create(name_lt="Small", amount=300, from_employees=0)
+    school = FeeClass.objects.create(name_lt="Schools", amount=0)
+    chosen = factories.member(employees=80)
+    Billing.objects.create(member=chosen, fee_class=school)
+    grown = factories.member(employees=5)
+    for year, employees in ((2023, None), (2022, 50), (2021, 10)):
+        YearlyFigures.objects.create(member=grown, year=year, employees=employees)
+    fees.fee(grown, "300", year=YEAR - 1)
+    small = factories.member(employees=49, joined_on=date(YEAR, 10, 5))
+    proposals = proposals_for([chosen, grown, small, factories.member()], YEAR)
+    assert [(proposal.amount, proposal.doubts) for proposal in proposals] == [
+        (0, []),
+        (1200, []),
+        (75, []),
+        (300, ["Number of employees unknown"]),
+    ]
+    assert proposals[1].reasons == ["Large", "50 employees", "previous year: €300"]
+    assert proposals[2].reasons[-1].endswith("3/12 of €300")
+
+
+def test_one_press_saves_proposed_changed_and_waived_amounts_and_sends_nothing(desk):
+    _usual, changed, waived, later = (factories.member(name, contact_email="a@example.org") for name in "ABCD")
+    typed = {f"amount_{changed.pk}": "1 200,50", f"amount_{waived.pk}": "0", f"amount_{later.pk}": ""}
+    answer = desk.post(URL, {**filled_in(desk.get(URL), "seen"), **typed})
+    assert answer.url == f"/admin/fees/?year={YEAR}"
+    assert saved() == {"A": 600, "B": Decimal("1200.50"), "C": 0}
+    assert list(to_propose(YEAR)) == [later]
+    assert not OutgoingMail.objects.exists()
+
+
+def test_a_wrong_amount_saves_nothing_and_keeps_what_was_typed(desk):
+    right, wrong = factories.member(), factories.member()
+    typed = {f"amount_{right.pk}": "450", f"amount_{wrong.pk}": "-5"}
+    answer = desk.post(URL, typed)
+    assert set(answer.context["step"].errors) == {"__all__", f"amount_{wrong.pk}"}
+    assert typed.items() <= filled_in(answer, "seen").items()
+    assert saved() == {}
+
+
+def test_the_page_is_refused_once_if_a_listed_member_has_got_a_fee_meanwhile(desk):
+    first = factories.member("A")
+    factories.member("B")
+    data = filled_in(desk.get(URL), "seen")
+    fees.fee(first, "100", year=YEAR)
+    refusal = desk.post(URL, data)
+    assert saved() == {"A": 100}
+    desk.post(URL, filled_in(refusal, "seen"))
+    assert saved() == {"A": 100, "B": 600}
+
+
+@pytest.mark.slow
+def test_three_hundred_members_need_no_query_each(desk):
+    Member.objects.bulk_create(Member(name=f"N{n}", slug=f"n{n}", number=n) for n in range(1, 301))
+    with CaptureQueriesContext(connection) as queries:
+        desk.post(URL, filled_in(desk.get(URL), "seen"))
+    assert len(saved()) == 300
+    assert len(queries) < 80

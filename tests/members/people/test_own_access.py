@@ -1,0 +1,101 @@
+"""Tests that the administrators hear of a colleague who gives herself access to a member."""
+
+import re
+from pathlib import Path
+
+import pytest
+
+from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.topics import emails_hidden_from
+from members.desk.merging import merge
+from members.models import MemberInvitation
+from members.people import invitations
+from tests.members.import_export.test_desk import choose, press
+from tests.members.people.test_access import account, browser_of, edit_member, edit_person, represent
+from tests.support import factories
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def colleague():
+    return factories.person("rasa@example.org", is_staff=True, desk_areas=["members"])
+
+
+def new_role(prefix: str, **fields) -> dict:
+    row = {f"{prefix}-0-{name}": value for name, value in fields.items()}
+    return {f"{prefix}-TOTAL_FORMS": 1, f"{prefix}-0-role": "owner", **row}
+
+
+def appoint(member, by, who="rasa"):
+    edit_member(member, new_role("representatives", user=account(who).pk), by)
+
+
+def invite_herself(member, by):
+    invitation = MemberInvitation(organisation=member, email=by.email, role="owner")
+    invitations.accept(invitations.invite(invitation, by), by)
+
+
+def merge_her_own(member, by):
+    hers = factories.member("Beta")
+    represent(hers, "rasa")
+    merge(member, hers, {}, by)
+
+
+def import_herself(member, by):
+    desk = browser_of(by)
+    press(desk, choose(desk, f"name,contact_email\nAlfa,{by.email}\n"))
+
+
+WAYS = {
+    "import": import_herself,
+    "member's form": appoint,
+    "second account": lambda member, by: appoint(member, by, "rasa+2"),
+    "person's form": lambda member, by: edit_person("rasa", new_role("representations", member=member.pk), by),
+    "invitation": invite_herself,
+    "request": lambda member, by: invitations.answer(invitations.ask_for_access(by, member, "Alfa"), by, "owner"),
+    "contact": lambda member, by: edit_member(member, {"contact_email": "Rasa@example.org"}, by),
+    "public email": lambda member, by: edit_member(member, {"email": by.email}, by),
+    "merge": merge_her_own,
+}
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_the_administrators_are_told_in_an_email_that_she_cannot_discard(colleague, superuser, way):
+    WAYS[way](factories.member("Alfa"), colleague)
+    mail = OutgoingMail.objects.get(to=superuser.email)
+    assert "rasa@example.org" in mail.text
+    assert "Alfa" in mail.text
+    assert mail in OutgoingMail.objects.filter(emails_hidden_from(colleague))
+
+
+def test_lead_coordinators_are_told_if_there_is_no_administrator(colleague, coordinator):
+    appoint(factories.member(), colleague)
+    assert OutgoingMail.objects.get(kind="own_access").to == coordinator.email
+
+
+def test_nobody_is_told_of_a_role_for_somebody_else_or_of_a_lower_one(colleague, superuser):
+    appoint(factories.member(), colleague, "ona")
+    appoint(factories.member(), superuser, "rasa")
+    edit_person("rasa", {"representations-0-role": "editor"}, colleague)
+    assert not OutgoingMail.objects.filter(kind="own_access").exists()
+
+
+def test_all_code_that_creates_a_role_reports_it_or_only_sets_a_portal_up():
+    root = Path(__file__).parents[2]
+    creates_role = re.compile(r"(Representative\.objects|representatives|representations)\.\w*create\(|\.take_in\(")
+    sources = {
+        str(path.relative_to(root)): path.read_text()
+        for package in ("applications", "cluster_portal", "members", "news")
+        for path in (root / package).rglob("*.py")
+    }
+    silent = {
+        name for name, code in sources.items() if creates_role.search(code) and "reporting_own_access(" not in code
+    }
+    assert silent == {
+        "applications/management/commands/seed_demo.py",
+        "members/people/voters.py",
+        # These define `take_in`, whose callers report.
+        "applications/models/colleagues.py",
+        "members/models/invitations.py",
+    }

@@ -1,0 +1,249 @@
+"""Tests of loading a vocabulary: by the command, with a cluster file, and by an upgrade."""
+
+import shutil
+from pathlib import Path
+
+import pytest
+from django.core.management import CommandError, call_command
+from django.urls import reverse
+
+from cluster_portal.identity.cluster_file import OWN_FILE
+from cluster_portal.identity.models import LaidOut
+from deploy.installation import copy_cluster_file
+from members.models import Member, MemberEvent, Tag, TagCoverage, TagGroup, TagName
+from members.vocabulary import loading
+from tests.support import factories
+
+pytestmark = pytest.mark.django_db
+METAL = """
+[groups.metalas]
+name_lt = "Metalas"
+name_en = "Metal"
+icon = "nut"
+[terms.apdirbimas]
+group = "metalas"
+name_lt = "mechaninis apdirbimas"
+name_en = "machining"
+[terms.frezavimas]
+group = "metalas"
+name_lt = "frezavimas"
+name_en = "milling"
+broader = ["apdirbimas"]
+[terms.tekinimas]
+group = "metalas"
+name_lt = "tekinimas"
+name_en = "turning"
+broader = ["apdirbimas"]
+[terms.lazeris]
+group = "metalas"
+name_lt = "lazerinis pjovimas"
+name_en = "laser cutting"
+same = ["pjaustymas lazeriu"]
+"""
+FOOD = """
+groups.maistas = {name_lt = "Maistas", name_en = "Food", icon = "milk"}
+terms.suris = {group = "maistas", name_lt = "sūriai", name_en = "cheese"}
+"""
+
+
+@pytest.fixture(autouse=True)
+def default_file(tmp_path, monkeypatch) -> Path:
+    """Put a small file in the place of the default vocabulary."""
+    path = tmp_path / "default.toml"
+    path.write_text(METAL)
+    monkeypatch.setattr(loading, "DEFAULT_FILE", path)
+    return path
+
+
+@pytest.fixture
+def food(tmp_path) -> Path:
+    path = tmp_path / "food.toml"
+    path.write_text(FOOD)
+    return path
+
+
+def upgrade() -> None:
+    loading.extend_default()
+
+
+def tag(name: str) -> Tag:
+    return Tag.objects.get(name_lt=name)
+
+
+def english() -> dict[str, str]:
+    return dict(Tag.objects.values_list("name_lt", "name_en"))
+
+
+def offering(name: str) -> list[str]:
+    return [member.name for member in Member.objects.offering([name])]
+
+
+def rows() -> list[list[dict]]:
+    models = (Tag, TagName, TagGroup, TagCoverage, LaidOut, Member, Tag.events.rel.related_model)
+    return [list(model.objects.order_by("pk").values()) for model in models]
+
+
+def test_migrate_adds_the_vocabulary_once_the_portal_has_members():
+    call_command("migrate", verbosity=0)
+    assert english() == {}
+    factories.member("A", offers=["plieno frezavimas"])
+    call_command("migrate", verbosity=0)
+    assert [member.name for member in Member.objects.search("machining")] == ["A"]
+
+
+def test_an_upgrade_fills_empty_english_names_and_changes_nothing_that_people_wrote(client, coordinator):
+    offers = ["Frezavimas", "tekinimas", "metalo darbai"]
+    member = factories.member("A", offers=offers)
+    tag("tekinimas").rename("tekinimo darbai", "lathe work")
+    tag("metalo darbai").rename("metalo darbai", "machining")
+    member.refresh_from_db()
+    written = (member.offers, member.updated_at, MemberEvent.objects.count())
+    upgrade()
+
+    member.refresh_from_db()
+    assert (member.offers, member.updated_at, MemberEvent.objects.count()) == written
+    assert english() == {
+        "Frezavimas": "milling",
+        "tekinimo darbai": "lathe work",
+        "metalo darbai": "machining",
+        "mechaninis apdirbimas": "machining",
+        "lazerinis pjovimas": "laser cutting",
+    }
+    meant = Tag.meant_by(["machining", "turning"])
+    assert (meant["machining"].name_lt, meant["turning"].name_lt) == ("metalo darbai", "tekinimo darbai")
+    client.force_login(coordinator)
+    log = client.get("/admin/log/").text
+    assert ("lathe work" in log, "milling" in log, "lazerinis" in log) == (True, False, False)
+
+
+def test_several_tags_for_one_term_keep_their_wording_and_cover_each_other(client, coordinator):
+    names = ["lazerinis pjovimas", "pjaustymas lazeriu", "laser cutting"]
+    for number, name in enumerate(names):
+        factories.member(f"N{number}", offers=[name])
+    upgrade()
+    assert [member.offers for member in Member.objects.all()] == [[name] for name in names]
+    assert [offering(name) for name in names] == [["N0", "N1", "N2"]] * 3
+    assert {english()[name] for name in names} == {"laser cutting"}
+
+    # Their common English name does not stop the coordinator from saving one of them.
+    client.force_login(coordinator)
+    address = reverse("admin:members_tag_change", args=[tag("pjaustymas lazeriu").pk])
+    client.post(address, {"name_lt": "raižymas lazeriu", "name_en": "laser cutting"})
+    assert "raižymas lazeriu" in english()
+
+
+def test_an_upgrade_undoes_no_earlier_merge():
+    factories.member("A", offers=["frezavimas", "tekinimas"])
+    tag("tekinimas").absorb(Tag.objects.all())
+    upgrade()
+    assert "frezavimas" not in english()
+    assert (english()["tekinimas"], offering("milling")) == ("turning", ["A"])
+
+
+def test_an_upgrade_keeps_the_place_that_the_coordinator_gave_a_tag_before_merging_it():
+    upgrade()
+    factories.member("A", offers=["velenai", "ašys"])
+    tag("velenai").place(None, [tag("tekinimas")])
+    tag("velenai").absorb(Tag.objects.filter(name_lt="ašys"))
+    upgrade()
+    assert offering("turning") == ["A"]
+
+
+def test_a_later_upgrade_adds_what_is_new_and_keeps_every_edit(default_file):
+    upgrade()
+    tag("tekinimas").absorb(Tag.objects.filter(name_lt="frezavimas"))
+    tag("tekinimas").place(TagGroup.objects.get(), [])
+    tag("mechaninis apdirbimas").rename("apdirbimas", "")
+    tag("lazerinis pjovimas").delete()
+    upgrade()
+    assert (english(), tag("tekinimas").broader) == ({"apdirbimas": "", "tekinimas": "turning"}, [])
+    before = rows()
+    upgrade()
+    assert rows() == before
+
+    new_term = '[terms.k]\ngroup = "metalas"\nname_lt = "kalimas"\nname_en = "forging"\nbroader = ["apdirbimas"]'
+    default_file.write_text(METAL + new_term)
+    upgrade()
+    assert list(tag("kalimas").covered_terms()) == [tag("apdirbimas")]
+
+
+def test_replacing_removes_idle_terms_and_no_upgrade_brings_them_back(food):
+    upgrade()
+    factories.member("A", seeks=["frezavimas"])
+    factories.call(offers=["Turning"])
+    tag("lazerinis pjovimas").rename("lazerinis pjovimas", "lasering")
+    call_command("load_vocabulary", food)
+    assert set(english()) == {"sūriai", "frezavimas", "tekinimas", "lazerinis pjovimas"}
+    assert [group.slug for group in TagGroup.objects.all()] == ["maistas"]
+    before = rows()
+    upgrade()
+    call_command("load_vocabulary", food)
+    assert rows() == before
+
+
+def test_a_corrected_file_corrects_its_idle_terms(food):
+    call_command("load_vocabulary", food)
+    food.write_text(FOOD.replace("cheese", "cheeses").replace("Food", "Dairy"))
+    call_command("load_vocabulary", food)
+    assert (english(), TagGroup.objects.get().name_en) == ({"sūriai": "cheeses"}, "Dairy")
+
+
+def test_the_command_without_a_file_returns_to_the_default_vocabulary(food):
+    call_command("load_vocabulary", food)
+    call_command("load_vocabulary")
+    assert ("sūriai" in english(), "frezavimas" in english()) == (False, True)
+
+
+def cluster_file(folder: Path, line: str) -> Path:
+    path = folder / "cluster.toml"
+    path.write_text(f"{line}\n{OWN_FILE.read_text()}")
+    return path
+
+
+@pytest.mark.parametrize(
+    ("line", "groups"), [("", ["metalas"]), ("vocabulary = false", []), ('vocabulary = "food.toml"', ["maistas"])]
+)
+def test_a_cluster_file_chooses_the_vocabulary(bare, food, tmp_path, line, groups):
+    # The installer loads copies of the files, and `make run` later loads a copy of the cluster file alone.
+    for folder in ("installer", "data"):
+        (tmp_path / folder).mkdir()
+    file = cluster_file(tmp_path, line)
+    call_command("load_cluster", copy_cluster_file(file, tmp_path / "installer"))
+    call_command("load_cluster", shutil.copy(file, tmp_path / "data"))
+    upgrade()
+    assert [group.slug for group in TagGroup.objects.all()] == groups
+
+
+@pytest.mark.parametrize(
+    ("value", "fault"), [("true", "vocabulary: Must"), ('"../a.toml"', "vocabulary: Must"), ('"a.toml"', "a.toml: No")]
+)
+def test_a_cluster_file_with_a_wrong_vocabulary_is_refused(bare, tmp_path, capsys, value, fault):
+    with pytest.raises(CommandError):
+        call_command("load_cluster", cluster_file(tmp_path, f"vocabulary = {value}"))
+    assert fault in capsys.readouterr().err
+    assert not LaidOut.objects.exists()
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "fault"),
+    [
+        ('"nut"', '"no-such"', "groups.metalas.icon: Must be the name of a Lucide icon"),
+        ('name_en = "Metal"', "", "groups.metalas.name_en: This field is required."),
+        ('"milling"', f'"{"m" * 61}"', "terms.frezavimas.name_en: A name needs"),
+        ('["pjaustymas lazeriu"]', '[" "]', "terms.lazeris.same: A name needs"),
+        ('["pjaustymas lazeriu"]', f'["{"½" * 60}"]', "has too many special characters"),
+        ('["pjaustymas lazeriu"]', '"a"', "terms.lazeris.same: Must be a list"),
+        ('["pjaustymas lazeriu"]', '["Tėkinimas"]', "terms.lazeris: “Tėkinimas” is already a name of the term “tekin"),
+        ('["apdirbimas"]', '["nera"]', "terms.frezavimas.broader: There is no “nera” in [terms]."),
+        ('group = "metalas"', "group = 1", "terms.apdirbimas.group: Must be a text"),
+        pytest.param(METAL, "", "terms: The file needs at least one term.", id="empty"),
+        ("[terms.lazeris]", "[term.lazeris]", "term: There is no such table."),
+    ],
+)
+def test_a_file_with_a_fault_is_refused_as_a_whole(tmp_path, capsys, old, new, fault):
+    file = tmp_path / "own.toml"
+    file.write_text(METAL.replace(old, new))
+    with pytest.raises(CommandError):
+        call_command("load_vocabulary", file)
+    assert fault in capsys.readouterr().err
+    assert english() == {}

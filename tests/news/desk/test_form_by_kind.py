@@ -1,0 +1,82 @@
+"""Tests that the form of a post shows only the fields of its kind, and still accepts those of every kind."""
+
+import pytest
+from django.utils import timezone
+from lxml import html
+
+from news.models import Post
+from tests.support import factories
+from tests.support.forms import filled_in
+
+pytestmark = pytest.mark.django_db
+ADD = "/admin/news/post/add/"
+TEXT = {"title_lt": "Mokymai", "body_lt": "Tekstas"}
+OF_KINDS = {"is_event", "starts_at", "is_call", "answer_by", "offers"}
+
+
+def shown(answer) -> list[str]:
+    """Return the names of the fields that the user sees in the post's form, in order."""
+    return html.fromstring(answer.text).xpath("//form[@id='post_form']//fieldset//*[not(@type='hidden')]/@name")
+
+
+def change(post: Post) -> str:
+    return f"/admin/news/post/{post.pk}/change/"
+
+
+@pytest.mark.parametrize(
+    ("query", "title", "fields"),
+    [
+        ("?kind=news", "Rašyti naujieną", set()),
+        ("?kind=event", "Naujas renginys", {"starts_at"}),
+        ("?kind=call", "Nauja partnerių paieška", {"answer_by", "offers"}),
+        ("?kind=unknown", "Rašyti naujieną", OF_KINDS),
+        ("", "Rašyti naujieną", OF_KINDS),
+    ],
+)
+def test_a_new_post_has_the_title_and_the_fields_of_its_kind(desk, query, title, fields):
+    page = desk.get(ADD + query)
+    assert (page.context["title"], OF_KINDS.intersection(shown(page))) == (title, fields)
+
+
+def test_an_events_form_asks_when_and_where_before_the_text(desk):
+    page = desk.get(change(factories.event()))
+    assert page.context["title"] == "Redaguoti renginį"
+    assert shown(page)[:6] == ["title_lt", "starts_at", "ends_at", "venue", "online_url", "places"]
+    assert OF_KINDS.intersection(shown(page)) == {"starts_at"}
+
+
+def test_the_kind_survives_an_error_and_a_preview(desk):
+    refused = desk.post(f"{ADD}?kind=call&_changelist_filters=state%3Ddraft", TEXT)
+    assert list(refused.context["adminform"].form.errors) == ["answer_by"]
+    assert OF_KINDS.intersection(shown(refused)) == {"answer_by", "offers"}
+    address = ADD + html.fromstring(refused.text).get_element_by_id("post_form").action
+    typed = {**filled_in(refused, "title_lt"), "answer_by": timezone.localdate()}
+    assert desk.post(address, {**typed, "_preview": "lt"}).context["post"].kind.name == "call"
+    desk.post(address, typed)
+    assert Post.objects.get().kind.name == "call"
+
+
+def test_a_stored_post_keeps_its_kind_and_its_fields_after_an_error(desk):
+    event = factories.event()
+    refused = desk.post(change(event), {**filled_in(desk.get(change(event)), "title_lt"), "title_lt": ""})
+    assert OF_KINDS.intersection(shown(refused)) == {"starts_at"}
+    desk.post(change(event), {**filled_in(refused, "title_lt"), "title_lt": "Vizitas"})
+    assert Post.objects.values_list("title_lt", "is_event").get() == ("Vizitas", True)
+
+
+def test_a_request_that_sets_another_flag_changes_the_kind(desk):
+    event = factories.event()
+    typed = {**TEXT, "slug": event.slug, "is_call": "on"}
+    assert OF_KINDS.issubset(shown(desk.post(change(event), typed)))
+    desk.post(change(event), {**typed, "answer_by": event.starts_at.date()})
+    assert Post.objects.get().kind.name == "call"
+    desk.post(change(event), {**TEXT, "slug": event.slug})
+    assert Post.objects.get().kind.name == "news"
+
+
+def test_the_form_warns_of_emails_only_if_people_have_registered(desk):
+    event = factories.event()
+    warning = "Jei pakeisite laiką"
+    assert warning not in desk.get(change(event)).text
+    event.registrations.create(name="Ona", status="coming")
+    assert warning in desk.get(change(event)).text

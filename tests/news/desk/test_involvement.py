@@ -1,0 +1,130 @@
+"""Tests of how events, calls and posts count as a member's involvement, on its overview and in the list of members."""
+
+from datetime import datetime, timedelta
+
+import pytest
+from django.urls import reverse
+from django.utils import timezone
+
+from members.models import Member
+from news.models import CallAnswer, CallPartner, Post, Registration
+from tests.support import factories
+
+pytestmark = pytest.mark.django_db
+LIST = "/admin/members/member/"
+
+
+@pytest.fixture
+def desk(client, coordinator):
+    client.force_login(coordinator)
+    return client
+
+
+def ago(days: int) -> datetime:
+    return timezone.now() - timedelta(days=days)
+
+
+def old_member(name: str, **fields) -> Member:
+    return factories.member(name, joined_on=ago(900).date(), **fields)
+
+
+def held(title: str, days_ago: int, **fields) -> Post:
+    start = ago(days_ago)
+    times = {"starts_at": start, "ends_at": start + timedelta(hours=2), "published_at": ago(800)}
+    return factories.event(title.lower(), title_lt=title, **times, **fields)
+
+
+def register(member: Member, event: Post, name: str = "Ona", status: str = "coming", **fields) -> None:
+    fields.setdefault("created_at", ago(700))
+    Registration.objects.create(post=event, member=member, name=name, status=status, **fields)
+
+
+def call(title: str, **fields) -> Post:
+    return factories.call(title.lower(), title_lt=title, published_at=ago(800), **fields)
+
+
+def post(member: Member, title: str, days_ago: int, status: str = "published") -> None:
+    fields = {"slug": title.lower(), "title_lt": title, "body_lt": "Tekstas."}
+    Post.objects.create(member=member, status=status, published_at=ago(days_ago), **fields)
+
+
+def joint_project(member: Member, days_ago: int) -> None:
+    project = call("Projektas", outcome="Laimėta.", outcome_on=ago(days_ago).date())
+    CallPartner.objects.create(post=project, member=member)
+
+
+@pytest.fixture
+def alfa(db):
+    """Return a member that has done a little of everything, some of which does not count."""
+    alfa = old_member("Alfa")
+    visit = held("Vizitas", 10)
+    register(alfa, visit, "Ona", attended=True)
+    register(alfa, visit, "Tomas", attended=True)
+    register(alfa, visit, "Rasa")
+    register(alfa, held("Mokymai", 20), created_at=ago(30))
+    register(alfa, held("Seminaras", 40), status="cancelled")
+    register(alfa, held("Senas", 400), attended=True)
+    held("Neivykes", 15, cancelled_at=ago(16))
+    CallAnswer.objects.create(post=call("Stendas"), member=alfa, name="Ona", changed_at=ago(50))
+    CallAnswer.objects.create(post=call("Atsisakyta"), member=alfa, is_withdrawn=True)
+    joint_project(alfa, 60)
+    post(alfa, "Lazeris", 500)
+    post(alfa, "Juodrastis", 1, status="draft")
+    return alfa
+
+
+def overview(member: Member) -> str:
+    return reverse("admin:members_member_overview", args=[member.pk])
+
+
+def test_the_figures_count_the_last_twelve_months_and_open_their_entries(desk, alfa):
+    found = []
+    for figure in desk.get(overview(alfa)).context["figures"]:
+        entries = desk.get(overview(alfa) + figure.url).context["timeline"].entries
+        found.append((figure.number, figure.total, [(entry.what, entry.subject, entry.who) for entry in entries]))
+    events = [
+        ("Dalyvavo renginyje", "Vizitas", "Ona, Tomas"),
+        ("Užsiregistravo į renginį", "Mokymai", "Ona"),
+        ("Dalyvavo renginyje", "Senas", "Ona"),
+    ]
+    assert found == [
+        (1, 3, events),
+        (1, 0, [("Atsakė į partnerių paiešką", "Stendas", "Ona")]),
+        (0, 0, [("Paskelbtas įrašas:", "Lazeris", "")]),
+    ]
+
+
+def test_a_member_has_no_figures_while_there_is_nothing_to_count(desk):
+    assert desk.get(overview(factories.member())).context["figures"] == []
+
+
+@pytest.mark.parametrize(("areas", "sees_all"), [(["members"], False), (["members", "news"], True)])
+def test_only_those_who_work_on_news_get_links_to_posts_and_participants_names(client, alfa, areas, sees_all):
+    client.force_login(factories.person(is_staff=True, desk_areas=areas))
+    page = client.get(overview(alfa)).text
+    assert "Prisidėjo prie bendro projekto" in page
+    assert ("/admin/news/" in page) is sees_all
+    assert ("Ona, Tomas" in page) is sees_all
+
+
+def names(desk, **query) -> list[str]:
+    return [member.name for member in desk.get(LIST, query).context["cl"].result_list]
+
+
+def test_the_list_sorts_by_the_last_activity_and_finds_the_inactive(desk):
+    old_member("Niekada")
+    post(old_member("Seniai"), "Sena", 400)
+    post(old_member("Rašė"), "Nauja", 300)
+    joint_project(old_member("Partneris"), 200)
+    CallAnswer.objects.create(post=call("Stendas"), member=old_member("Atsakė"), changed_at=ago(100))
+    register(old_member("Dalyvavo"), held("Vizitas", 50), attended=True)
+    register(old_member("Registravosi"), held("Mokymai", -5), created_at=ago(2))
+    by_activity = ["Niekada", "Seniai", "Rašė", "Partneris", "Atsakė", "Dalyvavo", "Registravosi"]
+    assert names(desk, o="3") == by_activity
+    assert names(desk, o="-3") == by_activity[::-1]
+    assert f'<td class="field-last_active">{timezone.localdate(ago(100))}</td>' in desk.get(LIST).text
+
+    factories.member("Naujokas", joined_on=ago(300).date())
+    factories.member("Ką tik įvestas", joined_on=None)
+    old_member("Buvęs", status="former")
+    assert names(desk, involvement="none") == ["Niekada", "Seniai"]

@@ -1,0 +1,354 @@
+"""Tests that people who lose access also lose their queued emails and their places at events closed to guests."""
+
+from datetime import timedelta
+
+import pytest
+from django.core.management import call_command
+from django.test import Client
+from django.urls import reverse
+from django.utils import timezone
+
+from cluster_portal.base.database import lock_for_share
+from members.desk.merging import merge
+from members.desk.steps import end_confirmed, take_step
+from members.models import AccountChange, Departure, Member, MemberInvitation, Representative, User
+from members.people.access import preview_of_removal
+from members.people.invitations import invite
+from members.people.roles import set_roles
+from members.permissions import keeps_vote
+from members.privacy.erasure import anonymise
+from members.tasks import forget_account_changes
+from news.events import emails, registering
+from news.mail.audiences import all_members
+from news.mail.emails import send_post
+from news.models import Post, Registration
+from news.tasks import free_places_left_over
+from tests.news.mail.test_access import move_account, represent, with_access
+from tests.support import factories
+from tests.support.forms import filled_in
+from tests.support.news.answers import link, logged_in
+from tests.support.news.registrations import mails, register, statuses, subjects
+from tests.support.processes import after
+
+pytestmark = pytest.mark.django_db
+JOIN = "https://meet.example.org/slapta"
+
+
+@pytest.fixture
+def meeting():
+    return factories.event(admits_guests=False, places=1, online_url=JOIN)
+
+
+@pytest.fixture
+def alfa():
+    """Return Alfa, whose editor and contact person is Ona. Its main representative is someone else."""
+    member = factories.member("Alfa", contact_email="Ona@example.org", contact_name="Ona Onaitė")
+    represent(member, "vadovas", "owner")
+    represent(member, "ona", first_name="Ona", last_name="Onaitė")
+    return member
+
+
+@pytest.fixture
+def beta():
+    return factories.member("Beta", contact_email="benas@example.org")
+
+
+def ona() -> User:
+    return User.objects.get(first_name="Ona")
+
+
+def was_sent_the_link(who: str) -> bool:
+    return any(JOIN in mail.text or JOIN.encode() in bytes(mail.content.file or b"") for mail in mails(who))
+
+
+def save_at_desk(desk, page: str, **changes):
+    typed = {**filled_in(desk.get(page), "_save"), **changes}
+    return desk.post(page, {name: value for name, value in typed.items() if value is not None}, follow=True)
+
+
+def remove_on_people_page(alfa, desk):
+    logged_in("vadovas").post(reverse("organisation-person-remove", args=["alfa", ona().pk]))
+
+
+def leave(alfa, desk):
+    set_roles(alfa, ona(), [], ona())
+
+
+def remove_on_members_record(alfa, desk):
+    page = reverse("admin:members_member_change", args=[alfa.pk])
+    role = str(ona().representations.get().pk)
+    row = next(name for name, value in filled_in(desk.get(page), "email").items() if "-id" in name and value == role)
+    answer = save_at_desk(desk, page, **{row.replace("-id", "-DELETE"): "on"})
+    assert "„Mokymai“" in answer.content.decode()
+
+
+def remove_on_persons_record(alfa, desk):
+    save_at_desk(desk, reverse("admin:members_user_change", args=[ona().pk]), **{"representations-0-DELETE": "on"})
+
+
+def close_account(alfa, desk):
+    save_at_desk(desk, reverse("admin:members_user_change", args=[ona().pk]), is_active=None)
+
+
+def erase(alfa, desk):
+    anonymise(ona())
+
+
+def end_founding(alfa, desk):
+    Member.objects.filter(pk=alfa.pk).update(is_founder=True)
+    ona().representations.update(role="voter")
+    take_step(alfa, "end-founding", reason="Sutarta")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("has_moved", [False, True])
+@pytest.mark.parametrize(
+    "remove",
+    [
+        remove_on_people_page,
+        leave,
+        remove_on_members_record,
+        remove_on_persons_record,
+        close_account,
+        erase,
+        end_founding,
+    ],
+)
+def test_every_way_of_removing_a_person_clears_the_contact_and_passes_their_place_on(
+    remove, has_moved, alfa, beta, meeting, desk
+):
+    [hers] = register(meeting, "ona")
+    register(meeting, "benas")
+    if has_moved:
+        move_account("ona", "nauja")
+    remove(alfa, desk)
+    alfa.refresh_from_db()
+    hers.refresh_from_db()
+    assert (alfa.contact_email, alfa.contact_name) == ("", "")
+    assert hers.status == "cancelled"
+    assert statuses(meeting)["Benas"] == "coming"
+    assert was_sent_the_link("benas")
+
+
+def test_an_invitation_from_before_the_removal_is_revoked(alfa):
+    invite(MemberInvitation(organisation=alfa, email="ona@example.org", role="owner"), alfa.owners().get())
+    set_roles(alfa, ona(), [], ona())
+    assert MemberInvitation.objects.get().revoked_at is not None
+
+
+def test_a_person_who_keeps_another_role_loses_nothing(alfa, meeting):
+    register(meeting, "ona")
+    represent(alfa, "ona", "owner")
+    set_roles(alfa, ona(), ["owner"], ona())
+    assert statuses(meeting) == {"Ona": "coming"}
+    assert Member.objects.get().contact_email
+
+
+def test_the_removal_page_names_who_loses_a_place_and_which_colleagues_keep_theirs(alfa):
+    meeting = factories.event(admits_guests=False, online_url=JOIN)
+    register(meeting, "ona", "Jonas Jonaitis", "Ona Onaitė")
+    page = f"/en/my-organisation/alfa/people/{ona().pk}/remove/"
+    shown = logged_in("vadovas").get(page).content.decode()
+    assert "go to the waiting list: Ona Onaitė." in shown
+    assert "no more emails about it: Jonas Jonaitis." in shown
+    logged_in("vadovas").post(page)
+    assert list(meeting.registrations.active().values_list("name", "email")) == [("Jonas Jonaitis", "")]
+    assert "Registracija atšaukta" in subjects("ona")
+    assert not was_sent_the_link("ona")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("kind", ["suspend", "end"])
+def test_a_step_out_of_the_cluster_names_and_frees_the_places_of_all_its_people(kind, alfa, beta, desk):
+    meeting = factories.event(places=3, online_url=JOIN)
+    register(meeting, "svecias")
+    Post.objects.update(admits_guests=False)
+    register(meeting, "ona", "Ona", "Jonas")
+    registering.add_by_hand(meeting, Registration(name="Rūta Žilė", member=alfa, language="lt"))
+    register(meeting, "benas")
+    for_all = factories.event("atviras")
+    begun = factories.event("prasidejes", admits_guests=False)
+    register(for_all, "ona")
+    register(begun, "ona")
+    Post.objects.filter(pk=begun.pk).update(starts_at=timezone.now() - timedelta(hours=1))
+    page = reverse("admin:members_member_step", args=[alfa.pk, kind])
+    assert "Ona, Jonas, Rūta Žilė." in desk.get(page).content.decode()
+    desk.post(page, {**filled_in(desk.get(page), "reason"), "reason": "Nemoka"})
+    assert set(meeting.registrations.active().values_list("name", "status")) == {
+        ("Svecias", "coming"),
+        ("Benas", "coming"),
+    }
+    assert statuses(for_all) == statuses(begun) == {"Ona": "coming"}
+
+
+def test_an_end_that_was_confirmed_for_a_later_day_frees_the_places_on_that_day(alfa, meeting, coordinator):
+    register(meeting, "ona")
+    tomorrow = timezone.localdate() + timedelta(days=1)
+    Departure.objects.create(member=alfa, day=tomorrow, reason="Išeiname", asked_by=ona())
+    take_step(alfa, "end", coordinator, tomorrow, "Išeina")
+    assert statuses(meeting) == {"Ona": "coming"}
+    Departure.objects.update(confirmed_day=timezone.localdate())
+    end_confirmed()
+    assert statuses(meeting) == {"Ona": "cancelled"}
+
+
+def test_a_person_who_represents_two_members_keeps_the_place_until_both_are_gone(alfa, beta, meeting):
+    represent(beta, "ona")
+    register(meeting, "ona")
+    take_step(alfa, "end", reason="Išeina")
+    assert list(meeting.registrations.values_list("status", "member")) == [("coming", beta.pk)]
+    take_step(beta, "suspend", reason="Nemoka")
+    assert statuses(meeting) == {"Ona": "cancelled"}
+
+
+@pytest.mark.parametrize("way", ["desk", "import", "merge"])
+def test_a_replaced_contact_person_loses_the_place(way, beta, meeting, desk, coordinator, tmp_path):
+    register(meeting, "benas")
+    if way == "desk":
+        save_at_desk(desk, reverse("admin:members_member_change", args=[beta.pk]), contact_email="kitas@example.org")
+    elif way == "import":
+        file = tmp_path / "nariai.csv"
+        file.write_text("name,contact_email\nBeta,kitas@example.org\n")
+        call_command("import_members", str(file))
+    else:
+        merge(factories.member(contact_email="kitas@example.org"), beta, {}, coordinator)
+    assert statuses(meeting) == {"Benas": "cancelled"}
+
+
+def test_a_contact_person_whose_address_is_corrected_keeps_the_place(beta, meeting, desk):
+    Member.objects.update(contact_name="Benas Benaitis")
+    register(meeting, "benas")
+    save_at_desk(desk, reverse("admin:members_member_change", args=[beta.pk]), contact_email="benas@beta.lt")
+    assert list(meeting.registrations.values_list("email", "status")) == [("benas@beta.lt", "coming")]
+
+
+@pytest.mark.parametrize("address", ["vadovas@example.org", ""])
+def test_a_removed_person_loses_the_place_that_somebody_else_took_for_her(alfa, beta, meeting, address):
+    registering.add_by_hand(meeting, Registration(name="Ona Onaite", member=alfa, email=address, language="lt"))
+    register(meeting, "benas")
+    assert any("Ona Onaite" in sentence for sentence in preview_of_removal(alfa, ona()))
+    set_roles(alfa, ona(), [], ona())
+    assert statuses(meeting) == {"Ona Onaite": "cancelled", "Benas": "coming"}
+    assert ("Registracija atšaukta" in subjects("vadovas")) == bool(address)
+
+
+def test_the_members_page_at_the_desk_says_beforehand_which_places_a_removal_frees(alfa, meeting, desk):
+    register(meeting, "ona")
+    page = desk.get(reverse("admin:members_member_change", args=[alfa.pk])).text
+    assert "Jei ona@example.org neteks prieigos:" in page
+    assert "Iš sąrašo išbraukiami: Ona." in page
+    assert "Jei vadovas@example.org" not in page
+
+
+def test_a_removed_person_whom_the_coordinator_adds_comes_as_a_guest(alfa, meeting):
+    set_roles(alfa, ona(), [], ona())
+    registering.add_by_hand(meeting, Registration(name="Ona", member=alfa, email="ona@example.org", language="lt"))
+    free_places_left_over()
+    assert (statuses(meeting), was_sent_the_link("ona")) == ({"Ona": "coming"}, True)
+
+
+def test_cancelling_the_event_leaves_the_email_about_a_withdrawn_place(beta, meeting):
+    register(meeting, "benas")
+    take_step(beta, "suspend", reason="Nemoka")
+    registering.call_off(meeting, "")
+    assert "Registracija atšaukta" in subjects("benas")
+
+
+def test_a_letter_to_the_participants_names_those_who_have_left(alfa, beta, desk):
+    meeting = factories.event(admits_guests=False)
+    register(meeting, "benas")
+    register(meeting, "ona")
+    Member.objects.filter(pk=beta.pk).update(status="suspended")
+    assert "laiško negaus: Benas." in desk.get(f"/admin/news/post/{meeting.pk}/write/").text
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_vote_that_is_under_way_ends_before_its_voter_is_removed(founders):
+    founder = founders[0]
+    may_vote = []
+    after(
+        lambda: lock_for_share(Member.objects.filter(pk=founder.pk)),
+        lambda: set_roles(founder, founder.voter, [], founder.voter),
+        then=lambda: may_vote.append(keeps_vote(founder.voter, founder)),
+    )
+    assert (may_vote, founder.voter.representations.exists()) == ([True], False)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("how", ["ended", "removed"])
+def test_who_was_left_on_the_list_by_an_earlier_version_gets_neither_a_place_nor_the_link(how, alfa, beta, meeting):
+    represent(beta, "cezaris")
+    [first] = register(meeting, "benas")
+    register(meeting, "ona")
+    register(meeting, "cezaris")
+    if how == "ended":
+        Member.objects.filter(pk=alfa.pk).update(status="former")
+    else:
+        ona().representations.all().delete()
+    registering.cancel(meeting, first.pk)
+    assert statuses(meeting) == {"Benas": "cancelled", "Ona": "waiting", "Cezaris": "coming"}
+
+    Post.objects.update(places=2)
+    meeting.registrations.filter(name="Ona").update(status="coming")
+    emails.reminder(meeting, {"ona@example.org"})
+    assert not was_sent_the_link("ona")
+    assert JOIN in Client().get(link(meeting, "cezaris"), follow=True).content.decode()
+    assert JOIN not in Client().get(link(meeting, "ona"), follow=True).content.decode()
+    Post.objects.update(members_only=True, status="members")
+    assert Client().get(link(meeting, "ona"), follow=True).status_code == 410
+
+    free_places_left_over()
+    assert statuses(meeting) == {"Benas": "cancelled", "Ona": "cancelled", "Cezaris": "coming"}
+
+
+@pytest.mark.parametrize("is_closed_early", [False, True])
+@pytest.mark.parametrize("step", ["members_member_end", "members_member_mistake"])
+def test_a_waiting_email_for_members_is_not_sent_to_somebody_who_is_out(step, is_closed_early, beta, coordinator, desk):
+    """An open call is sent as an invitation and a closed one as a mailing. Jonas also represents a second member."""
+    gama = factories.member("Gama")
+    represent(gama, "jonas")
+    delta = factories.member("Delta")
+    represent(delta, "jonas")
+    call = factories.call(members_only=True, is_closed_early=is_closed_early)
+    send_post(call, all_members(call, coordinator))
+    assert len(mails("benas")) == 1
+    for member in (beta, gama):
+        page = reverse(f"admin:{step}", args=[member.pk])
+        desk.post(page, {**filled_in(desk.get(page), "reason"), "reason": "Sutarta"})
+    assert mails("benas") == []
+    assert any("Stendas" in subject for subject in subjects("jonas"))
+
+
+def test_an_erased_persons_address_does_not_get_in_as_the_public_email():
+    alfa = factories.member("Alfa", email="Ona@example.org")
+    anonymise(represent(alfa, "ona"))
+    assert with_access(alfa) == set()
+
+
+def test_an_earlier_address_is_remembered_while_a_member_names_it(alfa):
+    Representative.objects.filter(user=ona()).delete()
+    move_account("ona", "nauja")
+    AccountChange.objects.update(changed_at=timezone.now() - AccountChange.KEPT * 2)
+    forget_account_changes()
+    assert with_access(alfa) == {"vadovas"}
+    Member.objects.update(contact_email="")
+    forget_account_changes()
+    assert not AccountChange.objects.exists()
+
+
+def test_the_people_page_and_the_desk_tell_whether_the_contact_address_has_access(alfa, desk):
+    record = reverse("admin:members_member_overview", args=[alfa.pk])
+    people = reverse("organisation-people", args=["alfa"])
+    Member.objects.update(contact_name="", contact_email="biuras@example.org", email="info@example.org")
+    listed = [(*one.emails, *one.roles) for one in desk.get(record).context["contacts"]]
+    assert listed == [
+        ("biuras@example.org", "kontaktinis asmuo"),
+        ("vadovas@example.org", "pagrindinis atstovas"),
+        ("ona@example.org", "redaktorius"),
+    ]
+    assert "Kontaktinis adresas prieigos neturi" not in desk.get(record).content.decode()
+    assert "biuras@example.org" in logged_in("ona").get(people).content.decode()
+    Member.objects.update(contact_email="ona@example.org")
+    ona().representations.all().delete()
+    assert "ona@example.org" not in logged_in("vadovas").get(people).content.decode()
+    assert "Kontaktinis adresas prieigos neturi" in desk.get(record).content.decode()

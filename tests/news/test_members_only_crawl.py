@@ -1,0 +1,241 @@
+"""Every kind of visitor crawls the portal, and must find exactly the secrets that are meant for them.
+
+The secrets are in members-only posts, documents, contacts, registrations, answers and proposals. Those who may know a
+secret must find it, which proves that the crawler would notice a leak.
+"""
+
+import logging
+import re
+from typing import NamedTuple
+
+import pytest
+from django.core.files.base import ContentFile
+from django.test import Client
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.html import strip_tags
+
+from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.mail.models import OutgoingMail
+from members.models import Member, Representative, User
+from news.events.registering import register
+from news.models import CallAnswer, Document, Picture, Post, Proposal, Registration
+from news.proposals.emails import tell_of_return
+from news.respondents import Respondent
+from tests.news.mail.test_access import represent
+from tests.support import factories
+from tests.support.news.answers import link, logged_in
+from tests.support.news.crawler import KEYS, crawl, read
+from tests.support.news.proposals.factories import picture, proposal
+
+pytestmark = [pytest.mark.slow, pytest.mark.django_db]
+
+# All secret words begin alike. The first query finds them by their beginning, and the second invites a spelling
+# correction. A page that only repeats a query therefore shows no secret.
+QUERIES = ("paslapt", "paslaptinkas")
+
+
+def word(secret):
+    """Return the word that stands for the secret in the records, such as "Paslaptingasdocumentname"."""
+    return "Paslaptingas" + secret.replace(" ", "")
+
+
+FOR_MEMBERS = {
+    "post title",
+    "document name",
+    "document content",
+    "listed name",
+    "listed job",
+    "listed email",
+    "listed phone",
+    "organisation that is coming",
+}
+PROPOSALS = {
+    f"{state} {part}"
+    for state in ("waiting", "returned")
+    for part in ("title", "text", "picture description", "picture")
+} | {"returned note"}
+ANSWER = {"answer text", "answer name", "answer email"}
+PARTICIPANT = {"participant name"}
+UNLISTED = {"unlisted name", "unlisted job", "unlisted email", "unlisted phone"}
+SECRETS = FOR_MEMBERS | PROPOSALS | ANSWER | PARTICIPANT | UNLISTED
+
+# What each visitor finds. The names are also the local parts of their email addresses.
+FINDS = {
+    "stranger": set(),
+    "applicant": set(),
+    "of-former-member": set(),
+    "of-suspended-member": set(),
+    "removed": set(),
+    "removed-but-still-contact": set(),
+    "contact-without-role": FOR_MEMBERS,
+    "colleague-of-author": FOR_MEMBERS,
+    "author": FOR_MEMBERS | PROPOSALS | ANSWER,
+    "colleague-of-answerer": FOR_MEMBERS | ANSWER | PARTICIPANT,
+    "staff-without-news": FOR_MEMBERS | UNLISTED | {"answer name", "answer email"},
+}
+PHONES = {"listed": "+370 698 11111", "unlisted": "+370 698 22222"}
+
+
+class Portal(NamedTuple):
+    """The bytes that reveal each secret, and the paths that the crawler does not guess, such as those of pictures."""
+
+    traces: dict[str, list[bytes]]
+    paths: list[str]
+
+
+def visitor(who):
+    return Client() if who == "stranger" else logged_in(who)
+
+
+def person_with_secrets(member, name, **fields):
+    """Create a representative whose last name, job title and email address are secret words."""
+    details = {"first_name": "Ona", "last_name": word(f"{name} name"), "job_title": word(f"{name} job")}
+    return represent(member, word(f"{name} email").lower(), **details, **fields)
+
+
+def secret_proposal(member, author, state, key):
+    fields = {"title": word(f"{state} title"), "body": word(f"{state} text")}
+    if state == "returned":
+        fields |= {"returned_at": timezone.now(), "note": word("returned note")}
+    shown = picture(word(f"{state} picture description"), colour=("red", "green", "blue")[KEYS.index(key)])
+    return proposal(member, author, pk=key, picture=shown, **fields)
+
+
+def answered_call(member, author, answerer, slug, **fields):
+    """Publish a public partner search of the member, which the answerer answers."""
+    call = factories.call(slug, member=member, author=author, is_from_member=True, **fields)
+    answer = {"member": answerer.representations.get().member_id, "text": word("answer text")}
+    assert Client().post(link(call, answerer.email.partition("@")[0]), answer).status_code == 302
+
+
+def create_portal():
+    """Create the visitors and the secrets. Those who lose their access have proposals and answers of their own."""
+    alfa = factories.member("Alfa", pk=KEYS[0], contact_email="removed-but-still-contact@example.org")
+    beta = factories.member("Atvykstanti įmonė", pk=KEYS[1], slug="beta")
+    gama = factories.member("Gama", pk=KEYS[2], contact_email="contact-without-role@example.org")
+    suspended = factories.member("Sustabdytas")
+    former = factories.member("Buvęs")
+
+    factories.submitted(factories.person("applicant@example.org"))
+    factories.person("contact-without-role@example.org")
+    other_areas = [area for area in DeskArea.values if area != DeskArea.NEWS]
+    factories.person("staff-without-news@example.org", is_staff=True, desk_areas=other_areas)
+    represent(alfa, "colleague-of-author", "owner")
+    represent(beta, "colleague-of-answerer", "owner")
+    represent(beta, "removed")
+    represent(former, "of-former-member", "owner")
+    author = represent(alfa, "author")
+    still_contact = represent(alfa, "removed-but-still-contact")
+    of_suspended = represent(suspended, "of-suspended-member", "owner")
+    answerer = person_with_secrets(beta, "answer")
+    person_with_secrets(gama, "listed", pk=KEYS[0], phone=PHONES["listed"], in_contacts=True)
+    person_with_secrets(gama, "unlisted", pk=KEYS[1], phone=PHONES["unlisted"])
+
+    secret_proposal(alfa, author, "waiting", KEYS[0])
+    returned = secret_proposal(alfa, author, "returned", KEYS[1])
+    tell_of_return(returned, returned.note)
+    secret_proposal(suspended, of_suspended, "returned", KEYS[2])
+    answered_call(alfa, author, answerer, "alfa", pk=KEYS[0])
+    answered_call(alfa, still_contact, answerer, "pasalinto")
+    answered_call(suspended, of_suspended, answerer, "sustabdyto")
+    event = factories.event("beta", pk=KEYS[1])
+    register(event, Respondent(answerer.email), [word("participant name")], "lt")
+    minutes = factories.call("gama", pk=KEYS[2], title_lt=word("post title"), members_only=True, member=gama)
+    content = ContentFile(f"%PDF-1.4 {word('document content')} %%EOF".encode())
+    Document(pk=KEYS[0], post=minutes).keep(f"{word('document name')}.pdf", "application/pdf", content)
+
+    # Access ends without the usual clean-up, so that the pages themselves must refuse.
+    Representative.objects.filter(user__email__startswith="removed").delete()
+    Member.objects.filter(pk=suspended.pk).update(status=Member.Status.SUSPENDED)
+    Member.objects.filter(pk=former.pk).update(status=Member.Status.FORMER)
+
+    traces = {secret: [word(secret).encode()] for secret in SECRETS}
+    traces["organisation that is coming"] = [beta.name.encode()]
+    for name, number in PHONES.items():
+        traces[f"{name} phone"] = [number.encode(), number.replace(" ", "").encode()]
+    paths = [reverse("admin:mail_outgoingmail_change", args=[mail.pk]) for mail in OutgoingMail.objects.all()]
+    paths += [f"/admin/members/member/{member.pk}/" for member in (alfa, beta, gama, suspended)]
+    for state in ("waiting", "returned"):
+        traces[f"{state} picture"] = []
+        for shown in Picture.objects.filter(alt_lt=word(f"{state} picture description")):
+            for file in (shown.file, shown.small):
+                with file.open() as opened:
+                    traces[f"{state} picture"].append(opened.read())
+                paths.append(file.url)
+    return Portal(traces, paths)
+
+
+@pytest.fixture(scope="module")
+def portal(module_rows):
+    with module_rows():
+        return create_portal()
+
+
+@pytest.fixture(autouse=True)
+def no_words_on_refusals(caplog):
+    """Silence the log of refused requests, which takes longer than refusing them."""
+    caplog.set_level(logging.ERROR, "django.request")
+
+
+def pages_of(who, portal):
+    """Crawl as this visitor, who also knows the portal's `paths` and has the emailed links to all posts.
+
+    The stranger has the author's links to the public posts, as if the emails had been forwarded.
+    """
+    if who == "stranger":
+        links = [link(post, "author") for post in Post.objects.published()]
+    else:
+        links = [link(post, who) for post in Post.objects.all()]
+    return crawl(visitor(who), portal.paths + links, QUERIES, with_desk=who.startswith("staff"))
+
+
+def secrets_in(pages, portal):
+    """Return `{secret: URLs of the pages that reveal it}`."""
+    found = {}
+    for url, content in pages.items():
+        lower_case = content.lower()
+        for secret, traces in portal.traces.items():
+            # The organisation's name is public. It reveals something only where an event is the subject.
+            if secret == "organisation that is coming" and not re.match(r"/(naujienos|renginiai|api/v1/events)", url):
+                continue
+            if any(trace.lower() in lower_case for trace in traces):
+                found.setdefault(secret, []).append(url)
+    return found
+
+
+@pytest.mark.parametrize("who", FINDS)
+@pytest.mark.usefixtures("identity_read_once")
+def test_each_visitor_finds_exactly_what_is_meant_for_them(portal, who):
+    found = secrets_in(pages_of(who, portal), portal)
+    assert {secret: urls for secret, urls in found.items() if secret not in FINDS[who]} == {}
+    assert set(found) == FINDS[who]
+
+
+def test_every_secret_is_found_by_somebody():
+    assert set().union(*FINDS.values()) == SECRETS
+
+
+def visible_text(content):
+    """Return a page's words without its markup, in which the tokens of forms differ with every request."""
+    return strip_tags(content.decode(errors="ignore")).split()
+
+
+@pytest.mark.parametrize("who", ["stranger", "of-suspended-member"])
+def test_no_count_or_search_result_changes_for_an_outsider_when_the_secrets_are_gone(portal, who):
+    """A number, a heading or a spelling correction could betray a secret without naming it."""
+    client = visitor(who)
+    before = {}
+    for url, content in crawl(client, [], QUERIES).items():
+        # The pages of the account show the time of the last visit.
+        if content and not url.startswith("/paskyra/"):
+            before[url] = visible_text(content)
+
+    Post.objects.filter(members_only=True).delete()
+    Proposal.objects.all().delete()
+    CallAnswer.objects.all().delete()
+    # The number of free places is public, so the participant stays as a guest.
+    Registration.objects.update(member=None)
+    User.objects.update(in_contacts=False)
+
+    assert [url for url in before if visible_text(read(client, url)) != before[url]] == []

@@ -1,0 +1,41 @@
+"""Helpers for the tests of the pages on which members propose posts."""
+
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.test import Client
+from PIL import Image
+
+from members.models import Representative
+from tests.cluster_portal.base.uploads.test_pictures import encoded
+from tests.support import factories
+from tests.support.forms import filled_in
+
+LIST = "/nariams/pasiulyti-irasai/"
+NEW = f"{LIST}naujas/"
+NEWS = {"kind": "news", "title": "Naujos staklės", "body": "Pjauname plieną."}
+
+
+def editor_of(member):
+    """Create a person who acts for the member."""
+    person = factories.person()
+    Representative.objects.create(member=member, user=person, role="editor")
+    return person
+
+
+def client_of(person):
+    """Return a client in which the person is logged in."""
+    client = Client()
+    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
+    return client
+
+
+def edit_url(proposal):
+    return f"{LIST}{proposal.pk}/"
+
+
+def form_data(page, **changes):
+    """Return what a browser would send from the page's form after these changes."""
+    return filled_in(page, "kind") | changes
+
+
+def photo(size=(40, 20)):
+    return SimpleUploadedFile("cechas.jpg", encoded(Image.new("RGB", size, "green"), "JPEG"))
