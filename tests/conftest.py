@@ -89,7 +89,7 @@ def settle_for_tests() -> None:
     """Adjust the settings for tests: plain static files, fast password hashing and no page cache.
 
     The page cache is off because a test writes and reads in one transaction, faster than the cache may notice a change.
-    `tests/page_cache/` turns it on.
+    `tests/cluster_portal/page_cache/` turns it on.
     """
     from django.conf import settings
 
@@ -358,7 +358,9 @@ def vocabulary(db):
 @pytest.fixture
 def tiny_default_vocabulary(monkeypatch):
     """Let a new cluster get one term instead of the default vocabulary, which takes a second to load."""
-    monkeypatch.setattr("members.vocabulary.loading.DEFAULT_FILE", Path(__file__).with_name("tiny_vocabulary.toml"))
+    from tests.support.paths import TINY_VOCABULARY
+
+    monkeypatch.setattr("members.vocabulary.loading.DEFAULT_FILE", TINY_VOCABULARY)
 
 
 @pytest.fixture

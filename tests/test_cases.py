@@ -1,14 +1,13 @@
 """Send the awkward inputs from tests/cases through forms, the desk, query parameters, accounts and emails.
 
 Other tests cover CSV cells (tests/members/import_export/test_importing.py), names of uploads
-(tests/applications/form/test_attachments.py) and pictures (base/uploads/test_pictures.py).
+(tests/applications/form/test_attachments.py) and pictures (tests/cluster_portal/base/uploads/test_pictures.py).
 """
 
 import csv
 import json
 import re
 import unicodedata
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -25,11 +24,10 @@ from members.models import Member, Representative, User
 from tests.members.accounts.test_enumeration_and_notifications import confirm_access
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.paths import CASES, TESTS
 from tests.support.processes import Inbox, smtp_server
 
 pytestmark = pytest.mark.django_db
-TESTS = Path(__file__).parents[1]
-CASES = TESTS / "cases"
 
 
 def text(name: str) -> str:
@@ -58,9 +56,7 @@ NO_ROWS = {
 def test_every_case_is_read_by_a_test():
     sources = "\n".join(path.read_text() for path in TESTS.rglob("test_*.py"))
     named = {path for path in CASES.iterdir() if path.name in sources}
-    by_pattern = set(
-        CASES.glob("import-excel-*-refused.csv")
-    )  # import_export/test_importing.py finds these by a glob pattern.
+    by_pattern = set(CASES.glob("import-excel-*-refused.csv"))  # test_importing.py finds these by a glob pattern.
     # test_pasting.py reads these in pairs.
     for in_webkit in CASES.glob("pasted-*-in-webkit.html"):
         by_pattern |= {in_webkit, CASES / in_webkit.name.replace("-in-webkit", "")}
@@ -103,7 +99,7 @@ def section(applicant: User, part: str, **typed: str):
 
 @pytest.mark.parametrize("address", ADDRESSES)
 class TestAPastedAddress:
-    """Tests of pasted email addresses. Signing up with one is tested in base/text/test_cleaning.py."""
+    """Tests of pasted email addresses. Signing up with one is tested in test_cleaning.py."""
 
     def test_logs_in(self, client, address):
         factories.person(clean_line(address))

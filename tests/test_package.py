@@ -10,12 +10,12 @@ from pathlib import Path
 import pytest
 import requests
 
+from tests.support.paths import SECOND_CLUSTER
 from tests.support.processes import free_port
 from tests.support.supervisor import TIMEOUT, children_of, environment, left_after, read_until_ready, supervisor
 
 pytestmark = pytest.mark.slow
 ROOT = Path(__file__).resolve().parent.parent
-CLUSTER = ROOT / "tests" / "identity" / "baltijos-mediena.toml"
 
 
 def install(folder: Path) -> Path:
@@ -47,7 +47,7 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
     data = home / ".local" / "share" / "cluster-portal"
     variables = environment(data, HOME=str(home), PORT=str(port))
     del variables["DATA_DIR"]
-    run = [command, "run", "--cluster", CLUSTER]
+    run = [command, "run", "--cluster", SECOND_CLUSTER]
     portal = subprocess.Popen(run, cwd=home, env=variables, stdout=subprocess.PIPE, text=True)
     try:
         said = read_until_ready(portal)

@@ -112,9 +112,8 @@ MEMBERS_PEOPLE = (*REPRESENTATIVES, "contact person")
 OWN_PROPOSAL = {**only(*MEMBERS_PEOPLE, answer=302), "editor": 200}
 FOR_MEMBERS = {**dict.fromkeys(PEOPLE, 404), **dict.fromkeys([*MEMBERS_PEOPLE, *STAFF, "news coordinator"], 200)}
 
-FOR_WATCHERS = dict.fromkeys(
-    PEOPLE, 403
-)  # Only localhost and requests with a token are allowed, whoever the user is (see tests/operations).
+# Only localhost and requests with a token are allowed, whoever the user is (see tests/cluster_portal/operations).
+FOR_WATCHERS = dict.fromkeys(PEOPLE, 403)
 
 # Each key is a URL name. Text after a comma describes the object, if it is not the default one.
 TABLE = {

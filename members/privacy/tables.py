@@ -1,7 +1,7 @@
 """The list of tables that contain personal data. Both the data download and the erasure use it.
 
-`contents.py` adds the tables of the higher apps. `tests/members/privacy/test_download_and_erasure.py` checks all models and reports any that
-are missing here.
+`contents.py` adds the tables of the higher apps. `tests/members/privacy/test_download_and_erasure.py` checks all models
+and reports any that are missing here.
 """
 
 from django.contrib.postgres.aggregates import StringAgg

@@ -1,4 +1,4 @@
-"""Tests of the snapshot's file. `tests/cluster_portal/operations/test_database_set_up.py` compares it with the real migrations."""
+"""Tests of the snapshot's file. `test_database_set_up.py` compares it with the real migrations."""
 
 import re
 

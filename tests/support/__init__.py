@@ -1,0 +1,1 @@
+"""The factories, data, stand-in servers and page actions that test files share."""

@@ -3,7 +3,6 @@
 import io
 import struct
 import zlib
-from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile
 
 import pytest
@@ -14,9 +13,9 @@ from pypdf import PdfWriter
 from applications.models import Attachment
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.paths import CASES
 
 pytestmark = pytest.mark.django_db
-CASES = Path(__file__).parents[1] / "cases"
 PDF = b"%PDF-1.4\n1 0 obj<</Type/Catalog>>endobj\ntrailer<</Root 1 0 R>>\n%%EOF\n"
 HTML = b"<!DOCTYPE html><script>alert(1)</script>"
 

@@ -5,7 +5,6 @@ The portal is loaded from the other cluster's file, and an application is taken 
 
 import io
 import re
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -24,10 +23,9 @@ from cluster_portal.mail.models import OutgoingMail
 from members.directory import social_image
 from members.models import Member, User
 from tests.support import factories
+from tests.support.paths import ROOT, SECOND_CLUSTER
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
-ROOT = Path(__file__).resolve().parents[2]
-FILE = Path(__file__).with_name("baltijos-mediena.toml")
 FORBIDDEN = re.compile(
     "Gamybos inovacij|Production Innovation|Pažangios inovacijos|Prezicika|BaltLed|Proftools|Aedilis|Inovatyvios"
     " gamybos|Innovative Manufacturing|Marijampolės"
@@ -45,7 +43,7 @@ def second(module_rows):
 
 def create_records() -> Member:
     factories.bare_portal()
-    call_command("seed_demo", FILE, stdout=io.StringIO(), stderr=io.StringIO())
+    call_command("seed_demo", SECOND_CLUSTER, stdout=io.StringIO(), stderr=io.StringIO())
     founders: list[Any] = list(Member.objects.founders().order_by("number"))
     for organisation in founders:
         organisation.voter = organisation.representatives.get().user

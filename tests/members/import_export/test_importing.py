@@ -5,7 +5,6 @@ import re
 import subprocess
 import sys
 from io import StringIO
-from pathlib import Path
 
 import pytest
 from django.conf import settings
@@ -18,9 +17,9 @@ from members.directory.export import CSV_COLUMNS
 from members.models import Area, Member, Municipality, Representative, Tag
 from members.models.tags import TagGroup
 from tests.support import factories
+from tests.support.paths import CASES
 
 pytestmark = pytest.mark.django_db
-CASES = Path(__file__).parents[1] / "cases"
 
 
 def load(tmp_path, content: str | bytes, **options) -> tuple[str, str]:

@@ -1,7 +1,6 @@
 """Tests that organisation details are normalised alike in an application, at the desk and in a CSV import."""
 
 from io import StringIO
-from pathlib import Path
 
 import pytest
 from django.core.management import call_command
@@ -9,9 +8,10 @@ from django.core.management import call_command
 from applications.models import Application
 from members.models import Member
 from tests.support import factories
+from tests.support.paths import CASES
 
 pytestmark = pytest.mark.django_db
-PASTED_CODES = (Path(__file__).parents[1] / "cases" / "company-codes-invisible-refused.txt").read_text().splitlines()
+PASTED_CODES = (CASES / "company-codes-invisible-refused.txt").read_text().splitlines()
 
 # This maps each field to its stored value and the ways to type that value.
 TYPED = {

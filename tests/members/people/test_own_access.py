@@ -1,7 +1,6 @@
 """Tests that the administrators hear of a colleague who gives herself access to a member."""
 
 import re
-from pathlib import Path
 
 import pytest
 
@@ -13,6 +12,7 @@ from members.people import invitations
 from tests.members.import_export.test_desk import choose, press
 from tests.members.people.test_access import account, browser_of, edit_member, edit_person, represent
 from tests.support import factories
+from tests.support.paths import ROOT
 
 pytestmark = pytest.mark.django_db
 
@@ -82,12 +82,11 @@ def test_nobody_is_told_of_a_role_for_somebody_else_or_of_a_lower_one(colleague,
 
 
 def test_all_code_that_creates_a_role_reports_it_or_only_sets_a_portal_up():
-    root = Path(__file__).parents[2]
     creates_role = re.compile(r"(Representative\.objects|representatives|representations)\.\w*create\(|\.take_in\(")
     sources = {
-        str(path.relative_to(root)): path.read_text()
+        str(path.relative_to(ROOT)): path.read_text()
         for package in ("applications", "cluster_portal", "members", "news")
-        for path in (root / package).rglob("*.py")
+        for path in (ROOT / package).rglob("*.py")
     }
     silent = {
         name for name, code in sources.items() if creates_role.search(code) and "reporting_own_access(" not in code

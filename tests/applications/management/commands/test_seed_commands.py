@@ -10,8 +10,8 @@ from cluster_portal.identity.cluster_file import OWN_FILE
 from cluster_portal.local_services.prepare import seed
 from members.models import Member, User
 from news.models import Post
-from tests.cluster_portal.identity.test_second_cluster import FILE as SECOND
 from tests.support import factories
+from tests.support.paths import SECOND_CLUSTER as SECOND
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("tiny_default_vocabulary")]
 

@@ -22,8 +22,8 @@ from members.demo_drawings import FOLDER, drawing_files
 from members.models import Member, MemberPhoto, Representative, Tag, TagGroup, User
 from news.models import Picture, Post, Proposal
 from news.tasks import mail_new_posts
-from tests.cluster_portal.identity.test_second_cluster import FILE as SECOND
 from tests.support.markup import markup, visible_words
+from tests.support.paths import SECOND_CLUSTER as SECOND
 
 EXAMPLES = tomllib.loads(Path(seed_demo.__file__).with_suffix(".toml").read_text("utf-8"))
 

@@ -3,7 +3,6 @@
 import json
 import re
 import unicodedata
-from pathlib import Path
 
 import pytest
 from allauth.account.models import EmailAddress
@@ -21,8 +20,8 @@ from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import Area, Member, Representative, User
 from tests.members.accounts.test_log_in_by_code import by_code, code_for
 from tests.support import factories
+from tests.support.paths import CASES
 
-CASES = Path(__file__).parents[1] / "cases"
 PASSWORD = "slenio-kalnai-7"
 FAMILY = "👨‍👩‍👧"
 FLAG = "🇱🇹"

@@ -5,7 +5,6 @@ import struct
 import zlib
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from itertools import islice
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -15,8 +14,8 @@ from PIL import Image, ImageCms
 from cluster_portal.base.uploads import pictures, sandbox
 from cluster_portal.base.uploads.reencoding import SRGB, opened, read_picture, redrawn
 from tests.support.malformed_files import png, png_of
+from tests.support.paths import CASES
 
-CASES = Path(__file__).parents[1] / "cases"
 MEGABYTE = 1024**2
 
 

@@ -1,0 +1,9 @@
+"""The folders and files that tests read."""
+
+from pathlib import Path
+
+TESTS = Path(__file__).resolve().parents[1]
+ROOT = TESTS.parent
+CASES = TESTS / "cases"
+SECOND_CLUSTER = TESTS / "support" / "identity" / "baltijos-mediena.toml"
+TINY_VOCABULARY = TESTS / "support" / "tiny_vocabulary.toml"
