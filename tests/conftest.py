@@ -24,6 +24,9 @@ import pytest
 import pytest_django.fixtures
 from redis import Redis
 
+# This must come before the first import from that package.
+pytest.register_assert_rewrite("tests.support")
+
 # Playwright runs an event loop in the thread that uses Django's ORM.
 os.environ.setdefault("DJANGO_ALLOW_ASYNC_UNSAFE", "1")
 # Property tests try the same examples in every run, and a busy machine does not fail them.
@@ -221,6 +224,8 @@ def module_rows(django_db_setup, django_db_blocker, module_folder):
     from django.db import connection, transaction
     from django.test import override_settings
 
+    from tests.support.storages import storages_in
+
     @contextmanager
     def opened():
         with django_db_blocker.unblock(), override_settings(STORAGES=storages_in(module_folder)):
@@ -257,6 +262,7 @@ def clean_slate(request, settings, broker_client, uploads_root):
     from django.utils import translation
 
     from cluster_portal.identity import current
+    from tests.support.storages import storages_in
 
     import_module("cluster_portal.urls")
     translation.deactivate()  # A request in the previous test may have left a language active.
@@ -270,18 +276,6 @@ def clean_slate(request, settings, broker_client, uploads_root):
         folder = uploads_root / uuid4().hex
     settings.STORAGES = storages_in(folder)
     broker_client.flushdb()
-
-
-def storages_in(folder: Path) -> dict[str, dict]:
-    """Return a STORAGES setting that stores public and private uploads under `folder`."""
-    from django.conf import settings
-
-    backend = "cluster_portal.base.uploads.disk.Disk"
-    return {
-        **settings.STORAGES,
-        "default": {"BACKEND": backend, "OPTIONS": {"location": folder / "media", "base_url": "/media/"}},
-        "private": {"BACKEND": backend, "OPTIONS": {"location": folder / "private", "base_url": None}},
-    }
 
 
 @pytest.fixture

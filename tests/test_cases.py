@@ -21,9 +21,9 @@ from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.mail import delivery
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative, User
-from tests.members.accounts.test_enumeration_and_notifications import confirm_access
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.members.accounts import confirm_access
 from tests.support.paths import CASES, TESTS
 from tests.support.processes import Inbox, smtp_server
 

@@ -12,11 +12,11 @@ from applications.desk.steps import STEPS, next_steps
 from applications.models import Application, Status
 from applications.vote_links import VoteLink
 from applications.workflow.transitions import guard_lifted
-from tests.applications.desk.test_admin import url
-from tests.applications.test_page_queries import writes
-from tests.applications.workflow.test_transitions import LEADS_TO
 from tests.support import factories
+from tests.support.applications.desk import url
+from tests.support.applications.verbs import LEADS_TO
 from tests.support.markup import markup
+from tests.support.page_queries import writes
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("standings")]
 TYPED: dict[str, dict[str, Any]] = {

@@ -22,8 +22,8 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative, User
 from members.people.voters import AT_ONCE, tell_of_changes
 from members.permissions import waits_until
-from tests.members.desk.test_last_voter_warning import sent_back
 from tests.support import factories
+from tests.support.members.admin_forms import sent_back
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 Role = Representative.Role

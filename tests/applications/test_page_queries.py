@@ -1,33 +1,15 @@
 """Tests that GET requests write and lock nothing, and that their query counts do not grow with the data."""
 
 import pytest
-from django.db import connection
-from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
 
 from applications.models import Application, Status
 from applications.workflow import balloting, voting
 from tests.support import factories
-from tests.support.sql_statements import writing
+from tests.support.page_queries import statements, writes
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
-
-
-def statements(client, address: str) -> list[str]:
-    """Return the SQL statements that a GET of `address` runs."""
-    with CaptureQueriesContext(connection) as captured:
-        response = client.get(address)
-        if response.streaming:
-            list(response.streaming_content)
-    assert response.status_code in (200, 302, 404, 410)
-    return [query["sql"] for query in captured]
-
-
-def writes(client, addresses: list[str]) -> dict[str, list[str]]:
-    """Return the writing or locking statements by URL, leaving out URLs that have none."""
-    found = {address: writing(statements(client, address)) for address in addresses}
-    return {address: sql for address, sql in found.items() if sql}
 
 
 def test_the_page_that_opens_the_first_vote_makes_no_rule(client, applicant, coordinator, founders):

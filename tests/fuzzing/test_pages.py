@@ -11,7 +11,6 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from copy import copy
-from functools import cache
 from io import StringIO
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
@@ -24,8 +23,7 @@ from django.db import Error, transaction
 from django.db.models import F, Value
 from django.db.models.functions import Concat, Left
 from django.test import Client
-from django.urls import NoReverseMatch, Resolver404, get_resolver, resolve, reverse
-from django.utils.translation import get_language
+from django.urls import NoReverseMatch, get_resolver, reverse
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -40,7 +38,7 @@ from tests.support.hostile_values import ANYTHING, MARK, encoded, tries
 from tests.support.malformed_files import FILES
 from tests.support.page_parser import Form, Page
 from tests.support.savepoints import taken_back
-from tests.test_permissions import addresses
+from tests.support.urls import addresses, name_of
 
 pytestmark = pytest.mark.slow
 # These are the crawling users and their start pages. "" is an anonymous visitor.
@@ -220,19 +218,6 @@ def checked(answer: Any) -> str:
     found = RUNS.search(text)
     assert found is None, text[max(found.start() - 200, 0) : found.end() + 50]
     return text
-
-
-def name_of(path: str) -> str:
-    """Return the URL name that the path resolves to in the active language, or "" if it does not resolve."""
-    return _name_in(get_language(), path)
-
-
-@cache  # The links of the menus are on every page.
-def _name_in(_language: str, path: str) -> str:
-    try:
-        return resolve(path).view_name
-    except Resolver404:
-        return ""
 
 
 @pytest.fixture

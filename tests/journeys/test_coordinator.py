@@ -8,7 +8,7 @@ from applications.models import Application, Status
 from members.models import Member, Representative
 from news.models import Post
 from tests.journeys.hand import Hand
-from tests.journeys.test_editor import PHOTOGRAPH
+from tests.journeys.pictures import PHOTOGRAPH
 from tests.support import factories
 from tests.support.processes import eventually
 

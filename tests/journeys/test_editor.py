@@ -4,19 +4,13 @@ import re
 from pathlib import Path
 
 import pytest
-from PIL import Image
 from playwright.sync_api import expect
 
 from news.models import Post
-from tests.cluster_portal.base.uploads.test_pictures import encoded
 from tests.journeys.audit import faults, note_complaints
+from tests.journeys.pictures import PHOTOGRAPH
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
-PHOTOGRAPH = {
-    "name": "a.jpg",
-    "mimeType": "image/jpeg",
-    "buffer": encoded(Image.new("RGB", (1600, 900), "green"), "JPEG"),
-}
 FROM_WORD = (Path(__file__).parent.parent / "cases" / "pasted-from-word.html").read_text()
 # Word puts a picture of the copied text on the clipboard too.
 PASTE = """(editor, html) => {

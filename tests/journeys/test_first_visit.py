@@ -5,10 +5,10 @@ from django.core.management import call_command
 from playwright.sync_api import expect
 
 from tests.benchmarks import phone
-from tests.cluster_portal.identity.test_set_up import TYPED
+from tests.journeys.accounts import plug_in_a_device
 from tests.journeys.audit import faults
-from tests.journeys.test_passkey import plug_in_a_device
-from tests.members.accounts.test_one_time_link import create
+from tests.support.identity.set_up import TYPED
+from tests.support.members.accounts import create_coordinator
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
@@ -17,7 +17,7 @@ def test_the_first_coordinator_comes_from_the_link_to_the_checklist_without_an_e
     settings.DEMO = False  # Outside demo mode no email can be read, and the desk requires a second factor.
     page = person(width=360)
     plug_in_a_device(page)
-    page.goto(create()[1])
+    page.goto(create_coordinator()[1])
     found = faults(page, "the link")
     page.get_by_role("button", name="Prisijungti").click()
 

@@ -3,14 +3,11 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.members.organisation.test_photos import jpeg
+from tests.journeys.pictures import SVG
 from tests.support import factories
+from tests.support.uploads import jpeg
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
-SVG = b"""<?xml version="1.0" encoding="UTF-8"?><!-- Drawn by hand -->
-<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 300 100"><defs><linearGradient id="a"><stop stop-color="#14532d"/>
-<stop offset="1" stop-color="#e6a117"/></linearGradient></defs><script>document.title = "x"</script>
-<rect x="50" y="25" width="200" height="50" fill="url(#a)"/></svg>"""
 
 
 @pytest.fixture

@@ -3,25 +3,11 @@
 import pytest
 from playwright.sync_api import expect
 
+from tests.journeys.accounts import plug_in_a_device
 from tests.journeys.audit import faults
 from tests.support import factories
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
-
-
-def plug_in_a_device(page) -> None:
-    """Add a virtual authenticator that verifies the user and approves every request immediately."""
-    tools = page.context.new_cdp_session(page)
-    tools.send("WebAuthn.enable")
-    options = {
-        "protocol": "ctap2",
-        "transport": "internal",
-        "hasResidentKey": True,
-        "hasUserVerification": True,
-        "isUserVerified": True,
-        "automaticPresenceSimulation": True,
-    }
-    tools.send("WebAuthn.addVirtualAuthenticator", {"options": options})
 
 
 def test_a_passkey_is_created_and_then_logs_in_without_a_word(person):

@@ -1,25 +1,14 @@
 """Browser tests of several representatives: a shared draft, a handover, and one person for two members."""
 
-import re
-
 import pytest
 from playwright.sync_api import expect
 
-from cluster_portal.base.required import required
-from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative
+from tests.journeys.accounts import link_to, plug_in_a_device
 from tests.journeys.audit import faults
-from tests.journeys.test_passkey import plug_in_a_device
 from tests.support import factories
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
-
-
-def link_to(email: str) -> str:
-    """Return the path of the latest invitation sent to this email address."""
-    mails = OutgoingMail.objects.filter(to=email, key__regex="^(memberinvitation|colleague):")
-    mail = required(mails.order_by("pk").last())
-    return required(re.search(r"https?://[^/]+(\S*/(kvietimas|invitation)/\S+/)", mail.text))[1]
 
 
 def test_two_colleagues_finish_one_draft_on_two_devices(person, applicant):

@@ -13,10 +13,10 @@ from applications.workflow import joining
 from members.models import User, YearlyConfirmation
 from members.organisation.yearly_confirmation import link
 from members.people.invitations import ask_for_access
-from tests.journeys.test_organisation import SVG
-from tests.journeys.test_people import link_to
-from tests.members.accounts.test_log_in_by_code import NEW, code_for
+from tests.journeys.accounts import link_to
+from tests.journeys.pictures import SVG
 from tests.support import factories
+from tests.support.members.accounts import NEW, code_for
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 CODE = "301844044"

@@ -4,8 +4,8 @@ import pytest
 from playwright.sync_api import expect
 
 from cluster_portal.identity.models import Identity
-from tests.cluster_portal.identity.test_set_up import TYPED
 from tests.journeys.audit import faults
+from tests.support.identity.set_up import TYPED
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 

@@ -9,9 +9,9 @@ from playwright.sync_api import expect
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS
 from news.models import Registration
 from tests.journeys.hand import Hand
-from tests.news.test_documents import open_xml
 from tests.support import factories
 from tests.support.processes import eventually
+from tests.support.uploads import open_xml
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 NAME = "Skaidrės „Žalioji gamyba“.pptx"

@@ -10,8 +10,8 @@ from playwright.sync_api import expect
 
 from cluster_portal.base.required import required
 from cluster_portal.local_services.postgres import RUNTIME_ROLE
-from tests.members.accounts.test_log_in_by_code import code_in
 from tests.support.factories import company_code
+from tests.support.members.accounts import code_in
 from tests.support.processes import eventually
 
 pytestmark = [pytest.mark.journey, pytest.mark.django_db(transaction=True)]

@@ -5,8 +5,8 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from tests.members.accounts.test_log_in_by_code import code_for
 from tests.support import factories
+from tests.support.members.accounts import code_for
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 NEW = "nauja@example.org"

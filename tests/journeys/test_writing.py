@@ -6,8 +6,8 @@ from playwright.sync_api import expect
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative
 from tests.journeys.audit import faults
-from tests.members.accounts.test_log_in_by_code import code_for
 from tests.support import factories
+from tests.support.members.accounts import code_for
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 

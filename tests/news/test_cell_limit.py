@@ -5,9 +5,9 @@ from django.db import transaction
 
 from cluster_portal.base.database import lock_table
 from news.models import Post, Proposal
-from tests.news.mail.test_email_text import invitation
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.news.posts import invitation
 from tests.support.news.proposals.proposing import NEW, NEWS, client_of, editor_of
 
 pytestmark = pytest.mark.django_db

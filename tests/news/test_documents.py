@@ -2,8 +2,6 @@
 
 import re
 from datetime import timedelta
-from io import BytesIO
-from zipfile import ZIP_DEFLATED, ZipFile
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
@@ -19,20 +17,10 @@ from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.markup import markup
 from tests.support.news.registrations import edit
+from tests.support.uploads import open_xml, zipped
 
 pytestmark = pytest.mark.django_db
 PDF = b"%PDF-1.4 %%EOF"
-
-
-def zipped(parts: dict[str, str]) -> bytes:
-    with ZipFile(content := BytesIO(), "w", ZIP_DEFLATED) as file:
-        for name, text in parts.items():
-            file.writestr(name, text)
-    return content.getvalue()
-
-
-def open_xml(kind: str, **parts: str) -> bytes:
-    return zipped({"[Content_Types].xml": f'<Override ContentType="{kind}.main+xml"/>', **parts})
 
 
 def attach(client, post, *contents: bytes, **changes):

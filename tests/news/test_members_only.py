@@ -20,12 +20,12 @@ from news.events.registering import register
 from news.models import Picture, Post
 from news.respondents import Respondent
 from news.tasks import mail_new_posts
-from tests.news.test_pictures import upload
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.news.answers import link, logged_in
+from tests.support.news.posts import upload
 from tests.support.news.registrations import edit, mails
-from tests.test_permissions import TABLE
+from tests.support.permission_table import TABLE
 
 pytestmark = pytest.mark.django_db
 SECRET = "Paslaptingas"

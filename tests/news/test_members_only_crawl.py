@@ -22,8 +22,8 @@ from news.events.registering import register
 from news.models import CallAnswer, Document, Picture, Post, Proposal, Registration
 from news.proposals.emails import tell_of_return
 from news.respondents import Respondent
-from tests.news.mail.test_access import represent
 from tests.support import factories
+from tests.support.news.access import represent
 from tests.support.news.answers import link, logged_in
 from tests.support.news.crawler import KEYS, crawl, read
 from tests.support.news.proposals.factories import picture, proposal

@@ -19,13 +19,13 @@ from cluster_portal.operations import seals
 from news.models import Picture, Post
 from news.pictures import remove_unshown
 from news.tasks import remove_abandoned_pictures
-from tests.cluster_portal.base.uploads.test_pictures import encoded, png
 from tests.support import factories
+from tests.support.malformed_files import png
 from tests.support.markup import markup
+from tests.support.news.posts import ADD, upload
 from tests.support.processes import s3_bucket
 
 pytestmark = pytest.mark.django_db
-ADD = "/admin/news/post/add/"
 UPLOAD = "/admin/news/post/picture/"
 
 
@@ -33,10 +33,6 @@ UPLOAD = "/admin/news/post/picture/"
 def desk(client, coordinator):
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     return client
-
-
-def upload(size=(1600, 800), kind="JPEG", name="a.jpg"):
-    return SimpleUploadedFile(name, encoded(Image.new("RGB", size, "green"), kind))
 
 
 def send(desk, button="_continue", **fields):

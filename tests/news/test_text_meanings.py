@@ -11,8 +11,8 @@ from cluster_portal.base.forms.changes import in_words, own_field
 from news.mail.mail_kinds import post_summary
 from news.models import Post
 from news.text import as_html
-from tests.news.mail.test_email_text import invitation
 from tests.support import factories
+from tests.support.news.posts import invitation
 from tests.support.text_meanings import MEANINGS, Meaning, as_read
 
 pytestmark = pytest.mark.django_db

@@ -1,31 +1,18 @@
 """Tests of the public news pages and feeds."""
 
-from datetime import timedelta
 from xml.etree import ElementTree
 
 import pytest
 from django.urls import reverse
-from django.utils import timezone, translation
+from django.utils import translation
 
 from cluster_portal.base.required import required
 from news.models import Post
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.news.posts import make_post
 
 ATOM = {"a": "http://www.w3.org/2005/Atom"}
-
-
-def make_post(slug: str, days_ago: int = 1, **fields) -> Post:
-    return Post.objects.create(
-        **{
-            "slug": slug,
-            "title_lt": f"Naujiena {slug}",
-            "body_lt": "**Tekstas**",
-            "status": "published",
-            "published_at": timezone.now() - timedelta(days=days_ago),
-            **fields,
-        }
-    )
 
 
 @pytest.fixture

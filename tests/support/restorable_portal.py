@@ -22,10 +22,10 @@ from cluster_portal.local_services.processes import server_program
 from cluster_portal.operations import seals
 from cluster_portal.operations.backup.files import named_files, uploads
 from members.vocabulary.loading import load_vocabulary
-from tests.conftest import storages_in
 from tests.support import factories
 from tests.support.applications.guarded_tables import create_records
 from tests.support.fees import factories as fees
+from tests.support.storages import storages_in
 
 # Backup and restore write to these tables themselves, so comparisons skip them.
 OF_OPERATIONS = {"operations_backup", "operations_heartbeat", "base_restoredcopy"}

@@ -19,15 +19,12 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative
 from news.models import Post
 from tests.support import factories
+from tests.support.applications.desk import url
 from tests.support.desk_pages import shown, waits
 from tests.support.forms import filled_in
 from tests.support.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
-
-
-def url(application, verb="overview"):
-    return reverse(f"admin:applications_application_{verb}", args=[application.pk])
 
 
 def test_the_step_that_cannot_be_taken_back_looks_different(desk, applicant, coordinator, founders):

@@ -14,8 +14,8 @@ from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import Member
 from news.models import Post
 from news.tasks import mail_new_posts
-from tests.applications.desk.test_admin import url
 from tests.support import factories
+from tests.support.applications.desk import url
 from tests.support.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("approved")]

@@ -1,7 +1,6 @@
 """Tests of recording all votes of a meeting in one form, with one document."""
 
 from datetime import timedelta
-from typing import Any
 
 import pytest
 from django.core.files.base import ContentFile
@@ -13,26 +12,13 @@ from applications.exceptions import Refused
 from applications.models import Scan, Status, Vote
 from applications.workflow import balloting, voting
 from cluster_portal.mail.models import BadAddress, OutgoingMail
-from tests.applications.form.test_attachments import PDF, bomb, locked
 from tests.support import factories
+from tests.support.applications.desk import record_votes_url, votes_form_data
 from tests.support.forms import filled_in
 from tests.support.markup import markup
+from tests.support.uploads import PDF, locked_pdf, png_bomb
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("opened")]
-
-
-def address(application) -> str:
-    return reverse("admin:applications_application_record_votes", args=[application.pk])
-
-
-def typed(votes: dict, **more: Any) -> dict[str, Any]:
-    """Return the form's POST data for the given votes by founder."""
-    return {
-        "decided_on": timezone.localdate(),
-        "reference": "Protokolas Nr. 7",
-        **{f"vote_{founder.pk}": choice for founder, choice in votes.items()},
-        **more,
-    }
 
 
 def cast_votes() -> dict[str, tuple[str, str]]:
@@ -47,7 +33,7 @@ def test_one_press_records_all_votes_with_their_scan(desk, application, founders
     aedilis, baltled, inovacijos, prezicika, _absent = founders
     votes = {aedilis: "for", baltled: "against", inovacijos: "abstain", prezicika: "recused"}
     scan = SimpleUploadedFile("protokolas.pdf", PDF, "application/pdf")
-    assert desk.post(address(application), typed(votes, scan=scan)).status_code == 302
+    assert desk.post(record_votes_url(application), votes_form_data(votes, scan=scan)).status_code == 302
     assert cast_votes() == {founder.name: (choice, "recorded") for founder, choice in votes.items()}
     assert recorded_mails() == {founder.voter.email for founder in votes}
     tally = application.ballot.tally()
@@ -59,9 +45,11 @@ def test_one_press_records_all_votes_with_their_scan(desk, application, founders
 
 
 def test_a_scan_need_not_be_chosen_again_when_the_form_is_refused(desk, application, founders):
-    refused = desk.post(address(application), typed({}, scan=SimpleUploadedFile("protokolas.pdf", PDF)))
+    refused = desk.post(
+        record_votes_url(application), votes_form_data({}, scan=SimpleUploadedFile("protokolas.pdf", PDF))
+    )
     kept = {"scan-kept": filled_in(refused, "reference")["scan-kept"]}
-    desk.post(address(application), typed({founders[0]: "for"}, **kept))
+    desk.post(record_votes_url(application), votes_form_data({founders[0]: "for"}, **kept))
     assert Scan.objects.get().name == "protokolas.pdf"
 
 
@@ -84,26 +72,31 @@ def test_the_scan_is_seen_by_the_founders_that_see_the_votes(client, application
 
 
 def test_a_founders_own_vote_that_comes_meanwhile_wins_and_the_rest_stays(desk, application, founders):
-    seen = desk.get(address(application)).context["step"].initial["seen"]
+    seen = desk.get(record_votes_url(application)).context["step"].initial["seen"]
     voting.cast_vote(application, founders[0].voter, "against")
-    sent = typed({founders[0]: "for", founders[1]: "for"}, seen=seen)
-    page = desk.post(address(application), sent)
+    sent = votes_form_data({founders[0]: "for", founders[1]: "for"}, seen=seen)
+    page = desk.post(record_votes_url(application), sent)
     assert "Aedilis: balsas „prieš“" in markup(page)
     assert f'name="vote_{founders[0].pk}"' not in markup(page)
     assert f'name="vote_{founders[1].pk}" value="for"' in markup(page).split(" checked")[0]
     assert recorded_mails() == set()
-    assert desk.post(address(application), {**sent, "seen": page.context["step"].initial["seen"]}).status_code == 302
+    assert (
+        desk.post(record_votes_url(application), {**sent, "seen": page.context["step"].initial["seen"]}).status_code
+        == 302
+    )
     assert cast_votes() == {"Aedilis": ("against", "page"), "BaltLed": ("for", "recorded")}
 
 
 def test_two_coordinators_at_one_meeting_email_the_founders_once(desk, application, founders):
-    seen = desk.get(address(application)).context["step"].initial["seen"]
-    sent = typed({founder: "for" for founder in founders}, seen=seen)
-    assert desk.post(address(application), sent).status_code == 302
+    seen = desk.get(record_votes_url(application)).context["step"].initial["seen"]
+    sent = votes_form_data({founder: "for" for founder in founders}, seen=seen)
+    assert desk.post(record_votes_url(application), sent).status_code == 302
     mails = OutgoingMail.objects.count()
-    page = desk.post(address(application), sent)  # The second coordinator submits a page that was opened earlier.
+    page = desk.post(
+        record_votes_url(application), sent
+    )  # The second coordinator submits a page that was opened earlier.
     assert "Proftools: balsas „už“" in page.content.decode()
-    page = desk.post(address(application), {**sent, "seen": page.context["step"].initial["seen"]})
+    page = desk.post(record_votes_url(application), {**sent, "seen": page.context["step"].initial["seen"]})
     assert "Šie balsai jau įrašyti" in page.content.decode()
     assert OutgoingMail.objects.count() == mails
 
@@ -118,12 +111,14 @@ def test_all_votes_are_recorded_or_none(application, coordinator, founders):
 @pytest.mark.parametrize(
     ("name", "content", "words"),
     [
-        ("didelis.png", bomb, "per didelis"),
-        ("rakintas.pdf", lambda: locked("a"), "slaptažodžiu"),
+        ("didelis.png", png_bomb, "per didelis"),
+        ("rakintas.pdf", lambda: locked_pdf("a"), "slaptažodžiu"),
     ],
 )
 def test_a_scan_that_cannot_be_kept_is_refused_in_words(desk, application, founders, name, content, words):
-    page = desk.post(address(application), typed({founders[0]: "for"}, scan=SimpleUploadedFile(name, content())))
+    page = desk.post(
+        record_votes_url(application), votes_form_data({founders[0]: "for"}, scan=SimpleUploadedFile(name, content()))
+    )
     assert words in " ".join(page.context["step"].errors["scan"])
     assert ".asice,.sce,.adoc" in str(page.context["step"]["scan"])  # The file dialog offers the accepted types too.
     assert 'value="Protokolas Nr. 7"' in page.content.decode()
@@ -132,36 +127,39 @@ def test_a_scan_that_cannot_be_kept_is_refused_in_words(desk, application, found
 
 def test_a_day_before_the_opening_is_asked_about_and_one_ahead_refused(desk, application, founders):
     day = timezone.localdate()
-    sent = typed({founders[0]: "for"}, decided_on=day - timedelta(days=3))
-    page = desk.post(address(application), sent)
+    sent = votes_form_data({founders[0]: "for"}, decided_on=day - timedelta(days=3))
+    page = desk.post(record_votes_url(application), sent)
     assert "ankstesnė už balsavimo pradžią" in markup(page)
-    assert desk.post(address(application), {**sent, "decided_on": day + timedelta(days=1)}).status_code == 200
+    assert desk.post(record_votes_url(application), {**sent, "decided_on": day + timedelta(days=1)}).status_code == 200
     assert not Vote.objects.exists()
     assert f'name="early" value="{day - timedelta(days=3)}"' in markup(page)
-    assert desk.post(address(application), {**sent, "early": day - timedelta(days=3)}).status_code == 302
+    assert desk.post(record_votes_url(application), {**sent, "early": day - timedelta(days=3)}).status_code == 302
 
 
 def test_what_was_typed_stays_when_the_deadline_passes(desk, application, coordinator, founders):
-    seen = desk.get(address(application)).context["step"].initial["seen"]
+    seen = desk.get(record_votes_url(application)).context["step"].initial["seen"]
     factories.past_deadline(application)
-    sent = typed({founders[0]: "against"}, seen=seen)
-    page = desk.post(address(application), sent)
+    sent = votes_form_data({founders[0]: "against"}, seen=seen)
+    page = desk.post(record_votes_url(application), sent)
     assert "Po minutės bandykite dar kartą" in markup(page)
     assert "Įrašyti balsus</button>" in markup(page)
     balloting.close_voting(application, None)
-    page = desk.post(address(application), sent)
+    page = desk.post(record_votes_url(application), sent)
     assert 'value="Protokolas Nr. 7"' in markup(page)
     assert "Pratęsti balsavimą" in markup(page)
     balloting.extend_voting(application, coordinator, 7, "Įrašysime posėdžio balsus.")
-    page = desk.post(address(application), {**sent, "seen": page.context["step"].initial["seen"]})
+    page = desk.post(record_votes_url(application), {**sent, "seen": page.context["step"].initial["seen"]})
     assert page.status_code == 200  # The page asks for confirmation once.
-    assert desk.post(address(application), {**sent, "seen": page.context["step"].initial["seen"]}).status_code == 302
+    assert (
+        desk.post(record_votes_url(application), {**sent, "seen": page.context["step"].initial["seen"]}).status_code
+        == 302
+    )
 
 
 def test_founders_whom_nobody_can_tell_are_marked(desk, application, founders):
     founders[0].representatives.all().delete()
     BadAddress.objects.create(address=founders[1].voter.email, answer="550")
-    page = desk.get(address(application))
+    page = desk.get(record_votes_url(application))
     assert [bool(warning) for _stand, _field, warning in page.context["step"].lines] == [
         True,
         True,

@@ -1,22 +1,19 @@
 """Tests of attachments: type detection by content, re-encoding of pictures, limits and private storage."""
 
 import io
-import struct
-import zlib
 from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from PIL import Image
-from pypdf import PdfWriter
 
 from applications.models import Attachment
 from tests.support import factories
 from tests.support.markup import markup
 from tests.support.paths import CASES
+from tests.support.uploads import PDF, locked_pdf, png_bomb
 
 pytestmark = pytest.mark.django_db
-PDF = b"%PDF-1.4\n1 0 obj<</Type/Catalog>>endobj\ntrailer<</Root 1 0 R>>\n%%EOF\n"
 HTML = b"<!DOCTYPE html><script>alert(1)</script>"
 
 
@@ -44,27 +41,6 @@ def picture(image_format: str, mode: str = "RGB", **options) -> bytes:
     return output.getvalue()
 
 
-def bomb() -> bytes:
-    """Return a PNG of a few hundred bytes that claims to have 30,000 × 30,000 pixels."""
-
-    def chunk(kind: bytes, data: bytes) -> bytes:
-        return struct.pack(">I", len(data)) + kind + data + struct.pack(">I", zlib.crc32(kind + data))
-
-    header = struct.pack(">IIBBBBB", 30000, 30000, 8, 2, 0, 0, 0)
-    data = zlib.compress(bytes(100_000))
-    return b"\x89PNG\r\n\x1a\n" + chunk(b"IHDR", header) + chunk(b"IDAT", data) + chunk(b"IEND", b"")
-
-
-def locked(password: str) -> bytes:
-    """Return an encrypted PDF that opens with `password`."""
-    writer = PdfWriter()
-    output = io.BytesIO()
-    writer.add_blank_page(200, 200)
-    writer.encrypt(password, "author", algorithm="AES-256")
-    writer.write(output)
-    return output.getvalue()
-
-
 def kept(draft) -> list[str]:
     return list(draft.attachments.values_list("name", flat=True))
 
@@ -82,7 +58,7 @@ def kept(draft) -> list[str]:
         ("\u202efdp.exe\u200b.pdf", PDF, "fdp.exe.pdf"),
         ("blank.pdf", (CASES / "pdf-blank-line-before-header-refused.pdf").read_bytes(), "blank.pdf"),
         ("mark.pdf", b" " * 1019 + PDF, "mark.pdf"),
-        ("owner.pdf", locked(""), "owner.pdf"),
+        ("owner.pdf", locked_pdf(""), "owner.pdf"),
         ("judantis.png", (CASES / "apng-refused-as-not-png.png").read_bytes(), "judantis.png"),
         ("nuotrauka.jpeg", picture("JPEG"), "nuotrauka.jpeg"),
         ("ženklas.PNG", picture("PNG", "RGBA"), "ženklas.PNG"),
@@ -152,8 +128,8 @@ BAD = {
         (CASES / "pdf-password-locked-accepted.pdf").read_bytes(),
         "be slaptažodžio",
     ),
-    "a PDF that needs a password, of today": ("a.pdf", locked("slapta"), "be slaptažodžio"),
-    "a bomb": ("a.png", bomb(), "Paveikslėl"),
+    "a PDF that needs a password, of today": ("a.pdf", locked_pdf("slapta"), "be slaptažodžio"),
+    "a bomb": ("a.png", png_bomb(), "Paveikslėl"),
 }
 
 

@@ -20,9 +20,9 @@ from cluster_portal.base.models import UnsentForm
 from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Member, Municipality, Representative, User
-from tests.members.accounts.test_log_in_by_code import by_code
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.members.accounts import by_code
 
 pytestmark = pytest.mark.django_db
 NEW = {"lt": "/prasymai/naujas/", "en": "/en/applications/new/"}

@@ -15,8 +15,8 @@ from applications.workflow import admission, balloting, closing, joining
 from applications.workflow.transitions import VERBS, Actor
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member
-from tests.applications.workflow.test_transitions import LEADS_TO
 from tests.support import factories
+from tests.support.applications.verbs import LEADS_TO
 from tests.support.desk_pages import waits
 from tests.support.markup import markup
 

@@ -16,8 +16,8 @@ from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail
 from members.desk.steps import take_step
 from members.models import Representative
-from tests.applications.workflow.test_transitions import arguments, record, steps
 from tests.support import factories
+from tests.support.applications.verbs import arguments, record, steps
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("opened")]
 

@@ -13,7 +13,6 @@ import pytest
 from django.db import IntegrityError, transaction
 from django.utils import timezone
 
-from applications.desk.steps import next_steps
 from applications.exceptions import AlreadyKnown, Incomplete, NotEntitled, Refused, VotingClosed, WrongStatus
 from applications.models import Application, DecisionRule, Status
 from applications.models.application import end_of_day
@@ -22,6 +21,7 @@ from applications.workflow.transitions import VERBS, Actor
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative
 from tests.support import factories
+from tests.support.applications.verbs import LEADS_TO, arguments, record, steps
 from tests.support.savepoints import taken_back
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("standings")]
@@ -36,70 +36,6 @@ def actor(verb, applicant, coordinator, founders):
         Actor.CLOCK: None,
     }
     return actors[VERBS[verb].actor]
-
-
-def steps(application):
-    """Return the names of the coordinator's next steps."""
-    return [step.verb.name for step in next_steps(application)]
-
-
-def arguments(verb, by, founders):
-    """Return the arguments that the verb needs after the application."""
-    return {
-        "request_information": (by, "Kiek turite darbuotojų?"),
-        "resubmit": (by, "Dvidešimt."),
-        "record_answer": (by, "Dvidešimt."),
-        "cast_vote": (by, "for"),
-        "recuse": (by, "competitor"),
-        "object_to_vote": (by, "Posėdyje nebuvome."),
-        "record_votes": (by, {founders[0]: "for"}, timezone.localdate(), "Protokolas Nr. 7"),
-        "extend_voting": (by, 7, "Ne visi spėjo."),
-        "reopen_voting": (by, 7, "Paaiškėjo naujų aplinkybių."),
-        "reject": (by, "Steigėjai nepritarė."),
-        "close": (by, "member"),
-        "withdraw_for_applicant": (by, timezone.localdate(), "El. laiškas"),
-    }.get(verb, (by,))
-
-
-def record(application, coordinator, founder, choice="for", **changed):
-    values = {"decided_on": timezone.localdate(), "reference": " Protokolas Nr. 7 ", **changed}
-    [vote] = voting.record_votes(application, coordinator, {founder: choice}, **values)
-    return vote
-
-
-# This is the design's state diagram: the resulting status for each allowed pair of verb and status.
-LEADS_TO = {
-    ("submit", "draft"): "submitted",
-    ("request_information", "submitted"): "information_requested",
-    ("request_information", "information_requested"): "information_requested",
-    ("remind_applicant", "information_requested"): "information_requested",
-    ("resubmit", "information_requested"): "submitted",
-    ("record_answer", "information_requested"): "submitted",
-    ("open_voting", "submitted"): "voting",
-    ("cast_vote", "voting"): "voting",
-    ("recuse", "voting"): "voting",
-    ("object_to_vote", "voting"): "voting",
-    ("take_back", "voting"): "voting",
-    ("record_votes", "voting"): "voting",
-    ("call_new_voters", "voting"): "voting",
-    ("remind_voters", "voting"): "voting",
-    ("extend_voting", "voting"): "voting",
-    ("extend_voting", "lapsed"): "voting",
-    ("close_voting", "voting"): "lapsed",  # Nobody has voted.
-    ("reopen_voting", "rejected"): "voting",
-    ("reopen_voting", "approved"): "voting",
-    ("admit", "approved"): "admitted",
-    ("reject", "lapsed"): "rejected",
-    ("reject", "rejected"): "rejected",
-    **{("close", status): "closed" for status in ("submitted", "information_requested", "approved", "lapsed")},
-    ("reopen", "closed"): "submitted",
-    ("withdraw", "draft"): "withdrawn",
-    **{
-        (verb, status): "withdrawn"
-        for verb in ("withdraw", "withdraw_for_applicant")
-        for status in ("submitted", "information_requested", "voting", "approved", "rejected", "lapsed")
-    },
-}
 
 
 def prepare(verb, application, by, coordinator, founders):

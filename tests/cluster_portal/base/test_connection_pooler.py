@@ -4,9 +4,9 @@ import pytest
 from django.db import connection
 
 from cluster_portal.base.requests.sessions import end_sessions
-from tests.cluster_portal.page_cache.test_pages import PAGES
-from tests.members.import_export.test_desk import download
 from tests.support import factories
+from tests.support.members.import_export import download
+from tests.support.urls import CACHED_PAGES
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
@@ -32,7 +32,7 @@ def pooled():
 @pytest.mark.usefixtures("pooled")
 def test_all_works_behind_a_pooler(client, coordinator):
     alfa = factories.member("Alfa $1 100 %", slug="alfa")
-    for path in [*PAGES, "/nariai/export.csv", "/nariai/export.json"]:
+    for path in [*CACHED_PAGES, "/nariai/export.csv", "/nariai/export.json"]:
         answer = client.get(path)
         assert (path, answer.status_code) == (path, 404 if "pirma" in path else 200)
         if "export" in path:

@@ -17,10 +17,10 @@ from django.urls import reverse
 
 from members.models import Fee, FeeSettings, Member, User
 from news.models import Post
-from tests.fuzzing.test_pages import name_of
 from tests.support.desk_pages import HOUSEKEEPING
 from tests.support.page_parser import Page
 from tests.support.savepoints import taken_back
+from tests.support.urls import name_of
 
 pytestmark = pytest.mark.slow
 # Visit an application in each stage, as the stages offer different steps. One record is enough for other pages.

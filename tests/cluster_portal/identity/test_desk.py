@@ -1,15 +1,12 @@
 """Tests of the desk's four pages for the cluster's identity: concurrent edits, validation and previews."""
 
-import re
 from base64 import b64encode
 from contextlib import suppress
 from datetime import date
 from io import BytesIO
-from typing import Any
 
 import pytest
 from django.conf import settings
-from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import transaction
 from django.test import Client
 from PIL import Image
@@ -20,11 +17,10 @@ from cluster_portal.identity.models import Identity
 from cluster_portal.reports import documents
 from members.models import User
 from tests.support import factories
+from tests.support.identity.desk import ADDRESS, BACKEND, faults, filled_in, page, png, save, stored, upload
 from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
-BACKEND = "django.contrib.auth.backends.ModelBackend"
-ADDRESS = "/admin/identity/identity/1/change/"
 CIRCLE = '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 10 10"><circle cx="5" cy="5" r="4"/></svg>'
 KEPT_CIRCLE = CIRCLE.replace('10 10">', '10 10" fill="currentColor">')
 
@@ -33,36 +29,6 @@ KEPT_CIRCLE = CIRCLE.replace('10 10">', '10 10" fill="currentColor">')
 def desk(client, coordinator) -> Client:
     client.force_login(coordinator, backend=BACKEND)
     return client
-
-
-def filled_in(response: Any) -> dict[str, Any]:
-    """Return the POST data for the page's unchanged form, including any upload that the form has retained."""
-    form = response.context["adminform"].form
-    values = {name: form[name].value() for name in form.fields if name != "mark"}
-    if "mark" in form.fields:
-        values["mark-kept"] = "".join(re.findall('name="mark-kept" value="([^"]+)"', markup(response)))
-    return {name: "" if value is None else str(value) for name, value in values.items()}
-
-
-def page(part: str) -> str:
-    return f"{ADDRESS}?part={part}"
-
-
-def save(desk: Client, part: str, **changed: Any) -> Any:
-    """Open the page `part`, submit its form with the `changed` fields, and return the response."""
-    return desk.post(page(part), {**filled_in(desk.get(page(part))), **changed})
-
-
-def upload(picture: str | bytes) -> SimpleUploadedFile:
-    return SimpleUploadedFile("logotipas", picture.encode() if isinstance(picture, str) else picture)
-
-
-def faults(response: Any) -> dict[str, list[str]]:
-    return dict(response.context["adminform"].form.errors)
-
-
-def stored(*names: str) -> tuple:
-    return Identity.objects.values_list(*names).get()
 
 
 def test_what_is_saved_is_on_every_page_at_once_and_in_the_history(desk):
@@ -183,12 +149,6 @@ def test_a_drawing_is_cleaned_and_shown_in_the_colours_of_its_place(desk):
     assert "currentColor" not in light + dark
     assert light != dark
     assert stranger.get("/mark/noon.svg").status_code == 404
-
-
-def png(width: int, height: int) -> bytes:
-    file = BytesIO()
-    Image.new("RGB", (width, height), "#7a1f5c").save(file, "PNG")
-    return file.getvalue()
 
 
 SHADED = CIRCLE.replace(

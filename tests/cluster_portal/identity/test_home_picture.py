@@ -7,8 +7,8 @@ from django.core.files.storage import default_storage
 from django.test import Client
 
 from cluster_portal.identity.models import Identity
-from tests.cluster_portal.identity.test_desk import BACKEND, faults, filled_in, page, png, save, stored, upload
 from tests.support.figures.factories import YEAR, answer
+from tests.support.identity.desk import BACKEND, faults, filled_in, page, png, save, stored, upload
 from tests.support.markup import markup
 from tests.support.news.pages.factories import page as own_page
 

@@ -15,20 +15,11 @@ from cluster_portal.identity.models import Identity, LaidOut
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Member
 from tests.support import factories
+from tests.support.identity.set_up import ADDRESS, TYPED
 from tests.support.markup import markup
 from tests.support.processes import after
 
 BACKEND = "django.contrib.auth.backends.ModelBackend"
-ADDRESS = "/admin/identity/identity/set-up/"
-TYPED = {
-    "name_lt": "Baltijos medienos klasteris",
-    "name_genitive_lt": "Baltijos medienos klasterio",
-    "name_en": "Baltic Wood cluster",
-    "founders": "Ąžuolo namai\n\n  Beržo   baldai \nUAB „Klevas & Ko“",
-    "coordinator": "Beržo baldai",
-    "areas": "Pjovimas | Sawing\nĄžuolo džiovinimas|Oak drying",
-    "primary_colour": "#7a1f5c",
-}
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("bare", "tiny_default_vocabulary")]
 
 

@@ -12,9 +12,9 @@ from cluster_portal.base.uploads.disk import Disk
 from cluster_portal.mail import delivery, outbox, views
 from cluster_portal.mail.models import Content, MailFile, OutgoingMail, Stoppage
 from cluster_portal.operations.backup.files import named_files
-from tests.members.privacy.test_download_and_erasure import downloaded
 from tests.support import factories
 from tests.support.mail.sink import queued, state
+from tests.support.members.privacy import downloaded
 
 pytestmark = pytest.mark.django_db
 PDF = b"%PDF-1.4\n.\n" + bytes(range(256)) * 2000 + b"%%EOF"

@@ -11,10 +11,10 @@ from cluster_portal.operations.checks import services, work
 from cluster_portal.operations.checks.finding import State
 from deploy import checks
 from deploy.server import Refusal
-from tests.cluster_portal.operations.checks.test_doctor import certified
 from tests.support.mail.microsoft import MAILBOX, SECRET, TOKEN, http, microsoft_servers
 from tests.support.mail.sink import desk_alarm, queued, state
 from tests.support.processes import free_port
+from tests.support.tls import certified
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db]
 

@@ -4,9 +4,9 @@ import pytest
 from django.test import Client
 
 from cluster_portal.identity.models import Identity
-from tests.cluster_portal.identity.test_desk import ADDRESS, filled_in
-from tests.cluster_portal.identity.test_set_up import ADDRESS as SET_UP
-from tests.cluster_portal.identity.test_set_up import TYPED
+from tests.support.identity.desk import ADDRESS, filled_in
+from tests.support.identity.set_up import ADDRESS as SET_UP
+from tests.support.identity.set_up import TYPED
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("keeping", "tiny_default_vocabulary")]
 PATHS = ("/", "/en/about/", "/itraukti/siena/", "/naujienos/atom.xml", "/en/news/atom.xml")

@@ -26,50 +26,11 @@ from members.models import Area, Member, Municipality, Tag
 from news.models import Post
 from tests.support import factories
 from tests.support.processes import broker_at, database_url, free_port
-from tests.test_permissions import addresses
+from tests.support.urls import CACHED_PAGES, addresses
 
 set_wait_callback(None)  # Importing `wsgi` set the web server's database time-out, which the tests do not want.
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("keeping")]
-
-PAGES = [
-    "/",
-    "/en/",
-    "/apie/",
-    "/en/about/",
-    "/kaip-prisijungti/",
-    "/en/how-to-join/",
-    "/nariai/",
-    "/en/members/",
-    "/nariai/?sort=joined",
-    "/nariai/?kind=company&kind=other",
-    "/nariai/?offers=LED&q=",
-    "/nariai/?view=map",
-    "/en/members/?view=matches",
-    "/nariai/?page=7",
-    "/nariai/alfa/",
-    "/en/members/alfa/",
-    "/naujienos/",
-    "/en/news/",
-    "/naujienos/pirma/",
-    "/en/news/pirma/",
-    "/naujienos/atom.xml",
-    "/en/news/atom.xml",
-    "/sitemap.xml",
-    "/api/v1/members",
-    "/api/v1/members?lang=en&kind=company",
-    "/api/v1/members/alfa",
-    "/api/v1/news",
-    "/api/v1/openapi.json",
-    "/atviri-duomenys/",
-    "/en/open-data/",
-    "/itraukti/",
-    "/en/embed/",
-    "/itraukti/siena/",
-    "/en/embed/wall/?founders=1",
-    "/asmens-duomenys/",
-    "/en/personal-data/",
-]
 
 
 @pytest.fixture
@@ -109,12 +70,12 @@ def kept() -> int:
 
 @pytest.mark.slow
 def test_a_kept_page_is_the_page_as_it_would_be_made_now(alfa, settings):
-    kept = [[text(path) for path in PAGES] for _round in range(3)]
+    kept = [[text(path) for path in CACHED_PAGES] for _round in range(3)]
     settings.PAGE_CACHE = False
-    fresh = [text(path) for path in PAGES]
+    fresh = [text(path) for path in CACHED_PAGES]
     assert kept == [fresh] * 3
     settings.PAGE_CACHE = True
-    assert [path for path in PAGES if not is_kept(path)] == []
+    assert [path for path in CACHED_PAGES if not is_kept(path)] == []
 
 
 def test_a_page_of_an_error_never_shows_a_name_that_was_not_committed(client):
@@ -405,10 +366,10 @@ def test_the_languages_do_not_mix(alfa):
 def test_a_page_is_the_same_and_kept_once_whatever_host_and_port_were_asked(alfa, settings):
     settings.ALLOWED_HOSTS = ["vienas.lt", "kitas.lt"]
     settings.SITE_URL = "https://klasteris.example"
-    for path in PAGES:
+    for path in CACHED_PAGES:
         pages = {text(path, host=host) for host in ("vienas.lt", "kitas.lt", "vienas.lt:81", "vienas.lt:82")}
         assert (len(pages), [host for host in ("vienas.lt", "kitas.lt") if host in "".join(pages)]) == (1, []), path
-    assert kept() == len(PAGES)
+    assert kept() == len(CACHED_PAGES)
     assert "https://klasteris.example/nariai/alfa/" in text("/api/v1/members/alfa", host="vienas.lt")
     for _round in range(2):  # The second round checks that the cache does not answer either.
         assert Client(headers={"host": "svetimas.lt"}).get("/nariai/").status_code == 400

@@ -17,6 +17,7 @@ from members.desk.steps import take_step
 from members.models import Mailing, MembershipStep
 from news.models import Post
 from tests.support import factories
+from tests.support.reports import numbers
 
 pytestmark = pytest.mark.django_db
 
@@ -25,11 +26,6 @@ pytestmark = pytest.mark.django_db
 def desk(client, coordinator):
     client.force_login(coordinator)
     return client
-
-
-def numbers(tables, year: int) -> dict[str, dict[str, list]]:
-    """Return the values of each row, by table name and row label."""
-    return {filled.table.name: {row.label: list(row.values) for row in filled.rows} for filled in fill(tables, year)}
 
 
 def counted(year: int) -> dict[str, list]:

@@ -19,8 +19,8 @@ from cluster_portal.base.required import required
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import AccountChange, Representative, User
 from members.tasks import forget_account_changes
-from tests.members.accounts.test_enumeration_and_notifications import confirm_access, link
 from tests.support import factories
+from tests.support.members.accounts import confirm_access, link
 
 pytestmark = pytest.mark.django_db
 BACKEND = "django.contrib.auth.backends.ModelBackend"

@@ -16,7 +16,6 @@ from django.test import Client
 from django.urls import reverse
 
 from applications.workflow.voting import cast_vote
-from cluster_portal.base.required import required
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.accounts.adapter import AccountAdapter
@@ -24,19 +23,9 @@ from members.mail_kinds import NOTICE
 from members.models import AccountChange, Representative
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.members.accounts import confirm_access, link
 
 pytestmark = pytest.mark.django_db
-
-
-def confirm_access(client, user, start="/paskyra"):
-    """Log in and reauthenticate with the password, as every change to an account requires."""
-    client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
-    client.post(f"{start}/reauthenticate/", {"password": factories.PASSWORD})
-
-
-def link(mail):
-    """Return the path of the email's first link to an account page."""
-    return required(re.search(r"https?://[^/\s]+(/\S*(?:paskyra|account)/\S+)", mail.text))[1]
 
 
 def test_an_email_is_in_the_language_of_its_account(client):

@@ -19,29 +19,9 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import LogIn, User
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.members.accounts import ASK, ENTER, NEW, by_code, code_for
 
 pytestmark = pytest.mark.django_db
-ASK = "/paskyra/login/code/"
-ENTER = "/paskyra/login/code/confirm/"
-NEW = "nauja@example.org"
-
-
-def code_in(text: str) -> str:
-    """Return the code that is on a line by itself in the text of an email."""
-    return required(re.search(r"^([A-Z0-9]{3,}-?[A-Z0-9]+)\r?$", text, re.M))[1]
-
-
-def code_for(address: str) -> str:
-    """Return the code in the latest email to this email address."""
-    return code_in(OutgoingMail.objects.filter(to=address).latest("pk").text)
-
-
-def by_code(address: str, client: Client | None = None, after: str = "") -> Client:
-    """Log in with an emailed code and return the client. `after` is the URL to go to next."""
-    client = client or Client()
-    client.post(ASK, {"email": address, "next": after})
-    client.post(ENTER, {"code": code_for(address), "next": after})
-    return client
 
 
 def is_in(client: Client) -> bool:

@@ -2,7 +2,6 @@
 
 import re
 from datetime import timedelta
-from io import StringIO
 
 import pytest
 from allauth.account.models import EmailAddress
@@ -15,7 +14,7 @@ from allauth.mfa.totp.internal.auth import (
     yield_hotp_counters_from_time,
 )
 from django.core.cache import cache
-from django.core.management import CommandError, call_command
+from django.core.management import CommandError
 from django.test import Client
 from django.urls import reverse
 
@@ -23,18 +22,10 @@ from cluster_portal.desk.permissions import DeskArea
 from members.models import LogIn, User
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.members.accounts import ONA, create_coordinator
 from tests.support.processes import after
 
 pytestmark = pytest.mark.django_db
-ONA = "ona@example.org"
-
-
-def create(address: str = ONA, **options) -> tuple[str, str]:
-    """Run the command and return its message and the path of the link that it prints."""
-    out = StringIO()
-    call_command("create_coordinator", address, stdout=out, **options)
-    *said, link = out.getvalue().splitlines()
-    return " ".join(said), link.removeprefix("http://127.0.0.1:8000")
 
 
 def rights(address: str) -> tuple[bool, bool, list[str]]:
@@ -43,13 +34,13 @@ def rights(address: str) -> tuple[bool, bool, list[str]]:
 
 def test_the_first_one_may_do_all_and_others_work_at_the_desk(applicant):
     everything = list(DeskArea.values)
-    said, _link = create("  Ona@Example.org ")
+    said, _link = create_coordinator("  Ona@Example.org ")
     assert "ona@example.org is an administrator" in said
-    assert "works at the coordinator’s desk" in create("jonas@example.org")[0]
-    create(applicant.email)
+    assert "works at the coordinator’s desk" in create_coordinator("jonas@example.org")[0]
+    create_coordinator(applicant.email)
     news = factories.person(is_staff=True, desk_areas=["news"])
-    create(news.email)
-    create("ieva@example.org", administrator=True)
+    create_coordinator(news.email)
+    create_coordinator("ieva@example.org", administrator=True)
     assert [rights(one) for one in (ONA, "jonas@example.org", applicant.email, news.email, "ieva@example.org")] == [
         (True, True, everything),
         (True, False, everything),
@@ -60,7 +51,7 @@ def test_the_first_one_may_do_all_and_others_work_at_the_desk(applicant):
 
 
 def test_the_link_logs_in_once_by_its_button_alone(client):
-    _said, link = create()
+    _said, link = create_coordinator()
     assert EmailAddress.objects.get().verified
     for _program in range(2):
         client.head(link, follow=True)
@@ -77,7 +68,7 @@ def test_the_link_logs_in_once_by_its_button_alone(client):
 
 @pytest.mark.django_db(transaction=True)
 def test_of_two_who_press_the_button_at_once_one_is_let_in():
-    _said, link = create()
+    _said, link = create_coordinator()
     assert after(lambda: Client().post(link), lambda: Client().post(link)).status_code == 404
     assert LogIn.objects.get().means == "link"
 
@@ -90,7 +81,7 @@ def change_password(person: User) -> None:
 @pytest.mark.parametrize(
     "change",
     [
-        lambda person: create(),
+        lambda person: create_coordinator(),
         lambda person: cache.clear(),  # This simulates expiry after a day.
         change_password,
         lambda person: User.objects.update(email="kita@example.org"),
@@ -101,7 +92,7 @@ def change_password(person: User) -> None:
 )
 def test_a_newer_link_a_day_or_another_state_of_the_account_ends_it(change, client):
     factories.person(ONA, is_staff=True)
-    _said, link = create()
+    _said, link = create_coordinator()
     change(User.objects.get())
     assert client.post(link).status_code == 404
     assert not LogIn.objects.filter(means="link").exists()
@@ -110,14 +101,14 @@ def test_a_newer_link_a_day_or_another_state_of_the_account_ends_it(change, clie
 def test_the_link_holds_for_a_day(monkeypatch):
     kept = []
     monkeypatch.setattr(cache, "set", lambda name, value, seconds: kept.append(timedelta(seconds=seconds)))
-    create()
+    create_coordinator()
     assert kept == [timedelta(days=1)]
 
 
 def test_no_link_stands_for_the_second_factor(client):
     person = factories.person(ONA, is_staff=True)
     TOTP.activate(person, generate_totp_secret())
-    _said, link = create()
+    _said, link = create_coordinator()
     assert client.post(link).url == reverse("mfa_authenticate")
     assert client.get("/admin/").status_code == 302
     assert client.get(link, follow=True).status_code == 200  # The link still works, in case the code was mistyped.
@@ -130,7 +121,7 @@ def test_whoever_comes_by_the_link_sets_the_second_factor_up_without_an_email(cl
     Other users would have to reauthenticate with an emailed code, but email may not work yet.
     """
     settings.DEMO = False
-    client.post(create()[1])
+    client.post(create_coordinator()[1])
     factories.leave_open(client)
     assert client.get("/admin/").url == reverse("mfa_index")
     assert client.get(reverse("account_set_password")).status_code == 200
@@ -145,14 +136,14 @@ def test_whoever_comes_by_the_link_sets_the_second_factor_up_without_an_email(cl
 
 def test_whoever_was_logged_in_before_is_told_and_logged_out_first(client, applicant):
     client.force_login(applicant)
-    link = create()[1]
+    link = create_coordinator()[1]
     assert f"<strong>{applicant.email}</strong>; nuo šios" in markup(client.get(link, follow=True))
     client.post(link)
     assert client.get("/").wsgi_request.user.email == ONA
 
 
 def test_whoever_opens_the_used_link_again_is_led_to_the_desk(client):
-    link = create()[1]
+    link = create_coordinator()[1]
     client.post(link)
     again = markup(client.get(link, follow=True))
     assert ('href="/admin/">Atverti' in again, "portal create-coordinator" in again) == (True, False)
@@ -162,5 +153,5 @@ def test_what_cannot_be_is_refused_in_a_sentence():
     factories.person("sena@example.org", is_active=False)
     for address, words in (("ona", "“ona” is no email address"), ("sena@example.org", "is closed")):
         with pytest.raises(CommandError, match=words):
-            create(address)
+            create_coordinator(address)
     assert re.findall("@", " ".join(User.objects.values_list("email", flat=True))) == ["@"]

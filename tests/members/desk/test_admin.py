@@ -32,11 +32,11 @@ from members.tasks import forget_sessions
 from news.models import Post
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.members.admin_forms import NO_PEOPLE, page, record
 from tests.support.processes import after
 
 pytestmark = pytest.mark.django_db
 NO_ROLES = {"representations-TOTAL_FORMS": 0, "representations-INITIAL_FORMS": 0}
-NO_PEOPLE = {"representatives-TOTAL_FORMS": 0, "representatives-INITIAL_FORMS": 0}
 
 
 @pytest.fixture
@@ -51,20 +51,9 @@ def superuser(db):
     return factories.person("root@example.org", is_staff=True, is_superuser=True)
 
 
-def page(name: str, *args) -> str:
-    return reverse(f"admin:members_{name}", args=args)
-
-
 def person_data(user: User, **changes) -> dict:
     fields = {name: getattr(user, name) for name in ("first_name", "last_name", "language")}
     return {**fields, **({"is_active": "on"} if user.is_active else {}), **NO_ROLES, **changes}
-
-
-def record(client, member: Member, **changes) -> dict:
-    """Return the POST data of the member's admin form, with `changes` applied."""
-    form = client.get(page("member_change", member.pk)).context["adminform"].form
-    kept = {name: form[name].value() for name in form.fields if name not in ("logo", "offers", "seeks")}
-    return {name: value for name, value in kept.items() if value is not None} | NO_PEOPLE | changes
 
 
 # People

@@ -1,13 +1,12 @@
 """Tests of the warning before a founder is left without a voter. Saving again confirms the change."""
 
-from typing import Any
-
 import pytest
 from django.urls import reverse
 
 from members.models import Representative
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.members.admin_forms import sent_back
 
 pytestmark = pytest.mark.django_db
 WORDS = "Išsaugojus niekas negalės balsuoti"
@@ -17,25 +16,6 @@ WORDS = "Išsaugojus niekas negalės balsuoti"
 def desk(client, coordinator):
     client.force_login(coordinator)
     return client
-
-
-def sent_back(page: Any) -> dict[str, Any]:
-    """Return the POST data that a browser would send for the unchanged admin form on `page`."""
-    form = page.context["adminform"].form
-    found: dict[str, Any] = {}
-    for one in (
-        form,
-        *(
-            part
-            for inline in page.context["inline_admin_formsets"]
-            for part in (inline.formset.management_form, *inline.formset.forms)
-        ),
-    ):
-        for field in one:
-            value = field.value()
-            if value not in (None, False, ""):
-                found[field.html_name] = value
-    return found
 
 
 def voters() -> int:

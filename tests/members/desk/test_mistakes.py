@@ -29,8 +29,9 @@ from members.models import (
 from members.people.contact_persons import invite_contacts
 from members.people.invitations import ask_for_access
 from news.models import CallAnswer, Post, Registration
-from tests.members.import_export.test_importing import load
 from tests.support import factories
+from tests.support.members.import_export import load
+from tests.support.members.register import remove, step_of
 
 pytestmark = pytest.mark.django_db
 CODE = "301844044"
@@ -48,14 +49,6 @@ def desk(coordinator):
 def firm():
     joined_on = date(timezone.localdate().year - 1, 5, 1)
     return factories.member(NAME, company_code=CODE, joined_on=joined_on, contact_email="ona@example.org")
-
-
-def step_of(member: Member) -> str:
-    return reverse("admin:members_member_mistake", args=[member.pk])
-
-
-def remove(desk: Client, member: Member):
-    return desk.post(step_of(member), {"reason": "Ne tas failas"}, follow=True)
 
 
 def reports() -> list:

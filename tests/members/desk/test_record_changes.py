@@ -14,9 +14,9 @@ from members.desk.merging import obstacles
 from members.models import Member, MemberAddress, RecordChange, Representative
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.members.record_changes import RECORD, opened, signed
 
 pytestmark = pytest.mark.django_db
-RECORD = "/mano-organizacija/alfa/duomenys/"
 SVG = (
     b'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 100 100"><rect x="10" y="40" width="80" height="20"/></svg>'
 )
@@ -34,18 +34,6 @@ def people(member):
     for user, role in zip(found, ["owner", "editor"], strict=True):
         Representative.objects.create(member=member, user=user, role=role)
     return found
-
-
-def signed(client, person):
-    client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
-def opened(client, person) -> dict:
-    """Log in as `person`, open the record page, and return the POST data of its unchanged form."""
-    form = signed(client, person).get(RECORD).context["form"]
-    values = {name: form[name].value() for name in form.fields if name != "logo"}
-    return {name: value for name, value in values.items() if value not in (None, "")}
 
 
 def ask(client, person, **changes):

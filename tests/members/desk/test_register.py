@@ -20,6 +20,7 @@ from news.models import Post
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.markup import markup
+from tests.support.members.register import merged, page
 
 pytestmark = pytest.mark.django_db
 LIST = "/admin/members/member/"
@@ -29,10 +30,6 @@ LIST = "/admin/members/member/"
 def desk(client, coordinator):
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     return client
-
-
-def page(name: str, member: Member) -> str:
-    return reverse(f"admin:members_member_{name}", args=[member.pk])
 
 
 def names(answer) -> list[str]:
@@ -96,13 +93,6 @@ def test_a_name_that_a_member_has_is_refused_with_a_link_to_it(desk):
 
 
 # Merging
-
-
-def merged(desk, kept: Member, other: Member, **chosen: str):
-    """Submit the merge form with these choices and return the response."""
-    address = f"{page('merge', kept)}?other={other.pk}"
-    form = desk.get(address).context["step"]
-    return desk.post(address, {**{name: form[name].value() for name in form.fields}, **chosen}, follow=True)
 
 
 def test_two_records_become_one_with_the_chosen_values_and_all_that_was_the_others(

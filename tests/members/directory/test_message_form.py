@@ -13,10 +13,10 @@ from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail
 from members.directory import message_form
 from members.models import Member, ReceivedMessage, Representative, Tag, User
-from tests.members.accounts.test_log_in_by_code import code_for
 from tests.support import factories
 from tests.support.mail.sink import mail_server
 from tests.support.markup import markup
+from tests.support.members.accounts import code_for
 
 pytestmark = pytest.mark.django_db
 WRITE = "/nariai/alfa/rasyti/"

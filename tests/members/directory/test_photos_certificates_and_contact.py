@@ -16,11 +16,10 @@ from members.desk.steps import take_step
 from members.directory.gallery import gallery
 from members.models import Member, MemberPhoto, Representative
 from members.privacy import erasure
-from tests.members.desk.test_mistakes import remove
-from tests.members.desk.test_register import merged
-from tests.members.privacy.test_download_and_erasure import downloaded
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.members.privacy import downloaded
+from tests.support.members.register import merged, remove
 
 pytestmark = pytest.mark.django_db
 SIZES = {"L": "1440x960", "P": "960x1440", "S": "900x900", "W": "1440x400"}

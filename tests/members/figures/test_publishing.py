@@ -15,9 +15,9 @@ from cluster_portal.identity.models import Identity
 from members.desk.merging import merge
 from members.figures.reports import chapter
 from members.models import Member, YearlyFigures
-from tests.cluster_portal.identity.test_desk import BACKEND, faults, filled_in, page, save
 from tests.support import factories
 from tests.support.figures.factories import PUBLISH, TABLE, WITHDRAW, YEAR, answer, inputs, member
+from tests.support.identity.desk import BACKEND, faults, filled_in, page, save
 from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db

@@ -24,9 +24,9 @@ from members.tasks import UPLOADS_KEPT, forget_uploads
 from news.mail.emails import queue_invitations
 from tests.support import factories
 from tests.support.markup import markup
+from tests.support.members.import_export import PAGE, choose, download, press
 
 pytestmark = pytest.mark.django_db
-PAGE = "/admin/members/transfer/import/"
 
 
 @pytest.fixture
@@ -34,17 +34,6 @@ def desk(client, coordinator):
     """Return a client that is logged in as the coordinator."""
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     return client
-
-
-def choose(desk, content: bytes | str, name: str = "nariai.csv") -> Any:
-    """Upload a file for import and return the page that follows."""
-    file = SimpleUploadedFile(name, content.encode() if isinstance(content, str) else content)
-    return desk.post(PAGE, {"file": file, "choose": ""}, follow=True)
-
-
-def press(desk, page) -> Any:
-    """Confirm the import that `page` previews."""
-    return desk.post(PAGE, {"import": page.context["seen"]}, follow=True)
 
 
 def workbook(*rows, before: str = "") -> bytes:
@@ -446,11 +435,6 @@ def test_the_columns_that_the_portal_writes_are_known_in_both_languages(desk, co
 
 
 # Downloading
-
-
-def download(desk, question: str = "", **chosen) -> bytes:
-    chosen = {"what": "members", "words": "people", "ending": "xlsx", **chosen}
-    return b"".join(desk.post(f"{reverse('admin:members_member_export')}{question}", chosen))
 
 
 def cells(content: bytes) -> list[tuple]:

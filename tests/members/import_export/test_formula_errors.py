@@ -13,9 +13,9 @@ from django.utils import translation
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
 from members.import_export.reading import read_table
 from members.models import Area, Member
-from tests.members.import_export.test_importing import load
 from tests.support import factories
 from tests.support.members import workbooks
+from tests.support.members.import_export import load
 from tests.support.members.workbooks import ods, xls, xls_cell, xls_record, xlsx
 
 pytestmark = pytest.mark.django_db

@@ -17,21 +17,10 @@ from members.directory.export import CSV_COLUMNS
 from members.models import Area, Member, Municipality, Representative, Tag
 from members.models.tags import TagGroup
 from tests.support import factories
+from tests.support.members.import_export import load
 from tests.support.paths import CASES
 
 pytestmark = pytest.mark.django_db
-
-
-def load(tmp_path, content: str | bytes, **options) -> tuple[str, str]:
-    file = tmp_path / "members.csv"
-    file.write_bytes(content if isinstance(content, bytes) else content.encode())
-    out = StringIO()
-    err = StringIO()
-    try:
-        call_command("import_members", file, stdout=out, stderr=err, **options)
-    except CommandError as error:
-        err.write(str(error))
-    return out.getvalue(), err.getvalue()
 
 
 @pytest.mark.parametrize("start", ["", "\ufeff"])

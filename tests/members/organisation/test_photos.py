@@ -1,6 +1,5 @@
 """Tests of representatives and the coordinator adding, describing, ordering and removing a member's photographs."""
 
-import io
 import re
 from pathlib import Path
 
@@ -18,6 +17,7 @@ from members.organisation import photo_forms
 from tests.support import factories
 from tests.support.markup import markup
 from tests.support.processes import after
+from tests.support.uploads import jpeg
 
 pytestmark = pytest.mark.django_db
 PAGE = "/mano-organizacija/alfa/nuotraukos/"
@@ -45,12 +45,6 @@ def logged_in(user) -> Client:
 
 def desk_page(member) -> str:
     return reverse("admin:members_member_photos", args=[member.pk])
-
-
-def jpeg(colour: str, size=(90, 60), **options) -> SimpleUploadedFile:
-    content = io.BytesIO()
-    Image.new("RGB", size, colour).save(content, "JPEG", **options)
-    return SimpleUploadedFile(f"{colour}.jpg", content.getvalue())
 
 
 def stored(member, count: int) -> list[MemberPhoto]:

@@ -6,7 +6,6 @@ import pghistory
 import pytest
 from allauth.account.models import EmailAddress
 from django.db.models import EmailField
-from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
@@ -31,44 +30,13 @@ from members.people.waiting_emails import KEEPS
 from members.privacy.erasure import anonymise
 from news.mail.audiences import all_members
 from news.mail.emails import queue_invitations, send_post
-from tests.members.import_export.test_desk import choose, press
 from tests.support import factories
 from tests.support.desk_pages import waits
 from tests.support.fees import factories as fees
-from tests.support.forms import filled_in
+from tests.support.members.access import account, browser_of, edit_member, edit_person, represent, save
+from tests.support.members.import_export import choose, press
 
 pytestmark = pytest.mark.django_db
-
-
-def account(who: str) -> User:
-    address = f"{who}@example.org"
-    return User.objects.filter(email=address).first() or factories.person(address, language="en")
-
-
-def represent(member: Member, who: str, role: str = "owner") -> None:
-    Representative.objects.create(member=member, user=account(who), role=role)
-
-
-def browser_of(person: User) -> Client:
-    client = Client()
-    client.force_login(person)
-    return client
-
-
-def save(person: User, url: str, field: str, changes: dict) -> Client:
-    """Save the page's form that has `field` with these changes. None unticks a box."""
-    client = browser_of(person)
-    data = filled_in(client.get(url), field) | changes
-    assert client.post(url, {name: value for name, value in data.items() if value is not None}).status_code == 302
-    return client
-
-
-def edit_member(member: Member, changes: dict, by: User | None = None) -> Client:
-    return save(by or fees.staff_member(), reverse("admin:members_member_change", args=[member.pk]), "email", changes)
-
-
-def edit_person(who: str, changes: dict, by: User | None = None) -> None:
-    save(by or fees.staff_member(), reverse("admin:members_user_change", args=[account(who).pk]), "phone", changes)
 
 
 def removal_page(member: Member) -> str:

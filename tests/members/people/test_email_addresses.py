@@ -9,10 +9,9 @@ from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members.models import User
 from members.people.email_addresses import may_be_corrected, people_with
 from members.people.voters import create_voter
-from tests.members.accounts.test_enumeration_and_notifications import confirm_access, link
-from tests.members.accounts.test_log_in_by_code import by_code
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.members.accounts import by_code, confirm_access, link
 
 pytestmark = pytest.mark.django_db
 OWNER = "nauja@example.org"

@@ -9,9 +9,9 @@ from cluster_portal.mail.topics import emails_hidden_from
 from members.desk.merging import merge
 from members.models import MemberInvitation
 from members.people import invitations
-from tests.members.import_export.test_desk import choose, press
-from tests.members.people.test_access import account, browser_of, edit_member, edit_person, represent
 from tests.support import factories
+from tests.support.members.access import account, browser_of, edit_member, edit_person, represent
+from tests.support.members.import_export import choose, press
 from tests.support.paths import ROOT
 
 pytestmark = pytest.mark.django_db

@@ -19,11 +19,11 @@ from members.models import Member, MemberAccessRequest, MemberInvitation, Repres
 from members.people.invitations import ask_for_access
 from members.people.voters import create_voter
 from members.privacy.erasure import anonymise
-from tests.members.accounts.test_log_in_by_code import by_code
 from tests.support import factories
 from tests.support.desk_pages import waits
 from tests.support.forms import filled_in
 from tests.support.markup import markup
+from tests.support.members.accounts import by_code
 
 pytestmark = pytest.mark.django_db
 PAGE = "/mano-organizacija/alfa/zmones/"

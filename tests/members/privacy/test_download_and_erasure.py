@@ -1,14 +1,10 @@
 """Tests of the personal data download, and that both the download and erasure cover every table."""
 
-import json
-from io import BytesIO
-from zipfile import ZipFile
-
 import pytest
 from allauth.account.models import EmailAddress
 from django.apps import apps
 from django.contrib.contenttypes.fields import GenericForeignKey
-from django.db import connection, models
+from django.db import models
 from django.test.utils import isolate_apps
 from django.urls import reverse
 from django.utils.translation import override
@@ -24,6 +20,7 @@ from members.privacy.erasure import anonymise
 from members.privacy.member_tables import OF_MEMBER
 from members.privacy.tables import TABLES, WITHOUT_PERSONAL_DATA
 from tests.support import factories
+from tests.support.members.privacy import ADDRESS, JOB_TITLE, NAME, PHONE, downloaded, named_in
 
 FREE_NAMES = {"name", "first_name", "last_name", "full_name"}
 OF_PEOPLE = ("contact", "person", "phone", "email")
@@ -111,12 +108,6 @@ def test_every_value_has_a_lithuanian_label():
     assert labels("lt") & labels("en") == set()
 
 
-NAME = "Nepakartojama"
-ADDRESS = "zygimante@example.org"
-JOB_TITLE = "Vyriausioji metrologė"
-PHONE = "+370 698 76543"
-
-
 @pytest.fixture
 def somebody(db, coordinator, founders):
     """Return a person whose data is in many tables."""
@@ -130,15 +121,6 @@ def somebody(db, coordinator, founders):
     joining.withdraw(factories.submitted(person, contact_name=NAME, contact_email=ADDRESS), person)
     factories.application(person, name="Juodraštis", contact_name=NAME)
     return person
-
-
-def downloaded(client, address="/paskyra/mano-duomenys/atsisiusti/"):
-    """Download the personal data archive and return its parsed JSON and its PDF."""
-    answer = client.get(address)
-    assert (answer.status_code, answer["Content-Type"]) == (200, "application/zip")
-    archive = ZipFile(BytesIO(answer.content))
-    of_machine, of_people = archive.namelist()
-    return json.loads(archive.read(of_machine)), archive.read(of_people)
 
 
 def test_one_press_gives_all_that_is_kept(client, somebody):
@@ -202,15 +184,3 @@ def test_nothing_in_the_database_names_an_erased_person(somebody):
     assert {"members_user", "members_member", "desk_note", "applications_application"} <= named_in()
     anonymise(somebody)
     assert named_in() == set()
-
-
-def named_in() -> set[str]:
-    """Return the tables that contain the person's name, email address, job title or phone in any column."""
-    found = set()
-    with connection.cursor() as cursor:
-        for table in connection.introspection.table_names(cursor):
-            query = f'SELECT EXISTS (SELECT FROM "{table}" AS r WHERE r::text ILIKE ANY (%s))'
-            cursor.execute(query, [[f"%{text}%" for text in (NAME, ADDRESS, JOB_TITLE, PHONE)]])
-            if cursor.fetchone()[0]:
-                found.add(table)
-    return found

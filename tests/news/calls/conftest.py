@@ -3,23 +3,4 @@
 They use the fixed clock of the event tests. The last day of `factories.call` is 14 May 2027.
 """
 
-import pytest
-
-from tests.news.events.conftest import clock  # noqa: F401
-
-
-@pytest.fixture
-def members(db):
-    """Create Alfa (offers cutting), Beta (offers painting) and Gama (offers neither).
-
-    Each has one representative: alfa@example.org and so on.
-    """
-    from members.models import Representative  # Django is not yet set up when conftest.py is imported.
-    from tests.support import factories
-
-    made = {}
-    for name, offers in (("Alfa", ["pjovimas"]), ("Beta", ["dažymas"]), ("Gama", [])):
-        made[name] = factories.member(name, offers=offers)
-        user = factories.person(f"{name.lower()}@example.org", first_name="Ona", last_name=name)
-        Representative.objects.create(member=made[name], user=user, role="owner")
-    return made
+from tests.support.news.clock import clock  # noqa: F401

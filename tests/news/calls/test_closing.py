@@ -13,9 +13,9 @@ from news.calls.reports import joint_projects
 from news.desk import mistakes
 from news.models import CallPartner, Post
 from news.tasks import mail_new_posts
-from tests.members.privacy.test_download_and_erasure import downloaded
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.members.privacy import downloaded
 from tests.support.news.answers import answer, logged_in
 from tests.support.news.moments import at
 from tests.support.news.registrations import edit, mails

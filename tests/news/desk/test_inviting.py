@@ -10,11 +10,10 @@ from news.events import registering
 from news.mail import inviting
 from news.models import Post
 from news.tasks import mail_new_posts
-from tests.news.calls.conftest import members  # noqa: F401
-from tests.news.events.conftest import clock  # noqa: F401
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.news.answers import answer
+from tests.support.news.clock import clock  # noqa: F401
 from tests.support.news.moments import at
 from tests.support.news.registrations import edit, mails, register
 

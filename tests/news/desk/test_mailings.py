@@ -14,10 +14,10 @@ from news import privacy, tasks
 from news.desk.emails_tab import count_rows, rows_about
 from news.events import emails, registering
 from news.models import Post
-from tests.cluster_portal.reports.test_reports import numbers
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.news.registrations import register
+from tests.support.reports import numbers
 
 pytestmark = pytest.mark.django_db
 

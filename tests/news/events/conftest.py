@@ -1,14 +1,3 @@
-"""Fixtures that run the event tests on a fixed clock, which each test can move."""
+"""The event tests run on a fixed clock."""
 
-import pytest
-
-from tests.support.news.moments import NOW
-
-
-@pytest.fixture(autouse=True)
-def clock(monkeypatch):
-    def set_to(moment) -> None:
-        monkeypatch.setattr("django.utils.timezone.now", lambda: moment)
-
-    set_to(NOW)
-    return set_to
+from tests.support.news.clock import clock  # noqa: F401

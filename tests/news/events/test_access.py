@@ -23,9 +23,9 @@ from news.mail.audiences import all_members
 from news.mail.emails import send_post
 from news.models import Post, Registration
 from news.tasks import free_places_left_over
-from tests.news.mail.test_access import move_account, represent, with_access
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.news.access import move_account, represent, with_access
 from tests.support.news.answers import link, logged_in
 from tests.support.news.registrations import mails, register, statuses, subjects
 from tests.support.processes import after

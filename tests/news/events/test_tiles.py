@@ -9,11 +9,11 @@ from django.utils import translation
 from django.utils.html import strip_tags
 
 from news.models import Post
-from tests.news.test_views import make_post
 from tests.support import factories
 from tests.support.markup import markup
 from tests.support.news.answers import logged_in
 from tests.support.news.moments import at
+from tests.support.news.posts import make_post
 from tests.support.news.registrations import register
 
 pytestmark = pytest.mark.django_db

@@ -1,52 +1,19 @@
 """Tests that pages and emails use the same rule for who has access for a member, and that lost access stays lost."""
 
 import pytest
-from allauth.account.models import EmailAddress
-from django.test import Client
 from django.urls import reverse
 
-from members.mailings import people_of
-from members.models import Member, MemberInvitation, Representative, User
+from members.models import Member, MemberInvitation
 from members.people.contact_persons import invite_contacts
-from members.people.represented import members_addresses, members_of_address, represented_by
 from news.mail.audiences import all_members
 from news.mail.emails import send_post
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.news.access import move_account, represent, with_access
 from tests.support.news.answers import logged_in
 from tests.support.news.registrations import mails
 
 pytestmark = pytest.mark.django_db
-
-
-def represent(member: Member, who: str, role: str = "editor", **fields) -> User:
-    address = f"{who}@example.org"
-    person = User.objects.filter(email=address).first() or factories.person(address, **fields)
-    Representative.objects.create(member=member, user=person, role=role)
-    return person
-
-
-def with_access(member: Member) -> set[str]:
-    """Return the email addresses that get the member's emails, after checking that exactly those have page access."""
-    member = Member.objects.get(pk=member.pk)
-    emailed = {to.email.lower() for to in people_of(member, [])}
-    known = {member.email, member.contact_email, *EmailAddress.objects.values_list("email", flat=True)}
-    assert {address.lower() for address in known if member in represented_by(address)} == emailed
-    assert {address.lower() for address in known if member in members_of_address(address).active} == emailed
-    assert members_addresses() == emailed
-    return {address.partition("@")[0] for address in emailed}
-
-
-def move_account(who: str, to: str) -> None:
-    """Replace the email address of `who`'s account with a new one, acting as that user."""
-    client = Client()
-    client.post(reverse("account_login"), {"login": f"{who}@example.org", "password": factories.PASSWORD})
-    EmailAddress.objects.create(
-        user=User.objects.get(email=f"{who}@example.org"), email=f"{to}@example.org", verified=True
-    )
-    client.post(reverse("account_email"), {"action_primary": "", "email": f"{to}@example.org"})
-    client.post(reverse("account_email"), {"action_remove": "", "email": f"{who}@example.org"})
-    assert not EmailAddress.objects.filter(email=f"{who}@example.org").exists()
 
 
 def test_the_public_email_has_access_only_where_there_is_neither_a_representative_nor_a_contact():

@@ -9,14 +9,10 @@ from cluster_portal.mail.outbox import Recipient
 from news import text
 from news.mail import email_text, emails
 from tests.support import factories
+from tests.support.news.posts import invitation
 
 PAGE = "https://example.org/naujienos/mokymai/"
 AGENDA = "## Darbotvarkė\n\n1. Kava\n2. Robotai\n\n" + "Ilgas pranešimas. " * 50 + "\n\nPabaiga."
-
-
-def invitation(post, language: str = "lt") -> OutgoingMail:
-    emails.queue_invitations(post, [Recipient("ona@example.org", language)], "mailings")
-    return OutgoingMail.objects.get()
 
 
 def buttons(mail: OutgoingMail) -> list[str]:

@@ -6,35 +6,20 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
-from cluster_portal.mail.models import Content, OutgoingMail
+from cluster_portal.mail.models import OutgoingMail
 from members.desk.merging import merge
 from members.desk.steps import end_confirmed, take_step
 from members.models import Departure, Member, MembershipStep, User
 from members.people import access
 from members.people.roles import set_roles
 from news.models import Picture, Post, Proposal
-from tests.news.mail.test_access import represent
 from tests.support import factories
+from tests.support.news.access import represent
 from tests.support.news.answers import logged_in
-from tests.support.news.proposals.factories import picture, proposal
+from tests.support.news.proposals.authorship import write
 
 pytestmark = pytest.mark.django_db
 DELETED = "Bus negrįžtamai ištrintas 1 dar nepaskelbtas šio asmens pasiūlytas įrašas."
-
-
-def queued(topic, person):
-    content = Content.objects.create(subject="Tema", text="Tekstas")
-    return OutgoingMail.objects.create(
-        key=topic, topic=topic, series=topic, to=person.email, content=content, due_at=timezone.now()
-    )
-
-
-def write(member, author):
-    """Give the author a returned proposal with a picture and a published one, each with its email in the queue."""
-    returned = proposal(member, author, picture=picture(), returned_at=timezone.now(), note="Trūksta kainos.")
-    post = factories.call(f"{member.pk}-{author.pk}", member=member, author=author, is_from_member=True)
-    queued(returned.topic, author)
-    queued(f"proposal:{post.topic}", author)
 
 
 def authors(member):

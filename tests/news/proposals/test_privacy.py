@@ -13,12 +13,12 @@ from cluster_portal.operations.retention import RULES
 from members.privacy.erasure import anonymise, effects
 from news.models import Picture, Post, Proposal
 from news.tasks import mail_new_posts
-from tests.members.privacy.test_download_and_erasure import ADDRESS, NAME, downloaded, named_in
-from tests.news.mail.test_access import represent
-from tests.news.proposals.test_access import queued, write
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.members.privacy import ADDRESS, NAME, downloaded, named_in
+from tests.support.news.access import represent
 from tests.support.news.answers import answer, logged_in
+from tests.support.news.proposals.authorship import queued, write
 from tests.support.news.proposals.factories import picture, proposal
 
 pytestmark = pytest.mark.django_db

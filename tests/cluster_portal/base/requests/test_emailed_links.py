@@ -31,7 +31,7 @@ from news.models import Post
 from news.tasks import mail_new_posts
 from tests.support import factories, logs
 from tests.support.processes import eventually, free_port
-from tests.test_permissions import addresses
+from tests.support.urls import addresses
 
 pytestmark = pytest.mark.django_db
 

@@ -18,8 +18,8 @@ from cluster_portal.base.text.cleaning import CleanTextMiddleware, clean_address
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import Area, Member, Representative, User
-from tests.members.accounts.test_log_in_by_code import by_code, code_for
 from tests.support import factories
+from tests.support.members.accounts import by_code, code_for
 from tests.support.paths import CASES
 
 PASSWORD = "slenio-kalnai-7"

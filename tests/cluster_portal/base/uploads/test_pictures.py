@@ -15,18 +15,13 @@ from cluster_portal.base.uploads import pictures, sandbox
 from cluster_portal.base.uploads.reencoding import SRGB, opened, read_picture, redrawn
 from tests.support.malformed_files import png, png_of
 from tests.support.paths import CASES
+from tests.support.uploads import encoded
 
 MEGABYTE = 1024**2
 
 
 def small_png(content: bytes) -> bytes:
     return redrawn(content, 480, MEGABYTE)
-
-
-def encoded(picture: Image.Image, image_format: str = "PNG", **options) -> bytes:
-    output = io.BytesIO()
-    picture.save(output, image_format, **options)
-    return output.getvalue()
 
 
 def points(picture: Image.Image) -> list[tuple[int, ...]]:

@@ -18,14 +18,13 @@ from applications.models import Attachment, Scan
 from cluster_portal.base.uploads.bucket import Bucket
 from cluster_portal.base.uploads.files import NoStorage
 from members.models import Representative
-from tests.applications.desk import test_recording_votes
-from tests.applications.form.test_attachments import PDF
-from tests.cluster_portal.base.uploads.test_pictures import encoded
-from tests.members.desk.test_admin import record
-from tests.members.desk.test_record_changes import RECORD, opened
-from tests.news.test_pictures import ADD
 from tests.support import factories
+from tests.support.applications.desk import record_votes_url, votes_form_data
+from tests.support.members.admin_forms import record
+from tests.support.members.record_changes import RECORD, opened
+from tests.support.news.posts import ADD
 from tests.support.processes import free_port
+from tests.support.uploads import PDF, encoded
 
 pytestmark = pytest.mark.django_db
 ROOM = 100_000  # This limit in bytes is below the size of the uploads and above the size of the tests' log.
@@ -93,10 +92,10 @@ def test_what_cannot_be_stored_is_told_at_its_file(
     asked = opened(client, applicant) | {"name": "Alfa Nova"}
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     changed = record(client, member, summary_lt="Dar rašoma")
-    votes = test_recording_votes.typed({founders[0]: "for"})
+    votes = votes_form_data({founders[0]: "for"})
     by_coordinator = [
         (reverse("admin:members_member_change", args=[member.pk]), {**changed, "logo": picture()}, "Dar rašoma"),
-        (test_recording_votes.address(application), {**votes, "scan": document()}, "Protokolas Nr. 7"),
+        (record_votes_url(application), {**votes, "scan": document()}, "Protokolas Nr. 7"),
         (ADD, {"title_lt": "A", "body_lt": "A", "picture": picture(), "picture_alt_lt": "Stendas"}, "Stendas"),
     ]
     by_applicant = [

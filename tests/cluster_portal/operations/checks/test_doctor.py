@@ -3,19 +3,14 @@
 import json
 import os
 import socket
-import ssl
 import subprocess
 import sys
 import threading
-from datetime import UTC, datetime, timedelta
-from pathlib import Path
+from datetime import datetime, timedelta
 from types import SimpleNamespace
 
 import pytest
 from aiosmtpd.smtp import AuthResult
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
 from django.db.migrations.recorder import MigrationRecorder
 from django.utils import timezone
 from redis import Redis
@@ -34,6 +29,7 @@ from tests.support import factories
 from tests.support.broker import Broker
 from tests.support.mail.sink import queued
 from tests.support.processes import MailServer, free_port, s3_bucket
+from tests.support.tls import certified
 
 
 def is_named(finding: Finding, state: State, words: str) -> bool:
@@ -147,23 +143,6 @@ def test_a_bucket_that_keeps_no_file_is_named(settings, tmp_path):
             settings.STORAGES = {"private": file_storage(url_of, tmp_path / "private")}
             assert (services.bucket().state == State.OK) == is_kept
     assert is_named(services.bucket(), State.FAULT, "keeps no file")
-
-
-def certified(folder: Path, days: int) -> ssl.SSLContext:
-    """Return a server SSL context for localhost with a self-signed certificate that is valid for `days` days."""
-    key = ec.generate_private_key(ec.SECP256R1())
-    name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "localhost")])
-    now = datetime.now(UTC)
-    made = x509.CertificateBuilder(name, name, key.public_key(), x509.random_serial_number())
-    made = made.not_valid_before(now - timedelta(days=99)).not_valid_after(now + timedelta(days=days, hours=1))
-    made = made.add_extension(x509.SubjectAlternativeName([x509.DNSName("localhost")]), critical=False)
-    encoding = serialization.Encoding.PEM
-    plain = serialization.NoEncryption()
-    (folder / "certificate.pem").write_bytes(made.sign(key, hashes.SHA256()).public_bytes(encoding))
-    (folder / "key.pem").write_bytes(key.private_bytes(encoding, serialization.PrivateFormat.PKCS8, plain))
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(folder / "certificate.pem", folder / "key.pem")
-    return context
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from cluster_portal.reports.introduction_text import WITH_EMPHASIS
 from cluster_portal.reports.models import INTRODUCTION_LENGTH, ReportIntroduction
 from cluster_portal.reports.parts import Report
 from tests.support import factories
-from tests.support import pdf as support_pdf
+from tests.support import pdf as pdf_reader
 
 pytestmark = pytest.mark.django_db
 
@@ -78,23 +78,23 @@ def test_the_editors_formatting_reaches_the_pdf_as_structure():
         '<ul><li><p>Pirma</p><ol start="3"><li><p>Vidinė</p></li></ol></li><li><p>Antra<br>eilutė</p></li></ul>'
     )
     document = as_pdf(WITH_EMPHASIS.submitted({"text_html": edited}, "text"))
-    assert "Svarbu:tai mūsų metai!Daugiau • Pirma 3. Vidinė • Antra eilutė" in support_pdf.text(document)
-    tags = support_pdf.tags(document)
+    assert "Svarbu:tai mūsų metai!Daugiau • Pirma 3. Vidinė • Antra eilutė" in pdf_reader.text(document)
+    tags = pdf_reader.tags(document)
     assert [tags.count(tag) for tag in ("Strong", "Em", "Link", "L", "LI")] == [1, 1, 1, 2, 3]
-    assert support_pdf.links(document) == ["https://example.org/a"]
+    assert pdf_reader.links(document) == ["https://example.org/a"]
 
 
 def test_signs_of_typst_and_html_stay_text():
     typed = '#panic("x") $a$ @b <c> // d /* e */ = f `g` ] <script>h</script>'
     text = WITH_EMPHASIS.submitted({"text_html": f"<p>{typed.replace('<', '&lt;')}</p>"}, "text")
-    assert typed in support_pdf.text(as_pdf(text))
+    assert typed in pdf_reader.text(as_pdf(text))
     assert "<script>" not in WITH_EMPHASIS.as_html(typed)
 
 
 @pytest.mark.parametrize("stars", ["*", "**", "***"])
 def test_every_letter_can_be_set_in_italic_in_bold_and_in_both(stars):
     letters = [chr(code) for first, last in HAS_GLYPHS for code in range(first, last + 1) if code > 0xA0]
-    assert "Əliyev" in support_pdf.text(as_pdf(f"{stars}Əliyev {' '.join(letters)} 漢 pabaiga{stars}"))
+    assert "Əliyev" in pdf_reader.text(as_pdf(f"{stars}Əliyev {' '.join(letters)} 漢 pabaiga{stars}"))
 
 
 def test_no_text_that_can_be_typed_prevents_the_pdf():
@@ -109,4 +109,4 @@ def test_no_text_that_can_be_typed_prevents_the_pdf():
         "0. nulis\n\n999999999) daug",
     ]
     for text in awkward:
-        assert "Metų apžvalga" in support_pdf.text(as_pdf(text)), text
+        assert "Metų apžvalga" in pdf_reader.text(as_pdf(text)), text

@@ -15,9 +15,9 @@ from news import privacy
 from news.calls import answers
 from news.models import Post
 from news.tasks import mail_new_posts, remind_of_calls
-from tests.members.privacy.test_download_and_erasure import downloaded
 from tests.support import desk_pages, factories
 from tests.support.forms import filled_in
+from tests.support.members.privacy import downloaded
 from tests.support.news.answers import answer, logged_in, said
 from tests.support.news.moments import at
 from tests.support.news.registrations import edit, mails, subjects

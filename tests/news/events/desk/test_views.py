@@ -14,10 +14,10 @@ from members.privacy.erasure import anonymise
 from news import privacy
 from news.events import registering, reports
 from news.models import Post, Registration
-from tests.members.privacy.test_download_and_erasure import downloaded
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.markup import markup
+from tests.support.members.privacy import downloaded
 from tests.support.news.moments import at
 from tests.support.news.registrations import edit, mails, register, statuses, subjects
 

@@ -8,7 +8,7 @@ from PIL import Image
 
 from cluster_portal.base.uploads.photos import new_photo_name, small_copy
 from news.models import Picture, Proposal
-from tests.cluster_portal.base.uploads.test_pictures import encoded
+from tests.support.uploads import encoded
 
 
 def proposal(member, author, kind="news", **fields):

@@ -5,9 +5,9 @@ from django.test import Client
 from PIL import Image
 
 from members.models import Representative
-from tests.cluster_portal.base.uploads.test_pictures import encoded
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.uploads import encoded
 
 LIST = "/nariams/pasiulyti-irasai/"
 NEW = f"{LIST}naujas/"

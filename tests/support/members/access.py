@@ -1,0 +1,40 @@
+"""Giving people access to a member, and changing it at the desk."""
+
+from django.test import Client
+from django.urls import reverse
+
+from members.models import Member, Representative, User
+from tests.support import factories
+from tests.support.fees import factories as fees
+from tests.support.forms import filled_in
+
+
+def account(who: str) -> User:
+    address = f"{who}@example.org"
+    return User.objects.filter(email=address).first() or factories.person(address, language="en")
+
+
+def represent(member: Member, who: str, role: str = "owner") -> None:
+    Representative.objects.create(member=member, user=account(who), role=role)
+
+
+def browser_of(person: User) -> Client:
+    client = Client()
+    client.force_login(person)
+    return client
+
+
+def save(person: User, url: str, field: str, changes: dict) -> Client:
+    """Save the page's form that has `field` with these changes. None unticks a box."""
+    client = browser_of(person)
+    data = filled_in(client.get(url), field) | changes
+    assert client.post(url, {name: value for name, value in data.items() if value is not None}).status_code == 302
+    return client
+
+
+def edit_member(member: Member, changes: dict, by: User | None = None) -> Client:
+    return save(by or fees.staff_member(), reverse("admin:members_member_change", args=[member.pk]), "email", changes)
+
+
+def edit_person(who: str, changes: dict, by: User | None = None) -> None:
+    save(by or fees.staff_member(), reverse("admin:members_user_change", args=[account(who).pk]), "phone", changes)

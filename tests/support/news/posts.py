@@ -1,0 +1,37 @@
+"""Creating posts, their pictures and their invitations."""
+
+from datetime import timedelta
+
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.utils import timezone
+from PIL import Image
+
+from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.outbox import Recipient
+from news.mail import emails
+from news.models import Post
+from tests.support.uploads import encoded
+
+ADD = "/admin/news/post/add/"
+
+
+def upload(size=(1600, 800), kind="JPEG", name="a.jpg"):
+    return SimpleUploadedFile(name, encoded(Image.new("RGB", size, "green"), kind))
+
+
+def make_post(slug: str, days_ago: int = 1, **fields) -> Post:
+    return Post.objects.create(
+        **{
+            "slug": slug,
+            "title_lt": f"Naujiena {slug}",
+            "body_lt": "**Tekstas**",
+            "status": "published",
+            "published_at": timezone.now() - timedelta(days=days_ago),
+            **fields,
+        }
+    )
+
+
+def invitation(post, language: str = "lt") -> OutgoingMail:
+    emails.queue_invitations(post, [Recipient("ona@example.org", language)], "mailings")
+    return OutgoingMail.objects.get()
