@@ -1,4 +1,4 @@
-"""Tests that packages import only from lower layers (docs/architecture.md)."""
+"""Tests that packages import only from lower layers (docs/architecture.md), and that the tests mirror them."""
 
 import ast
 import re
@@ -174,4 +174,31 @@ def test_a_room_knows_nothing_above_it_by_name(name):
                 wrong.append(f"{path.relative_to(ROOT)}:{node.lineno} names {node.value!r}")
             elif isinstance(node, ast.Attribute) and node.attr in accessors:
                 wrong.append(f"{path.relative_to(ROOT)}:{node.lineno} reaches for {node.attr}")
+    assert wrong == []
+
+
+def test_nothing_imports_from_a_test_file_or_a_conftest():
+    """What several files need belongs in `tests/support/`."""
+    wrong = [
+        f"{path.relative_to(ROOT)}:{line} imports {module}"
+        for package in sorted(ROOT.glob("*/__init__.py"))
+        for path in sorted(package.parent.rglob("*.py"))
+        for line, module in imports(path)
+        if any(part == "conftest" or part.startswith("test_") for part in module.split("."))
+    ]
+    assert wrong == []
+
+
+# These folders of `tests/` serve the whole project.
+WITHOUT_PACKAGE = {"benchmarks", "fuzzing", "journeys", "released", "screenshots", "support"}
+
+
+def test_every_test_folder_mirrors_a_package():
+    folders = {path.parent.relative_to(ROOT / "tests") for path in ROOT.glob("tests/*/**/*.py")}
+    assert folders
+    wrong = [
+        f"tests/{folder}"
+        for folder in sorted(folders)
+        if folder.parts[0] not in WITHOUT_PACKAGE and not any((ROOT / folder).glob("**/*.py"))
+    ]
     assert wrong == []
