@@ -303,9 +303,9 @@ def test_a_lapse_for_want_of_votes_does_not_lead_to_admission(standing, coordina
 def test_more_time_is_one_to_ninety_days_and_has_a_reason(status, verb, days, standing, coordinator):
     application = standing[status]
     closes = application.ballot.closes_at
-    for arguments in ((days, "Ne visi spėjo."), (7, "  ")):
+    for given in ((days, "Ne visi spėjo."), (7, "  ")):
         with pytest.raises(Refused):
-            VERBS[verb](application, coordinator, *arguments)
+            VERBS[verb](application, coordinator, *given)
     application = Application.objects.get(pk=application.pk)
     assert (application.status, application.ballot.closes_at) == (status, closes)
     assert application.ballot.votes.count() == (3 if status == "rejected" else 0)  # No vote was set aside.

@@ -11,7 +11,7 @@ from cluster_portal.local_services.prepare import seed
 from members.models import Member, User
 from news.models import Post
 from tests.support import factories
-from tests.support.paths import SECOND_CLUSTER as SECOND
+from tests.support.paths import SECOND_CLUSTER
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("tiny_default_vocabulary")]
 
@@ -45,7 +45,7 @@ def test_a_demo_needs_founders_who_vote(settings, tmp_path):
 def test_a_run_adds_nothing_to_another_cluster(settings, capsys):
     settings.DEMO = True
     factories.bare_portal()
-    call_command("load_cluster", SECOND)
+    call_command("load_cluster", SECOND_CLUSTER)
     assert seed() == ""
     assert "This portal has already been set up as “Baltic Wood cluster”" in capsys.readouterr().err
     assert not User.objects.exists()
@@ -58,12 +58,12 @@ def test_a_run_begins_with_the_cluster_of_a_file_and_later_ones_go_on_with_it(se
     settings.DATA_DIR.mkdir()
     factories.bare_portal()
     file = tmp_path / "klasteris.toml"
-    file.write_text(SECOND.read_text().replace('name = "Beržo baldai"', 'nmae = "Beržo baldai"'))
+    file.write_text(SECOND_CLUSTER.read_text().replace('name = "Beržo baldai"', 'nmae = "Beržo baldai"'))
     with pytest.raises(SystemExit) as refused:
         seed(file)
     assert "founders.berzo-baldai.nmae: There is no such field." in capsys.readouterr().out
     assert str(refused.value) == f"Nothing was saved: 1 fault(s) in {file}."
-    shutil.copyfile(SECOND, file)
+    shutil.copyfile(SECOND_CLUSTER, file)
     log_ins = seed(file)
     assert "berzas@example.org" in log_ins
     file.unlink()

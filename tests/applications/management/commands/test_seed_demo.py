@@ -23,7 +23,7 @@ from members.models import Member, MemberPhoto, Representative, Tag, TagGroup, U
 from news.models import Picture, Post, Proposal
 from news.tasks import mail_new_posts
 from tests.support.markup import markup, visible_words
-from tests.support.paths import SECOND_CLUSTER as SECOND
+from tests.support.paths import SECOND_CLUSTER
 
 EXAMPLES = tomllib.loads(Path(seed_demo.__file__).with_suffix(".toml").read_text("utf-8"))
 
@@ -223,7 +223,7 @@ def test_a_run_on_data_with_a_cluster_takes_no_other(settings, tmp_path, capsys)
     people = ["coordinator", "applicant", "aedilis", "baltled", "pazangios", "prezicika", "proftools", "member"]
     assert re.findall(r"(\w+)@example.org", said) == people
     with pytest.raises(SystemExit) as refused:
-        seed(SECOND)
+        seed(SECOND_CLUSTER)
     said = capsys.readouterr()
     assert "This portal has already been set up as “Production Innovation Valley cluster”" in said.out
     assert "For another cluster empty the data first: “make reset”." in str(refused.value)
