@@ -10,7 +10,7 @@ from news.mail.access import is_subscriber
 FOR_VOTERS = {*CALLS_TO_VOTE, "vote_receipt", "vote_withdrawn", "ballot_result", "voting_cancelled"}
 
 
-def while_voter(leaver: Leaver, mail: OutgoingMail) -> bool:
+def keeps_email_to_voters(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep an email to founders if the person still votes."""
     return leaver.is_voter
 
@@ -21,14 +21,14 @@ def keeps_email_about_application(leaver: Leaver, mail: OutgoingMail) -> bool:
         return leaver.is_voter
     if mail.announcement == Announcement.MEMBERS:
         # A subscriber gets this announcement in place of the news email.
-        return bool(leaver.member_pks) or is_subscriber(leaver)
+        return bool(leaver.remaining_active_member_pks) or is_subscriber(leaver)
     if leaver.works_on(DeskArea.APPLICATIONS):
         return True
     application = Application.objects.filter(pk=mail.topic_pk).first()
     if application is None:
         return False
-    if application.member_id in leaver.record_pks:
-        return leaver.member.pk in leaver.member_pks
+    if application.member_id in leaver.member_and_merged_pks:
+        return leaver.member.pk in leaver.remaining_active_member_pks
     if application.applicant == leaver.account or application.contact_email.lower() == leaver.address:
         return True
     if mail.kind in ("invitation", "people_changed", "access_declined"):

@@ -10,7 +10,7 @@ from applications.models import Application, Revision, Section
 from applications.models.application import SECTION_FIELDS
 from applications.models.revision import load_related_objects
 from cluster_portal.base.dates import localize_stored_date
-from cluster_portal.base.forms.changes import in_words, own_field
+from cluster_portal.base.forms.changes import format_field_value, get_forward_field
 from cluster_portal.mail.outbox import AttachedFile
 from cluster_portal.reports import documents
 
@@ -23,7 +23,7 @@ class Answer(NamedTuple):
     language: str = ""  # This is set only for fields that have one version per language.
 
 
-def sections_of(revision: Revision) -> list[tuple[str, list[Answer]]]:
+def answers_by_section(revision: Revision) -> list[tuple[str, list[Answer]]]:
     """Return (title, non-empty answers) for each form section of a submitted version of an application.
 
     Sections without answers are left out. The coordinator's question and its answer, if any, come first.
@@ -53,18 +53,18 @@ def sections_of(revision: Revision) -> list[tuple[str, list[Answer]]]:
 
 def format_answer(model: type[Application | Revision], name: str, value: Any) -> Answer:
     """Format the value of the model field `name` for display, together with the field's label."""
-    field = own_field(model, name)
-    return Answer(str(capfirst(field.verbose_name)), in_words(field, value), language_of(name))
+    field = get_forward_field(model, name)
+    return Answer(str(capfirst(field.verbose_name)), format_field_value(field, value), language_of_field(name))
 
 
-def language_of(name: str) -> str:
+def language_of_field(name: str) -> str:
     """Return "lt" or "en" for a field name with that suffix, such as `summary_lt`, or else an empty string."""
     if name.endswith(("_lt", "_en")):
         return name[-2:]
     return ""
 
 
-def pdf(revision: Revision, language: str) -> AttachedFile:
+def render_revision_pdf(revision: Revision, language: str) -> AttachedFile:
     """Render one submitted version of an application as a PDF in the given language."""
     application = revision.application
     with translation.override(language):
@@ -75,9 +75,9 @@ def pdf(revision: Revision, language: str) -> AttachedFile:
                 "rows": [[{"label": row.label, "text": row.text, "long": True}] for row in rows],
                 "left": "",
             }
-            for title, rows in sections_of(revision)
+            for title, rows in answers_by_section(revision)
         ]
-        content = documents.record(
+        content = documents.render_record_pdf(
             _("Application to become a member"),
             f"{application.reference} · {application}",
             _("Submitted on %(moment)s.") % {"moment": moment},

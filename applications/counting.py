@@ -81,7 +81,7 @@ def votes_needed(entitled: int, share: Fraction) -> int:
     return max(1, math.ceil(entitled * share))
 
 
-def result(
+def _decide_result(
     entitled: int, for_: int, against: int, abstain: int, quorum: Fraction, threshold: str, share: Fraction = ALL
 ) -> Result:
     """Return whether these numbers of votes mean approval, rejection or no quorum. A tie is a rejection.
@@ -102,7 +102,7 @@ def result(
     return Result.REJECTED
 
 
-def count(
+def tally_votes(
     founders: int,
     choices: Sequence[str],
     quorum: Fraction,
@@ -131,7 +131,7 @@ def count(
     possible_outcomes = set()
     for extra_for, extra_against in ((0, 0), (undecided, 0), (0, undecided)):
         possible_outcomes.add(
-            result(
+            _decide_result(
                 entitled=entitled,
                 for_=cast["for"] + extra_for,
                 against=cast["against"] + extra_against,
@@ -147,7 +147,7 @@ def count(
 
     counted = cast + Counter(recorded)
     total_recused = recused + counted["recused"]
-    if_closed_now = result(
+    if_closed_now = _decide_result(
         entitled=founders - total_recused,
         for_=counted["for"],
         against=counted["against"],

@@ -18,19 +18,19 @@ from applications import welcome
 from applications.models import Application, Colleague, DecisionRule
 from applications.vote_links import VoteLink
 from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.desk.permissions import staff as people_of_the_desk
+from cluster_portal.desk.permissions import staff_with_access as people_of_the_desk
 from cluster_portal.mail.models import Announcement, OutgoingMail
 from cluster_portal.mail.outbox import (
     Recipient,
+    deduplicate_recipients,
     deliverable_recipients,
     queue_mails,
     queue_notification,
-    without_repeats,
 )
 from cluster_portal.mail.words import Words
 from members.models import Member, Representative, User
-from members.people.invitations import owner_of
-from members.people.represented import listed_addresses
+from members.people.invitations import find_active_user_by_email
+from members.people.represented import listed_access_addresses
 from news.models import Post
 
 # Unsent emails of these kinds are cancelled when the ballot, question or result that they describe changes.
@@ -39,7 +39,7 @@ QUESTIONS = ("information_requested", "answer_reminder")
 RESULTS = ("voting_closed", "ballot_result")
 
 
-def queue(
+def queue_application_email(
     application: Application,
     mail: str,
     recipients: Iterable[Recipient],
@@ -63,38 +63,38 @@ def queue(
     )
 
 
-def discard(application: Application, *mails: str) -> None:
+def cancel_unsent_emails(application: Application, *mails: str) -> None:
     """Cancel the application's unsent emails of the named kinds."""
     OutgoingMail.objects.filter(series=application.topic, kind__in=mails).recall()
 
 
-def tell_staff(application: Application, mail: str, **about: Any) -> None:
+def email_staff(application: Application, mail: str, **about: Any) -> None:
     """Queue the email named `mail` to the staff who work on applications, with `about` as extra context."""
-    queue(application, mail, staff(), about)
+    queue_application_email(application, mail, staff_recipients(), about)
 
 
-def tell_applicant(application: Application, mail: str) -> None:
+def email_applicant(application: Application, mail: str) -> None:
     """Queue the email named `mail` to the applicant and the contact person.
 
     A contact person who cannot open the application's page gets a version without links to it.
     """
-    person, *contacts = applicant(application)
-    if contacts and not _contact_can_open(application):
+    person, *contacts = applicant_recipients(application)
+    if contacts and not _contact_may_see_application(application):
         because = _(
             "You received this email as the application’s contact person. {person} can open its page in the portal."
         )
         outside = {"is_outside": True, "got_because": format_lazy(because, person=application.applicant)}
         contacts = [contact._replace(alone=outside) for contact in contacts]
-    queue(application, mail, [person, *contacts])
+    queue_application_email(application, mail, [person, *contacts])
 
 
-def _contact_can_open(application: Application) -> bool:
+def _contact_may_see_application(application: Application) -> bool:
     """Return whether the contact person has an account that may see the application."""
-    account = owner_of(application.contact_email)
+    account = find_active_user_by_email(application.contact_email)
     return account is not None and Application.objects.shown_to(account).filter(pk=application.pk).exists()
 
 
-def call_to_vote(
+def email_vote_links(
     application: Application,
     mail: str,
     founders: Iterable[Member],
@@ -112,26 +112,26 @@ def call_to_vote(
     the new links count as created later.
     """
     ballot = application.ballot
-    roles = voters(founders).filter(among or Q()).exclude(votes_from__gt=timezone.now())
+    roles = voting_representatives(founders).filter(among or Q()).exclude(votes_from__gt=timezone.now())
     called = []
     for role in roles:
         vote_link = VoteLink.make(ballot, role.member, role.user, after=after)
-        called.append(recipient(role.user, founder=role.member, vote_link=vote_link))
-    queue(application, mail, called, {"ballot": ballot, **about}, confidential=True)
+        called.append(recipient_for_user(role.user, founder=role.member, vote_link=vote_link))
+    queue_application_email(application, mail, called, {"ballot": ballot, **about}, confidential=True)
 
 
-def rule_changed(rule: DecisionRule, by: User) -> None:
+def notify_of_rule_change(rule: DecisionRule, by: User) -> None:
     """Email all founders' voters that the decision rule has changed, and who changed it."""
     queue_mails(
         key=f"rule:{rule.pk}",
-        recipients=people_of(Member.objects.founders()),
+        recipients=voter_recipients(Member.objects.founders()),
         template="applications/emails/rule_changed",
         context={"rule": rule, "by": by},
         topic="rule",
     )
 
 
-def member_admitted(
+def notify_of_admission(
     application: Application,
     member: Member,
     post: Post,
@@ -148,8 +148,15 @@ def member_admitted(
     """
     welcomed, *others = admission_recipients(application)
     about = {"post": post, "member": member}
-    queue(application, "member_welcome", [welcomed], {**about, "event": welcome.next_event()}, key=post.topic, put=put)
-    queue(application, "member_announcement", others, about, key=post.topic, put=put, words=words)
+    queue_application_email(
+        application,
+        "member_welcome",
+        [welcomed],
+        {**about, "event": welcome.next_event_with_free_places()},
+        key=post.topic,
+        put=put,
+    )
+    queue_application_email(application, "member_announcement", others, about, key=post.topic, put=put, words=words)
 
 
 def admission_recipients(application: Application) -> list[Recipient]:
@@ -167,37 +174,37 @@ def admission_recipients(application: Application) -> list[Recipient]:
         .distinct()
         .order_by("email")
     )
-    listed = listed_addresses(Member.objects.public()).values()
+    listed = listed_access_addresses(Member.objects.public()).values()
     contacts = [Recipient(address, settings.LANGUAGE_CODE) for address in listed]
-    welcomed, *others = applicant(application)
-    others += [*map(recipient, representatives), *contacts]
-    return without_repeats([welcomed, *deliverable_recipients(Announcement.MEMBERS, others)])
+    welcomed, *others = applicant_recipients(application)
+    others += [*map(recipient_for_user, representatives), *contacts]
+    return deduplicate_recipients([welcomed, *deliverable_recipients(Announcement.MEMBERS, others)])
 
 
-def recipient(user: User, **alone: Any) -> Recipient:
+def recipient_for_user(user: User, **alone: Any) -> Recipient:
     """Return a `Recipient` for the user. Keyword arguments become context for this recipient only."""
     return Recipient(user.email, user.language, str(user), alone or None)
 
 
-def applicant(application: Application) -> list[Recipient]:
+def applicant_recipients(application: Application) -> list[Recipient]:
     """Return the applicant and the application's contact person, if that is somebody else, as email recipients.
 
     The applicant can enter anybody as the contact person, so use this only after the coordinator has handled the
     application.
     """
-    person = recipient(application.applicant)
+    person = recipient_for_user(application.applicant)
     recipients = [person]
     if application.contact_email:
         recipients.append(Recipient(application.contact_email, person.language, application.contact_name))
-    return without_repeats(recipients)
+    return deduplicate_recipients(recipients)
 
 
-def staff() -> list[Recipient]:
+def staff_recipients() -> list[Recipient]:
     """Return the coordinator's staff who work on applications, as recipients."""
-    return [recipient(user) for user in people_of_the_desk(DeskArea.APPLICATIONS)]
+    return [recipient_for_user(user) for user in people_of_the_desk(DeskArea.APPLICATIONS)]
 
 
-def voters(founders: Iterable[Member]) -> QuerySet[Representative]:
+def voting_representatives(founders: Iterable[Member]) -> QuerySet[Representative]:
     """Return the `Representative` rows of the active users who vote for these founders.
 
     New voters who may not vote yet are included. Founders that are not active are left out.
@@ -215,6 +222,6 @@ def voters(founders: Iterable[Member]) -> QuerySet[Representative]:
     )
 
 
-def people_of(founders: Iterable[Member]) -> list[Recipient]:
+def voter_recipients(founders: Iterable[Member]) -> list[Recipient]:
     """Return the active users who vote for these founders, as email recipients."""
-    return [recipient(role.user) for role in voters(founders)]
+    return [recipient_for_user(role.user) for role in voting_representatives(founders)]

@@ -13,11 +13,11 @@ from django.utils.translation import gettext_lazy as _
 from applications import welcome
 from applications.models import Application, ClosingReason, Section, Status, Vote
 from applications.models.application import FOR_APPLICANT
-from applications.models.rule import voting_time
+from applications.models.rule import describe_voting_period
 from cluster_portal.base.dates import localize_stored_date
 from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
-from cluster_portal.mail.placeholders import context_value, link_placeholder, text_placeholder, view_path
+from cluster_portal.mail.placeholders import context_value_getter, link_placeholder, text_placeholder, view_path_getter
 from cluster_portal.mail.topics import Topics
 from members.mail_kinds import INVITATION, PEOPLE_CHANGED, name_and_email
 from members.models import Invitation, Member
@@ -58,14 +58,14 @@ def ballot_path(context: Context) -> str:
     return reverse("ballots:detail", args=[application.pk])
 
 
-def section_asked_about(section: str) -> str:
+def _describe_questioned_section(section: str) -> str:
     """Return a sentence naming the form section that a question is about, or an empty string if there is none."""
     if not section:
         return ""
     return gettext("The question is about the section “%(name)s”.") % {"name": Section(section).label}
 
 
-def stance(context: Context) -> str:
+def _vote_or_recusal_label(context: Context) -> str:
     """Return the founder's current vote, or "recused itself", as display text."""
     stand = context["stand"]
     if stand.recusal:
@@ -73,10 +73,10 @@ def stance(context: Context) -> str:
     return str(stand.vote.get_choice_display())
 
 
-def _voters_action(context: Context) -> str:
+def _describe_voters_action(context: Context) -> str:
     """Return a phrase such as "abstained from voting" for the email that confirms what a voter has just done."""
     stand = context["stand"]
-    current = {"stance": stance(context)}
+    current = {"stance": _vote_or_recusal_label(context)}
     if context["said"]:
         return gettext("withdrew the recusal and restored the vote “%(stance)s”") % current
     if stand.recusal:
@@ -86,7 +86,7 @@ def _voters_action(context: Context) -> str:
     return gettext("voted “%(stance)s”") % current
 
 
-def what_was_withdrawn(context: Context) -> str:
+def _describe_what_was_withdrawn(context: Context) -> str:
     """Return a phrase such as "the recusal" or "the vote “for”" for the email about what a founder has withdrawn."""
     withdrawn = context["said"]
     if isinstance(withdrawn, Vote):
@@ -121,8 +121,8 @@ QUESTION = (
     Placeholder(
         "section",
         _("which section the question is about, in a sentence; may be empty"),
-        lazy(section_asked_about, str)(Section.CONTACT),
-        lambda context: section_asked_about(context["application"].question_section),
+        lazy(_describe_questioned_section, str)(Section.CONTACT),
+        lambda context: _describe_questioned_section(context["application"].question_section),
     ),
     date_placeholder("deadline", _("the last day for the answer"), "application.answer_by"),
 )
@@ -163,8 +163,8 @@ WITHDRAWAL = Placeholder(
 VOTING_TIME = Placeholder(
     "voting_time",
     _("how long the founders vote"),
-    lazy(voting_time, str)(14),
-    lambda context: voting_time(context["rule"].voting_days),
+    lazy(describe_voting_period, str)(14),
+    lambda context: describe_voting_period(context["rule"].voting_days),
 )
 NUMBER = text_placeholder("number", _("the member’s number"), "12", "member.number")
 TITLE = text_placeholder("title", _("the news post’s title"), _("Example joins the cluster"), "post.title")
@@ -176,7 +176,7 @@ WHAT_NEXT = (
         "next_event",
         _("a sentence about the next event with free places; may be empty"),
         _("Come to our next event, “Factory visit”: 14 May 2027, 10:00–12:00."),
-        welcome.event_sentence,
+        welcome.event_invitation_sentence,
     ),
     link_placeholder("event", _("link: that event; may be empty"), welcome.event_path),
     Placeholder(
@@ -195,11 +195,11 @@ ABOUT = Placeholder(
 )
 ENDS = Placeholder("ends", _("when the vote ends"), _("15 May 2027, 14:05"), ballot_end_time, required=True)
 DONE_BY = text_placeholder("person", _("who did it"), _("The founder’s voter"), "by")
-STANCE = Placeholder("stance", _("what is recorded now: a vote or a recusal"), _("for"), stance)
-ACTION = Placeholder("action", _("what the voter did"), _("voted “for”"), _voters_action)
+STANCE = Placeholder("stance", _("what is recorded now: a vote or a recusal"), _("for"), _vote_or_recusal_label)
+ACTION = Placeholder("action", _("what the voter did"), _("voted “for”"), _describe_voters_action)
 TAKEN_BACK = (
     text_placeholder("founder", _("who withdraws it"), _("Founder"), "said.founder.name"),
-    Placeholder("what", _("the vote or the recusal"), _("the recusal"), what_was_withdrawn),
+    Placeholder("what", _("the vote or the recusal"), _("the recusal"), _describe_what_was_withdrawn),
     DONE_BY,
 )
 MINUTES = text_placeholder("minutes", _("the number of the minutes"), "2027-3", "minutes.number")
@@ -228,7 +228,7 @@ RECORDED = (
 RULE = Placeholder(
     "rule",
     _("the rule in words"),
-    lazy(voting_time, str)(14),
+    lazy(describe_voting_period, str)(14),
     lambda context: "\n".join(context["rule"].in_words(Member.objects.founders().count())),
     required=True,
 )
@@ -247,27 +247,27 @@ BALLOT = link_placeholder("ballot", _("link: the ballot, for founders"), ballot_
 VOTE = link_placeholder(
     "vote",
     _("link: the recipient’s own ballot paper, without a password"),
-    context_value("vote_link.path"),
+    context_value_getter("vote_link.path"),
     required=True,
 )
 DESK = link_placeholder(
     "desk",
     _("link: the application at the coordinator’s desk"),
-    view_path("admin:applications_application_overview", "application.pk"),
+    view_path_getter("admin:applications_application_overview", "application.pk"),
 )
 MEMBER = link_placeholder(
-    "member", _("link: the member’s page in the directory"), context_value("member.get_absolute_url")
+    "member", _("link: the member’s page in the directory"), context_value_getter("member.get_absolute_url")
 )
 MY_ORGANISATION = link_placeholder(
     "my_organisation",
     _("link: the page on which a representative edits the member"),
-    view_path("edit-organisation", "member.slug"),
+    view_path_getter("edit-organisation", "member.slug"),
 )
-POST = link_placeholder("post", _("link: the news post"), context_value("post.get_absolute_url"))
+POST = link_placeholder("post", _("link: the news post"), context_value_getter("post.get_absolute_url"))
 CALL = (FOUNDER, date_placeholder("deadline", _("the last day of the vote"), "ballot.ends_at"), ABOUT, VOTE, BALLOT)
 
 
-def kind(name: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
+def _define_mail_kind(name: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
     """Return the definition of the email `applications/emails/<name>`, with the placeholders that its text may use.
 
     The placeholders {organisation} and {application_number} are always added. `fields` are passed on to `EmailKind`.
@@ -276,53 +276,59 @@ def kind(name: str, title: str | Promise, *placeholders: Placeholder, **fields: 
 
 
 KINDS = [
-    kind(
+    _define_mail_kind(
         "application_submitted",
         _("To the applicant: the application has been received"),
         VOTING_TIME,
         APPLICATION,
         comes_first=True,
     ),
-    kind("application_waiting", _("To the coordinator: a new application"), DESK),
-    kind("applicant_asks", _("To the coordinator: an applicant asks"), *ASKED),
-    kind("draft_reminder", _("To the applicant: your application is not finished"), APPLICATION),
-    kind("information_requested", _("To the applicant: a question"), *QUESTION, APPLICATION, comes_first=True),
-    kind("answer_reminder", _("To the applicant: a reminder of the question"), *QUESTION, APPLICATION),
-    kind("application_answered", _("To the coordinator: the applicant’s answer"), ANSWER, DESK),
-    kind("please_vote", _("To founders: please vote"), *CALL, comes_first=True),
-    kind("ballot_reminder", _("To founders: a reminder to vote"), *CALL),
-    kind("voting_extended", _("To founders: there is more time to vote"), WHY, *CALL),
-    kind("voting_reopened", _("To founders: please vote again"), WHY, *CALL),
-    kind("vote_recorded", _("To founders: a vote was recorded for them"), *RECORDED, ENDS, *CALL),
-    kind(
+    _define_mail_kind("application_waiting", _("To the coordinator: a new application"), DESK),
+    _define_mail_kind("applicant_asks", _("To the coordinator: an applicant asks"), *ASKED),
+    _define_mail_kind("draft_reminder", _("To the applicant: your application is not finished"), APPLICATION),
+    _define_mail_kind(
+        "information_requested", _("To the applicant: a question"), *QUESTION, APPLICATION, comes_first=True
+    ),
+    _define_mail_kind("answer_reminder", _("To the applicant: a reminder of the question"), *QUESTION, APPLICATION),
+    _define_mail_kind("application_answered", _("To the coordinator: the applicant’s answer"), ANSWER, DESK),
+    _define_mail_kind("please_vote", _("To founders: please vote"), *CALL, comes_first=True),
+    _define_mail_kind("ballot_reminder", _("To founders: a reminder to vote"), *CALL),
+    _define_mail_kind("voting_extended", _("To founders: there is more time to vote"), WHY, *CALL),
+    _define_mail_kind("voting_reopened", _("To founders: please vote again"), WHY, *CALL),
+    _define_mail_kind("vote_recorded", _("To founders: a vote was recorded for them"), *RECORDED, ENDS, *CALL),
+    _define_mail_kind(
         "vote_receipt", _("To founders: the receipt of a vote or recusal"), FOUNDER, ACTION, STANCE, DONE_BY, ENDS, VOTE
     ),
-    kind("vote_withdrawn", _("To founders: the vote or recusal is withdrawn"), *TAKEN_BACK, ENDS, VOTE),
-    kind("result_approved", _("To founders: approved"), *OUTCOME, BALLOT, comes_first=True),
-    kind("result_rejected", _("To founders: not approved"), *OUTCOME, BALLOT),
-    kind("result_lapsed", _("To founders: no quorum"), *OUTCOME, BALLOT),
-    kind("result_all_recused", _("To founders: all founders have recused themselves"), MINUTES, BALLOT),
-    kind("vote_objected", _("To the coordinator: a founder objects to a recorded vote"), *OBJECTED, DESK),
-    kind("founder_recused", _("To the coordinator: a founder recuses itself"), *RECUSED, DESK),
-    kind("taken_back", _("To the coordinator: a founder withdraws its vote or recusal"), *TAKEN_BACK, DESK),
-    kind("founders_approved", _("To the coordinator: the founders have approved"), *OUTCOME, DESK),
-    kind("founders_rejected", _("To the coordinator: the founders have not approved"), *OUTCOME, DESK),
-    kind("voting_lapsed", _("To the coordinator: no quorum"), *OUTCOME, DESK),
-    kind("all_recused", _("To the coordinator: all founders have recused themselves"), MINUTES, DESK),
-    kind(
+    _define_mail_kind("vote_withdrawn", _("To founders: the vote or recusal is withdrawn"), *TAKEN_BACK, ENDS, VOTE),
+    _define_mail_kind("result_approved", _("To founders: approved"), *OUTCOME, BALLOT, comes_first=True),
+    _define_mail_kind("result_rejected", _("To founders: not approved"), *OUTCOME, BALLOT),
+    _define_mail_kind("result_lapsed", _("To founders: no quorum"), *OUTCOME, BALLOT),
+    _define_mail_kind("result_all_recused", _("To founders: all founders have recused themselves"), MINUTES, BALLOT),
+    _define_mail_kind("vote_objected", _("To the coordinator: a founder objects to a recorded vote"), *OBJECTED, DESK),
+    _define_mail_kind("founder_recused", _("To the coordinator: a founder recuses itself"), *RECUSED, DESK),
+    _define_mail_kind(
+        "taken_back", _("To the coordinator: a founder withdraws its vote or recusal"), *TAKEN_BACK, DESK
+    ),
+    _define_mail_kind("founders_approved", _("To the coordinator: the founders have approved"), *OUTCOME, DESK),
+    _define_mail_kind("founders_rejected", _("To the coordinator: the founders have not approved"), *OUTCOME, DESK),
+    _define_mail_kind("voting_lapsed", _("To the coordinator: no quorum"), *OUTCOME, DESK),
+    _define_mail_kind("all_recused", _("To the coordinator: all founders have recused themselves"), MINUTES, DESK),
+    _define_mail_kind(
         "application_rejected",
         _("To the applicant: the application was not approved"),
         REASON,
         APPLICATION,
         comes_first=True,
     ),
-    kind("application_closed", _("To the applicant: closed without a decision"), *CLOSED_WHY, APPLICATION),
-    kind("draft_expires", _("To the applicant: the draft will be erased"), APPLICATION),
-    kind("application_reopened", _("To the applicant: the application is considered again"), APPLICATION),
-    kind("withdrawn_for_applicant", _("To the applicant: withdrawn at its request"), WITHDRAWAL, APPLICATION),
-    kind("application_withdrawn", _("To the coordinator: the application was withdrawn"), DESK),
-    kind("voting_cancelled", _("To founders: the application was withdrawn"), BALLOT),
-    kind(
+    _define_mail_kind("application_closed", _("To the applicant: closed without a decision"), *CLOSED_WHY, APPLICATION),
+    _define_mail_kind("draft_expires", _("To the applicant: the draft will be erased"), APPLICATION),
+    _define_mail_kind("application_reopened", _("To the applicant: the application is considered again"), APPLICATION),
+    _define_mail_kind(
+        "withdrawn_for_applicant", _("To the applicant: withdrawn at its request"), WITHDRAWAL, APPLICATION
+    ),
+    _define_mail_kind("application_withdrawn", _("To the coordinator: the application was withdrawn"), DESK),
+    _define_mail_kind("voting_cancelled", _("To founders: the application was withdrawn"), BALLOT),
+    _define_mail_kind(
         "member_welcome",
         _("To the applicant: welcome to the cluster"),
         NUMBER,
@@ -332,7 +338,7 @@ KINDS = [
         *WHAT_NEXT,
         comes_first=True,
     ),
-    kind(
+    _define_mail_kind(
         "member_announcement",
         _("To all representatives: a new member"),
         TITLE,

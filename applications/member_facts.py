@@ -11,7 +11,7 @@ from applications.models import Application, Ballot, Status
 from members.models import Member
 
 
-def decision(member: Member) -> str | SafeString:
+def describe_admission_decision(member: Member) -> str | SafeString:
     """Describe the decision that admitted the member, or return an empty string if there is none.
 
     The text names either a decision taken outside the portal, or the founders' vote and its minutes.
@@ -33,7 +33,7 @@ def decision(member: Member) -> str | SafeString:
     return _("Founders’ vote of %(date)s, minutes no. %(number)s") % {"date": date, "number": f"{year}-{number:02}"}
 
 
-def obstacle(kept: Member, other: Member) -> str:
+def why_cannot_merge(kept: Member, other: Member) -> str:
     """Return why applications or ballots prevent merging the member `other` into `kept`, or an empty string.
 
     They do if the two have different open applications, or if `other` has been a founder on a ballot.
@@ -49,7 +49,7 @@ def obstacle(kept: Member, other: Member) -> str:
     return _("“%(name)s” has votes on record: let it be the one that stays.") % {"name": other}
 
 
-def why_no_mistake(member: Member) -> str:
+def why_cannot_mark_as_mistake(member: Member) -> str:
     """Return why the member cannot be marked as entered by mistake, or an empty string if it can.
 
     It cannot if it, or a member merged into it, was admitted through an application or was a founder on a ballot.

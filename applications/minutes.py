@@ -16,13 +16,13 @@ from typing import Any
 from django.conf import settings
 from django.utils import timezone
 
-from applications.minutes_text import words_of
+from applications.minutes_text import build_minutes_text
 from applications.models import Application, Ballot, Minutes
 from applications.models.ballot import FoundersVote
 from applications.workflow.transitions import VERBS
-from cluster_portal.base.numbering import next_number
-from cluster_portal.base.required import required
-from cluster_portal.reports.documents import typeset
+from cluster_portal.base.numbering import lock_and_get_next_number
+from cluster_portal.base.required import require_not_none
+from cluster_portal.reports.documents import compile_typst_pdf
 from members.models import Municipality, VoterEvent
 from members.people.voters import AT_ONCE
 
@@ -31,33 +31,33 @@ LANGUAGES = [code for code, _name in settings.LANGUAGES]
 LAYOUT = Path(settings.BASE_DIR, "templates", "applications", "minutes.typ")
 
 
-def issue(application: Application, ballot: Ballot) -> Minutes:
+def issue_ballot_minutes(application: Application, ballot: Ballot) -> Minutes:
     """Create and return the minutes of the ballot that has just closed.
 
     Call this in the transaction that closes the ballot. The minutes are numbered within the year of the closing, in
     the portal's time zone.
     """
-    closed_at = required(ballot.closed_at)
+    closed_at = require_not_none(ballot.closed_at)
     year = timezone.localtime(closed_at, timezone.get_default_timezone()).year
     minutes = Minutes(
         application=application,
         year=year,
-        sequence=next_number(Minutes, "sequence", year=year),
+        sequence=lock_and_get_next_number(Minutes, "sequence", year=year),
         round=ballot.round,
         issued_at=closed_at,
-        content=content_of(application, ballot),
+        content=_build_minutes_content(application, ballot),
     )
     return save_with_pdfs(minutes)
 
 
-def issue_admission(application: Application) -> Minutes:
+def reissue_with_admission(application: Application) -> Minutes:
     """Create and return a second edition of the application's latest minutes, which adds the admission.
 
     The rest of the content is copied from the first edition, even if names or other data have changed since then.
     """
-    minutes = required(application.minutes.filter(edition=1).last())
-    member = required(application.member)
-    admission = {"member": member.number, "on": required(member.joined_on).isoformat()}
+    minutes = require_not_none(application.minutes.filter(edition=1).last())
+    member = require_not_none(application.member)
+    admission = {"member": member.number, "on": require_not_none(member.joined_on).isoformat()}
     if application.outside_decision:
         admission["outside_decision"] = application.outside_decision
     # Without a primary key, the instance is saved as a new row.
@@ -71,22 +71,22 @@ def issue_admission(application: Application) -> Minutes:
 def save_with_pdfs(minutes: Minutes) -> Minutes:
     """Render the PDF in each language, and insert the minutes with the PDFs and their checksums."""
     for language in LANGUAGES:
-        pdf = rendered(minutes, language)
+        pdf = render_minutes_pdf(minutes, language)
         setattr(minutes, f"pdf_{language}", pdf)
         setattr(minutes, f"sha256_{language}", hashlib.sha256(pdf).hexdigest())
     minutes.save(force_insert=True)
     return minutes
 
 
-def rendered(minutes: Minutes, language: str) -> bytes:
+def render_minutes_pdf(minutes: Minutes, language: str) -> bytes:
     """Render the minutes as a PDF in the given language.
 
     The same content always gives the same bytes, because the only timestamp in the file is the time of issue.
     """
-    return typeset(LAYOUT, words_of(minutes, language), minutes.issued_at)
+    return compile_typst_pdf(LAYOUT, build_minutes_text(minutes, language), minutes.issued_at)
 
 
-def checked_pdf(minutes: Minutes, language: str) -> bytes | None:
+def stored_pdf_if_intact(minutes: Minutes, language: str) -> bytes | None:
     """Return the stored PDF in the given language. If its checksum does not match, log an error and return None."""
     pdf = bytes(getattr(minutes, f"pdf_{language}"))
     expected = getattr(minutes, f"sha256_{language}")
@@ -99,30 +99,34 @@ def checked_pdf(minutes: Minutes, language: str) -> bytes | None:
     return None
 
 
-def content_of(application: Application, ballot: Ballot) -> dict[str, Any]:
+def _build_minutes_content(application: Application, ballot: Ballot) -> dict[str, Any]:
     """Return the facts for a closed ballot's minutes as JSON data: the applicant, rule, timeline, votes and totals."""
     # Reload the ballot, so that no stale prefetched data gets into the minutes.
     ballot = Ballot.objects.select_related("rule").get(pk=ballot.pk)
     tally = ballot.tally()
     return {
         "applicant": {
-            **plain(application, "name", "legal_name", "company_code"),
-            "municipality": place(application.municipality),
+            **_serialise_attributes(application, "name", "legal_name", "company_code"),
+            "municipality": _serialise_municipality(application.municipality),
         },
-        **plain(application, "is_example", "submitted_at"),
+        **_serialise_attributes(application, "is_example", "submitted_at"),
         "rule": {"version": ballot.rule_id, **ballot.rule.as_data()},
-        **plain(ballot, "round", "opened_at", "closes_at", "closed_at", "outcome"),
-        "course": course_of(ballot),
-        "founders": [founder_entry(stand) for stand in ballot.stands()],
+        **_serialise_attributes(ballot, "round", "opened_at", "closes_at", "closed_at", "outcome"),
+        "course": _ballot_timeline(ballot),
+        "founders": [_serialise_founders_vote(stand) for stand in ballot.stands()],
         "count": {
-            **plain(tally, "founders", "recused", "entitled", "needed", "voted", "against", "abstain", "missing"),
+            **_serialise_attributes(
+                tally, "founders", "recused", "entitled", "needed", "voted", "against", "abstain", "missing"
+            ),
             "for": tally.for_,
         },
-        "supersedes": [plain(earlier, "number", "issued_at") for earlier in application.minutes.filter(edition=1)],
+        "supersedes": [
+            _serialise_attributes(earlier, "number", "issued_at") for earlier in application.minutes.filter(edition=1)
+        ],
     }
 
 
-def plain(record: object, *names: str) -> dict[str, Any]:
+def _serialise_attributes(record: object, *names: str) -> dict[str, Any]:
     """Return the named attributes of `record` as JSON values, with dates and times in ISO 8601."""
     values = {}
     for name in names:
@@ -133,14 +137,14 @@ def plain(record: object, *names: str) -> dict[str, Any]:
     return values
 
 
-def place(municipality: Municipality | None) -> dict[str, str] | None:
+def _serialise_municipality(municipality: Municipality | None) -> dict[str, str] | None:
     """Return the municipality's code and its current name in each language, or None without a municipality."""
     if municipality is None:
         return None
     return {"code": municipality.code, **{code: getattr(municipality, f"name_{code}") for code in LANGUAGES}}
 
 
-def course_of(ballot: Ballot) -> list[dict[str, Any]]:
+def _ballot_timeline(ballot: Ballot) -> list[dict[str, Any]]:
     """Return the events between the ballot's opening and its final closing, oldest first, for the minutes.
 
     These are earlier closings, new deadlines and changes of voters. Each is a dictionary with its kind in "event", its
@@ -152,7 +156,9 @@ def course_of(ballot: Ballot) -> list[dict[str, Any]]:
         if row.pgh_context:
             verb = VERBS.get(row.pgh_context.metadata.get("verb"))
         if row.outcome:
-            events.append({"event": "closed", "at": required(row.closed_at).isoformat(), "outcome": row.outcome})
+            events.append(
+                {"event": "closed", "at": require_not_none(row.closed_at).isoformat(), "outcome": row.outcome}
+            )
         elif verb and verb.history_line and verb.history_line.new_deadline:
             events.append(
                 {
@@ -163,10 +169,10 @@ def course_of(ballot: Ballot) -> list[dict[str, Any]]:
                 }
             )
     # The last event is the final closing, which the minutes report separately.
-    return list(merge(events[:-1], voters_of(ballot), key=itemgetter("at")))
+    return list(merge(events[:-1], _voter_changes_during_ballot(ballot), key=itemgetter("at")))
 
 
-def voters_of(ballot: Ballot) -> list[dict[str, Any]]:
+def _voter_changes_during_ballot(ballot: Ballot) -> list[dict[str, Any]]:
     """Return the appointments and removals of the founders' voters while the ballot was open, for the minutes.
 
     Each is a dictionary with the keys "event", "at", "founder" and "person". Voters that were created when the portal
@@ -186,16 +192,16 @@ def voters_of(ballot: Ballot) -> list[dict[str, Any]]:
     ]
 
 
-def founder_entry(stand: FoundersVote) -> dict[str, Any]:
+def _serialise_founders_vote(stand: FoundersVote) -> dict[str, Any]:
     """Return one founder's vote and recusal as JSON data. A vote that does not count is included too."""
-    entry = plain(stand.founder, "number", "name", "legal_name")
+    entry = _serialise_attributes(stand.founder, "number", "name", "legal_name")
     entry["vote"] = None
     entry["recusal"] = None
     if stand.earlier:
         vote_fields = ("choice", "comment", "manner", "cast_at", "decided_on", "reference", "objected_at", "objection")
-        entry["vote"] = plain(stand.earlier, *vote_fields)
+        entry["vote"] = _serialise_attributes(stand.earlier, *vote_fields)
         entry["vote"]["by"] = str(stand.earlier.voter)
     if stand.recusal:
-        entry["recusal"] = plain(stand.recusal, "interest", "word", "manner", "declared_at")
+        entry["recusal"] = _serialise_attributes(stand.recusal, "interest", "word", "manner", "declared_at")
         entry["recusal"]["by"] = str(stand.recusal.declared_by)
     return entry

@@ -6,7 +6,7 @@ from applications.models import Application, Ballot, Colleague, Scan, Status
 from applications.workflow import joining
 from cluster_portal.desk.permissions import DeskArea, works_on
 from members.models import User
-from members.permissions import founder_of
+from members.permissions import founder_user_votes_for
 
 
 def may_edit(user: User | AnonymousUser, application: Application) -> bool:
@@ -44,14 +44,14 @@ def may_see_attachments(user: User | AnonymousUser, application: Application) ->
     """
     if may_see_status(user, application):
         return True
-    if may_decide(user) and application.submitted_at is not None:
+    if _may_manage_applications(user) and application.submitted_at is not None:
         return True
     return may_see_ballot(user, application) and application.status != Status.WITHDRAWN
 
 
-def is_entitled(user: User | AnonymousUser, ballot: Ballot) -> bool:
+def _is_entitled_to_vote(user: User | AnonymousUser, ballot: Ballot) -> bool:
     """Return whether the user is a voter of a founder that is entitled to vote on the ballot."""
-    founder = founder_of(user)
+    founder = founder_user_votes_for(user)
     return founder is not None and ballot.entitled.filter(pk=founder.pk).exists()
 
 
@@ -60,7 +60,7 @@ def may_see_ballot(user: User | AnonymousUser, application: Application) -> bool
 
     The ballot of a withdrawn application is visible only if it has minutes.
     """
-    if not hasattr(application, "ballot") or not is_entitled(user, application.ballot):
+    if not hasattr(application, "ballot") or not _is_entitled_to_vote(user, application.ballot):
         return False
     return application.status != Status.WITHDRAWN or application.minutes.exists()
 
@@ -70,7 +70,7 @@ def may_see_minutes(user: User | AnonymousUser, application: Application) -> boo
 
     The coordinator's staff may, and so may the voters of the founders on that ballot.
     """
-    return may_decide(user) or is_entitled(user, application.ballot)
+    return _may_manage_applications(user) or _is_entitled_to_vote(user, application.ballot)
 
 
 def may_see_scan(user: User | AnonymousUser, scan: Scan) -> bool:
@@ -80,13 +80,13 @@ def may_see_scan(user: User | AnonymousUser, scan: Scan) -> bool:
     voter's founder has a vote or the ballot has closed.
     """
     ballot = scan.ballot
-    if may_decide(user):
+    if _may_manage_applications(user):
         return True
-    if not is_entitled(user, ballot):
+    if not _is_entitled_to_vote(user, ballot):
         return False
-    return ballot.closed_at is not None or ballot.votes.filter(founder=founder_of(user)).exists()
+    return ballot.closed_at is not None or ballot.votes.filter(founder=founder_user_votes_for(user)).exists()
 
 
-def may_decide(user: User | AnonymousUser) -> bool:
+def _may_manage_applications(user: User | AnonymousUser) -> bool:
     """Return whether the user is one of the coordinator's staff who work on applications."""
     return works_on(user, DeskArea.APPLICATIONS)

@@ -9,7 +9,13 @@ from django.utils.translation import gettext_lazy as _
 from applications.models import Application, RecusalHistory, Revision, Status, VoteHistory
 from members.models import User
 from members.privacy.erasure import ErasureHook
-from members.privacy.table_types import BY_NUMBER, Excerpt, PersonalDataTable, addressed, invited
+from members.privacy.table_types import (
+    BY_NUMBER,
+    DownloadTable,
+    PersonalDataTable,
+    invitations_to_user_q,
+    make_user_email_filter,
+)
 
 EFFECT = _(
     "Drafts and the contact data in applications are erased; what was submitted, votes and history stay on record, and"
@@ -17,26 +23,26 @@ EFFECT = _(
 )
 
 
-def lock(user: User) -> None:
+def _lock_applications_of_user(user: User) -> None:
     """Lock the applications that have the user as applicant or contact person, until the transaction ends."""
     theirs = Application.objects.filter(Q(applicant=user) | IS_CONTACT(user))
     list(theirs.select_for_update().order_by("pk").values_list("pk"))
 
 
-def obstacle(user: User) -> str:
+def _why_cannot_erase_user(user: User) -> str:
     """Return a message if an open application prevents erasing the user's data, or else an empty string."""
     if user.applications.open().exists():
         return gettext("The account has an open application: it must be decided, closed or withdrawn first.")
     return ""
 
 
-def erase(user: User) -> None:
+def _erase_user_from_applications(user: User) -> None:
     """Delete the user's drafts with their files, and clear the contact person in their submitted applications."""
     user.applications.filter(submitted_at=None).delete()
     user.applications.update(**NO_CONTACT)
 
 
-def in_their_minutes(user: User) -> Q:
+def _minutes_naming_user_filter(user: User) -> Q:
     """Return a filter for the minutes of ballots in which the user cast or recorded a vote or declared a recusal."""
     votes = VoteHistory.objects.filter(voter=user)
     recusals = RecusalHistory.objects.filter(declared_by=user)
@@ -44,8 +50,8 @@ def in_their_minutes(user: User) -> Q:
 
 
 # Each of these takes a user and returns a filter for the rows whose contact email address is that user's.
-IS_CONTACT = addressed("contact_email")
-WAS_CONTACT = addressed("answers__contact_email")
+IS_CONTACT = make_user_email_filter("contact_email")
+WAS_CONTACT = make_user_email_filter("answers__contact_email")
 CONTACT_THEN = {"contact": Cast(KT("answers__contact_name"), TextField(_("contact person")))}
 NO_CONTACT = {"contact_name": "", "contact_email": "", "contact_phone": ""}
 DECIDED = "It must be possible to prove a decision; the name is gone with the account, but not from the minutes."
@@ -71,7 +77,7 @@ TABLES = [
         fields=f"{ORGANISATION} contact_name contact_email contact_phone information_request answer consented_at",
         of="applicant",
         worked_out=AS_TOLD,
-        erase=erase,
+        erase=_erase_user_from_applications,
     ),
     PersonalDataTable(
         key="answers",
@@ -153,7 +159,7 @@ TABLES = [
         model="applications.Colleague",
         title=_("Invitations to work on applications"),
         fields="invited_at organisation__name role email accepted_at revoked_at",
-        of=invited,
+        of=invitations_to_user_q,
     ),
     PersonalDataTable(
         key="application_access_requests",
@@ -191,14 +197,14 @@ TABLES = [
         model="applications.Minutes",
         title=_("Minutes that name you"),
         fields="year sequence edition issued_at",
-        of=in_their_minutes,
+        of=_minutes_naming_user_filter,
         stays=DECIDED,
     ),
 ]
 WITHOUT_PERSONAL_DATA = {
     "applications.Scan": "Minutes of a meeting on paper: no one person’s, and part of the decision."
 }
-OF_MEMBER = Excerpt(
+OF_MEMBER = DownloadTable(
     key="applications",
     model="applications.Application",
     title=_("Applications"),
@@ -206,4 +212,4 @@ OF_MEMBER = Excerpt(
     of="member",
     worked_out=AS_TOLD,
 )
-HOOKS = [ErasureHook(lock, obstacle, EFFECT)]
+HOOKS = [ErasureHook(_lock_applications_of_user, _why_cannot_erase_user, EFFECT)]

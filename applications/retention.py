@@ -49,12 +49,12 @@ def warn_of_erasure(kept: timedelta) -> None:
     for draft in old_drafts(kept - NOTICE).filter(not_warned).select_related("applicant"):
         # The key allows only one warning until the draft is changed again.
         key = f"{draft.topic}:draft_expires:{draft.updated_at.isoformat()}"
-        emails.queue(draft, "draft_expires", [emails.recipient(draft.applicant)], key=key)
+        emails.queue_application_email(draft, "draft_expires", [emails.recipient_for_user(draft.applicant)], key=key)
         # Unlike save(), update() leaves `updated_at` unchanged.
         Application.objects.filter(pk=draft.pk).update(expiry_told_at=timezone.now())
 
 
-def old_contacts(kept: timedelta) -> QuerySet[Application]:
+def _applications_with_old_contacts(kept: timedelta) -> QuerySet[Application]:
     """Return the finished applications older than the period `kept` that still have contact data or files to erase."""
     old = Application.objects.filter(updated_at__lt=timezone.now() - kept, submitted_at__isnull=False)
     ended = old.exclude(pk__in=Application.objects.open().values("pk"))
@@ -69,7 +69,7 @@ def erase_contacts(kept: timedelta) -> int:
 
     Attachments are deleted too, unless the organisation was admitted. The application and its history remain.
     """
-    ended = list(old_contacts(kept).select_for_update().values_list("pk", flat=True))
+    ended = list(_applications_with_old_contacts(kept).select_for_update().values_list("pk", flat=True))
     Attachment.objects.filter(application__in=ended).exclude(application__status=Status.ADMITTED).delete()
     Revision.objects.filter(application__in=ended).forget_contact()
     return Application.objects.filter(pk__in=ended).update(contact_name="", contact_email="", contact_phone="")
@@ -94,7 +94,7 @@ RULES = [
         days=1095,
         least=365,
         most=3650,
-        count=lambda kept: old_contacts(kept).count(),
+        count=lambda kept: _applications_with_old_contacts(kept).count(),
         erase=erase_contacts,
     ),
 ]

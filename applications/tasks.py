@@ -15,8 +15,8 @@ from applications.models import Application, Status
 from applications.models.application import REMINDERS_AT
 from applications.workflow import balloting, joining
 from applications.workflow.transitions import Verb
-from cluster_portal.operations.checks.finding import Finding, fault, fine
-from cluster_portal.operations.checks.work import by_the_clock
+from cluster_portal.operations.checks.finding import Finding, fault, ok_finding
+from cluster_portal.operations.checks.work import skip_in_restored_copy
 from cluster_portal.operations.metrics import Gauge
 
 logger = logging.getLogger(__name__)
@@ -82,7 +82,7 @@ def remind_of_drafts() -> int:
     left = Application.objects.filter(status=Status.DRAFT, reminded_at=None, updated_at__lt=now - DRAFT_LEFT)
     drafts = left.select_related("applicant").select_for_update(of=("self",), skip_locked=True)
     for draft in drafts:
-        emails.queue(draft, "draft_reminder", [emails.recipient(draft.applicant)])
+        emails.queue_application_email(draft, "draft_reminder", [emails.recipient_for_user(draft.applicant)])
     # Unlike save(), update() leaves `updated_at` unchanged.
     return Application.objects.filter(pk__in=[draft.pk for draft in drafts]).update(reminded_at=now)
 
@@ -91,21 +91,21 @@ def remind_of_drafts() -> int:
 GRACE = timedelta(minutes=10)
 
 
-def overdue_ballots() -> int:
+def _count_overdue_ballots() -> int:
     """Return the number of ballots that have not been closed although voting ended over ten minutes (`GRACE`) ago."""
     return Application.objects.with_ballot_over_at(timezone.now() - GRACE).count()
 
 
-@by_the_clock
+@skip_in_restored_copy
 def ballots() -> Finding:
     """Run the health check that reports a fault if any ballot is still open well after its end."""
-    if count := overdue_ballots():
+    if count := _count_overdue_ballots():
         found = f"{count} should have been closed by now"
         return fault(found, "see “beat” and “worker”, and look for “close” in the log of portal-worker")
-    return fine("none is open after its end")
+    return ok_finding("none is open after its end")
 
 
-OVERDUE = Gauge("portal_ballots_overdue", "Ballots that should have been closed.", overdue_ballots)
+OVERDUE = Gauge("portal_ballots_overdue", "Ballots that should have been closed.", _count_overdue_ballots)
 # A label and a counter for the work that becomes overdue while the scheduled tasks are paused.
 WHILE_QUIET = (
     "Ballots past their deadline, which close",

@@ -15,7 +15,7 @@ from django.utils import timezone
 
 from applications.models import Ballot, RecusalHistory, Vote, VoteHistory
 from members.models import Member, User
-from members.permissions import founder_of
+from members.permissions import founder_user_votes_for
 
 
 def signer() -> signing.Signer:
@@ -64,7 +64,7 @@ class VoteLink:
         return cls(ballot_id=ballot.pk, round=ballot.round, founder_id=founder.pk, person_id=person.pk, made_at=made_at)
 
     @classmethod
-    def read(cls, token: str) -> "VoteLink | None":
+    def from_token(cls, token: str) -> "VoteLink | None":
         """Decode a token into a `VoteLink`, or return None if its signature is invalid."""
         try:
             ballot_id, ballot_round, founder_id, person_id, milliseconds = signer().unsign_object(token)
@@ -83,7 +83,7 @@ class VoteLink:
         person = User.objects.filter(pk=self.person_id, is_active=True).first()
         if person is None:
             return None
-        founder = founder_of(person)
+        founder = founder_user_votes_for(person)
         if founder is None or founder.pk != self.founder_id:
             return None
         return person

@@ -7,7 +7,7 @@ from cluster_portal.mail.kinds import Context
 from news.models import Post
 
 
-def next_event() -> Post | None:
+def next_event_with_free_places() -> Post | None:
     """Return the soonest event at which a member can still get a place, or None. It may be for members only."""
     for event in Post.objects.live().upcoming().with_places_taken():
         if event.is_open and event.free_places() != 0:
@@ -15,7 +15,7 @@ def next_event() -> Post | None:
     return None
 
 
-def event_sentence(context: Context) -> str:
+def event_invitation_sentence(context: Context) -> str:
     """Return the sentence that invites to the email's `event`, or an empty string if there is none."""
     event = context["event"]
     if event is None:

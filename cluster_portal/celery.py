@@ -16,7 +16,7 @@ from django.db import connection
 from django.db.backends.signals import connection_created
 from kombu.transport.redis import Channel
 
-from cluster_portal.base.requests.logs import begin_request, request_id
+from cluster_portal.base.requests.logs import request_id, set_request_id
 
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "cluster_portal.settings")
 
@@ -29,11 +29,11 @@ class PortalTask(Task):
 
     def __call__(self, *args: Any, **kwargs: Any) -> Any:
         """Run the task, unless the database was restored from a backup and the portal has not been resumed yet."""
-        stop_in_a_copy()
+        _abort_task_in_restored_copy()
         return super().__call__(*args, **kwargs)
 
 
-def stop_in_a_copy(**signal: Any) -> None:
+def _abort_task_in_restored_copy(**signal: Any) -> None:
     """Abort the current Celery task if the portal was restored from a backup and has not been resumed yet.
 
     This runs before each task and on every new database connection. A restore closes all connections, so a task that
@@ -47,7 +47,7 @@ def stop_in_a_copy(**signal: Any) -> None:
         raise Ignore
 
 
-connection_created.connect(stop_in_a_copy)
+connection_created.connect(_abort_task_in_restored_copy)
 app = Celery("cluster_portal", task_cls=PortalTask)
 app.config_from_object("django.conf:settings", namespace="CELERY")
 app.autodiscover_tasks()
@@ -65,7 +65,7 @@ def configure_logging(**_signal: Any) -> None:
 
 
 @signals.worker_init.connect
-def share_loaded_code(**_signal: object) -> None:
+def _freeze_gc_before_fork(**_signal: object) -> None:
     """Exclude the loaded code from garbage collection, which would write to it and so copy it into every child."""
     gc.freeze()
 
@@ -79,7 +79,7 @@ def send_request_id(headers: dict[str, Any], **_signal: Any) -> None:
 @signals.task_prerun.connect
 def adopt_request_id(task_id: str, task: Task, **_signal: Any) -> None:
     """Log under the ID of the request that queued the task, or under the task's ID if there was none."""
-    begin_request(getattr(task.request, "request_id", None) or task_id)
+    set_request_id(getattr(task.request, "request_id", None) or task_id)
 
 
 @signals.heartbeat_sent.connect
@@ -88,7 +88,7 @@ def record_worker_heartbeat(**_signal: Any) -> None:
     # Models cannot be imported yet when this module is loaded.
     from cluster_portal.operations import heartbeats
 
-    heartbeats.beat("worker")
+    heartbeats.record_heartbeat("worker")
 
 
 class SteadyScheduler(PersistentScheduler):
@@ -106,7 +106,7 @@ class SteadyScheduler(PersistentScheduler):
         # Models cannot be imported yet when this module is loaded.
         from cluster_portal.operations import heartbeats
 
-        heartbeats.beat("beat")
+        heartbeats.record_heartbeat("beat")
         now = self.app.now()
         for entry in self.schedule.values():
             if entry.last_run_at > now:

@@ -121,7 +121,7 @@ from applications.models import Application, DecisionRule
 from cluster_portal.desk import entry_checks, navigation, rows, site, start_page
 from cluster_portal.desk.log import trails
 from cluster_portal.desk.navigation import Page
-from cluster_portal.desk.permissions import DeskArea, is_coordinator, is_lead, works_on
+from cluster_portal.desk.permissions import DeskArea, is_coordinator, is_lead_coordinator, works_on
 from cluster_portal.identity import cluster_file
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail import files, kinds, topics
@@ -154,7 +154,7 @@ def register_all() -> None:
     register_emails()
     register_public_pages()
     register_account_hooks()
-    register_recalling()
+    _register_email_recall_rules()
     register_personal_data()
     register_operations()
 
@@ -221,7 +221,7 @@ def register_desk_navigation() -> None:
         "mail": [Mailing, OutgoingMail],
         "reports": [
             Page(_("Yearly report"), "admin:report-year", cluster_portal.reports.permissions.may_see),
-            Page(members.figures.desk.views.TITLE, "admin:figures", members.figures.desk.views.may_see),
+            Page(members.figures.desk.views.TITLE, "admin:figures", members.figures.desk.views.may_see_figures),
             Page(_("Log"), "admin:log"),
         ],
         "settings": [
@@ -272,7 +272,7 @@ def register_desk_urls() -> None:
     Also register the check for a second factor, which runs before a user enters the admin.
     """
     site.PAGES += [
-        members.desk.colleagues.urls,
+        members.desk.colleagues.staff_page_urls,
         members.fees.desk.urls.urls,
         members.figures.desk.views.urls,
         cluster_portal.operations.desk.retention.urls,
@@ -288,7 +288,7 @@ def register_desk_urls() -> None:
         "members/certificate/": "admin:members_member_changelist",
         "mail/badaddress/": "admin:mail_outgoingmail_changelist",
     }
-    entry_checks.CHECKS += [members.accounts.second_factor.before_the_desk]
+    entry_checks.CHECKS += [members.accounts.second_factor.require_second_factor_for_desk]
 
 
 def register_desk_search_and_log() -> None:
@@ -303,12 +303,12 @@ def register_desk_search_and_log() -> None:
     ]
     trails.TRAILS += [
         *applications.desk.dossier.TRAILS,
-        trails.history_of(Post),
+        trails.history_table_trail(Post),
         *members.desk.log.TRAILS,
         *members.figures.desk.log.TRAILS,
         *members.fees.desk.log.TRAILS,
-        trails.history_of(Wording),
-        trails.history_of(Identity),
+        trails.history_table_trail(Wording),
+        trails.history_table_trail(Identity),
     ]
 
 
@@ -319,15 +319,15 @@ def register_member_hooks() -> None:
     """
     members.desk.involvement.ACTIVITIES += news.desk.involvement.ACTIVITIES
     members.desk.renaming.TITLED += news.desk.start_page.SEARCHED
-    members.desk.merging.OBSTACLES += [applications.member_facts.obstacle]
+    members.desk.merging.OBSTACLES += [applications.member_facts.why_cannot_merge]
     members.desk.merging.PREPARATIONS += [news.calls.merging.keep_one_answer, news.calls.merging.keep_one_partnership]
-    members.desk.merging.PREPARATIONS += [members.figures.merging.keep_one_row_a_year]
+    members.desk.merging.PREPARATIONS += [members.figures.merging.merge_figures_of_shared_years]
     members.desk.merging.PREPARATIONS += [members.figures.merging.move_published_answers]
     members.desk.merging.PREPARATIONS += [news.proposals.access.discard_if_merged_into_former]
-    members.desk.mistakes.OBSTACLES += [applications.member_facts.why_no_mistake]
-    members.desk.mistakes.EFFECTS += [news.desk.mistakes.effects]
-    members.desk.mistakes.DETACHERS += [news.desk.mistakes.detach]
-    members.organisation.views.AFTER_STAYING += [members.fees.access.update_notices]
+    members.desk.mistakes.OBSTACLES += [applications.member_facts.why_cannot_mark_as_mistake]
+    members.desk.mistakes.EFFECTS += [news.desk.mistakes.describe_detaching_member]
+    members.desk.mistakes.DETACHERS += [news.desk.mistakes.detach_mistaken_member]
+    members.organisation.views.AFTER_STAYING += [members.fees.access.update_notices_for_departure]
 
 
 def register_reports() -> None:
@@ -348,7 +348,7 @@ def register_reports() -> None:
         tables.monthly_email_figures,
         news.events.reports.figures,
         news.calls.reports.figures,
-        members.desk.reports.message_figures,
+        members.desk.reports.message_count_rows,
     ]
     tables.YEAR += [*members.desk.reports.YEAR, *news.calls.reports.YEAR, *applications.desk.reports.YEAR]
     tables.READINESS += [*members.desk.reports.READINESS, *applications.desk.reports.READINESS]
@@ -377,12 +377,12 @@ def register_emails() -> None:
     members.addressees.ADDRESSEES |= {
         "": members.mailings.ChosenMembers,
         "event": news.desk.mailings.Participants,
-        "call": news.desk.mailings.Interested,
+        "call": news.desk.mailings.InterestedMembers,
         MEMBERS_OF_EVENT: news.desk.mailings.AllMembers,
     }
     files.NEEDED_ELSEWHERE += [members.mailings.files_of_drafts]
     topics.KEPT_ON_FAILURE |= news.mail.mail_kinds.KEPT_ON_FAILURE | news.calls.mail_kinds.KEPT_ON_FAILURE
-    topics.RESTRICTED["colleagues"] = lambda user: user.is_superuser or is_lead(user)
+    topics.RESTRICTED["colleagues"] = lambda user: user.is_superuser or is_lead_coordinator(user)
     topics.RESTRICTED["fee"] = lambda user: works_on(user, DeskArea.FEES)
     topics.RESTRICTED["proposal"] = lambda user: works_on(user, DeskArea.NEWS)
     topics.TOPICS |= {
@@ -401,13 +401,13 @@ def register_public_pages() -> None:
     """Register the data that apps add to public pages, and the scheduled changes that invalidate the page cache."""
     cluster_portal.identity.totals.SOURCES += [
         cluster_portal.identity.totals.TotalsSource(
-            describe=cluster_portal.pages.key_figures.describe_totals,
+            describe=cluster_portal.pages.key_figures.describe_totals_to_publish,
             lock=members.figures.publishing.lock_totals,
             publish=members.figures.publishing.publish_totals,
         )
     ]
     members.directory.member_page.FACTS |= {
-        "decision": lambda member, is_for_member: applications.member_facts.decision(member),
+        "decision": lambda member, is_for_member: applications.member_facts.describe_admission_decision(member),
         "posts": Post.objects.newest_about,
     }
     generation.SCHEDULED_CHANGES += news.scheduled_changes.SUBQUERIES
@@ -421,52 +421,55 @@ def register_account_hooks() -> None:
     """
     members.accounts.adapter.PAGE_AFTER_LOG_IN |= {
         "admin:index": is_coordinator,
-        "ballots:list": lambda user: bool(applications.ballot.waiting.waiting_for_vote_of(user)),
+        "ballots:list": lambda user: bool(applications.ballot.waiting.applications_awaiting_vote(user)),
         "for-members": lambda user: roles_of(user).has_start_page,
     }
     members.people.email_addresses.MOVED_ALONG += [
         Subscription.objects.move,
-        members.fees.billing.change_address,
-        news.events.registering.change_address,
-        news.calls.answers.change_address,
+        members.fees.billing.replace_billing_email,
+        news.events.registering.move_registrations_to_address,
+        news.calls.answers.move_answers_to_address,
     ]
     members.people.access.PREVIEWS += [
-        news.proposals.access.preview,
-        news.calls.access.preview,
-        news.proposals.access.preview_of_events,
-        news.events.access.preview,
+        news.proposals.access.describe_affected_proposals,
+        news.calls.access.describe_calls_to_close,
+        news.proposals.access.describe_events_left_published,
+        news.events.access.describe_affected_registrations,
     ]
     members.people.access.CONSEQUENCES += [
         # Proposals are locked before posts.
-        news.proposals.access.carry_out,
-        news.calls.access.close_calls,
-        news.events.access.free_places,
+        news.proposals.access.delete_affected_proposals,
+        news.calls.access.close_calls_of_leaving_member,
+        news.events.access.cancel_affected_registrations,
     ]
 
 
-def register_recalling() -> None:
+def _register_email_recall_rules() -> None:
     """Register which waiting emails of each topic a person keeps after leaving a member, and which go to others."""
-    members.people.access.ADDRESS_PREVIEWS += [members.fees.billing.preview]
-    members.people.access.ADDRESS_CONSEQUENCES += [members.fees.billing.stop_billing_person]
-    members.people.access.STAYING_ADDRESSES += [members.fees.billing.describe_staying]
+    members.people.access.ADDRESS_PREVIEWS += [members.fees.billing.describe_billing_email_clearing]
+    members.people.access.ADDRESS_CONSEQUENCES += [members.fees.billing.clear_leavers_billing_email]
+    members.people.access.STAYING_ADDRESSES += [members.fees.billing.describe_billing_email_to_check]
     waiting_emails.KEEPS |= {
-        "": waiting_emails.keeps_email_without_topic,
-        "account": waiting_emails.always,
-        "subscription": waiting_emails.always,
-        "registration": waiting_emails.always,
-        "colleagues": waiting_emails.while_staff,
-        "month": waiting_emails.while_staff,
-        "test": waiting_emails.while_staff,
-        "member": waiting_emails.keeps_email_about_member,
-        "fee": members.fees.mail.access.keeps_email_about_fee,
+        "": waiting_emails.may_keep_email_without_topic,
+        "account": waiting_emails.may_keep_always,
+        "subscription": waiting_emails.may_keep_always,
+        "registration": waiting_emails.may_keep_always,
+        "colleagues": waiting_emails.may_keep_if_staff,
+        "month": waiting_emails.may_keep_if_staff,
+        "test": waiting_emails.may_keep_if_staff,
+        "member": waiting_emails.may_keep_email_about_member,
+        "fee": members.fees.mail.access.may_leaver_get_fee_email,
         "mailing": news.mail.access.keeps_mailing,
         "post": news.mail.access.keeps_email_about_post,
-        "answer": news.mail.access.keeps_answer,
+        "answer": news.mail.access.keeps_email_with_answer,
         "proposal": news.mail.access.keeps_email_about_proposal,
         "application": applications.access.keeps_email_about_application,
-        "rule": applications.access.while_voter,
+        "rule": applications.access.keeps_email_to_voters,
     }
-    waiting_emails.PASSED_ON += [members.forwarding_emails.pass_on_message, members.forwarding_emails.pass_on_mailing]
+    waiting_emails.PASSED_ON += [
+        members.forwarding_emails.forward_recalled_message,
+        members.forwarding_emails.forward_recalled_mailing,
+    ]
 
 
 def register_personal_data() -> None:
@@ -496,7 +499,7 @@ def register_personal_data() -> None:
         *news.proposals.privacy.RULES,
     ]
     retention.RULES |= {rule.name: rule for rule in rules}
-    retention.FORGET_ADDRESS += [news.privacy.forget, members.fees.privacy.forget_address]
+    retention.FORGET_ADDRESS += [news.privacy.erase_responses_of_address, members.fees.privacy.erase_billing_email]
 
 
 def register_operations() -> None:

@@ -34,13 +34,13 @@ class PortalWorker(ThreadWorker):
             deferred.set_result(_DEFER)
             self.finish_request(conn, deferred)
             return
-        is_health_check = HEALTH_CHECK.match(first_bytes(conn.sock))
+        is_health_check = HEALTH_CHECK.match(_peek_at_socket(conn.sock))
         pool = self.health_check_pool if is_health_check else self.tpool
         future = pool.submit(self.handle, conn)
         future.add_done_callback(lambda done: self.method_queue.defer(self.finish_request, conn, done))
 
 
-def first_bytes(connection: socket.socket) -> bytes:
+def _peek_at_socket(connection: socket.socket) -> bytes:
     """Return the first bytes waiting on the socket without consuming them, or b"" if none can be read."""
     try:
         return connection.recv(32, socket.MSG_PEEK | socket.MSG_DONTWAIT)

@@ -16,8 +16,8 @@ from django.utils.translation import gettext_lazy as _
 from whitenoise.compress import Compressor
 
 from cluster_portal.base import environment, folders
-from cluster_portal.base.requests.masking import masked_event
-from cluster_portal.base.uploads.storages import file_storage
+from cluster_portal.base.requests.masking import mask_sentry_event
+from cluster_portal.base.uploads.storages import storage_settings
 
 # Environment
 # -----------
@@ -29,12 +29,12 @@ env.read_env(folders.ENV_FILE)
 
 # A missing or invalid variable stops the portal with a message that names it. Only `manage.py doctor` still starts,
 # because it reports these faults together with all other problems.
-ENVIRONMENT_FAULTS = environment.refusal(os.environ)
+ENVIRONMENT_FAULTS = environment.describe_bad_variables(os.environ)
 if ENVIRONMENT_FAULTS and sys.argv[1:2] != ["doctor"]:
     sys.exit(f"The portal does not start: {ENVIRONMENT_FAULTS} (see .env.example).")
 
 # From here on, a variable that is empty or invalid counts as not set.
-env.ENVIRON = environment.usable(os.environ)
+env.ENVIRON = environment.sanitise_environment(os.environ)
 
 # General
 # -------
@@ -381,8 +381,8 @@ MEDIA_URL = "/media/"
 STORAGE_URL = env.str("STORAGE_URL", default="")
 # Public uploads such as logos are stored apart from private ones such as attachments.
 STORAGES = {
-    "default": file_storage(STORAGE_URL, DATA_DIR / "media"),
-    "private": file_storage(STORAGE_URL, DATA_DIR / "private"),
+    "default": storage_settings(STORAGE_URL, DATA_DIR / "media"),
+    "private": storage_settings(STORAGE_URL, DATA_DIR / "private"),
     "staticfiles": {"BACKEND": "cluster_portal.static_files.ReleaseFilesStorage"},
 }
 if DEBUG:
@@ -500,7 +500,7 @@ if SENTRY_DSN:
         send_default_pii=False,
         max_request_body_size="never",
         include_local_variables=False,
-        before_send=masked_event,
+        before_send=mask_sentry_event,
     )
 
 LOGGING = {

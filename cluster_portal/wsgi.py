@@ -10,7 +10,7 @@ from django.conf import settings
 from django.core.wsgi import get_wsgi_application
 from psycopg2.extensions import set_wait_callback
 
-from cluster_portal.base.requests.logs import begin_request
+from cluster_portal.base.requests.logs import set_request_id
 from cluster_portal.base.requests.timeouts import Timeouts
 
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "cluster_portal.settings")
@@ -28,7 +28,7 @@ def application(environ: dict[str, Any], start_response: Callable[..., Any]) -> 
     a proxy's.
     """
     remove_charset(environ)
-    request_id = begin_request(environ.get("HTTP_X_REQUEST_ID"))
+    request_id = set_request_id(environ.get("HTTP_X_REQUEST_ID"))
     use_client_ip(environ)
 
     def start_response_with_id(status: str, headers: list[tuple[str, str]], *exc_info: Any) -> Any:

@@ -14,7 +14,7 @@ from pathlib import Path
 from urllib.parse import quote, urlsplit
 
 from cluster_portal.base import environment
-from cluster_portal.mail.connection import MailConnection, SslMailConnection, greeting_name
+from cluster_portal.mail.connection import MailConnection, SslMailConnection, ehlo_hostname
 from cluster_portal.mail.microsoft_errors import cause_of
 from cluster_portal.mail.oauth import LOOPBACK, OAuthClient, TokenError
 from deploy.environment_file import read_environment
@@ -51,7 +51,7 @@ def check_system(without_systemd: bool) -> None:
             raise Refusal(f"The portal needs 4 GB of disk; {folder} has {free / 1e6:.1f} GB left.")
 
 
-def check_names(host: str, coordinator: str) -> None:
+def validate_host_and_email(host: str, coordinator: str) -> None:
     """Raise Refusal if the host name or the `coordinator` email address is malformed.
 
     If DNS does not know the host, only print a warning.
@@ -87,14 +87,14 @@ def check_ports(*ports: int) -> None:
     Those three may have been started by an earlier installation.
     """
     for port in ports:
-        program = listener(port)
+        program = program_listening_on(port)
         if program not in ("", "nginx", "systemd", "gunicorn"):
             raise Refusal(
                 f"Port {port} is taken by {program}: stop that program first, and keep it from starting again."
             )
 
 
-def listener(port: int) -> str:
+def program_listening_on(port: int) -> str:
     """Return the name of the program that listens on the TCP port, or "" if the port is free."""
     sockets = set()
     for table in ("tcp", "tcp6"):
@@ -129,7 +129,7 @@ def check_redis(port: int) -> None:
         raise Refusal(f"The Redis at port {port} takes no write: it says “{answer.removeprefix('-')}”.")
 
 
-def check_cluster(file: Path) -> None:
+def check_cluster_file(file: Path) -> None:
     """Raise Refusal unless the file with the cluster's initial data is readable TOML.
 
     The portal validates the contents later, when it loads the file.
@@ -143,7 +143,7 @@ def check_cluster(file: Path) -> None:
         raise Refusal(f"The cluster’s file cannot be read: {error}. Correct it.") from None
 
 
-def mail_settings(file: Path, site: str = "localhost") -> dict[str, str]:
+def read_and_test_mail_settings(file: Path, site: str = "localhost") -> dict[str, str]:
     """Read the SMTP details from `file`, and return the portal's environment variables for them.
 
     Log in to the mail server from the host `site` to test them. Raise Refusal if they are incomplete or do not work.
@@ -171,7 +171,7 @@ def mail_settings(file: Path, site: str = "localhost") -> dict[str, str]:
         account = f"{quote(user, safe='')}@"
     elif user:
         account = f"{quote(user, safe='')}:{quote(password, safe='')}@"
-    scheme = log_in(host, int(port), user, credentials, file, site)
+    scheme = check_smtp_login(host, int(port), user, credentials, file, site)
     return {"EMAIL_URL": f"{scheme}://{account}{host}:{port}", "DEFAULT_FROM_EMAIL": sender, **oauth}
 
 
@@ -181,17 +181,19 @@ def oauth_settings(given: dict[str, str], file: Path) -> dict[str, str]:
     Raise Refusal if they are incomplete or malformed.
     """
     variables = {name: value for name in environment.OAUTH if (value := given.get(name.removeprefix(OAUTH_PREFIX)))}
-    missing = [name.removeprefix(OAUTH_PREFIX) for name in environment.missing_for_oauth(variables)]
+    missing = [name.removeprefix(OAUTH_PREFIX) for name in environment.missing_oauth_variables(variables)]
     if variables and not given.get("USER"):
         missing.append("USER")
     if missing:
         raise Refusal(f"For Microsoft 365, {file} also needs {', '.join(missing)}.")
-    for name, description in environment.wrong(variables).items():
+    for name, description in environment.invalid_variables(variables).items():
         raise Refusal(f"{name.removeprefix(OAUTH_PREFIX)} in {file} must be {description}.")
     return variables
 
 
-def log_in(host: str, port: int, user: str, credentials: str | OAuthClient, file: Path, site: str = "localhost") -> str:
+def check_smtp_login(
+    host: str, port: int, user: str, credentials: str | OAuthClient, file: Path, site: str = "localhost"
+) -> str:
     """Test logging in to the mail server, and return the scheme for EMAIL_URL: "smtp", "smtp+tls" or "smtp+ssl".
 
     `credentials` are a password, or the application that gets a token. Raise Refusal if the log-in fails, or if they
@@ -208,7 +210,7 @@ def log_in(host: str, port: int, user: str, credentials: str | OAuthClient, file
         scheme = "smtp"
         connect = MailConnection
     try:
-        with connect(host, port, local_hostname=greeting_name(site), timeout=20) as server:
+        with connect(host, port, local_hostname=ehlo_hostname(site), timeout=20) as server:
             server.ehlo()
             if not is_tls and server.has_extn("starttls"):
                 scheme = "smtp+tls"
@@ -224,14 +226,14 @@ def log_in(host: str, port: int, user: str, credentials: str | OAuthClient, file
             f"Letters such as “ą” cannot be sent to a mail server: change USER or PASSWORD in {file}."
         ) from None
     except TokenError as error:
-        raise Refusal(explained(str(error), file)) from None
+        raise Refusal(_describe_microsoft_error(str(error), file)) from None
     except smtplib.SMTPAuthenticationError as error:
         answer = error.smtp_error
         if isinstance(answer, bytes):
             answer = answer.decode(errors="replace")
         reply = f"{error.smtp_code} {answer}"
         raise Refusal(
-            explained(reply, file)
+            _describe_microsoft_error(reply, file)
             or f"{host} refuses the log-in of {user}, saying “{reply}”. Correct USER and PASSWORD in {file}, or ask "
             "the provider to allow this mailbox to log in by SMTP with a password."
         ) from None
@@ -242,7 +244,7 @@ def log_in(host: str, port: int, user: str, credentials: str | OAuthClient, file
     return scheme
 
 
-def explained(error: str, file: Path) -> str:
+def _describe_microsoft_error(error: str, file: Path) -> str:
     """Return the cause of an error at Microsoft 365 and what to do about it, or "" if the cause is not a known one."""
     cause = cause_of(error)
     if cause is None:

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from deploy import upgrading
 from deploy.environment_file import read_environment
-from deploy.server import ENVIRONMENT_FILE, Refusal, end_with_refusal
+from deploy.server import ENVIRONMENT_FILE, Refusal, run_and_exit_on_refusal
 
 RELEASE = Path(__file__).resolve().parents[1]
 # These commands run as the owner of the tables. All others run as the user `portal`.
@@ -21,7 +21,7 @@ STDIN = 0
 
 def main() -> None:
     """Run the `portal` command with the arguments of this process."""
-    end_with_refusal(lambda: dispatch(sys.argv[1:]))
+    run_and_exit_on_refusal(lambda: dispatch(sys.argv[1:]))
 
 
 def dispatch(arguments: list[str]) -> None:
@@ -32,11 +32,11 @@ def dispatch(arguments: list[str]) -> None:
     """
     match arguments:
         case [] | ["help" | "-h" | "--help"]:
-            print(overview())
+            print(_commands_help_text())
         case ["run", process]:
             switch_user("portal")
             os.chdir(RELEASE)
-            os.execvp("sh", ["sh", "-c", f"exec {process_line(process)}"])
+            os.execvp("sh", ["sh", "-c", f"exec {procfile_command(process)}"])
         case ["upgrade" | "rollback" | "reload" as command, *options]:
             upgrading.main(command, options)
         case [command, *options]:
@@ -48,7 +48,7 @@ def dispatch(arguments: list[str]) -> None:
             os.execvp("python", ["python", f"{RELEASE}/manage.py", command.replace("-", "_"), *options])
 
 
-def process_line(process: str) -> str:
+def procfile_command(process: str) -> str:
     """Return the shell command that the Procfile gives for the process."""
     lines = dict(line.split(": ", 1) for line in (RELEASE / "Procfile").read_text().splitlines())
     if process not in lines:
@@ -111,7 +111,7 @@ def is_in_foreground() -> bool:
         return False
 
 
-def overview() -> str:
+def _commands_help_text() -> str:
     """Return the help text, which describes each management command by the first line of its module docstring."""
     commands = {
         "run web|worker|beat": "Starts one of the portal's processes, as Procfile says.",

@@ -16,7 +16,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from deploy import checks, releases
-from deploy.processes import install_units, start_lines
+from deploy.processes import install_units, manual_start_commands
 from deploy.server import (
     BACKUPS,
     CURRENT,
@@ -24,12 +24,12 @@ from deploy.server import (
     ENVIRONMENT_FILE,
     PORT,
     SITE,
-    end_with_refusal,
     installation_lock,
-    link,
     must_be_root,
     run,
+    run_and_exit_on_refusal,
     say,
+    symlink_atomically,
 )
 
 CLONE = Path(__file__).resolve().parents[1]
@@ -69,7 +69,7 @@ def main() -> None:
     parser.add_argument("--self-signed", action="store_true", help="do not ask Let's Encrypt for a certificate")
     parser.add_argument("--no-systemd", action="store_true", help="say how to start the processes instead")
     options = parser.parse_args()
-    end_with_refusal(lambda: install(options))
+    run_and_exit_on_refusal(lambda: install(options))
 
 
 def install(options: Namespace) -> None:
@@ -81,34 +81,34 @@ def install(options: Namespace) -> None:
     must_be_root("deploy/install …")
     os.umask(0o022)
     checks.check_system(options.no_systemd)
-    checks.check_names(options.host, options.coordinator)
+    checks.validate_host_and_email(options.host, options.coordinator)
     checks.check_environment(options.host)
     checks.check_ports(80, 443, PORT)
     checks.check_redis(6379)
     if options.cluster:
-        checks.check_cluster(options.cluster)
-    mail = checks.mail_settings(options.smtp_file, options.host)
+        checks.check_cluster_file(options.cluster)
+    mail = checks.read_and_test_mail_settings(options.smtp_file, options.host)
     with installation_lock():
         install_packages(with_certbot=not options.self_signed)
-        make_users()
+        _create_system_users()
         make_database()
         write_environment(options.host, mail)
-        releases.keep_repository(CLONE)
+        releases.ensure_bare_repository(CLONE)
         if CURRENT.exists():
-            releases.give_environment(CURRENT.resolve())
+            releases.link_virtualenv(CURRENT.resolve())
         else:
             # The clone may have newer commits than it had during an earlier, failed installation.
             releases.git("fetch", "--quiet", CLONE, "HEAD")
             commit = run("git", "-C", CLONE, "rev-parse", "HEAD").strip()
             releases.make_current(releases.make_release(commit))
         if not COMMAND.exists():
-            link(COMMAND, CURRENT / "deploy/portal")
-        fill_database(options.cluster)
+            symlink_atomically(COMMAND, CURRENT / "deploy/portal")
+        _migrate_and_load_cluster(options.cluster)
         if not options.no_systemd:
             say("Starting the portal …")
             install_units()
         put_behind_nginx(options.host, options.coordinator, options.self_signed)
-    finish(options)
+    _create_coordinator_and_exit(options)
 
 
 def install_packages(*, with_certbot: bool) -> None:
@@ -128,7 +128,7 @@ def install_packages(*, with_certbot: bool) -> None:
         run("service", service, "start")
 
 
-def make_users() -> None:
+def _create_system_users() -> None:
     """Create the system users `portal` and `portal-owner`, each with its own home folder.
 
     Many programs read settings from the home folder, so the web server must not be able to write to the owner's.
@@ -186,7 +186,7 @@ def write_environment(host: str, mail: dict[str, str]) -> None:
     temporary.rename(ENVIRONMENT_FILE)
 
 
-def fill_database(cluster: Path | None) -> None:
+def _migrate_and_load_cluster(cluster: Path | None) -> None:
     """Run the migrations, collect the static files and load the initial data from the TOML file `cluster`.
 
     Without a file, the built-in initial data is loaded if the database has no cluster yet. Existing data is kept.
@@ -231,7 +231,7 @@ def put_behind_nginx(host: str, coordinator: str, self_signed: bool) -> None:
         site = (CURRENT / "deploy/nginx/site.conf").read_text().replace("HOST_NAME", host)
         if not Path("/proc/net/if_inet6").exists():
             site = "".join(line for line in site.splitlines(keepends=True) if "[::]" not in line)
-        link(Path("/etc/nginx/sites-enabled", SITE.name), SITE)
+        symlink_atomically(Path("/etc/nginx/sites-enabled", SITE.name), SITE)
         SITE.write_text(site)
     run("nginx", "-t")
     run("service", "nginx", "reload")
@@ -256,17 +256,17 @@ def request_certificate(host: str, coordinator: str, chain: Path, key: Path) -> 
         )
         return
     for file in (key, chain):
-        link(file, Path("/etc/letsencrypt/live", host, file.name))
+        symlink_atomically(file, Path("/etc/letsencrypt/live", host, file.name))
     run("service", "nginx", "reload")
 
 
-def finish(options: Namespace) -> None:
+def _create_coordinator_and_exit(options: Namespace) -> None:
     """End the installation: create the coordinator's account, print a one-time log-in link for it, and exit.
 
     First print the results of the health checks or, without systemd, the commands that start the portal.
     """
     if options.no_systemd:
-        say(f"Start these processes, and keep them running:\n{start_lines()}")
+        say(f"Start these processes, and keep them running:\n{manual_start_commands()}")
         say("Let “portal backup” run each night. “portal doctor” says how the portal is, once it runs.")
     else:
         subprocess.run(["portal", "doctor"])

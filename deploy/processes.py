@@ -5,7 +5,7 @@ import subprocess
 from collections.abc import Callable
 from pathlib import Path
 
-from deploy.checks import listener
+from deploy.checks import program_listening_on
 from deploy.server import CURRENT, HOME, PORT, Refusal, has_systemd, run, say
 
 # An administrator's overrides go to /etc/systemd/system, which takes precedence over this folder.
@@ -20,7 +20,7 @@ WORK = "portal-worker", "portal-beat"
 PAUSED = HOME / "paused"
 
 
-def start_lines() -> str:
+def manual_start_commands() -> str:
     """Return the commands that start the portal's processes without systemd, one per line."""
     return "\n".join(f"  portal run {process}" for process in ("web", "worker", "beat"))
 
@@ -45,7 +45,7 @@ def install_units() -> None:
 
 
 def restart(check_web: Callable[[], None] = lambda: None) -> None:
-    """Restart the portal's services with the current release and environment file, even if `pause` stopped them.
+    """Restart the portal's services with the current release and environment file, even after `stop_services`.
 
     No request is lost: systemd owns the listening socket, and an interim web server answers on it while the main one
     restarts. `check_web` is called once the main one is back, and may raise to abort. The worker and beat restart last,
@@ -57,7 +57,7 @@ def restart(check_web: Callable[[], None] = lambda: None) -> None:
     run(CURRENT / "deploy/portal", "check")
     PAUSED.unlink(missing_ok=True)
     if not has_systemd():
-        say(f"Start these processes again:\n{start_lines()}")
+        say(f"Start these processes again:\n{manual_start_commands()}")
         return
     copy_units()
     run("systemctl", "start", SOCKET)
@@ -72,12 +72,12 @@ def restart(check_web: Callable[[], None] = lambda: None) -> None:
     run("systemctl", "restart", *WORK)
 
 
-def pause() -> None:
+def stop_services() -> None:
     """Stop the services until the next `restart`. In the meantime nginx shows a maintenance page.
 
     Without systemd the administrator must stop them, so raise Refusal if the web server is still running.
     """
-    if not has_systemd() and listener(PORT):
+    if not has_systemd() and program_listening_on(PORT):
         raise Refusal("The portal must not run meanwhile: stop web, worker and beat, then run this again.")
     PAUSED.touch()
     if has_systemd():

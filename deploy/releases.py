@@ -7,7 +7,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from deploy.server import CURRENT, HOME, Refusal, link, run, say
+from deploy.server import CURRENT, HOME, Refusal, run, say, symlink_atomically
 
 REPOSITORY = HOME / "repository"
 RELEASES = HOME / "releases"
@@ -19,7 +19,7 @@ def git(*words: str | Path) -> str:
     return run("git", f"--git-dir={REPOSITORY}", *words).strip()
 
 
-def keep_repository(clone: Path) -> None:
+def ensure_bare_repository(clone: Path) -> None:
     """Create the server's bare repository from the installer's clone, unless it already exists.
 
     It gets the same `origin` as the clone, and upgrades are fetched from there.
@@ -34,7 +34,7 @@ def keep_repository(clone: Path) -> None:
         temporary.rename(REPOSITORY)
 
 
-def commit_of(version: str) -> str:
+def fetch_and_resolve_commit(version: str) -> str:
     """Fetch from the origin, and return the full hash of a tag, branch or abbreviated commit."""
     git("fetch", "--quiet", "--force", "--tags", "origin", "+refs/heads/*:refs/heads/*")
     try:
@@ -66,7 +66,7 @@ def make_release(commit: str) -> Path:
         shutil.rmtree(temporary, ignore_errors=True)
         temporary.mkdir(parents=True)
         run("sh", "-c", f'git --git-dir="{REPOSITORY}" archive {commit} | tar --extract --directory="{temporary}"')
-        give_environment(temporary)
+        link_virtualenv(temporary)
         python = temporary / ".venv/bin/python"
         run(python, temporary / "deploy/catalogues.py", *temporary.glob("cluster_portal/locale/*/LC_MESSAGES/*.po"))
         run(python, "-m", "compileall", "-q", "-s", temporary, "-p", folder, temporary)
@@ -74,15 +74,15 @@ def make_release(commit: str) -> Path:
     return folder
 
 
-def give_environment(release: Path) -> None:
+def link_virtualenv(release: Path) -> None:
     """Point the release's `.venv` link at a virtualenv with its dependencies, building that first if necessary.
 
     The virtualenv is for the installed Python version, so a Debian upgrade leads to a new one.
     """
-    link(release / ".venv", make_environment(release / "deploy"))
+    symlink_atomically(release / ".venv", _build_virtualenv(release / "deploy"))
 
 
-def make_environment(deploy: Path) -> Path:
+def _build_virtualenv(deploy: Path) -> Path:
     """Build the virtualenv for a release's `deploy` folder, unless it already exists, and return its path.
 
     Releases share a virtualenv if their lock file, their build script and the Python version are the same.
@@ -101,20 +101,20 @@ def make_environment(deploy: Path) -> Path:
     return folder
 
 
-def remove_others(*kept: Path) -> None:
+def delete_other_releases(*kept: Path) -> None:
     """Delete all release folders except those in `kept`, and every virtualenv that no kept release uses."""
     for folder in set(RELEASES.iterdir()) - set(kept):
-        remove(folder)
+        _delete_folder(folder)
     environments_in_use = {(release / ".venv").resolve() for release in kept}
     for folder in set(ENVIRONMENTS.iterdir()) - environments_in_use:
-        remove(folder)
+        _delete_folder(folder)
 
 
-def remove(folder: Path) -> None:
+def _delete_folder(folder: Path) -> None:
     """Rename a folder and then delete it, so that a partly deleted folder is never mistaken for a complete one."""
     shutil.rmtree(folder.rename(f"{folder}.old"))
 
 
 def make_current(release: Path) -> None:
     """Point the `current` link at the release. The services use it from their next start."""
-    link(CURRENT, release)
+    symlink_atomically(CURRENT, release)

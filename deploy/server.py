@@ -27,7 +27,7 @@ class Refusal(Exception):
     """
 
 
-def end_with_refusal(main: Callable[[], None]) -> None:
+def run_and_exit_on_refusal(main: Callable[[], None]) -> None:
     """Call `main`. If it raises Refusal or OSError, print the message without a traceback and exit with status 2."""
     try:
         main()
@@ -58,7 +58,7 @@ def run(*command: str | Path, **options: Any) -> str:
     return done.stdout
 
 
-def link(place: Path, target: Path) -> None:
+def symlink_atomically(place: Path, target: Path) -> None:
     """Atomically make `place` a symbolic link to `target`, replacing any file or link that is there."""
     temporary = place.with_name(f"{place.name}.new")
     temporary.unlink(missing_ok=True)

@@ -68,10 +68,10 @@ def upgrade(version: str, anyway: bool, yes: bool) -> None:
     """
     is_repeated = UNFINISHED.exists()
     if is_repeated:
-        old = read_plan(UNFINISHED).release
+        old = _read_rollback_plan(UNFINISHED).release
     else:
         old = CURRENT.resolve()
-    commit = releases.commit_of(version)
+    commit = releases.fetch_and_resolve_commit(version)
     if releases.is_older(commit, old):
         raise Refusal(f"{version} is older than {old.name}, which serves: “portal rollback” goes back.")
     if not anyway and not is_repeated:
@@ -91,18 +91,18 @@ def upgrade(version: str, anyway: bool, yes: bool) -> None:
     # The new static files are added next to those of the old release, which is still serving.
     run(new / "deploy/portal", "collectstatic", "--no-input", "--verbosity", "0")
     if not is_repeated:
-        write_plan(old)
+        _write_rollback_plan(old)
     elif not processes.PAUSED.exists():
         # The interrupted upgrade may have served requests already. Restoring the backup would lose that data.
         yes = False
     backup = make_backup(old, new)
     try:
-        change_over(new)
+        _migrate_and_activate_release(new)
     except (Refusal, OSError) as failure:
         say(str(failure))
-        needed = read_plan(UNFINISHED).backup
+        needed = _read_rollback_plan(UNFINISHED).backup
         if needed and (not yes or is_encrypted(needed)):
-            processes.pause()
+            processes.stop_services()
             releases.make_current(old)
             raise Refusal(
                 f"{new.name} does not serve, and its tables may be half made: the portal pauses. To restore {backup}"
@@ -112,9 +112,9 @@ def upgrade(version: str, anyway: bool, yes: bool) -> None:
         if not is_repeated:
             # No worker has run since the backup, so the restored portal does not have to wait for `portal resume`.
             restore_options.append("--stood-still")
-        go_back(old, needed, *restore_options)
+        _revert_to_release(old, needed, *restore_options)
         raise Refusal(f"{new.name} does not serve; {old.name} does. The backup from before is {backup}.") from None
-    releases.remove_others(new, old)
+    releases.delete_other_releases(new, old)
     UNFINISHED.rename(new / BEFORE)
     say(f"{new.name} serves.")
 
@@ -133,7 +133,7 @@ def make_backup(old: Path, new: Path) -> str:
     If the old code cannot run on the migrated database, the portal is stopped first, so that the backup misses nothing.
     It then stays stopped, and a repeated upgrade reuses that backup.
     """
-    backup = read_plan(UNFINISHED).backup
+    backup = _read_rollback_plan(UNFINISHED).backup
     if backup:
         # An interrupted upgrade made this backup before it changed anything.
         return backup
@@ -141,7 +141,7 @@ def make_backup(old: Path, new: Path) -> str:
     must_pause = dry_run.returncode == MUST_PAUSE or processes.PAUSED.exists()
     if must_pause:
         say("This version changes tables that the present one works with: the portal pauses.")
-        processes.pause()
+        processes.stop_services()
     say("Making a backup …")
     try:
         last_line = run(old / "deploy/portal", "backup").splitlines()[-1]
@@ -154,11 +154,11 @@ def make_backup(old: Path, new: Path) -> str:
             UNFINISHED.unlink()
         raise
     if must_pause:
-        write_plan(old, backup)
+        _write_rollback_plan(old, backup)
     return backup
 
 
-def change_over(release: Path) -> None:
+def _migrate_and_activate_release(release: Path) -> None:
     """Migrate the database, activate the release and restart the services. Raise Refusal if a step fails."""
     say("Preparing the database …")
     # A migration that waits for a table lock blocks all other queries on that table, so it must give up quickly.
@@ -194,9 +194,9 @@ def rollback(yes: bool, identity: str) -> None:
     current = CURRENT.resolve()
     is_repeated = UNFINISHED.exists()
     plan_file = UNFINISHED if is_repeated else current / BEFORE
-    if not plan_file.exists() or not read_plan(plan_file).release.exists():
+    if not plan_file.exists() or not _read_rollback_plan(plan_file).release.exists():
         raise Refusal(f"There is no release to go back to from {current.name}.")
-    release, backup = read_plan(plan_file)
+    release, backup = _read_rollback_plan(plan_file)
     if backup and (not yes or (is_encrypted(backup) and not identity)):
         raise Refusal(
             f"{release.name} does not work on the tables as they are now. “{rollback_command(backup)}” restores"
@@ -206,7 +206,7 @@ def rollback(yes: bool, identity: str) -> None:
     if identity:
         restore_options = ["--identity", identity]
     try:
-        go_back(release, backup, *restore_options)
+        _revert_to_release(release, backup, *restore_options)
     except Refusal:
         if CURRENT.resolve() == current and not is_repeated:
             # The backup could not be restored, so nothing has changed and the current release can continue.
@@ -220,14 +220,14 @@ def rollback(yes: bool, identity: str) -> None:
     say(message)
 
 
-def go_back(release: Path, backup: str, *options: str) -> None:
+def _revert_to_release(release: Path, backup: str, *options: str) -> None:
     """Make an earlier release the current one, and restart the services.
 
     If `backup` is a path, first stop the portal and restore that backup, passing `options` to `portal restore`.
     """
-    write_plan(release, backup)
+    _write_rollback_plan(release, backup)
     if backup:
-        processes.pause()
+        processes.stop_services()
         say(f"Restoring {backup} …")
         say(run(release / "deploy/portal", "restore", backup, "--replace", *options))
     releases.make_current(release)
@@ -235,14 +235,14 @@ def go_back(release: Path, backup: str, *options: str) -> None:
     UNFINISHED.unlink()
 
 
-def write_plan(release: Path, backup: str = "") -> None:
+def _write_rollback_plan(release: Path, backup: str = "") -> None:
     """Save which release to return to, and which backup it needs, in case the upgrade or rollback is cut short."""
     temporary = UNFINISHED.with_suffix(".new")
     temporary.write_text(json.dumps({"release": release.name, "backup": backup}))
     temporary.rename(UNFINISHED)
 
 
-def read_plan(file: Path) -> RollbackPlan:
+def _read_rollback_plan(file: Path) -> RollbackPlan:
     """Read from a JSON file which release a rollback returns to, and which backup it must restore, if any."""
     plan = json.loads(file.read_text())
     return RollbackPlan(release=releases.RELEASES / plan["release"], backup=plan["backup"])

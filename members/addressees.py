@@ -13,7 +13,7 @@ from django.db.models import Model
 from cluster_portal.desk.navigation import Link
 from cluster_portal.mail.outbox import Recipient
 from cluster_portal.mail.words import Words
-from members.mailing_recipients import Reach
+from members.mailing_recipients import MailingRecipients
 from members.models import Mailing, User
 
 if TYPE_CHECKING:
@@ -26,7 +26,7 @@ class Readers:
 
     recipients: list[Recipient]
     # Which members it reaches and misses, if it is addressed to members.
-    reach: Reach | None = None
+    reach: MailingRecipients | None = None
     # Sentences that name the people who are left out, and say why.
     left_out: Sequence[str] = ()
 

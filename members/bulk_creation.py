@@ -3,8 +3,8 @@
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from cluster_portal.base.database import reserve_keys
-from cluster_portal.base.numbering import next_number
+from cluster_portal.base.database import reserve_primary_keys
+from cluster_portal.base.numbering import lock_and_get_next_number
 from members.models import Area, Member, MemberAddress
 
 BATCH_SIZE = 200
@@ -17,14 +17,14 @@ class NewMember(NamedTuple):
     areas: Iterable[Area]
 
 
-def add_members(new_members: list[NewMember]) -> None:
+def bulk_create_members(new_members: list[NewMember]) -> None:
     """Lock the members table, give each member a number and a slug, and save them all. Call it in a transaction."""
     if not new_members:
         return
     members = [new.member for new in new_members]
-    first_number = next_number(Member)
+    first_number = lock_and_get_next_number(Member)
     slugs = set(MemberAddress.objects.values_list("slug", flat=True))
-    for position, key in enumerate(reserve_keys(Member, len(members))):
+    for position, key in enumerate(reserve_primary_keys(Member, len(members))):
         member = members[position]
         member.pk = key
         member.number = first_number + position

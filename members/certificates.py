@@ -16,18 +16,18 @@ from django.utils.translation import pgettext
 from django.views.decorators.http import require_safe
 from qrcode.image.svg import SvgPathImage
 
-from cluster_portal.base.numbering import next_number
-from cluster_portal.desk.entry_checks import asks_staff
+from cluster_portal.base.numbering import lock_and_get_next_number
+from cluster_portal.desk.entry_checks import staff_entry_checks_required
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.identity.current import identity
-from cluster_portal.reports.documents import typeset
+from cluster_portal.reports.documents import compile_typst_pdf
 from members.models import Certificate, Member, User
-from members.permissions import organisations_of
+from members.permissions import members_editable_by
 
 LAYOUT = Path(settings.BASE_DIR, "templates", "members", "certificate.typ")
 
 
-def issue(member: Member, by: User) -> Certificate:
+def issue_certificate(member: Member, by: User) -> Certificate:
     """Create and return a membership certificate with the member's current name, and revoke its previous one.
 
     The caller must check that the member may have a certificate.
@@ -35,7 +35,7 @@ def issue(member: Member, by: User) -> Certificate:
     with transaction.atomic():
         now = timezone.localtime()
         # This locks the table, so that a member never has two valid certificates.
-        number = next_number(Certificate, "sequence", year=now.year)
+        number = lock_and_get_next_number(Certificate, "sequence", year=now.year)
         member.certificates.filter(revoked_at=None).update(revoked_at=now, revoked_by=by)
         return Certificate.objects.create(
             member=member,
@@ -49,25 +49,28 @@ def issue(member: Member, by: User) -> Certificate:
         )
 
 
-def revoke(certificate: Certificate, by: User) -> bool:
+def revoke_certificate(certificate: Certificate, by: User) -> bool:
     """Revoke the certificate and return True, or return False if it was already revoked."""
     unrevoked = Certificate.objects.filter(pk=certificate.pk, revoked_at=None)
     return bool(unrevoked.update(revoked_at=timezone.now(), revoked_by=by))
 
 
-def pdf(certificate: Certificate) -> bytes:
+def _render_certificate_pdf(certificate: Certificate) -> bytes:
     """Render the membership certificate as a PDF.
 
     The bytes are the same each time, unless the cluster's name or design changes.
     """
     with translation.override("lt"):
         url = settings.SITE_URL + reverse("certificate", args=[certificate.token])
-    data = {"name": certificate.name, "texts": [text_in(language, certificate) for language in ("lt", "en")]}
+    data = {
+        "name": certificate.name,
+        "texts": [_certificate_texts_in_language(language, certificate) for language in ("lt", "en")],
+    }
     qr_code = qrcode.make(url, image_factory=SvgPathImage, border=0).to_string(encoding="unicode")
-    return typeset(LAYOUT, data, certificate.issued_at, url=url, qr=qr_code)
+    return compile_typst_pdf(LAYOUT, data, certificate.issued_at, url=url, qr=qr_code)
 
 
-def text_in(language: str, certificate: Certificate) -> dict[str, str]:
+def _certificate_texts_in_language(language: str, certificate: Certificate) -> dict[str, str]:
     """Return the certificate's texts in one language, under the keys that the PDF layout uses."""
     with translation.override(language):
         cluster = identity()
@@ -93,7 +96,7 @@ def text_in(language: str, certificate: Certificate) -> dict[str, str]:
 
 @login_not_required
 @require_safe
-def certificate(request: HttpRequest, code: str) -> HttpResponse:
+def verify_certificate_view(request: HttpRequest, code: str) -> HttpResponse:
     """Show anybody who has the certificate's URL whether it is valid today."""
     found = get_object_or_404(Certificate.objects.select_related("member"), token=code)
     title = _("Membership certificate no. %(number)s") % {"number": found.number}
@@ -101,18 +104,18 @@ def certificate(request: HttpRequest, code: str) -> HttpResponse:
 
 
 @require_safe
-@asks_staff
-def certificate_pdf(request: HttpRequest, code: str) -> HttpResponseBase:
+@staff_entry_checks_required
+def certificate_pdf_view(request: HttpRequest, code: str) -> HttpResponseBase:
     """Serve the PDF of the membership certificate whose token is `code`.
 
     Staff who manage members always get it. People who may edit the member's page get it only while the certificate is
     valid. Other users get a 404.
     """
     found = get_object_or_404(Certificate.objects.select_related("member"), token=code)
-    is_editor = organisations_of(request.user).filter(pk=found.member_id).exists()
+    is_editor = members_editable_by(request.user).filter(pk=found.member_id).exists()
     if not (works_on(request.user, DeskArea.MEMBERS) or (found.is_valid and is_editor)):
         raise Http404
-    response = HttpResponse(pdf(found), content_type="application/pdf")
+    response = HttpResponse(_render_certificate_pdf(found), content_type="application/pdf")
     name = pgettext("file name", "certificate")
     response["Content-Disposition"] = f'inline; filename="{name}-{found.number}.pdf"'
     # Only the PDF is exempt from the Content Security Policy, so the decorator is not applied to the whole view.

@@ -2,7 +2,7 @@
 
 from django.conf import settings
 
-from cluster_portal.operations.checks.finding import Finding, fault, fine, warning
+from cluster_portal.operations.checks.finding import Finding, fault, ok_finding, warning
 from members.models import Member, User
 
 
@@ -12,7 +12,7 @@ def founders_voters() -> Finding:
     if names:
         problem = f"nobody can vote for {', '.join(names)}"
         return warning(problem, "the desk’s start page names them: add their voters there")
-    return fine("every founder has a voter")
+    return ok_finding("every founder has a voter")
 
 
 def demo_accounts() -> Finding:
@@ -21,10 +21,10 @@ def demo_accounts() -> Finding:
     Their example members and applications would be mistaken for real ones.
     """
     if settings.DEMO:
-        return fine("this is a demo")
+        return ok_finding("this is a demo")
     count = User.objects.filter(is_demo=True).count()
     if count:
         problem = f"{count} demo accounts, and their examples, are in a portal that is no demo"
         remedy = "begin with an empty database, and load the cluster with “portal load-cluster FILE.toml”"
         return fault(problem, remedy)
-    return fine("there are none")
+    return ok_finding("there are none")

@@ -6,13 +6,13 @@ from typing import Any, ClassVar
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.numbering import next_number
+from cluster_portal.base.numbering import lock_and_get_next_number
 from cluster_portal.country.lt.places import Places
 from cluster_portal.identity.cluster_file import Fault, File, Table
 from cluster_portal.identity.models import Identity
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
 from members.models import Area, Member, Municipality
-from members.models.places import municipality_named
+from members.models.places import find_municipality_by_name
 
 
 class AreasTable(Table):
@@ -44,7 +44,9 @@ class MembersTable(Table):
         """Build an unsaved member from one entry of the cluster's TOML file, looking up its municipality by name."""
         member = super().record(key, entry, file)
         try:
-            member.municipality = municipality_named(entry.get("municipality", ""), Places(Municipality.objects.all()))
+            member.municipality = find_municipality_by_name(
+                entry.get("municipality", ""), Places(Municipality.objects.all())
+            )
         except ValidationError as error:
             raise ValidationError({"municipality": error}) from error
         return member
@@ -54,10 +56,10 @@ class MembersTable(Table):
 
         `entry` is the member's TOML entry. `loaded` maps "table.key" to the primary key of each entry saved so far.
         """
-        record.number = next_number(Member)
+        record.number = lock_and_get_next_number(Member)
         record.slug = Member.free_slug(record.name)
         super().save(record, key, entry, loaded)
-        record.areas.set(Area.objects.filter(pk__in=self.referred("areas", entry, loaded)))
+        record.areas.set(Area.objects.filter(pk__in=self.referenced_pks("areas", entry, loaded)))
 
 
 class FoundersTable(MembersTable):

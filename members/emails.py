@@ -13,8 +13,8 @@ from django.utils.translation import get_language
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.changes import Change
-from cluster_portal.base.history import user_key
-from cluster_portal.desk.permissions import DeskArea, is_lead, staff
+from cluster_portal.base.history import acting_user_pk
+from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator, staff_with_access
 from cluster_portal.mail.outbox import Recipient, queue_mails, queue_notification
 from members.models import (
     Access,
@@ -38,7 +38,7 @@ ERASED = "erased"
 REMOVAL = "removal"
 
 
-def notify(
+def _email_users(
     kind: str, people: Iterable[User], about: Organisation | None = None, *, confidential: bool = False, **context: Any
 ) -> None:
     """Queue the email with the template `members/emails/<kind>` for each of the users.
@@ -48,34 +48,40 @@ def notify(
     """
     queue_notification(
         f"members/emails/{kind}",
-        to_people(people),
+        users_as_recipients(people),
         context={"member": about, **context},
-        topic=topic_of(about) if about else "account",
+        topic=organisation_topic(about) if about else "account",
         confidential=confidential,
     )
 
 
-def member_edited(member: Member, by: User, edits: list[Change]) -> None:
+def email_member_edited(member: Member, by: User, edits: list[Change]) -> None:
     """Email the staff who manage members the old and new values of an edited member. The editor `by` is left out."""
-    notify("member_edited", staff(DeskArea.MEMBERS).exclude(pk=by.pk), member, by=by, edits=edits)
+    _email_users("member_edited", staff_with_access(DeskArea.MEMBERS).exclude(pk=by.pk), member, by=by, edits=edits)
 
 
-def record_change_asked(change: RecordChange) -> None:
+def email_record_change_requested(change: RecordChange) -> None:
     """Email the staff who work on members that a representative has requested a change to a member's record."""
-    notify("record_change_asked", staff(DeskArea.MEMBERS), change.member, by=change.asked_by, edits=change.changes)
+    _email_users(
+        "record_change_asked",
+        staff_with_access(DeskArea.MEMBERS),
+        change.member,
+        by=change.asked_by,
+        edits=change.changes,
+    )
 
 
-def record_change_decided(change: RecordChange) -> None:
+def email_record_change_decided(change: RecordChange) -> None:
     """Email the coordinator's decision on a requested change to the member's main representatives and the requester.
 
     The requester is left out if they can no longer edit the member.
     """
-    people, _voters = people_acting_for(change.member)
+    people, _voters = _split_editors_and_voters(change.member)
     people = people.filter(Q(pk=change.asked_by_id) | Q(pk__in=change.member.owners()))
-    notify(f"record_change_{change.outcome}", people, change.member, edits=change.changes, answer=change.answer)
+    _email_users(f"record_change_{change.outcome}", people, change.member, edits=change.changes, answer=change.answer)
 
 
-def confirmation_asked(asked: YearlyConfirmation, owner: User, path: str) -> None:
+def email_yearly_confirmation_request(asked: YearlyConfirmation, owner: User, path: str) -> None:
     """Email a main representative (`owner`) the yearly request to confirm the member's data, or a reminder of it.
 
     The email links to the URL path `path`.
@@ -84,15 +90,15 @@ def confirmation_asked(asked: YearlyConfirmation, owner: User, path: str) -> Non
         kind = "confirmation_asked"
     else:
         kind = "confirmation_reminder"
-    notify(kind, [owner], asked.member, link=translate_url(settings.SITE_URL + path, owner.language))
+    _email_users(kind, [owner], asked.member, link=translate_url(settings.SITE_URL + path, owner.language))
 
 
-def departure(announced: Departure) -> None:
+def email_departure_notice(announced: Departure) -> None:
     """Email a member's representatives and the staff that the member has given or withdrawn notice to leave."""
-    editors, voters = people_acting_for(announced.member)
-    others = staff(DeskArea.MEMBERS).exclude(pk__in=editors).exclude(pk__in=voters)
+    editors, voters = _split_editors_and_voters(announced.member)
+    others = staff_with_access(DeskArea.MEMBERS).exclude(pk__in=editors).exclude(pk__in=voters)
     for people in (editors, voters, others):
-        notify(
+        _email_users(
             f"departure_{announced.outcome.replace('-', '_')}",
             people,
             announced.member,
@@ -104,7 +110,7 @@ def departure(announced: Departure) -> None:
         )
 
 
-def voters_changed(founder: Member, changes: list[Any]) -> None:
+def email_voters_changed(founder: Member, changes: list[Any]) -> None:
     """Email a founding member's new voters that they were appointed, and announce the change to others.
 
     A voter is a person who votes on the founder's behalf. The announcement goes to the founder's representatives, its
@@ -112,15 +118,15 @@ def voters_changed(founder: Member, changes: list[Any]) -> None:
     """
     for change in changes:
         if change.pgh_label == "appointed" and change.user.is_active:
-            notify("voter_appointed", [change.user], founder, votes_from=change.votes_from)
-    user_pk = user_key(changes[0])
+            _email_users("voter_appointed", [change.user], founder, votes_from=change.votes_from)
+    user_pk = acting_user_pk(changes[0])
     by = None
     if user_pk:
         by = User.objects.filter(pk=user_pk).first()
     _announce_voter_changes(founder, by, changes)
 
 
-def founder_status_changed(founder: Member, by: User | None) -> None:
+def email_founder_status_changed(founder: Member, by: User | None) -> None:
     """Email a founder's representatives and all founders' voters that the founder has lost or regained its vote."""
     _announce_voter_changes(founder, by, changes=[])
 
@@ -137,64 +143,64 @@ def _announce_voter_changes(founder: Member, by: User | None, changes: list[Any]
     concerned = Q(pk__in=roles.values("user")) | Q(pk__in=[change.user_id for change in changes])
     appointed = [change.user_id for change in changes if change.pgh_label == "appointed"]
     people = User.objects.filter(concerned, is_active=True).exclude(pk__in=appointed).order_by("email")
-    notify("voters_changed", people, founder, changes=changes, by=by)
+    _email_users("voters_changed", people, founder, changes=changes, by=by)
 
 
-def membership_step(step: MembershipStep, put: Callable[..., None] = queue_mails) -> None:
+def email_membership_changed(step: MembershipStep, put: Callable[..., None] = queue_mails) -> None:
     """Email a member's representatives that its membership is suspended, ended or restored, from when and why.
 
     Pass a `MailPreview` as `put` to render the emails without queuing them.
     """
-    editors, voters = people_acting_for(step.member)
+    editors, voters = _split_editors_and_voters(step.member)
     template = f"members/emails/membership_{step.kind}"
     if step.kind == MembershipStep.Kind.END and step.day > timezone.localdate():
         template = "members/emails/membership_ending"
     for people in (editors, voters):
         put(
             key=f"member:{step.member_id}:step:{step.made_at.isoformat()}",
-            recipients=to_people(people),
+            recipients=users_as_recipients(people),
             template=template,
             context={"member": step.member, "day": step.day, "reason": step.reason, "is_closed": people is voters},
-            topic=topic_of(step.member),
-            series=topic_of(step.member),
+            topic=organisation_topic(step.member),
+            series=organisation_topic(step.member),
             kind="step",
         )
 
 
-def account_made(user: User) -> None:
+def email_account_created(user: User) -> None:
     """Email log-in instructions to a user whose account the coordinator has created."""
-    notify("account_made", [user], user=user)
+    _email_users("account_made", [user], user=user)
 
 
-def colleague(person: User, by: User) -> None:
+def email_new_staff_and_colleagues(person: User, by: User) -> None:
     """Email `person` their invitation to work as staff, and notify the other staff that `by` added them."""
-    notify("desk_invitation", [person], person=person, by=by)
-    notify("colleague", staff().exclude(pk=person.pk), person=person, by=by)
+    _email_users("desk_invitation", [person], person=person, by=by)
+    _email_users("colleague", staff_with_access().exclude(pk=person.pk), person=person, by=by)
 
 
-def own_access(person: User, access: list[tuple[Member, str | Promise]]) -> None:
+def email_self_granted_access_alert(person: User, access: list[tuple[Member, str | Promise]]) -> None:
     """Email the other administrators that one of the staff gave themselves these roles or addresses in members.
 
     If the portal has no administrator, the other lead coordinators get the email.
     """
-    everybody = list(staff())
-    readers = [one for one in everybody if one.is_superuser] or [one for one in everybody if is_lead(one)]
-    others = to_people(one for one in readers if one != person)
+    everybody = list(staff_with_access())
+    readers = [one for one in everybody if one.is_superuser] or [one for one in everybody if is_lead_coordinator(one)]
+    others = users_as_recipients(one for one in readers if one != person)
     queue_notification("members/emails/own_access", others, {"person": person, "access": access}, topic="colleagues")
 
 
-def erasure_asked(request: ErasureRequest) -> None:
+def email_erasure_request_receipt(request: ErasureRequest) -> None:
     """Email a user who asked for their data to be erased, with the due date and a link for cancelling the request."""
-    notify("erasure_asked", [request.user], request=request)
+    _email_users("erasure_asked", [request.user], request=request)
 
 
-def reset_second_factor(person: User, by: User, path: str) -> None:
+def email_second_factor_reset_link(person: User, by: User, path: str) -> None:
     """Email a user the link to `path`, where they confirm that a superuser may reset their second factor."""
     link = translate_url(settings.SITE_URL + path, person.language)
-    notify("reset_second_factor", [person], confidential=True, by=by, reset_url=link)
+    _email_users("reset_second_factor", [person], confidential=True, by=by, reset_url=link)
 
 
-def erased(number: int, address: str, language: str) -> None:
+def email_erasure_completed(number: int, address: str, language: str) -> None:
     """Email a former user that the data of their account, whose primary key was `number`, has been erased.
 
     This email is itself erased from the outbox once it is sent.
@@ -209,7 +215,7 @@ def erased(number: int, address: str, language: str) -> None:
     )
 
 
-def message(
+def email_message_to_member(
     member: Member, to: list[Recipient], by: User, sender: Member | None, subject: str, text: str, key: str
 ) -> None:
     """Email a member the message that the user `by` wrote to it through the portal, and send `by` a copy.
@@ -220,17 +226,17 @@ def message(
     """
     queue_mails(
         key=f"message:{key}",
-        recipients=to or to_people(staff(DeskArea.MEMBERS)),
+        recipients=to or users_as_recipients(staff_with_access(DeskArea.MEMBERS)),
         template="members/emails/message",
         context={"member": member, "by": by, "sender": sender, "text": text, "is_passed_on": not to},
-        topic=topic_of(member),
+        topic=organisation_topic(member),
         confidential=True,
         about=subject,
         reply_to=by.email,
     )
     queue_mails(
         key=f"message-copy:{uuid4()}",
-        recipients=to_people([by]),
+        recipients=users_as_recipients([by]),
         template="members/emails/message_copy",
         context={"member": member, "text": text},
         confidential=True,
@@ -238,7 +244,7 @@ def message(
     )
 
 
-def message_code(address: str, code: str) -> None:
+def email_code_to_message_author(address: str, code: str) -> None:
     """Email a confirmation code to an anonymous visitor who is writing to a member.
 
     The email contains nothing that the visitor wrote.
@@ -252,12 +258,12 @@ def message_code(address: str, code: str) -> None:
     )
 
 
-def topic_of(organisation: Organisation) -> str:
+def organisation_topic(organisation: Organisation) -> str:
     """Return the label that groups outgoing emails about a member or an application, such as "member:12"."""
     return f"{organisation._meta.model_name}:{organisation.pk}"
 
 
-def invitation_key(invitation: Invitation) -> str:
+def invitation_outbox_key(invitation: Invitation) -> str:
     """Return the identifier that links outgoing emails to this invitation, such as "memberinvitation:12".
 
     It is stored in `OutgoingMail.series`.
@@ -265,24 +271,24 @@ def invitation_key(invitation: Invitation) -> str:
     return f"{invitation._meta.model_name}:{invitation.pk}"
 
 
-def invited(invitation: Invitation, person: User | None, token: str) -> None:
+def email_invitation(invitation: Invitation, person: User | None, token: str) -> None:
     """Email the link for accepting an invitation. `person` is the invitee's account, if they have one.
 
     The email is in the language of that account, or else in the inviter's current language.
     """
     queue_mails(
         # The key includes the time, because an invitation may be sent again.
-        key=f"{invitation_key(invitation)}:{invitation.invited_at.isoformat()}",
+        key=f"{invitation_outbox_key(invitation)}:{invitation.invited_at.isoformat()}",
         recipients=[Recipient(invitation.email, person.language if person else get_language())],
         template=f"{invitation._meta.app_label}/emails/invitation",
         context={"invitation": invitation, "page": ("invitation", token)},
-        topic=topic_of(invitation.organisation),
-        series=invitation_key(invitation),
+        topic=organisation_topic(invitation.organisation),
+        series=invitation_outbox_key(invitation),
         confidential=True,
     )
 
 
-def people_changed(
+def email_roles_changed(
     access: Access, changes: list[tuple[User, list[Any]]], by: User | None, *, had_billing_email: bool = False
 ) -> None:
     """Email the people whose roles in an organisation changed, and those who manage access to it.
@@ -307,29 +313,29 @@ def people_changed(
         (removed, REMOVAL, {"page": None}),
     ):
         queue_mails(
-            key=f"{topic_of(access.organisation)}:people:{timezone.now().isoformat()}",
-            recipients=to_people(people),
+            key=f"{organisation_topic(access.organisation)}:people:{timezone.now().isoformat()}",
+            recipients=users_as_recipients(people),
             template=f"{access._meta.app_label}/emails/people_changed",
             context={"organisation": access.organisation, "changes": changes, "by": by, **details},
             series=series,
-            topic=topic_of(access.organisation),
+            topic=organisation_topic(access.organisation),
         )
 
 
-def access_asked(request: AccessRequest) -> None:
+def email_access_requested(request: AccessRequest) -> None:
     """Email a request for access to the people who manage the organisation's access.
 
     If there are none, nobody is emailed and the request is handled at the desk.
     """
-    notify("access_asked", request.hosts(), request.organisation, request=request)
+    _email_users("access_asked", request.hosts(), request.organisation, request=request)
 
 
-def access_declined(request: AccessRequest) -> None:
+def email_access_declined(request: AccessRequest) -> None:
     """Email the requester that access was declined, without revealing anything new about the organisation."""
-    notify("access_declined", [request.person], request.organisation, request=request)
+    _email_users("access_declined", [request.person], request.organisation, request=request)
 
 
-def people_acting_for(member: Member) -> tuple[QuerySet[User], QuerySet[User]]:
+def _split_editors_and_voters(member: Member) -> tuple[QuerySet[User], QuerySet[User]]:
     """Return two querysets of the member's active representatives: those who may edit it, and those who only vote."""
     people = User.objects.filter(is_active=True).order_by("email")
     roles = member.representatives.all()
@@ -338,6 +344,6 @@ def people_acting_for(member: Member) -> tuple[QuerySet[User], QuerySet[User]]:
     return editors, voters.exclude(pk__in=editors)
 
 
-def to_people(people: Iterable[User]) -> list[Recipient]:
+def users_as_recipients(people: Iterable[User]) -> list[Recipient]:
     """Return an email `Recipient` (email address, language and name) for each user."""
     return [Recipient(user.email, user.language, str(user)) for user in people]

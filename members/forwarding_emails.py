@@ -9,13 +9,13 @@ from django.db.models import Q
 from django.utils import timezone, translation
 from django.utils.translation import gettext as _
 
-from cluster_portal.desk.permissions import DeskArea, staff
+from cluster_portal.desk.permissions import DeskArea, staff_with_access
 from cluster_portal.mail.models import TEST, Content, OutgoingMail
 from cluster_portal.mail.outbox import deliverable_recipients, queue_copies
 from cluster_portal.mail.words import SUBJECT_LENGTH
 from members.directory.message_form import recipients
-from members.emails import to_people
-from members.mailings import departed_members, people_by_member
+from members.emails import users_as_recipients
+from members.mailings import departed_members, recipients_by_member
 from members.models import Mailing, Member
 from members.people.waiting_emails import Leaver
 
@@ -23,7 +23,7 @@ from members.people.waiting_emails import Leaver
 STALE_AFTER = timedelta(days=7)
 
 
-def pass_on_message(leaver: Leaver, mail: OutgoingMail) -> None:
+def forward_recalled_message(leaver: Leaver, mail: OutgoingMail) -> None:
     """Pass on a message that somebody wrote to the member. The staff get it if it can reach nobody there."""
     if not mail.topic.startswith("member:") or mail.kind != "message":
         return
@@ -43,10 +43,10 @@ def pass_on_message(leaver: Leaver, mail: OutgoingMail) -> None:
     prefix = f"{request} – "
     subject = prefix + mail.full_subject.removeprefix(prefix)
     Content.objects.filter(pk=mail.content.pk).update(subject=subject[:SUBJECT_LENGTH])
-    queue_copies(mail, to_people(staff(DeskArea.MEMBERS)))
+    queue_copies(mail, users_as_recipients(staff_with_access(DeskArea.MEMBERS)))
 
 
-def pass_on_mailing(leaver: Leaver, mail: OutgoingMail) -> None:
+def forward_recalled_mailing(leaver: Leaver, mail: OutgoingMail) -> None:
     """Pass on the coordinator's email if it is a mandatory notice, or if its recipient's address was corrected.
 
     If nobody remains for a mandatory notice, record that it has missed the member.
@@ -60,12 +60,12 @@ def pass_on_mailing(leaver: Leaver, mail: OutgoingMail) -> None:
     mailing = for_member.filter(pk=mail.topic_pk).first()
     if mailing is None or member in departed_members(mailing):
         return
-    candidates = people_by_member(Member.objects.filter(pk=member.pk), mailing.roles)[member]
+    candidates = recipients_by_member(Member.objects.filter(pk=member.pk), mailing.roles)[member]
     if not mailing.duty:
         queue_copies(mail, [person for person in candidates if person.email.lower() == leaver.new_address])
         return
     people = deliverable_recipients("", candidates)
     if not people:
         mailing.missed_members.add(member)
-    elif not mail.reaches_any(person.email for person in people):
+    elif not mail.has_copy_for_any(person.email for person in people):
         queue_copies(mail, people[:1])

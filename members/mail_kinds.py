@@ -16,9 +16,15 @@ from cluster_portal.identity.contact import contact_url
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
-from cluster_portal.mail.placeholders import context_value, link_placeholder, main_link, text_placeholder, view_path
+from cluster_portal.mail.placeholders import (
+    context_value_getter,
+    link_placeholder,
+    main_link_placeholder,
+    text_placeholder,
+    view_path_getter,
+)
 from cluster_portal.mail.topics import Topics
-from members.accounts.log_ins import browser
+from members.accounts.log_ins import describe_user_agent
 from members.accounts.lost_factor import LINK_SECONDS
 from members.directory.message_form import CODE_SECONDS
 from members.models import Invitation, Mailing, Member, Representative, User
@@ -30,7 +36,7 @@ _MOMENT = _("14 May 2027, 10:30")
 _LATER_MOMENT = _("17 May 2027, 10:30")
 
 
-def kind(template: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
+def define_email_kind(template: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
     """Return an `EmailKind`, which defines a type of email by its template, title and allowed placeholders."""
     return EmailKind(template, title, placeholders, **fields)
 
@@ -46,7 +52,7 @@ def changes_placeholder(old_label: str | Promise, new_label: str | Promise) -> P
         blocks = []
         for edit in context["edits"]:
             if edit.is_picture:
-                blocks.append(edit.logo_notice)
+                blocks.append(edit.logo_change_text)
                 continue
             old = shorten(edit.old, MAX_VALUE_LENGTH) or "–"
             new = shorten(edit.new, MAX_VALUE_LENGTH) or "–"
@@ -64,14 +70,14 @@ def name_and_email(person: User) -> str:
     return f"{name} ({person.email})"
 
 
-def changed_by(context: Context) -> str:
+def _describe_who_changed(context: Context) -> str:
     """Return a sentence that names the user who made the change, or says that it was made on the server."""
     if not context["by"]:
         return str(_("Changed on the server, not in the portal."))
     return _("Changed by: %(person)s.") % {"person": context["by"]}
 
 
-def voter_changes(context: Context) -> str:
+def _describe_voter_changes(context: Context) -> str:
     """Return email text that lists a founder's new and removed voters, and says who made the change.
 
     If the founder's membership status changed instead of its voters, the text says whether they can vote.
@@ -89,7 +95,7 @@ def voter_changes(context: Context) -> str:
         else:
             values["moment"] = short_date(change.votes_from)
             lines.append(_("New voter: %(person)s; may vote from %(moment)s.") % values)
-    return "\n".join([*lines, changed_by(context)])
+    return "\n".join([*lines, _describe_who_changed(context)])
 
 
 def _example_of_a_new_voter() -> str:
@@ -98,7 +104,7 @@ def _example_of_a_new_voter() -> str:
     return _("New voter: %(person)s; may vote from %(moment)s.") % values
 
 
-def role_changes(context: Context) -> str:
+def _describe_role_changes(context: Context) -> str:
     """Return email text that lists each affected person with their new roles, and says who made the change."""
     lines = []
     for person, roles in context["changes"]:
@@ -106,10 +112,10 @@ def role_changes(context: Context) -> str:
         lines.append(f"{name_and_email(person)}: {description}")
     if note := context.get("note"):
         lines.append(str(note))
-    return "\n".join([*lines, changed_by(context)])
+    return "\n".join([*lines, _describe_who_changed(context)])
 
 
-def desk_access_end(context: Context) -> str:
+def _describe_desk_access_expiry(context: Context) -> str:
     """Return "until <date>" if the person's access to the desk expires, or else an empty string."""
     day = context["person"].desk_until
     if not day:
@@ -117,14 +123,14 @@ def desk_access_end(context: Context) -> str:
     return _("until %(day)s") % {"day": date_format(day, "DATE_FORMAT")}
 
 
-def on_behalf_of(context: Context) -> str:
+def _describe_sending_member(context: Context) -> str:
     """Return a sentence naming the member for which a message was written, or an empty string if there is none."""
     if not context["sender"]:
         return ""
     return _("Written on behalf of “%(member)s”.") % {"member": context["sender"]}
 
 
-def page_path(context: Context) -> str:
+def _page_url_from_context(context: Context) -> str:
     """Return the URL path for `context["page"]`, a pair of URL name and argument, or "" if there is no page."""
     if not context["page"]:
         return ""
@@ -148,21 +154,24 @@ def my_organisation_path(context: Context) -> str:
 
 EMAIL = text_placeholder("email", _("the address that was typed"), "vardas@example.org", "email")
 CODE = text_placeholder("code", _("the code"), "ABC-DEF", "code", required=True)
-NEW_PASSWORD = main_link(_("link: a new password"), context_value("password_reset_url"))
+NEW_PASSWORD = main_link_placeholder(_("link: a new password"), context_value_getter("password_reset_url"))
 MEMBER = text_placeholder("member", _("the member’s name"), _("Example"), "member.name")
 NOTICE = (
-    main_link(_("link: stops the change"), context_value("stop_url")),
+    main_link_placeholder(_("link: stops the change"), context_value_getter("stop_url")),
     text_placeholder("until", _("until when it can be stopped"), _LATER_MOMENT, "stoppable_until"),
     text_placeholder("when", _("when it was done"), _MOMENT, "timestamp"),
     text_placeholder("ip", _("the IP address"), "192.0.2.1", "ip"),
     Placeholder(
-        "browser", _("the browser"), "Firefox", lambda context: browser(context["user_agent"]) or context["user_agent"]
+        "browser",
+        _("the browser"),
+        "Firefox",
+        lambda context: describe_user_agent(context["user_agent"]) or context["user_agent"],
     ),
 )
 # This is where to turn if somebody else has taken over the account. That page always shows a contact email address.
 CONTACTS = link_placeholder("contacts", _("link: the coordinator’s contacts"), lambda context: contact_url())
 REASON = text_placeholder("reason", _("the reason"), _("The member asked for it."), "reason", required=True)
-PAGE = main_link(_("link: the member’s page"), view_path("members:detail", "member.slug"))
+PAGE = main_link_placeholder(_("link: the member’s page"), view_path_getter("members:detail", "member.slug"))
 DAY = text_placeholder("day", _("from which day"), _("14 May 2027"), "day")
 REPRESENTATIVE = text_placeholder("person", _("who did it"), _("A representative"), "by")
 CHANGES = changes_placeholder(_("was:"), _("is now:"))
@@ -170,15 +179,17 @@ DESK_WORK = text_placeholder("work", _("what the person works on"), _("everythin
 ANSWER = text_placeholder(
     "answer", _("the coordinator’s word"), _("Please give the full name."), "answer", required=True
 )
-MY_ORGANISATION = main_link(_("link: the page on which its representatives keep its data"), my_organisation_path)
-CONFIRM_DATA = main_link(_("link: the page that confirms the data"), context_value("link"))
+MY_ORGANISATION = main_link_placeholder(
+    _("link: the page on which its representatives keep its data"), my_organisation_path
+)
+CONFIRM_DATA = main_link_placeholder(_("link: the page that confirms the data"), context_value_getter("link"))
 # For a mailing, `members/mailings.py` replaces these two with the subject and text that the coordinator wrote.
 SUBJECT = text_placeholder("subject", _("the subject that was written"), _("Meeting in May"), "mailing")
 TEXT = text_placeholder("text", _("the text that was written"), _("We meet on 14 May."), "text", required=True)
 
 # The emails about applications use these two groups as well.
 INVITATION = (
-    main_link(_("link: the invitation"), page_path),
+    main_link_placeholder(_("link: the invitation"), _page_url_from_context),
     text_placeholder("organisation", _("the organisation’s name"), _("Example"), "invitation.organisation"),
     text_placeholder("person", _("who invites"), _("A representative"), "invitation.invited_by"),
     text_placeholder(
@@ -190,32 +201,32 @@ INVITATION = (
     text_placeholder("until", _("until when it is valid"), _LATER_MOMENT, "invitation.expires_at"),
 )
 PEOPLE_CHANGED = (
-    main_link(_("link: who has access"), page_path),
+    main_link_placeholder(_("link: who has access"), _page_url_from_context),
     text_placeholder("organisation", _("the organisation’s name"), _("Example"), "organisation"),
     Placeholder(
         "changes",
         _("who has which role from now on"),
         f"Vardenė Pavardenė: {Representative.Role.EDITOR.label}",
-        role_changes,
+        _describe_role_changes,
         required=True,
     ),
     CONTACTS,
 )
-REQUEST = main_link(_("link: the request"), context_value("request.get_absolute_url"))
+REQUEST = main_link_placeholder(_("link: the request"), context_value_getter("request.get_absolute_url"))
 PASS_ON = _("Nobody acts for this organisation in the portal yet. Please pass the message on.")
 TO_MEMBERS = _("You received this email because your organisation belongs to the cluster.")
 
 KINDS = [
-    kind(
+    define_email_kind(
         "account/email/email_confirmation",
         _("Account: confirm another address"),
-        main_link(_("link: confirms the address"), context_value("activate_url")),
+        main_link_placeholder(_("link: confirms the address"), context_value_getter("activate_url")),
         EMAIL,
         reason=GAVE_ADDRESS,
         urgent=True,
         valid_for=timedelta(days=app_settings.EMAIL_CONFIRMATION_EXPIRE_DAYS),
     ),
-    kind(
+    define_email_kind(
         "account/email/login_code",
         _("Account: the log-in code"),
         CODE,
@@ -224,7 +235,7 @@ KINDS = [
         urgent=True,
         valid_for=timedelta(seconds=settings.ACCOUNT_LOGIN_BY_CODE_TIMEOUT),
     ),
-    kind(
+    define_email_kind(
         "account/email/password_reset_key",
         _("Account: a new password"),
         NEW_PASSWORD,
@@ -232,24 +243,24 @@ KINDS = [
         urgent=True,
         valid_for=timedelta(seconds=settings.PASSWORD_RESET_TIMEOUT),
     ),
-    kind(
+    define_email_kind(
         "account/email/unknown_account",
         _("Account: no account with this address"),
-        main_link(_("link: create an account"), context_value("signup_url")),
+        main_link_placeholder(_("link: create an account"), context_value_getter("signup_url")),
         EMAIL,
         reason=GAVE_ADDRESS,
         urgent=True,
     ),
-    kind("account/email/password_changed", _("Account: the password was changed"), *NOTICE),
-    kind("account/email/password_reset", _("Account: a new password was chosen"), *NOTICE),
-    kind("account/email/password_set", _("Account: a password was set"), *NOTICE),
-    kind(
+    define_email_kind("account/email/password_changed", _("Account: the password was changed"), *NOTICE),
+    define_email_kind("account/email/password_reset", _("Account: a new password was chosen"), *NOTICE),
+    define_email_kind("account/email/password_set", _("Account: a password was set"), *NOTICE),
+    define_email_kind(
         "account/email/email_added",
         _("Account: an address was added"),
         *NOTICE,
         text_placeholder("new_email", _("the address that was added"), "new_email@example.org", "added_email"),
     ),
-    kind(
+    define_email_kind(
         "account/email/email_changed",
         _("Account: the address was changed"),
         *NOTICE,
@@ -257,70 +268,72 @@ KINDS = [
         text_placeholder("old_email", _("the address before"), "old_email@example.org", "from_email"),
         text_placeholder("new_email", _("the address now"), "new_email@example.org", "to_email"),
     ),
-    kind(
+    define_email_kind(
         "account/email/email_deleted",
         _("Account: an address was removed"),
         *NOTICE,
         CONTACTS,
         text_placeholder("old_email", _("the address that was removed"), "old_email@example.org", "deleted_email"),
     ),
-    kind("mfa/email/totp_activated", _("Account: two-factor authentication was turned on"), *NOTICE),
-    kind("mfa/email/totp_deactivated", _("Account: two-factor authentication was turned off"), *NOTICE),
-    kind("mfa/email/webauthn_added", _("Account: a passkey was added"), *NOTICE),
-    kind("mfa/email/webauthn_removed", _("Account: a passkey was removed"), *NOTICE),
-    kind("mfa/email/recovery_codes_generated", _("Account: new recovery codes"), *NOTICE),
-    kind("mfa/email/second_factor_reset", _("Account: two-factor authentication was reset"), *NOTICE),
-    kind(
+    define_email_kind("mfa/email/totp_activated", _("Account: two-factor authentication was turned on"), *NOTICE),
+    define_email_kind("mfa/email/totp_deactivated", _("Account: two-factor authentication was turned off"), *NOTICE),
+    define_email_kind("mfa/email/webauthn_added", _("Account: a passkey was added"), *NOTICE),
+    define_email_kind("mfa/email/webauthn_removed", _("Account: a passkey was removed"), *NOTICE),
+    define_email_kind("mfa/email/recovery_codes_generated", _("Account: new recovery codes"), *NOTICE),
+    define_email_kind("mfa/email/second_factor_reset", _("Account: two-factor authentication was reset"), *NOTICE),
+    define_email_kind(
         "members/emails/change_stopped",
         _("Account: a change was stopped"),
         NEW_PASSWORD,
         urgent=True,
         valid_for=timedelta(seconds=settings.PASSWORD_RESET_TIMEOUT),
     ),
-    kind(
+    define_email_kind(
         "members/emails/reset_second_factor",
         _("Account: confirm that two-factor authentication is reset"),
-        main_link(_("link: confirms it"), context_value("reset_url")),
+        main_link_placeholder(_("link: confirms it"), context_value_getter("reset_url")),
         text_placeholder("person", _("who asked for it"), _("The coordinator"), "by"),
         valid_for=timedelta(seconds=LINK_SECONDS),
     ),
-    kind(
+    define_email_kind(
         "members/emails/erasure_asked",
         _("Account: the person asks for their data to be erased"),
-        main_link(_("link: My details"), view_path("my-details")),
+        main_link_placeholder(_("link: My details"), view_path_getter("my-details")),
         text_placeholder("day", _("by when it will be done"), _("14 May 2027"), "request.due_on"),
     ),
-    kind("members/emails/erased", _("Account: the data have been erased"), reason=GAVE_ADDRESS),
-    kind(
+    define_email_kind("members/emails/erased", _("Account: the data have been erased"), reason=GAVE_ADDRESS),
+    define_email_kind(
         "members/emails/account_made",
         _("Account: created by the coordinator"),
-        main_link(_("link: a log-in code"), view_path("account_request_login_code")),
+        main_link_placeholder(_("link: a log-in code"), view_path_getter("account_request_login_code")),
         text_placeholder("email", _("the address of the account"), "vardas@example.org", "user.email"),
         reason=GAVE_ADDRESS,
     ),
-    kind(
+    define_email_kind(
         "members/emails/desk_invitation",
         _("To a colleague: the invitation to the coordinator’s desk"),
-        main_link(_("link: the coordinator’s desk"), view_path("admin:index")),
+        main_link_placeholder(_("link: the coordinator’s desk"), view_path_getter("admin:index")),
         text_placeholder("person", _("who invites"), "Vardenė Pavardenė", "by"),
-        Placeholder("until", _("until when; may be empty"), _("until 14 May 2027"), desk_access_end),
+        Placeholder("until", _("until when; may be empty"), _("until 14 May 2027"), _describe_desk_access_expiry),
         DESK_WORK,
         reason=GAVE_ADDRESS,
     ),
-    kind(
+    define_email_kind(
         "members/emails/colleague",
         _("To the coordinator: somebody new works at the desk"),
-        main_link(_("link: colleagues"), view_path("admin:colleagues")),
+        main_link_placeholder(_("link: colleagues"), view_path_getter("admin:colleagues")),
         Placeholder(
             "person", _("who works there"), "Vardenė Pavardenė", lambda context: name_and_email(context["person"])
         ),
         Placeholder("by", _("who did it"), _("The coordinator"), lambda context: name_and_email(context["by"])),
         DESK_WORK,
     ),
-    kind(
+    define_email_kind(
         "members/emails/own_access",
         _("To administrators: a colleague gave themselves access to a member"),
-        main_link(_("link: the colleague’s account"), view_path("admin:members_user_change", "person.pk")),
+        main_link_placeholder(
+            _("link: the colleague’s account"), view_path_getter("admin:members_user_change", "person.pk")
+        ),
         Placeholder(
             "person",
             _("who did it"),
@@ -336,27 +349,29 @@ KINDS = [
             required=True,
         ),
     ),
-    kind(
+    define_email_kind(
         "members/emails/member_edited",
         _("To the coordinator: a member’s page was changed"),
-        main_link(
-            _("link: the member at the coordinator’s desk"), view_path("admin:members_member_overview", "member.pk")
+        main_link_placeholder(
+            _("link: the member at the coordinator’s desk"),
+            view_path_getter("admin:members_member_overview", "member.pk"),
         ),
         MEMBER,
         REPRESENTATIVE,
         CHANGES,
     ),
-    kind(
+    define_email_kind(
         "members/emails/record_change_asked",
         _("To the coordinator: a member asks to change its record"),
-        main_link(
-            _("link: the page to accept or refuse it"), view_path("admin:members_member_record_change", "member.pk")
+        main_link_placeholder(
+            _("link: the page to accept or refuse it"),
+            view_path_getter("admin:members_member_record_change", "member.pk"),
         ),
         MEMBER,
         REPRESENTATIVE,
         changes_placeholder(_("is now:"), _("asked for:")),
     ),
-    kind(
+    define_email_kind(
         "members/emails/record_change_accepted",
         _("To a member’s representatives: the change of its record was accepted"),
         MEMBER,
@@ -364,7 +379,7 @@ KINDS = [
         ANSWER,
         MY_ORGANISATION,
     ),
-    kind(
+    define_email_kind(
         "members/emails/record_change_refused",
         _("To a member’s representatives: the change of its record was refused"),
         MEMBER,
@@ -372,42 +387,42 @@ KINDS = [
         ANSWER,
         MY_ORGANISATION,
     ),
-    kind(
+    define_email_kind(
         "members/emails/confirmation_asked",
         _("To a member’s main representative: the yearly confirmation"),
         CONFIRM_DATA,
         MEMBER,
     ),
-    kind(
+    define_email_kind(
         "members/emails/confirmation_reminder",
         _("To a member’s main representative: a reminder of the yearly confirmation"),
         CONFIRM_DATA,
         MEMBER,
     ),
-    kind(
+    define_email_kind(
         "members/emails/departure_waiting",
         _("To a member’s representatives and the coordinator: it announces that it leaves"),
         MEMBER,
         REPRESENTATIVE,
         DAY,
         REASON,
-        main_link(_("link: the same page, for the coordinator the one at the desk"), my_organisation_path),
+        main_link_placeholder(_("link: the same page, for the coordinator the one at the desk"), my_organisation_path),
     ),
-    kind(
+    define_email_kind(
         "members/emails/departure_taken_back",
         _("To a member’s representatives and the coordinator: it stays after all"),
         MEMBER,
         REPRESENTATIVE,
     ),
-    kind(
+    define_email_kind(
         "members/emails/voter_appointed",
         _("To a founder’s new voter: the right to vote"),
-        main_link(_("link: the log-in"), view_path("account_login")),
+        main_link_placeholder(_("link: the log-in"), view_path_getter("account_login")),
         MEMBER,
         text_placeholder("when", _("from when the person may vote"), _MOMENT, "votes_from"),
         CONTACTS,
     ),
-    kind(
+    define_email_kind(
         "members/emails/voters_changed",
         _("To founders: a founder’s voters have changed"),
         MEMBER,
@@ -415,24 +430,24 @@ KINDS = [
             "changes",
             _("who votes from now on, and who no longer does"),
             lazy(_example_of_a_new_voter, str)(),
-            voter_changes,
+            _describe_voter_changes,
             required=True,
         ),
         CONTACTS,
     ),
-    kind(
+    define_email_kind(
         "members/emails/invitation",
         _("Invitation to act for an organisation"),
         *INVITATION,
         reason=GAVE_ADDRESS,
         valid_for=Invitation.VALID,
     ),
-    kind(
+    define_email_kind(
         "members/emails/people_changed",
         _("To an organisation’s representatives: who acts for it has changed"),
         *PEOPLE_CHANGED,
     ),
-    kind(
+    define_email_kind(
         "members/emails/access_asked",
         _("To an organisation’s representatives: somebody asks for access"),
         REQUEST,
@@ -445,14 +460,14 @@ KINDS = [
         ),
         text_placeholder("message", _("what the person wrote"), _("I work in marketing."), "request.message"),
     ),
-    kind(
+    define_email_kind(
         "members/emails/access_declined",
         _("To the person who asked for access: request declined"),
         REQUEST,
         CONTACTS,
         text_placeholder("asked_for", _("what the person called the organisation"), "301844044", "request.asked_for"),
     ),
-    kind(
+    define_email_kind(
         "members/emails/message",
         _("To a member’s representatives: a message through the portal"),
         MEMBER,
@@ -466,7 +481,7 @@ KINDS = [
             "behalf",
             _("for which member (optional)"),
             _("Written on behalf of “%(member)s”.") % {"member": _("Example")},
-            on_behalf_of,
+            _describe_sending_member,
         ),
         Placeholder(
             "request",
@@ -484,7 +499,7 @@ KINDS = [
         ),
         reason=_("You received this email because somebody wrote to your organisation in the cluster’s portal."),
     ),
-    kind(
+    define_email_kind(
         "members/emails/message_code",
         _("To the sender of a message to a member: the code that confirms the address"),
         CODE,
@@ -492,14 +507,14 @@ KINDS = [
         urgent=True,
         valid_for=timedelta(seconds=CODE_SECONDS),
     ),
-    kind(
+    define_email_kind(
         "members/emails/message_copy",
         _("To the sender of a message to a member: a copy"),
         MEMBER,
         TEXT,
         reason=GAVE_ADDRESS,
     ),
-    kind(
+    define_email_kind(
         "members/emails/membership_suspend",
         _("To a member’s representatives: the membership is suspended"),
         MEMBER,
@@ -507,14 +522,14 @@ KINDS = [
         REASON,
         CONTACTS,
     ),
-    kind(
+    define_email_kind(
         "members/emails/membership_return",
         _("To a member’s representatives: the suspension has ended"),
         MEMBER,
         DAY,
         PAGE,
     ),
-    kind(
+    define_email_kind(
         "members/emails/membership_end",
         _("To a member’s representatives: the membership has ended"),
         MEMBER,
@@ -522,7 +537,7 @@ KINDS = [
         REASON,
         CONTACTS,
     ),
-    kind(
+    define_email_kind(
         "members/emails/membership_ending",
         _("To a member’s representatives: the day on which the membership will end"),
         MEMBER,
@@ -530,8 +545,10 @@ KINDS = [
         REASON,
         MY_ORGANISATION,
     ),
-    kind("members/emails/membership_readmit", _("To a member’s representatives: a member again"), MEMBER, DAY, PAGE),
-    kind(
+    define_email_kind(
+        "members/emails/membership_readmit", _("To a member’s representatives: a member again"), MEMBER, DAY, PAGE
+    ),
+    define_email_kind(
         "members/emails/mailing",
         _("The coordinator’s emails to members"),
         SUBJECT,
@@ -539,7 +556,7 @@ KINDS = [
         reason=TO_MEMBERS,
         announcement=Announcement.MAILINGS,
     ),
-    kind(
+    define_email_kind(
         "members/emails/notice",
         _("The coordinator’s emails to members that nobody can refuse"),
         SUBJECT,

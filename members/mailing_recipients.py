@@ -1,7 +1,7 @@
 """Works out which people an email to members reaches, and which members it misses and why.
 
-Every step that emails members takes its recipients from a `Reach` and displays that same object with the template
-`admin/members/reach.html`. So the page cannot promise more than is sent.
+Every step that emails members takes its recipients from a `MailingRecipients` and displays that same object with the
+template `admin/members/reach.html`. So the page cannot promise more than is sent.
 """
 
 from collections.abc import Callable, Collection, Mapping, Sequence
@@ -10,12 +10,12 @@ from dataclasses import dataclass
 from django.utils.translation import gettext as _
 
 from cluster_portal.mail.models import BadAddress, Subscription
-from cluster_portal.mail.outbox import Recipient, closed_addresses, without_repeats
+from cluster_portal.mail.outbox import Recipient, deactivated_account_addresses, deduplicate_recipients
 from members.models import Member
 
 
 @dataclass(frozen=True)
-class Reach:
+class MailingRecipients:
     """The recipients of an email to members. `left_out` maps each reason to the members missed for that reason."""
 
     recipients: list[Recipient]
@@ -28,7 +28,7 @@ class Reach:
         return self.member_count - sum(map(len, self.left_out.values()))
 
 
-def reach_among(
+def find_recipients_and_left_out(
     people: Mapping[Member, Sequence[Recipient]],
     announcement: str,
     *,
@@ -36,7 +36,7 @@ def reach_among(
     excluded: Mapping[int, str] | None = None,
     already_emailed: Collection[str] = (),
     also_refuse: Callable[[Recipient], str] | None = None,
-) -> Reach:
+) -> MailingRecipients:
     """Return the recipients of an email to members, and which members it misses and why.
 
     `people` maps each member to its possible recipients, in order of preference.
@@ -48,7 +48,7 @@ def reach_among(
         already_emailed: The lower-case email addresses that already have this email.
         also_refuse: A function that returns a further reason to skip a person, or an empty string.
     """
-    closed = closed_addresses()
+    closed = deactivated_account_addresses()
     opted_out: set[str] = set()
     if announcement:
         opted_out = Subscription.objects.refused(announcement)
@@ -95,4 +95,4 @@ def reach_among(
             recipients += chosen
         if why:
             left_out.setdefault(why, []).append(member)
-    return Reach(recipients=without_repeats(recipients), left_out=left_out, member_count=len(people))
+    return MailingRecipients(recipients=deduplicate_recipients(recipients), left_out=left_out, member_count=len(people))

@@ -17,13 +17,13 @@ from cluster_portal.desk.navigation import Link
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import TEST, Announcement, MailFile
-from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, queue_mails, without_repeats
-from cluster_portal.mail.words import Words, sendable
+from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, deduplicate_recipients, queue_mails
+from cluster_portal.mail.words import Words, valid_wording_by_language
 from members.addressees import Addressees, Readers, addressees_of
-from members.emails import to_people
-from members.mailing_recipients import reach_among
+from members.emails import users_as_recipients
+from members.mailing_recipients import find_recipients_and_left_out
 from members.models import Mailing, Member, MembershipStep, Representative, User
-from members.people.represented import listed_address, listed_addresses
+from members.people.represented import listed_access_address, listed_access_addresses
 
 TEXT = "{text}"
 
@@ -39,32 +39,32 @@ def departed_members(mailing: Mailing) -> QuerySet[Member]:
     return mailing.members.exclude(status=Member.Status.ACTIVE).filter(pk__in=steps.values("member"))
 
 
-def people_of(member: Member, roles: list[str], listed: Mapping[int, str] | None = None) -> list[Recipient]:
+def member_recipients(member: Member, roles: list[str], listed: Mapping[int, str] | None = None) -> list[Recipient]:
     """Return the member's representatives who have one of the `roles`, as recipients, main representatives first.
 
     With empty `roles`, return all representatives. The member's contact or public email address is then added last, if
-    it gives access to members-only content. To save queries in a loop, pass the result of `listed_addresses` as
+    it gives access to members-only content. To save queries in a loop, pass the result of `listed_access_addresses` as
     `listed`, which maps members' primary keys to those email addresses.
     """
     order = Representative.Role.values
     rows = sorted(member.representatives.all(), key=lambda row: (order.index(row.role), row.pk))
     if roles:
-        return without_repeats(to_people(row.user for row in rows if row.role in roles))
-    people = to_people(row.user for row in rows)
+        return deduplicate_recipients(users_as_recipients(row.user for row in rows if row.role in roles))
+    people = users_as_recipients(row.user for row in rows)
     if listed is None:
-        address = listed_address(member)
+        address = listed_access_address(member)
     else:
         address = listed.get(member.pk, "")
     if address:
         people.append(Recipient(address.lower(), settings.LANGUAGE_CODE))
-    return without_repeats(people)
+    return deduplicate_recipients(people)
 
 
-def people_by_member(members: QuerySet[Member], roles: list[str] | None = None) -> dict[Member, list[Recipient]]:
+def recipients_by_member(members: QuerySet[Member], roles: list[str] | None = None) -> dict[Member, list[Recipient]]:
     """Map each member to its email recipients, limited to `roles` if given, using a fixed number of queries."""
-    listed = listed_addresses(members)
+    listed = listed_access_addresses(members)
     rows = members.prefetch_related("representatives__user")
-    return {member: people_of(member, roles or [], listed) for member in rows}
+    return {member: member_recipients(member, roles or [], listed) for member in rows}
 
 
 class ChosenMembers(Addressees):
@@ -94,16 +94,16 @@ class ChosenMembers(Addressees):
         """Return everybody who has one of the chosen roles or, if no role is chosen, one person of each member."""
         mailing = self.mailing
         has_left = _("They have left the cluster or were suspended since they were chosen:")
-        reach = reach_among(
-            people_by_member(mailing.members.all(), mailing.roles),
+        reach = find_recipients_and_left_out(
+            recipients_by_member(mailing.members.all(), mailing.roles),
             announcement="" if mailing.duty else Announcement.MAILINGS,
             one_of_each=not mailing.roles,
             excluded=dict.fromkeys(departed_members(mailing).values_list("pk", flat=True), has_left),
-            also_refuse=self._lacks_text,
+            also_refuse=self._describe_missing_language,
         )
-        return Readers(in_languages_of(mailing, reach.recipients), reach)
+        return Readers(apply_language_fallback(mailing, reach.recipients), reach)
 
-    def _lacks_text(self, person: Recipient) -> str:
+    def _describe_missing_language(self, person: Recipient) -> str:
         """Return why the person is skipped if the mailing is not for readers of their language, or else ""."""
         if person.language not in self.mailing.languages and self.mailing.untranslated == Mailing.Untranslated.NOTHING:
             return _("There is no text in their language:")
@@ -126,7 +126,7 @@ class ChosenMembers(Addressees):
         return {"context": {"mailing": self.mailing}, "topic": self.mailing.topic}
 
 
-def in_languages_of(mailing: Mailing, people: list[Recipient]) -> list[Recipient]:
+def apply_language_fallback(mailing: Mailing, people: list[Recipient]) -> list[Recipient]:
     """Return the recipients, switching anybody whose language the mailing lacks to the mailing's first language."""
     recipients = []
     for person in people:
@@ -136,13 +136,15 @@ def in_languages_of(mailing: Mailing, people: list[Recipient]) -> list[Recipient
     return recipients
 
 
-def _queue(mailing: Mailing, to: list[Recipient], put: Callable[..., None] = queue_mails, **options: object) -> None:
+def _queue_mailing(
+    mailing: Mailing, to: list[Recipient], put: Callable[..., None] = queue_mails, **options: object
+) -> None:
     """Queue the mailing with its files for these recipients, or only render it if `put` is a `MailPreview`.
 
     `options` replace arguments of `queue_mails`.
     """
     addressees = addressees_of(mailing)
-    wordings = sendable(KINDS[addressees.template], {person.language for person in to})
+    wordings = valid_wording_by_language(KINDS[addressees.template], {person.language for person in to})
     put(
         recipients=to,
         template=addressees.template,
@@ -152,20 +154,20 @@ def _queue(mailing: Mailing, to: list[Recipient], put: Callable[..., None] = que
     )
 
 
-def letters_to(mailing: Mailing, recipients: list[Recipient]) -> list[Letter]:
+def render_emails_for(mailing: Mailing, recipients: list[Recipient]) -> list[Letter]:
     """Render the emails that these recipients would get, without queuing them."""
     preview = MailPreview()
-    _queue(mailing, recipients, put=preview)
+    _queue_mailing(mailing, recipients, put=preview)
     return preview.letters
 
 
-def seen(mailing: Mailing, letters: list[Letter]) -> str:
+def preview_checksum(mailing: Mailing, letters: list[Letter]) -> str:
     """Return a checksum of the rendered emails, their recipients and the files, to detect a change after a preview."""
     shown = [*map(astuple, letters), *mailing.files.values_list("pk")]
     return sha256(repr(shown).encode()).hexdigest()
 
 
-def obstacle(mailing: Mailing, recipients: list[Recipient]) -> str:
+def describe_send_obstacle(mailing: Mailing, recipients: list[Recipient]) -> str:
     """Return the reason why the mailing cannot be sent, or an empty string if it can."""
     if mailing.sent_at:
         moment = timezone.localtime(mailing.sent_at)
@@ -175,44 +177,45 @@ def obstacle(mailing: Mailing, recipients: list[Recipient]) -> str:
     return ""
 
 
-def send(mailing: Mailing, by: User, shown: str | None = None) -> int:
+def send_mailing(mailing: Mailing, by: User, shown: str | None = None) -> int:
     """Lock the mailing, queue it for all its recipients, mark it as sent, and return the number of recipients.
 
     Raise MailingRefused if it was already sent or has no recipients. `shown` is the checksum of the preview that the
-    user saw (see `seen`). If it is given and the emails or recipients have changed since, MailingRefused is raised too.
+    user saw (see `preview_checksum`). If it is given and the emails or recipients have changed since, MailingRefused is
+    raised too.
     """
     with transaction.atomic():
         locked = Mailing.objects.select_for_update().get(pk=mailing.pk)
         recipients = addressees_of(locked).readers().recipients
-        if why := obstacle(locked, recipients):
+        if why := describe_send_obstacle(locked, recipients):
             raise MailingRefused(why)
-        if shown is not None and shown != seen(locked, letters_to(locked, recipients)):
+        if shown is not None and shown != preview_checksum(locked, render_emails_for(locked, recipients)):
             raise MailingRefused(
                 _("The email, or who gets it, has changed since you looked. Nothing was sent: look at it again.")
             )
-        send_to(locked, by, recipients)
+        send_mailing_unchecked(locked, by, recipients)
     return len(recipients)
 
 
-def send_to(mailing: Mailing, by: User, people: list[Recipient], key: str = "") -> None:
+def send_mailing_unchecked(mailing: Mailing, by: User, people: list[Recipient], key: str = "") -> None:
     """Queue the mailing for exactly these people, without checking whether it may be sent, and mark it as sent.
 
     Nobody gets two emails with the same `key`, which defaults to one key for the whole mailing. The caller provides the
     transaction.
     """
-    _queue(mailing, people, key=key or mailing.topic)
-    mailing.missed_members.set(_missed_members(mailing, people))
+    _queue_mailing(mailing, people, key=key or mailing.topic)
+    mailing.missed_members.set(_members_without_recipients(mailing, people))
     mailing.sent_at = timezone.now()
     mailing.sent_by = by
     mailing.save(update_fields=["sent_at", "sent_by"])
 
 
-def _missed_members(mailing: Mailing, recipients: list[Recipient]) -> list[Member]:
+def _members_without_recipients(mailing: Mailing, recipients: list[Recipient]) -> list[Member]:
     """Return those of the mailing's members that have nobody among the recipients."""
     addresses = {person.email.lower() for person in recipients}
     return [
         member
-        for member, people in people_by_member(mailing.members.all()).items()
+        for member, people in recipients_by_member(mailing.members.all()).items()
         if addresses.isdisjoint(person.email.lower() for person in people)
     ]
 
@@ -222,10 +225,10 @@ def send_test(mailing: Mailing, to: User) -> None:
     for language in mailing.languages:
         key = f"{mailing.topic}:test:{language}:{timezone.now().isoformat()}"
         tester = Recipient(to.email, language, str(to))
-        _queue(mailing, [tester], key=key, topic=mailing.topic, series="", kind=TEST, is_asked_for=True)
+        _queue_mailing(mailing, [tester], key=key, topic=mailing.topic, series="", kind=TEST, is_asked_for=True)
 
 
-def new_mailing(members: QuerySet[Member], author: User, **fields: str) -> Mailing:
+def create_draft_mailing(members: QuerySet[Member], author: User, **fields: str) -> Mailing:
     """Create a draft mailing to these members. `fields` are its other model fields."""
     mailing = Mailing.objects.create(author=author, **fields)
     mailing.members.set(members)

@@ -13,8 +13,8 @@ from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import render
 
 from cluster_portal.base.database import lock_for_share
-from cluster_portal.base.requests.memo import once_per_page
-from cluster_portal.desk.entry_checks import asks_staff
+from cluster_portal.base.requests.memo import cache_per_request
+from cluster_portal.desk.entry_checks import staff_entry_checks_required
 from cluster_portal.desk.permissions import is_coordinator, keeps_rights
 from members.models import Member, Representative, User
 from members.people.represented import former_members_of, members_of_address
@@ -22,7 +22,7 @@ from members.people.represented import former_members_of, members_of_address
 _EDITING_ROLES = (Representative.Role.OWNER, Representative.Role.EDITOR)
 
 
-def signed_in(request: HttpRequest) -> User:
+def logged_in_user_or_403(request: HttpRequest) -> User:
     """Return the logged-in user, typed as `User`. Raise PermissionDenied for an anonymous visitor.
 
     `LogInMiddleware` normally turns anonymous visitors away before the view runs.
@@ -42,9 +42,9 @@ def may_read_for_members(user: User | AnonymousUser) -> bool:
     return roles_of(user).may_read_for_members
 
 
-def members_only_refusal(request: HttpRequest) -> HttpResponse:
+def render_members_only_403(request: HttpRequest) -> HttpResponse:
     """Return the 403 page that tells a logged-in user why the pages for members do not open for them."""
-    context = {"has_left": former_members_of(signed_in(request).email).exists()}
+    context = {"has_left": former_members_of(logged_in_user_or_403(request).email).exists()}
     return render(request, "members/members_only.html", context, status=HTTPStatus.FORBIDDEN)
 
 
@@ -58,26 +58,26 @@ def members_only_page(view: Callable[..., HttpResponse]) -> Callable[..., HttpRe
     @wraps(view)
     def guarded_view(request: HttpRequest, *args: object, **kwargs: object) -> HttpResponse:
         if not may_read_for_members(request.user):
-            return members_only_refusal(request)
+            return render_members_only_403(request)
         return view(request, *args, **kwargs)
 
-    return asks_staff(guarded_view)
+    return staff_entry_checks_required(guarded_view)
 
 
-def founder_of(user: User | AnonymousUser) -> Member | None:
+def founder_user_votes_for(user: User | AnonymousUser) -> Member | None:
     """Return the active founding member for which the user votes on membership applications, or None."""
     if not user.is_authenticated:
         return None
-    return _founders_of(user).first()
+    return _founders_user_votes_for(user).first()
 
 
-def _founders_of(user: User) -> QuerySet[Member]:
+def _founders_user_votes_for(user: User) -> QuerySet[Member]:
     """Return the active founding members for which the user votes."""
     votes = Representative.objects.filter(user=user, role=Representative.Role.VOTER)
     return Member.objects.founders().filter(pk__in=votes.values("member"))
 
 
-def waits_until(user: User | AnonymousUser) -> datetime | None:
+def voter_waiting_period_end(user: User | AnonymousUser) -> datetime | None:
     """Return the time from which a newly appointed voter may vote, or None if the user has no waiting period."""
     role = Representative.objects.filter(user=user.pk, role=Representative.Role.VOTER).first()
     if role is None:
@@ -85,55 +85,58 @@ def waits_until(user: User | AnonymousUser) -> datetime | None:
     return role.waits_until
 
 
-def organisations_of(user: User | AnonymousUser) -> QuerySet[Member]:
+def members_editable_by(user: User | AnonymousUser) -> QuerySet[Member]:
     """Return the members whose pages the user may edit as main representative or editor, in directory order."""
     if not user.is_authenticated:
         return Member.objects.none()
-    return Member.objects.exclude(status=Member.Status.FORMER).filter(pk__in=editing(user).values("member"))
+    return Member.objects.exclude(status=Member.Status.FORMER).filter(pk__in=editing_roles_of(user).values("member"))
 
 
-def acting_for(user: User) -> QuerySet[Member]:
+def members_user_acts_for(user: User) -> QuerySet[Member]:
     """Return the members in which the user has any role, except former members, in directory order."""
     roles = Representative.objects.filter(user=user)
     return Member.objects.exclude(status=Member.Status.FORMER).filter(pk__in=roles.values("member"))
 
 
-def editing(user: User) -> QuerySet[Representative]:
+def editing_roles_of(user: User) -> QuerySet[Representative]:
     """Return the user's `Representative` rows whose role allows editing a member: main representative or editor."""
     return Representative.objects.filter(user=user, role__in=_EDITING_ROLES)
 
 
-def keeps_organisation(user: User, member: Member) -> bool:
+def lock_and_check_may_edit(user: User, member: Member) -> bool:
     """Return whether the user may still edit the member's page, and lock the rows that grant this.
 
     The permission then cannot be taken away until the transaction ends. The caller must lock the member table first.
     """
     return (
         keeps_rights(user)
-        and lock_for_share(editing(user).filter(member=member))
-        and organisations_of(user).filter(pk=member.pk).exists()
+        and lock_for_share(editing_roles_of(user).filter(member=member))
+        and members_editable_by(user).filter(pk=member.pk).exists()
     )
 
 
 def is_owner(user: User, member: Member) -> bool:
     """Return whether the user is an active main representative of the member, and the member has not left."""
-    return user.is_active and organisations_of(user).filter(pk__in=owning(user).values("member"), pk=member.pk).exists()
+    return (
+        user.is_active
+        and members_editable_by(user).filter(pk__in=owner_roles_of(user).values("member"), pk=member.pk).exists()
+    )
 
 
-def owning(user: User) -> QuerySet[Representative]:
+def owner_roles_of(user: User) -> QuerySet[Representative]:
     """Return the `Representative` rows that make the user the main representative of a member."""
-    return editing(user).filter(role=Representative.Role.OWNER)
+    return editing_roles_of(user).filter(role=Representative.Role.OWNER)
 
 
-def keeps_ownership(user: User, member: Member) -> bool:
+def lock_and_check_is_owner(user: User, member: Member) -> bool:
     """Return whether the user is still the member's main representative, and lock the rows that grant this.
 
     The locks last until the transaction ends. The caller must lock the member table first.
     """
-    return keeps_organisation(user, member) and lock_for_share(owning(user).filter(member=member))
+    return lock_and_check_may_edit(user, member) and lock_for_share(owner_roles_of(user).filter(member=member))
 
 
-def keeps_vote(user: User, founder: Member) -> bool:
+def lock_and_check_is_voter(user: User, founder: Member) -> bool:
     """Return whether the user still votes for this active founder, and lock the rows that grant this.
 
     The right to vote then cannot be taken away until the transaction ends.
@@ -171,21 +174,23 @@ class Roles:
     @property
     def is_voter(self) -> bool:
         """Return whether the user votes for an active founder."""
-        votes = [held for held in self._held if held.role == Representative.Role.VOTER]
+        votes = [held for held in self._current_roles if held.role == Representative.Role.VOTER]
         return any(held.is_founder and held.member_status == Member.Status.ACTIVE for held in votes)
 
     @property
     def is_representative(self) -> bool:
         """Return whether the user may edit the page of at least one member."""
-        return any(held.role in _EDITING_ROLES for held in self._held)
+        return any(held.role in _EDITING_ROLES for held in self._current_roles)
 
     def may_edit(self, member: Member) -> bool:
         """Return whether the user may edit the member's page, as its main representative or an editor."""
-        return any(held.member_pk == member.pk and held.role in _EDITING_ROLES for held in self._held)
+        return any(held.member_pk == member.pk and held.role in _EDITING_ROLES for held in self._current_roles)
 
     def owns(self, member: Member) -> bool:
         """Return whether the user is a main representative of the member."""
-        return any(held.member_pk == member.pk and held.role == Representative.Role.OWNER for held in self._held)
+        return any(
+            held.member_pk == member.pk and held.role == Representative.Role.OWNER for held in self._current_roles
+        )
 
     @cached_property
     def has_member_access(self) -> bool:
@@ -193,7 +198,7 @@ class Roles:
         if not self.user.is_authenticated:
             return False
         # Most people have a role, which saves the search for members that list their email address.
-        if any(held.member_status == Member.Status.ACTIVE for held in self._held):
+        if any(held.member_status == Member.Status.ACTIVE for held in self._current_roles):
             return True
         return bool(members_of_address(self.user.email).active)
 
@@ -213,7 +218,7 @@ class Roles:
         return self.has_member_access or bool(members_of_address(self.user.email).suspended)
 
     @cached_property
-    def _held(self) -> list[_HeldRole]:
+    def _current_roles(self) -> list[_HeldRole]:
         """Return the user's roles, except those in former members and mistaken records. A closed account has none."""
         if not self.user.is_authenticated:
             return []
@@ -222,7 +227,7 @@ class Roles:
         return [held for held in rows if held.member_status not in (Member.Status.FORMER, Member.Status.MISTAKE)]
 
 
-@once_per_page
+@cache_per_request
 def roles_of(user: User | AnonymousUser) -> Roles:
     """Return the user's roles. A page's view, querysets and menus share them, so that they are queried once."""
     return Roles(user)

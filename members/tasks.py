@@ -28,13 +28,13 @@ def tell_of_voters() -> int:
 
     Return the number of announcements. Changes to one founder in one transaction count as one.
     """
-    return voters.tell_of_changes()
+    return voters.notify_of_voter_changes()
 
 
 @shared_task
 def end_memberships() -> int:
     """End the memberships whose confirmed departure date has come, and return how many were ended."""
-    return steps.end_confirmed()
+    return steps.end_due_memberships()
 
 
 @shared_task
@@ -54,7 +54,7 @@ def ask_for_confirmation() -> int:
     """
     if timezone.localtime().hour not in OFFICE_HOURS:
         return 0
-    return yearly_confirmation.ask_owners()
+    return yearly_confirmation.send_confirmation_requests()
 
 
 @shared_task
@@ -90,7 +90,7 @@ def forget_account_changes() -> None:
 @shared_task
 def forget_told_of_erasure() -> None:
     """Remove the recipient's email address from each "your data are erased" email that is sent or has failed."""
-    erasure.forget_told()
+    erasure.anonymise_sent_erasure_emails()
 
 
 @shared_task
@@ -107,4 +107,4 @@ def take_up_uploads() -> int:
     this task is not scheduled.
     """
     forget_uploads()
-    return legacy_uploads.take_up()
+    return legacy_uploads.process_waiting_uploads()

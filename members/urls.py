@@ -8,9 +8,9 @@ from members.directory import member_page, message_form, social_image, views
 app_name = "members"
 urlpatterns = [
     path("", views.directory, name="list"),
-    path("export.csv", views.export, {"kind": "csv"}, name="csv"),
-    path("export.json", views.export, {"kind": "json"}, name="json"),
-    path("<slug:slug>/", member_page.detail, name="detail"),
-    path(pgettext_lazy("url", "<slug:slug>/write/"), message_form.write, name="write"),
-    path("<slug:slug>/share.png", social_image.picture, name="picture"),
+    path("export.csv", views.export_members_view, {"kind": "csv"}, name="csv"),
+    path("export.json", views.export_members_view, {"kind": "json"}, name="json"),
+    path("<slug:slug>/", member_page.member_detail, name="detail"),
+    path(pgettext_lazy("url", "<slug:slug>/write/"), message_form.write_to_member_view, name="write"),
+    path("<slug:slug>/share.png", social_image.social_image_view, name="picture"),
 ]

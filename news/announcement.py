@@ -8,9 +8,9 @@ from django.utils import formats, timezone, translation
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.typed_lists import listed
-from cluster_portal.country.lt.names import membership_noun, one_line, quoted_name
+from cluster_portal.country.lt.names import collapse_whitespace, gendered_word_for_member, quoted_name
 from cluster_portal.identity.current import identity
-from members.directory.tags import once_each, shown_tags
+from members.directory.tags import translate_tags, without_redundant_tags
 from members.models import Kind, Member
 from news.models import Post
 
@@ -20,20 +20,20 @@ SIGN = re.compile(r"([\\`*_\[\]<@]|~(?=~)|(?<=~)~|:(?=//)|(?<=www)\.|&(?=#?\w+;)
 FIRST_SIGN = re.compile(r"^(\d+(?=[.)])|(?=[#>+~=-]))")
 
 
-def announce(member: Member) -> Post:
+def publish_new_member_post(member: Member) -> Post:
     """Publish the post that announces the member's admission, and return it. The caller provides the transaction."""
     lock_table(Post)
-    post = announcement(member)
+    post = build_new_member_post(member)
     joined = member.joined_on or timezone.localdate()
-    post.body_lt = announcement_text(member, joined, "lt")
-    post.body_en = announcement_text(member, joined, "en")
+    post.body_lt = _new_member_post_body(member, joined, "lt")
+    post.body_en = _new_member_post_body(member, joined, "en")
     post.save()
     return post
 
 
-def announcement(member: Member) -> Post:
+def build_new_member_post(member: Member) -> Post:
     """Build the unsaved post that announces the member, without its body. The member may be unsaved too."""
-    title_lt, title_en = titles(member)
+    title_lt, title_en = new_member_post_titles(member)
     _name, noun = lithuanian_name_and_noun(member)
     return Post(
         slug=Post.free_slug(f"{member.slug}-tapo-{noun}"),
@@ -46,12 +46,12 @@ def announcement(member: Member) -> Post:
     )
 
 
-def titles(member: Member) -> tuple[str, str]:
+def new_member_post_titles(member: Member) -> tuple[str, str]:
     """Return the Lithuanian and the English title of the post that announces the member."""
     cluster = identity()
     name, noun = lithuanian_name_and_noun(member)
     title_lt = f"{name} tapo {cluster.name_genitive_lt} {noun}"
-    title_en = f"{one_line(member.name)} joins the {cluster.name_en}"
+    title_en = f"{collapse_whitespace(member.name)} joins the {cluster.name_en}"
     return title_lt, title_en
 
 
@@ -59,13 +59,13 @@ def lithuanian_name_and_noun(member: Member) -> tuple[str, str]:
     """Return the member's name as written in a Lithuanian sentence, and the word "member" in the matching gender."""
     is_company = member.kind == Kind.COMPANY
     name = quoted_name(member.name, member.legal_name, is_company)
-    noun = membership_noun(member.name, member.legal_name, is_company)
+    noun = gendered_word_for_member(member.name, member.legal_name, is_company)
     return name, noun
 
 
 def escape_markdown(text: str) -> str:
     """Return `text` on one line, escaped so that Markdown renders it literally."""
-    return FIRST_SIGN.sub(r"\1\\", SIGN.sub(r"\\\1", one_line(text)))
+    return FIRST_SIGN.sub(r"\1\\", SIGN.sub(r"\\\1", collapse_whitespace(text)))
 
 
 def tags_as_markdown(tags: list[str]) -> str:
@@ -74,7 +74,7 @@ def tags_as_markdown(tags: list[str]) -> str:
     A name that exists only in the other language is wrapped in a span with a `lang` attribute.
     """
     names = []
-    for tag in once_each(shown_tags(tags)):
+    for tag in without_redundant_tags(translate_tags(tags)):
         name = escape_markdown(tag.name)
         if tag.language:
             # This is Markdown source and the name is escaped for that, so `format_html` would escape it twice.
@@ -85,7 +85,7 @@ def tags_as_markdown(tags: list[str]) -> str:
     return listed(names)
 
 
-def announcement_text(member: Member, joined: date, language: str) -> str:
+def _new_member_post_body(member: Member, joined: date, language: str) -> str:
     """Return the body of the post that announces the member, as Markdown in `language` ("lt" or "en")."""
     name, noun = lithuanian_name_and_noun(member)
     summary = member.summary_lt

@@ -9,7 +9,7 @@ from django.utils.translation import get_language
 from ninja import Query, Router, Schema
 
 from cluster_portal.base.text.bilingual import text_language
-from members.directory.api import Language, answer_language, page_of
+from members.directory.api import Language, paginate_results, use_response_language
 from members.models import Member
 from news.models import Post
 
@@ -45,7 +45,7 @@ class PostList(Schema):
     results: list[PostOut]
 
 
-def post_fields(post: Post) -> dict[str, Any]:
+def _serialise_post(post: Post) -> dict[str, Any]:
     """Return a post's fields for the news API (the schema `PostOut`), in the current language."""
     member_slug = None
     if post.member and post.member.status == Member.Status.ACTIVE:
@@ -72,10 +72,10 @@ def list_posts(
 
     The language is that of `lang`, or else that of the Accept-Language header.
     """
-    with answer_language(request, response, lang):
+    with use_response_language(request, response, lang):
         posts = Post.objects.published().in_news().select_related("member")
-        result_page = page_of(request, posts, PAGE_SIZE, page, QueryDict(f"lang={get_language()}"))
-        return {**result_page, "results": [post_fields(post) for post in result_page["results"]]}
+        result_page = paginate_results(request, posts, PAGE_SIZE, page, QueryDict(f"lang={get_language()}"))
+        return {**result_page, "results": [_serialise_post(post) for post in result_page["results"]]}
 
 
 class EventOut(Schema):
@@ -107,7 +107,7 @@ class EventList(Schema):
     results: list[EventOut]
 
 
-def event_fields(post: Post) -> dict[str, Any]:
+def _serialise_event(post: Post) -> dict[str, Any]:
     """Return an event's fields for the events API (the schema `EventOut`), in the current language."""
     return {
         "slug": post.slug,
@@ -140,7 +140,7 @@ def list_events(
 
     The language is that of `lang`, or else that of the Accept-Language header.
     """
-    with answer_language(request, response, lang):
+    with use_response_language(request, response, lang):
         events = Post.objects.published().agenda()
-        result_page = page_of(request, events, PAGE_SIZE, page, QueryDict(f"lang={get_language()}"))
-        return {**result_page, "results": [event_fields(post) for post in result_page["results"]]}
+        result_page = paginate_results(request, events, PAGE_SIZE, page, QueryDict(f"lang={get_language()}"))
+        return {**result_page, "results": [_serialise_event(post) for post in result_page["results"]]}

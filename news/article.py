@@ -10,23 +10,23 @@ from django.utils.translation import gettext
 
 from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.base.text.bilingual import text_language
-from cluster_portal.base.uploads.photos import size_of
+from cluster_portal.base.uploads.photos import dimensions_from_name
 from cluster_portal.page_cache.parts import cached_part
 from members.directory import schema_org
 from members.models import Member
-from news.kinds import flag_fields
+from news.kinds import kind_flag_field_names
 from news.models import Post, PostQuerySet
-from news.slugs import find_post
+from news.slugs import get_post_by_slug_or_404
 
 
 @cached_part
-def article_at(slug: str, *, is_for_member: bool) -> dict[str, Any]:
+def article_context_or_404(slug: str, *, is_for_member: bool) -> dict[str, Any]:
     """Return `article_context` for the post that has or had this slug. Raise Http404 if there is none to read.
 
     `is_for_member` is the user's `may_read_for_members`. Unknown slugs raise, so they cannot fill the cache.
     """
     readable = Post.objects.for_reader(is_for_member=is_for_member)
-    post = find_post(readable.select_related("member__municipality"), slug)
+    post = get_post_by_slug_or_404(readable.select_related("member__municipality"), slug)
     return article_context(post, readable)
 
 
@@ -39,27 +39,27 @@ def article_context(post: Post, readable: PostQuerySet) -> dict[str, Any]:
     if post.member and post.member.status == Member.Status.ACTIVE:
         member = post.member
     context = {
-        **_neighbours(post, readable),
+        **_newer_and_older_posts(post, readable),
         "post": post,
         "description": post.summary or post.beginning or post.title,
         "lead": post.lead,
         "text": render_to_string("news/text.html", {"post": post}),
-        "linked_data": _linked_data(post, member),
+        "linked_data": _article_json_ld(post, member),
         "member": member,
     }
     picture = post.first_picture
     # The service that makes a preview is not logged in, so it could not fetch the picture of a members-only post.
     if picture and not post.members_only:
-        context["shared_picture"] = (cached_reverse("media", picture.name), *size_of(picture.name))
+        context["shared_picture"] = (cached_reverse("media", picture.name), *dimensions_from_name(picture.name))
         context["shared_picture_alt"] = picture.alt
     return context
 
 
-def _neighbours(post: Post, readable: PostQuerySet) -> dict[str, Post | None]:
+def _newer_and_older_posts(post: Post, readable: PostQuerySet) -> dict[str, Post | None]:
     """Return `{"newer": ..., "older": ...}`: the posts next to this one among the readable news, or None."""
     if not post.kind.is_news:
         return {"newer": None, "older": None}
-    posts = readable.in_news().only("slug", "title_lt", "title_en", *flag_fields())
+    posts = readable.in_news().only("slug", "title_lt", "title_en", *kind_flag_field_names())
     time = post.published_at
     # The preview of a new post has no primary key.
     pk = post.pk or 0
@@ -71,7 +71,7 @@ def _neighbours(post: Post, readable: PostQuerySet) -> dict[str, Post | None]:
     }
 
 
-def _linked_data(post: Post, member: Member | None) -> list[dict[str, Any]]:
+def _article_json_ld(post: Post, member: Member | None) -> list[dict[str, Any]]:
     """Return the schema.org objects for a post's page: the article, the event if it is one, and the breadcrumbs.
 
     `member` is the member that the article is about, if any.
@@ -88,8 +88,8 @@ def _linked_data(post: Post, member: Member | None) -> list[dict[str, Any]]:
         "inLanguage": text_language(post, "title"),
         "datePublished": post.published_at.isoformat(),
         "dateModified": max(post.published_at, post.updated_at).isoformat(),
-        "author": schema_org.cluster(),
-        "publisher": schema_org.cluster(),
+        "author": schema_org.cluster_json_ld(),
+        "publisher": schema_org.cluster_json_ld(),
     }
     if member:
         member_url = settings.SITE_URL + member.get_absolute_url()
@@ -97,5 +97,5 @@ def _linked_data(post: Post, member: Member | None) -> list[dict[str, Any]]:
         if post.is_from_member:
             properties["author"] = properties["about"]
     article = {name: value for name, value in properties.items() if value}
-    breadcrumbs = schema_org.breadcrumbs((gettext("News"), reverse("news:list")), (post.title, ""))
+    breadcrumbs = schema_org.breadcrumbs_json_ld((gettext("News"), reverse("news:list")), (post.title, ""))
     return [article, *post.kind.linked_data(), breadcrumbs]

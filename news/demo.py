@@ -8,16 +8,16 @@ from django.utils import timezone
 
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS
 from cluster_portal.mail.models import MailFile
-from cluster_portal.reports.documents import record
-from members.demo_drawings import drawing_files
-from members.import_export.downloads import workbook
-from members.mailings import send
+from cluster_portal.reports.documents import render_record_pdf
+from members.demo_drawings import drawing_as_photo_files
+from members.import_export.downloads import build_workbook
+from members.mailings import send_mailing
 from members.models import Mailing, Member, Representative, User
-from news.events.emails import key_of
+from news.events.emails import event_series_key
 from news.mail import audiences, emails
 from news.models import CallAnswer, CallPartner, Document, Picture, Post, Proposal, Registration
 from news.pictures import insert_picture
-from news.proposals.emails import tell_of_publication, tell_of_return
+from news.proposals.emails import notify_author_of_publication, notify_author_of_return
 
 ATTENDEES = (
     "Eglė Šilaitė",
@@ -41,7 +41,7 @@ ATTENDEES = (
 )
 
 
-def example_news(examples: dict[str, Any], members: dict[str, Member], owner: User) -> None:
+def create_demo_news(examples: dict[str, Any], members: dict[str, Member], owner: User) -> None:
     """Create the demo's posts, events, calls, pages and proposals from `examples`, the data in `seed_demo.toml`.
 
     `members` maps slugs to members, and `owner` is the member's person as whom visitors log in. Of the posts, only the
@@ -52,67 +52,67 @@ def example_news(examples: dict[str, Any], members: dict[str, Member], owner: Us
         if name := entry.pop("drawing", ""):
             _insert_drawing(entry, name, examples["drawings"][name])
     for slug, entry in examples["pages"].items():
-        example_post(slug=slug, is_page=True, **entry)
+        _create_demo_post(slug=slug, is_page=True, **entry)
     for slug, entry in examples["posts"].items():
-        example_post(slug=slug, member=members.get(entry.pop("member", "")), **entry)
+        _create_demo_post(slug=slug, member=members.get(entry.pop("member", "")), **entry)
     for slug, entry in examples["events"].items():
-        example_event(slug, entry, list(members.values()), role)
+        _create_demo_event(slug, entry, list(members.values()), role)
     for slug, entry in examples["calls"].items():
-        example_call(slug, entry, members)
+        _create_demo_call(slug, entry, members)
     for slug, entry in examples["for_members"].items():
-        _post_with_files(slug, entry)
+        _create_post_with_files(slug, entry)
     for entry in examples["proposals"]:
-        _proposal(entry, role)
+        _create_demo_proposal(entry, role)
 
 
 def _insert_drawing(entry: dict[str, Any], name: str, descriptions: dict[str, str]) -> None:
     """Store the drawing with this name as a picture, and put it at the top of both texts of a post's `entry`."""
-    files = drawing_files(name)
+    files = drawing_as_photo_files(name)
     picture = Picture.objects.create(file=files.large, small=files.small, **descriptions)
     entry["body_lt"] = insert_picture(entry["body_lt"], picture, picture.alt_lt)
     entry["body_en"] = insert_picture(entry["body_en"], picture, picture.alt_en)
 
 
-def _post_with_files(slug: str, entry: dict[str, Any]) -> None:
+def _create_post_with_files(slug: str, entry: dict[str, Any]) -> None:
     """Create a post for members only, with its workbooks and PDF files."""
     workbooks = entry.pop("workbooks", {})
     pdfs = entry.pop("pdfs", {})
-    post = example_post(slug=slug, members_only=True, **entry)
+    post = _create_demo_post(slug=slug, members_only=True, **entry)
     for name, rows in workbooks.items():
-        Document(post=post).keep(f"{name}.xlsx", OFFICE_KINDS["xlsx"], ContentFile(workbook(rows)))
+        Document(post=post).keep(f"{name}.xlsx", OFFICE_KINDS["xlsx"], ContentFile(build_workbook(rows)))
     for name, paragraphs in pdfs.items():
-        Document(post=post).keep(f"{name}.pdf", "application/pdf", ContentFile(_pdf(name, paragraphs)))
+        Document(post=post).keep(f"{name}.pdf", "application/pdf", ContentFile(_render_demo_pdf(name, paragraphs)))
     post.documents.update(uploaded_at=post.published_at)
 
 
-def _pdf(title: str, paragraphs: dict[str, str]) -> bytes:
+def _render_demo_pdf(title: str, paragraphs: dict[str, str]) -> bytes:
     """Return a PDF file with these paragraphs, each under its label."""
     rows = [[{"label": label, "text": text, "long": True}] for label, text in paragraphs.items()]
     section = {"title": "", "parts": [{"title": "Nutarimai", "rows": rows, "left": ""}]}
-    return record(title, "Tai pavyzdys: tokio susirinkimo nebuvo.", "", [section])
+    return render_record_pdf(title, "Tai pavyzdys: tokio susirinkimo nebuvo.", "", [section])
 
 
-def _proposal(entry: dict[str, Any], role: Representative) -> None:
+def _create_demo_proposal(entry: dict[str, Any], role: Representative) -> None:
     """Create a proposal by this representative. One with a note was returned on the day after it was sent."""
     sent_at = timezone.now() - timedelta(days=entry.pop("days_ago"))
     if "note" in entry:
         entry["returned_at"] = sent_at + timedelta(days=1)
     proposal = Proposal.objects.create(member=role.member, author=role.user, language="lt", sent_at=sent_at, **entry)
     if proposal.returned_at:
-        tell_of_return(proposal, proposal.note)
+        notify_author_of_return(proposal, proposal.note)
 
 
-def example_letter(entry: dict[str, Any], author: User) -> None:
+def send_demo_mailing(entry: dict[str, Any], author: User) -> None:
     """Send the demo's email with an attachment to an event's participants, from its `entry` in `seed_demo.toml`."""
     event = Post.objects.get(slug=entry.pop("event"))
     file = MailFile()
-    file.keep(entry.pop("file"), OFFICE_KINDS["xlsx"], ContentFile(workbook(entry.pop("rows"))))
-    mailing = Mailing.objects.create(author=author, about=key_of(event), groups=["registered"], **entry)
+    file.keep(entry.pop("file"), OFFICE_KINDS["xlsx"], ContentFile(build_workbook(entry.pop("rows"))))
+    mailing = Mailing.objects.create(author=author, about=event_series_key(event), groups=["registered"], **entry)
     mailing.files.add(file)
-    send(mailing, author)
+    send_mailing(mailing, author)
 
 
-def example_post(days_ago: int, proposed_by: str = "", **fields: Any) -> Post:
+def _create_demo_post(days_ago: int, proposed_by: str = "", **fields: Any) -> Post:
     """Create a post that was published `days_ago` and is not emailed to subscribers.
 
     `proposed_by` is the slug of the member whose representative proposed the post. That person is emailed.
@@ -122,19 +122,19 @@ def example_post(days_ago: int, proposed_by: str = "", **fields: Any) -> Post:
         role = Representative.objects.select_related("member", "user").get(member__slug=proposed_by)
         fields.update(member=role.member, author=role.user, is_from_member=True, mailed_at=moment)
     post = Post.objects.create(status=Post.Status.PUBLISHED, published_at=moment, is_mailed=False, **fields)
-    tell_of_publication(post)
+    notify_author_of_publication(post)
     return post
 
 
-def example_call(slug: str, entry: dict[str, Any], members: dict[str, Member]) -> None:
+def _create_demo_call(slug: str, entry: dict[str, Any], members: dict[str, Member]) -> None:
     """Create a demo call for partners with its answers, from its `entry` in `seed_demo.toml`.
 
     An open call is emailed to the members that offer what it seeks. `members` maps slugs to members.
     """
     answers = entry.pop("answers")
     last_day = timezone.localdate() + timedelta(days=entry.pop("in_days"))
-    post = example_post(slug=slug, is_call=True, answer_by=last_day, mailed_at=timezone.now(), **entry)
-    emails.send_post(post, audiences.matching_members(post))
+    post = _create_demo_post(slug=slug, is_call=True, answer_by=last_day, mailed_at=timezone.now(), **entry)
+    emails.send_post(post, audiences.matching_members_audience(post))
     CallAnswer.objects.bulk_create(
         CallAnswer(
             post=post,
@@ -153,7 +153,7 @@ def example_call(slug: str, entry: dict[str, Any], members: dict[str, Member]) -
         CallPartner.objects.bulk_create(CallPartner(post=post, member=members[member]) for member in answers)
 
 
-def example_event(slug: str, entry: dict[str, Any], members: list[Member], role: Representative) -> None:
+def _create_demo_event(slug: str, entry: dict[str, Any], members: list[Member], role: Representative) -> None:
     """Create an event with registrations from one guest and from the people of `members`.
 
     Those who exceed the number of places are on the waiting list, and those who have cancelled come last. If the entry
@@ -168,7 +168,7 @@ def example_event(slug: str, entry: dict[str, Any], members: list[Member], role:
     # Today's event starts at the present hour, so that it is under way whenever the demo is created.
     if in_days:
         start = start.replace(hour=10) + timedelta(days=in_days)
-    post = example_post(slug=slug, is_event=True, starts_at=start, ends_at=start + timedelta(hours=3), **entry)
+    post = _create_demo_post(slug=slug, is_event=True, starts_at=start, ends_at=start + timedelta(hours=3), **entry)
     registrations = []
     for position, name in enumerate(ATTENDEES[: registered + cancelled]):
         registration = Registration(

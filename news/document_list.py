@@ -8,7 +8,7 @@ from django.template.loader import render_to_string
 from django.utils.safestring import SafeString
 from django.views.decorators.http import require_safe
 
-from cluster_portal.country.lt.search import query_words, searched
+from cluster_portal.country.lt.search import clean_query_with_warning, query_words
 from cluster_portal.page_cache.parts import cached_part
 from members.models import User
 from members.permissions import members_only_page
@@ -29,7 +29,7 @@ def readable_documents(user: User | AnonymousUser) -> DocumentQuerySet:
 
 
 @cached_part
-def documents_card(*, is_for_member: bool) -> SafeString:
+def render_documents_card(*, is_for_member: bool) -> SafeString:
     """Render the card of the newest files for the members' start page. Pass the reader's `may_read_for_members`."""
     files = Document.objects.filter(post__in=Post.objects.for_reader(is_for_member=is_for_member)).newest_first()
     return render_to_string("news/documents/newest.html", {"documents": files[:ON_START_PAGE]})
@@ -37,9 +37,9 @@ def documents_card(*, is_for_member: bool) -> SafeString:
 
 @require_safe
 @members_only_page
-def documents(request: HttpRequest) -> HttpResponse:
+def document_list_view(request: HttpRequest) -> HttpResponse:
     """List the files that the user may read, or those whose names match the query `q`."""
-    query, too_long = searched(request.GET.get("q", ""))
+    query, too_long = clean_query_with_warning(request.GET.get("q", ""))
     files = readable_documents(request.user).select_related("post")
     if query:
         files = files.named(query_words(query))

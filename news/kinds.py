@@ -290,7 +290,7 @@ def kind_named(name: str) -> type[PostKind] | None:
     return None
 
 
-def flag_fields() -> list[str]:
+def kind_flag_field_names() -> list[str]:
     """Return the names of the boolean fields that mark a post's kind, such as `is_event` and `is_call`.
 
     A query that uses `only()` must include them. Otherwise `post.kind` and `post.get_absolute_url()` load each of them

@@ -13,7 +13,7 @@ from django.http import HttpRequest
 from cluster_portal.desk.permissions import DeskArea, works_on
 from members.models import User
 from news.models import Document, Post, PostQuerySet
-from news.pictures import is_shown
+from news.pictures import is_shown_in_posts
 from news.proposals.permissions import own_proposals
 from news.respondents import Respondent
 
@@ -37,12 +37,12 @@ def may_open_picture(user: User | AnonymousUser, name: str) -> bool:
     Staff who write posts may open any picture, since the editor shows an upload before its post is saved. The
     author of a proposal may open its picture.
     """
-    if works_on(user, DeskArea.NEWS) or is_shown(name, readable_posts(user)):
+    if works_on(user, DeskArea.NEWS) or is_shown_in_posts(name, readable_posts(user)):
         return True
     return user.is_authenticated and own_proposals(user).filter(picture__file=name).exists()
 
 
-def may_use_link(person: Respondent, post: Post) -> bool:
+def may_use_emailed_link(person: Respondent, post: Post) -> bool:
     """Return whether the person may open the post through the personal link in their email.
 
     The link to a members-only post works only for a member's people, and for a guest who is still registered.

@@ -10,9 +10,9 @@ from django.db import models, transaction
 from django.utils import timezone
 from django.utils.translation import gettext
 
-from cluster_portal.base.uploads.photos import large_file, resize_photo
+from cluster_portal.base.uploads.photos import large_file_name, resize_photo
 from news.models import Picture, Post, PostQuerySet
-from news.text import pictures_in
+from news.text import picture_names_in
 
 # A form may stay open this long between the upload of a picture and the saving of its post.
 UNSAVED_FOR = timedelta(days=7)
@@ -29,7 +29,7 @@ def insert_picture(text: str, picture: Picture, alt: str) -> str:
     # An unescaped bracket would end the description.
     escaped_alt = re.sub(r"[\[\]\\]", r"\\\g<0>", alt)
     line = f"![{escaped_alt}]({picture.file.url})"
-    if pictures_in([text]):
+    if picture_names_in([text]):
         return f"{text}\n\n{line}"
     return f"{line}\n\n{text}"
 
@@ -39,22 +39,22 @@ def pictures_in_use() -> set[str]:
     posts = Post.objects.filter(models.Q(body_lt__contains=".webp") | models.Q(body_en__contains=".webp"))
     names = set(Picture.objects.filter(proposal__isnull=False).values_list("file", flat=True))
     for texts in posts.values_list("body_lt", "body_en"):
-        names |= pictures_in(texts)
+        names |= picture_names_in(texts)
     return names
 
 
-def is_shown(name: str, posts: PostQuerySet) -> bool:
+def is_shown_in_posts(name: str, posts: PostQuerySet) -> bool:
     """Return whether one of `posts` shows the picture with this file name, which may be that of its small copy."""
-    large = large_file(name)
+    large = large_file_name(name)
     return posts.filter(models.Q(body_lt__contains=large) | models.Q(body_en__contains=large)).exists()
 
 
-def remove_unshown(texts: Iterable[str]) -> None:
+def delete_pictures_no_longer_used(texts: Iterable[str]) -> None:
     """Delete the pictures in these former texts of a post, unless a post or a proposal still shows them.
 
     A picture that another transaction has locked is skipped, because a post is being saved with it.
     """
-    candidates = Picture.objects.filter(file__in=pictures_in(texts))
+    candidates = Picture.objects.filter(file__in=picture_names_in(texts))
     unused = list(candidates.exclude(file__in=pictures_in_use()).select_for_update(skip_locked=True))
     if not unused:
         return
@@ -66,15 +66,15 @@ def remove_unshown(texts: Iterable[str]) -> None:
 
 
 @transaction.atomic
-def remove_abandoned() -> None:
+def delete_abandoned_uploads() -> None:
     """Delete the pictures that were uploaded in the editor long ago, and that no saved post or proposal shows."""
     old = Picture.objects.filter(created_at__lt=timezone.now() - UNSAVED_FOR)
-    remove_unshown(old.values_list("file", flat=True))
+    delete_pictures_no_longer_used(old.values_list("file", flat=True))
 
 
-def refuse_missing(text: str) -> None:
+def validate_and_lock_pictures(text: str) -> None:
     """Raise ValidationError if the text refers to a deleted picture, and lock its other pictures until the commit."""
-    names = pictures_in([text])
+    names = picture_names_in([text])
     if not names:
         return
     stored = Picture.objects.select_for_update().filter(file__in=names).values_list("file", flat=True)

@@ -8,14 +8,14 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.erased import FORGOTTEN
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.mail.outbox import forget_mails
+from cluster_portal.mail.outbox import anonymise_emails
 from cluster_portal.operations.retention import Rule
 from members.models import Mailing
 from members.models.mailings import TO_MEMBERS
-from members.privacy.table_types import Excerpt, PersonalDataTable, addressed, addresses
+from members.privacy.table_types import DownloadTable, PersonalDataTable, make_user_email_filter, user_email_addresses
 from news.calls.privacy import erase_answers
 from news.events import privacy
-from news.events.registering import erase
+from news.events.registering import anonymise_registrations
 from news.models import CallAnswer, Registration
 from news.respondents import Respondent
 
@@ -40,12 +40,12 @@ def old_answers(retention: timedelta) -> QuerySet[CallAnswer]:
     return CallAnswer.objects.filter(is_old).exclude(email="", text="")
 
 
-def count_old(retention: timedelta) -> int:
+def _count_old_responses(retention: timedelta) -> int:
     """Return how many event registrations and answers to calls hold personal data older than `retention`."""
     return old_registrations(retention).count() + old_answers(retention).count()
 
 
-def erase_old(retention: timedelta) -> int:
+def erase_old_responses(retention: timedelta) -> int:
     """Erase the personal data in registrations and answers older than `retention`, and return how many there were.
 
     The recipients of equally old emails about events and calls are erased too, even if the post has been deleted.
@@ -53,18 +53,18 @@ def erase_old(retention: timedelta) -> int:
     """
     Mailing.objects.exclude(TO_MEMBERS).filter(created_at__lt=timezone.now() - retention).delete()
     mails = OutgoingMail.objects.filter(Q(series__startswith="event:") | Q(series__startswith="call:"))
-    forget_mails(mails.filter(created_at__lt=timezone.now() - retention), FORGOTTEN)
-    return erase(old_registrations(retention)) + erase_answers(old_answers(retention))
+    anonymise_emails(mails.filter(created_at__lt=timezone.now() - retention), FORGOTTEN)
+    return anonymise_registrations(old_registrations(retention)) + erase_answers(old_answers(retention))
 
 
-def forget(address: str) -> int:
+def erase_responses_of_address(address: str) -> int:
     """Erase the personal data in an email address's event registrations and answers to calls, and return how many.
 
     This serves a guest or a member's contact person, who has no account that could be erased. Their places at coming
     events go to the waiting list. Colleagues whom they registered stay registered.
     """
     person = Respondent(address.lower())
-    registrations = privacy.forget([person.email], person.known_name())
+    registrations = privacy.erase_own_registrations([person.email], person.known_name())
     return registrations + erase_answers(CallAnswer.objects.filter(email=person.email))
 
 
@@ -74,28 +74,28 @@ TABLES = [
         model="news.Registration",
         title=_("Your registrations for events"),
         fields="created_at post__title_lt name email member__name organisation status attended",
-        of=addressed("email"),
-        erase=lambda user: privacy.forget(addresses(user), user.get_full_name()),
-        effects=lambda user: privacy.effects(addresses(user), user.get_full_name()),
+        of=make_user_email_filter("email"),
+        erase=lambda user: privacy.erase_own_registrations(user_email_addresses(user), user.get_full_name()),
+        effects=lambda user: privacy.describe_erasure_effects(user_email_addresses(user), user.get_full_name()),
     ),
     PersonalDataTable(
         key="call_answers",
         model="news.CallAnswer",
         title=_("Your answers to partner searches"),
         fields="changed_at post__title_lt member__name name email text is_shared is_for_author is_withdrawn",
-        of=addressed("email"),
-        erase=lambda user: erase_answers(CallAnswer.objects.filter(addressed("email")(user))),
+        of=make_user_email_filter("email"),
+        erase=lambda user: erase_answers(CallAnswer.objects.filter(make_user_email_filter("email")(user))),
     ),
 ]
 OF_MEMBER = [
-    Excerpt(
+    DownloadTable(
         key="call_answers",
         model="news.CallAnswer",
         title=_("Answers to partner searches"),
         fields="changed_at post__title_lt text is_shared is_for_author is_withdrawn",
         of="member",
     ),
-    Excerpt(
+    DownloadTable(
         key="call_outcomes",
         model="news.CallPartner",
         title=_("Outcomes of partner searches in which the member took part"),
@@ -118,7 +118,7 @@ RULES = [
         days=730,
         least=30,
         most=3650,
-        count=count_old,
-        erase=erase_old,
+        count=_count_old_responses,
+        erase=erase_old_responses,
     )
 ]

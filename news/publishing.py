@@ -10,7 +10,7 @@ from django.utils import timezone
 from members.models import User
 from news.mail import emails
 from news.models import Post, PostQuerySet
-from news.proposals.emails import recall_news_of_publication
+from news.proposals.emails import cancel_publication_email
 
 
 @transaction.atomic
@@ -56,7 +56,7 @@ def take_back(posts: PostQuerySet) -> tuple[list[Post], int]:
         post.mailed_at = None
         post.to_members_by = None
         post.save()
-    return drafts, sum(emails.recall(post) + recall_news_of_publication(post) for post in drafts)
+    return drafts, sum(emails.cancel_unsent_announcements(post) + cancel_publication_email(post) for post in drafts)
 
 
 def expects_people(post: Post) -> bool:

@@ -81,7 +81,7 @@ class Respondent(NamedTuple):
         return lambda: settings.SITE_URL + reverse("events:link", args=[self.token(post)])
 
 
-def logged_in(user: User | AnonymousUser) -> Respondent | None:
+def respondent_for_user(user: User | AnonymousUser) -> Respondent | None:
     """Return a `Respondent` with the user's email address, for registering or answering, or None if anonymous."""
     if not user.is_authenticated:
         return None

@@ -8,7 +8,7 @@ from django.http import Http404
 from news.models import Post, PostQuerySet
 
 
-def find_post(posts: PostQuerySet, slug: str) -> Post:
+def get_post_by_slug_or_404(posts: PostQuerySet, slug: str) -> Post:
     """Return the post among `posts` that has the slug, or else the one that had it last. Raises Http404.
 
     Pass only posts that the visitor may read, so that an old link does not reveal the new slug to anybody else.

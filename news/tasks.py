@@ -13,7 +13,7 @@ from news.events import access, registering
 from news.kinds import registered_kinds
 from news.mail import audiences, confirmations, emails
 from news.models import Post
-from news.proposals.emails import tell_of_publication
+from news.proposals.emails import notify_author_of_publication
 
 # A post with an older publication time was backdated or imported, and is not emailed.
 FRESH = timedelta(days=7)
@@ -45,13 +45,16 @@ def mail_new_posts() -> int:
         with transaction.atomic():
             post = fresh.select_for_update(skip_locked=True, of=("self",)).filter(pk=candidate.pk).first()
             if post:
-                tell_of_publication(post)
-                for audience in [*audiences.waiting_list(post), audiences.matching_members(post)]:
+                notify_author_of_publication(post)
+                for audience in [
+                    *audiences.invitees_from_waiting_list(post),
+                    audiences.matching_members_audience(post),
+                ]:
                     emails.send_post(post, audience)
                 if post.to_members_by:
-                    emails.send_post(post, audiences.all_members(post, ordered_by=post.to_members_by))
+                    emails.send_post(post, audiences.all_members_audience(post, ordered_by=post.to_members_by))
                 if post.is_mailed:
-                    emails.send_post(post, audiences.subscribers(post))
+                    emails.send_post(post, audiences.subscriber_audience(post))
                 Post.objects.filter(pk=post.pk).update(mailed_at=timezone.now(), to_members_by=None)
                 mailed += 1
     return mailed
@@ -60,7 +63,7 @@ def mail_new_posts() -> int:
 @shared_task
 def remind_of_events() -> None:
     """Email a reminder to the people who have a place at tomorrow's events."""
-    registering.remind()
+    registering.send_event_reminders()
 
 
 @shared_task
@@ -70,13 +73,13 @@ def free_places_left_over() -> None:
     The people are emailed, and their places go to the waiting list. Such registrations exist only if the access was
     ended by an earlier version of the portal or directly in the database.
     """
-    access.free_places_left_over()
+    access.cancel_leftover_registrations()
 
 
 @shared_task
 def remind_of_calls() -> None:
     """Email the staff who manage the news a reminder of each call for partners that closes within a week."""
-    call_emails.remind()
+    call_emails.remind_staff_of_closing_calls()
 
 
 @shared_task
@@ -85,10 +88,10 @@ def forget_unconfirmed() -> int:
 
     This erases the email addresses of visitors who never confirmed.
     """
-    return confirmations.forget_unconfirmed()
+    return confirmations.delete_expired_confirmations()
 
 
 @shared_task
 def remove_abandoned_pictures() -> None:
     """Delete the pictures that were uploaded in the editor for a text that was never saved."""
-    pictures.remove_abandoned()
+    pictures.delete_abandoned_uploads()

@@ -12,20 +12,20 @@ from django.utils.translation import gettext as _
 from markdown_it import MarkdownIt
 from markdown_it.common.utils import unescapeAll
 
-from cluster_portal.base.forms.editor import FormattedField, Profile
+from cluster_portal.base.forms.editor import EditorProfile, FormattedField
 from cluster_portal.base.text import rendering, typed_html
 from cluster_portal.base.text.cleaning import clean_text
 from cluster_portal.base.text.converting import FullConverter
-from cluster_portal.base.text.numbers import keep_literal_lines, literal_signs_rule, typed_numbers_rule
+from cluster_portal.base.text.numbers import add_literal_line_rules, literal_signs_rule, split_lists_at_number_gaps
 from cluster_portal.base.text.styles import StyleSheet
 from cluster_portal.base.text.tables import (
     CELLS_MAX,
     TooManyCells,
     limit_html_cells,
     limit_markdown_cells,
-    whole_table_rule,
+    parse_table_with_extra_cells,
 )
-from cluster_portal.base.uploads.photos import source_attributes
+from cluster_portal.base.uploads.photos import img_tag_attributes
 
 # About fifteen pages. A text of this length is rendered in a second or two, whichever characters it contains.
 LENGTH_MAX = 30_000
@@ -62,19 +62,19 @@ MAIN_HEADING = re.compile(r"(</?)h1>")
 MARKDOWN_PICTURE = re.compile(r"!\[([^\[\]]*)\]\(\s*<?(\S?\S?)")
 
 
-def _parser(*, breaks: bool) -> MarkdownIt:
+def _build_markdown_parser(*, breaks: bool) -> MarkdownIt:
     """Return a parser for the Markdown of posts without their tables. With `breaks`, it keeps every line break."""
     parser = MarkdownIt("commonmark", {"breaks": breaks, "counts_ones": True}).enable("strikethrough")
     parser.core.ruler.before("block", "cell_limit", limit_markdown_cells)
-    parser.core.ruler.after("block", "typed_numbers", typed_numbers_rule)
-    keep_literal_lines(parser)
+    parser.core.ruler.after("block", "typed_numbers", split_lists_at_number_gaps)
+    add_literal_line_rules(parser)
     parser.inline.ruler.before("strikethrough", "literal_signs", literal_signs_rule)
-    return rendering.with_addresses(parser)
+    return rendering.enable_autolinks(parser)
 
 
-MARKDOWN = _parser(breaks=False).enable("table")
-MARKDOWN.block.ruler.at("table", whole_table_rule, {"alt": ["paragraph", "reference"]})
-OVERSIZE_MARKDOWN = _parser(breaks=True).disable("reference")
+MARKDOWN = _build_markdown_parser(breaks=False).enable("table")
+MARKDOWN.block.ruler.at("table", parse_table_with_extra_cells, {"alt": ["paragraph", "reference"]})
+OVERSIZE_MARKDOWN = _build_markdown_parser(breaks=True).disable("reference")
 
 
 class TooComplex(Exception):
@@ -95,7 +95,7 @@ class ShownPicture(NamedTuple):
     alt: str
 
 
-def drop_foreign_pictures(element: str, attribute: str, value: str) -> str | None:
+def _drop_external_image_src(element: str, attribute: str, value: str) -> str | None:
     """Return None to drop an `img` tag's `src` that is not a path on this site, and any other `value` unchanged.
 
     This is an attribute filter for the HTML sanitiser nh3. "//host" is another host. So is "/" followed by a tab and
@@ -112,51 +112,53 @@ def clean_html(html: str) -> str:
     The characters are removed before the URLs are checked. Otherwise "java&#8203;script:" would pass the check and
     then turn into "javascript:".
     """
-    return nh3.clean(clean_text(nh3.clean(html)), attribute_filter=drop_foreign_pictures, url_schemes=URL_SCHEMES)
+    return nh3.clean(clean_text(nh3.clean(html)), attribute_filter=_drop_external_image_src, url_schemes=URL_SCHEMES)
 
 
-def as_html(text: str) -> str:
+def markdown_to_html(text: str) -> str:
     """Render Markdown as sanitised HTML. An oversize text shows its tables and most of its tags as they were typed."""
-    return _rendered(text).html
+    return _render_with_oversize_fallback(text).html
 
 
 def is_oversize(text: str) -> bool:
     """Return whether the text has too many cells, or other markup that would make a huge page."""
-    return _rendered(text).excess is not None
+    return _render_with_oversize_fallback(text).excess is not None
 
 
 @lru_cache(maxsize=64)
-def _rendered(text: str) -> Rendered:
+def _render_with_oversize_fallback(text: str) -> Rendered:
     """Render the text in full if it is within the limits. The cache lets callers do this before they take a lock."""
     try:
-        return Rendered(_within_limits(text))
+        return Rendered(_render_within_limits(text))
     except (TooManyCells, TooComplex) as excess:
         html = rendering.render(DISPENSABLE_TAG.sub("&lt;", text), OVERSIZE_MARKDOWN)
-        return Rendered(_sanitised(html), type(excess))
+        return Rendered(_sanitise_and_demote_h1(html), type(excess))
 
 
-def _within_limits(text: str) -> str:
+def _render_within_limits(text: str) -> str:
     """Render the text in full. Raises TooManyCells or TooComplex before the step that would take long."""
-    html = _unless_too_long(rendering.render(text, MARKDOWN))
-    if _repeated_length(html) > REPEATED_LENGTH_MAX:
+    html = _check_html_length(rendering.render(text, MARKDOWN))
+    if _estimate_unclosed_tag_growth(html) > REPEATED_LENGTH_MAX:
         raise TooComplex
     html = DROPPED_BLOCK.sub(r"\1div", html)
     html = ALIGNED_CELL.sub(r'\1 align="\2"', html)
-    if typed_html.may_lose_meaning(html):
-        html = typed_html.apply_styles(_unless_too_long(typed_html.well_formed(html)), StyleSheet(html))
-    html = _unless_too_long(_sanitised(html))
+    if typed_html.may_have_meaningful_styles(html):
+        html = typed_html.convert_styles_to_tags(
+            _check_html_length(typed_html.make_well_formed(html)), StyleSheet(html)
+        )
+    html = _check_html_length(_sanitise_and_demote_h1(html))
     limit_html_cells(html)
     return html
 
 
-def _unless_too_long(html: str) -> str:
+def _check_html_length(html: str) -> str:
     """Return the HTML, or raise TooComplex if there is too much of it."""
     if len(html) > HTML_LENGTH_MAX:
         raise TooComplex
     return html
 
 
-def _repeated_length(html: str) -> int:
+def _estimate_unclosed_tag_growth(html: str) -> int:
     """Estimate how much unclosed tags could add when the HTML is parsed. Only one link is open at a time."""
     tags = list(REPEATED_TAG.finditer(html))
     longest_link = max((len(tag[0]) for tag in tags if tag[1]), default=0)
@@ -165,17 +167,17 @@ def _repeated_length(html: str) -> int:
     return (longest_link // 10 + formatting) * len(re.findall("<(?!/?t[dhr]\\b)", html))
 
 
-def _sanitised(html: str) -> str:
+def _sanitise_and_demote_h1(html: str) -> str:
     """Sanitise the parser's HTML. Each `h1` becomes an `h2`, because the page has its own main heading."""
     return MAIN_HEADING.sub(r"\1h2>", clean_html(html).strip())
 
 
-FULL = Profile(
+FULL = EditorProfile(
     tools=(
         *("heading", "subheading", "bold", "italic", "bullets", "numbers", "quotation"),
         *("link", "picture", "table", "undo"),
     ),
-    render=as_html,
+    render=markdown_to_html,
     converter=FullConverter,
     upload_url_name="admin:news_post_picture",
     is_oversize=is_oversize,
@@ -193,7 +195,7 @@ class BodyField(FormattedField):
         # A validator refuses a text that is too long.
         if len(value) > LENGTH_MAX:
             return
-        loses_styles = StyleSheet(value).loses_meaning
+        loses_styles = StyleSheet(value).has_significant_unread_rules
         if not loses_styles and not is_oversize(value):
             return
         if model_instance and self.model._base_manager.filter(pk=model_instance.pk, **{self.name: value}).exists():
@@ -204,7 +206,7 @@ class BodyField(FormattedField):
                 " Paste the formatted text instead of its HTML code."
             )
             raise ValidationError(message, code="style_sheet")
-        if _rendered(value).excess is TooManyCells:
+        if _render_with_oversize_fallback(value).excess is TooManyCells:
             message = _(
                 "The tables are too large. A text may have up to %(max)d cells, counting empty and merged ones. Remove"
                 " some rows or columns."
@@ -213,7 +215,7 @@ class BodyField(FormattedField):
         raise ValidationError(_("The formatting is too complex. Remove some HTML tags or links."), code="oversize")
 
 
-def for_page(html: str) -> str:
+def make_html_responsive(html: str) -> str:
     """Prepare sanitised HTML for a web page: make its pictures responsive and its tables scrollable."""
     with_sizes = PICTURE_SRC.sub(responsive_attributes, html)
     return TABLE.sub(r'<div class="table-scroll" tabindex="0">\g<0></div>', with_sizes)
@@ -224,10 +226,10 @@ def responsive_attributes(match: re.Match[str]) -> str:
     # A picture with which the text begins is on the first screen.
     is_at_top = match.start() == len("<p><img ")
     loading = "eager" if is_at_top else "lazy"
-    return f'{source_attributes(match[1], TEXT_WIDTHS, PICTURE_HEIGHT_MAX)} loading="{loading}"'
+    return f'{img_tag_attributes(match[1], TEXT_WIDTHS, PICTURE_HEIGHT_MAX)} loading="{loading}"'
 
 
-def pictures_in(texts: Iterable[str]) -> set[str]:
+def picture_names_in(texts: Iterable[str]) -> set[str]:
     """Return the file names of the uploaded pictures that the texts refer to."""
     return {match[0] for text in texts for match in PICTURE.finditer(text)}
 
@@ -240,7 +242,7 @@ def first_picture(text: str) -> ShownPicture | None:
     return ShownPicture(match["name"], unescapeAll(match["alt"] or ""))
 
 
-def refuse_foreign_pictures(text: str) -> None:
+def validate_picture_src_and_alt(text: str) -> None:
     """Raise ValidationError if the Markdown has a picture from another site, or one without a description."""
     for description, url_start in MARKDOWN_PICTURE.findall(text):
         if not description.strip():

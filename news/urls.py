@@ -13,6 +13,6 @@ urlpatterns = [
     path("atom.xml", feed, name="feed"),
     path(pgettext_lazy("url", "subscribe/"), subscribe, name="subscribe"),
     path(pgettext_lazy("url", "subscribe/<str:token>/"), confirm, name="confirm"),
-    path(pgettext_lazy("url", "files/<int:pk>/"), views.post_file, name="file"),
+    path(pgettext_lazy("url", "files/<int:pk>/"), views.serve_post_file, name="file"),
     path("<slug:slug>/", views.post_detail, name="detail"),
 ]

@@ -12,15 +12,15 @@ from django.urls import reverse
 from django.utils.cache import add_never_cache_headers
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.uploads.kept import attachment_response
-from cluster_portal.desk.entry_checks import asks_staff
+from cluster_portal.desk.entry_checks import staff_entry_checks_required
 from cluster_portal.page_cache.pages import public_page
 from members.permissions import may_read_for_members
-from news.article import article_at, article_context
+from news.article import article_context, article_context_or_404
 from news.models import Post
 from news.permissions import downloadable_files, readable_posts
-from news.respondents import logged_in
+from news.respondents import respondent_for_user
 
 PAGE_SIZE = 12
 # This many fill the first row of the list. Later events stay among the other posts.
@@ -49,22 +49,22 @@ def post_list(request: HttpRequest) -> HttpResponse:
 @public_page()
 def post_detail(request: HttpRequest, slug: str) -> HttpResponse:
     """Show a post, or redirect to it from a former slug. A post that the visitor may not read answers 404."""
-    article = article_at(slug, is_for_member=may_read_for_members(request.user))
+    article = article_context_or_404(slug, is_for_member=may_read_for_members(request.user))
     post = article["post"]
     url_name = post.kind.url_name
-    if post.slug != slug or required(request.resolver_match).view_name != url_name:
+    if post.slug != slug or require_not_none(request.resolver_match).view_name != url_name:
         response = redirect(reverse(url_name, args=[post.slug], query=request.GET), permanent=True)
         # The old slug may be used again, and the next visitor may not be allowed to read the post.
         add_never_cache_headers(response)
         return response
-    panel = post.kind.panel_context(request.user, logged_in(request.user))
+    panel = post.kind.panel_context(request.user, respondent_for_user(request.user))
     return render(request, post.kind.template, article | panel)
 
 
 @login_not_required
 @require_safe
-@asks_staff
-def post_file(request: HttpRequest, pk: int) -> HttpResponseBase:
+@staff_entry_checks_required
+def serve_post_file(request: HttpRequest, pk: int) -> HttpResponseBase:
     """Serve a file that is attached to a post, or answer 404 if the user may not download it."""
     file = get_object_or_404(downloadable_files(request.user), pk=pk)
     return attachment_response(request, file)

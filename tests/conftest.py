@@ -197,12 +197,12 @@ def start_services(config: pytest.Config) -> None:
 def django_db_setup(request, django_db_blocker):
     """Create the test database with its guards, and close leftover connections before it is dropped."""
     from cluster_portal.local_services.postgres import RUNTIME_ROLE
-    from cluster_portal.operations.management.commands.migrate import create_guards
+    from cluster_portal.operations.management.commands.migrate import install_history_guards
     from tests.support import database
 
     with django_db_blocker.unblock():
         request.getfixturevalue("django_db_setup")
-        create_guards(RUNTIME_ROLE)
+        install_history_guards(RUNTIME_ROLE)
         database.put_back_quickly()
     yield
     with django_db_blocker.unblock():

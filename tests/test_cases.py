@@ -16,7 +16,7 @@ from django.test import Client
 from django.urls import reverse
 
 from applications.models import Application
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.mail import delivery
 from cluster_portal.mail.models import OutgoingMail
@@ -227,7 +227,7 @@ def test_a_question_with_line_breaks_of_another_kind_reaches_the_applicant_line_
         assert desk.post(path, {"question": text("question-line-separators-u2028.txt")}).status_code == 302
         delivery.deliver_due()
     [message] = inbox.to(applicant.email)
-    body = required(message.get_body(("plain",))).get_content().splitlines()
+    body = require_not_none(message.get_body(("plain",))).get_content().splitlines()
     page = markup(logged_in(applicant).get(application.get_absolute_url()))
     for number in range(1, 11):
         assert [line.count("klausimas)") for line in body if f"({number} klausimas)" in line] == [1]

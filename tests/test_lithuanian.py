@@ -24,14 +24,14 @@ from django.utils.translation import trans_real
 
 from applications.form.forms import SECTION_FORMS
 from applications.models import Application
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import BadAddress
 from members import certificates
 from members.desk.steps import STEPS
-from members.mailings import new_mailing
+from members.mailings import create_draft_mailing
 from members.models import Member, Representative, Transfer, User
 from news.models import Post
 from tests.support import factories
@@ -191,12 +191,12 @@ def demo(module_rows):
 def add_what_the_demo_lacks() -> None:
     """Create a record for each desk page that the demo leaves empty."""
     coordinator = User.objects.get(email="coordinator@example.org")
-    member = required(Member.objects.first())
+    member = require_not_none(Member.objects.first())
     Note.objects.create(record=member, text="Skambinome.", author=coordinator)
     for record in (member, None):
         Task.objects.create(record=record, text="Paskambinti", assignee=coordinator, due_on=timezone.localdate())
-    certificates.issue(member, coordinator)
-    new_mailing(Member.objects.all(), coordinator)
+    certificates.issue_certificate(member, coordinator)
+    create_draft_mailing(Member.objects.all(), coordinator)
     BadAddress.objects.create(address="nera@example.org", answer="550 No such user", since=timezone.now())
     Transfer.objects.create(person=coordinator, what="members", file="nariai.csv", rows=1)
     member.description_lt = "Ilgas aprašymas. " * 50  # The log shows only the start of a long text.

@@ -28,14 +28,14 @@ from cluster_portal.desk.models import Note
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.identity.colours import VERSION
 from cluster_portal.mail.models import LEAVE_SALT
-from members.accounts.changes import stop_url
-from members.accounts.lost_factor import token_for
-from members.accounts.one_time_link import new_link
-from members.certificates import issue
+from members.accounts.changes import undo_change_url
+from members.accounts.lost_factor import make_reset_token
+from members.accounts.one_time_link import issue_log_in_url
+from members.certificates import issue_certificate
 from members.models import AccountChange, BankEntry, Member, MemberInvitation, Representative, User, YearlyConfirmation
 from members.organisation import yearly_confirmation
 from members.people import invitations
-from members.people.invitations import ask_for_access, token_of
+from members.people.invitations import make_invitation_token, request_member_access
 from members.people.voters import create_voter
 from news.events.registering import register
 from news.mail.confirmations import SALT
@@ -195,10 +195,10 @@ def create_records() -> World:
         for email in ("a@example.org", "b@example.org")
     ]
     MemberInvitation.objects.filter(pk=invited[1].pk).update(invited_at=timezone.now() - timedelta(days=8))
-    asked = ask_for_access(person["former owner"], member, "Narys")
+    asked = request_member_access(person["former owner"], member, "Narys")
     joining.withdraw(factories.submitted(person["former applicant"]), person["former applicant"])
     on_ballot = factories.voting(person["other applicant"], person["former coordinator"])
-    asked_to_join = invitations.ask(
+    asked_to_join = invitations.submit_access_request(
         ApplicationAccessRequest(person=person["former applicant"], organisation=on_ballot, asked_for="Pareiškėjas")
     )
     attachments = []
@@ -231,7 +231,7 @@ def create_records() -> World:
     default_storage.save("logos/narys.png", ContentFile(b"\x89PNG\r\n\x1a\n"))
     owner = person["owner"]
     member.yearly_figures.create(year=2025)
-    certificate = issue(member, person["coordinator"])
+    certificate = issue_certificate(member, person["coordinator"])
     fee_factories.fee_settings()
     fee = fee_factories.fee(member, year=YEAR)
     notice = fee_factories.notice(fee)
@@ -254,11 +254,13 @@ def create_records() -> World:
         "organisation-person-remove": [member.slug, person["editor"].pk],
         "invitation-revoke": [member.slug, invited[0].pk],
         "access-request": [asked.pk],
-        "invitation": [token_of(invited[0])],
-        "invitation, expired": [token_of(invited[1])],
+        "invitation": [make_invitation_token(invited[0])],
+        "invitation, expired": [make_invitation_token(invited[1])],
         **{name: [member.slug] for name in OWN_PAGES},
         "confirm-organisation": [
-            yearly_confirmation.link(YearlyConfirmation.objects.create(member=member), owner).split("/")[-2]
+            yearly_confirmation.signed_confirmation_url(YearlyConfirmation.objects.create(member=member), owner).split(
+                "/"
+            )[-2]
         ],
         "organisation-notice": [member.slug, notice.pk],
         "certificate": [certificate.token],
@@ -284,9 +286,9 @@ def create_records() -> World:
         "events:link, of a guest": [Respondent("a@example.org").token(event)],
         "events:link, of a draft": [Respondent("a@example.org").token(hidden)],
         "news:confirm": [signing.dumps(["a@example.org", "lt"], salt=SALT)],
-        "stop-change": [stop_url(change).rstrip("/").rpartition("/")[2]],
-        "reset-second-factor": [token_for(owner, person["superuser"])],
-        "one-time-link": [new_link(person["coordinator"]).rstrip("/").rpartition("/")[2]],
+        "stop-change": [undo_change_url(change).rstrip("/").rpartition("/")[2]],
+        "reset-second-factor": [make_reset_token(owner, person["superuser"])],
+        "one-time-link": [issue_log_in_url(person["coordinator"]).rstrip("/").rpartition("/")[2]],
         "mail-leave": [signing.Signer(salt=LEAVE_SALT).sign_object(["a@example.org", "news", "lt"])],
         **{f"ballots:{name}": [on_ballot.pk] for name in ("detail", "recuse", "object", "take-back")},
         **{f"ballots:{name}": [token] for name in ("link", "link-recuse", "link-object", "link-take-back")},

@@ -13,7 +13,7 @@ from applications.models import Application, ApplicationAccessRequest, Colleague
 from applications.vote_links import VoteLink
 from cluster_portal.base.database import lock_table
 from members.models import Member, MemberInvitation, Representative, Tag, User
-from members.people.invitations import token_of
+from members.people.invitations import make_invitation_token
 from news.models import Proposal
 from tests.support import factories
 from tests.support.forms import filled_in
@@ -103,7 +103,7 @@ class Accepting(Inviting):
         super().__init__()
         self.client.post(self.address, self.data)
         self.client = browser(factories.person("nauja@example.org", first_name="Nauja", last_name="Atstovė"))
-        self.address = reverse("invitation", args=[token_of(MemberInvitation.objects.get())])
+        self.address = reverse("invitation", args=[make_invitation_token(MemberInvitation.objects.get())])
         self.data = {}
 
 

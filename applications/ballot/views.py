@@ -14,25 +14,31 @@ from django.utils import translation
 from django.utils.translation import gettext, pgettext
 from django.views.decorators.http import require_safe
 
-from applications.ballot.authentication import Paper, by_link, by_log_in, for_voters, typed_words
+from applications.ballot.authentication import (
+    BallotPaper,
+    authenticate_by_log_in,
+    authenticate_by_vote_link,
+    posted_free_text,
+    voter_required,
+)
 from applications.ballot.forms import BallotForm, ObjectionForm, RecusalForm
 from applications.exceptions import Refused
-from applications.minutes import LANGUAGES, checked_pdf
+from applications.minutes import LANGUAGES, stored_pdf_if_intact
 from applications.models import Application, Attachment, Minutes, Scan, Status, Vote
-from applications.models.revision import clarifications
+from applications.models.revision import answered_questions
 from applications.permissions import may_see_minutes, may_see_scan
 from applications.workflow import voting
 from cluster_portal.base.forms import unsent
-from cluster_portal.base.forms.unsent import keeps_typed
+from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.base.uploads.kept import attachment_response
-from cluster_portal.desk.entry_checks import asks_staff
-from members.accounts.second_factor import is_asked_of_voter
+from cluster_portal.desk.entry_checks import staff_entry_checks_required
+from members.accounts.second_factor import should_prompt_voter_to_set_up
 from members.models import Member
-from members.permissions import waits_until
+from members.permissions import voter_waiting_period_end
 
 
-@for_voters
-def list_ballots(request: HttpRequest, founder: Member) -> HttpResponse:
+@voter_required
+def ballot_list(request: HttpRequest, founder: Member) -> HttpResponse:
     """List the founder's ballots in three groups: waiting for its vote, voted on but still open, and finished."""
     has_minutes = Exists(Minutes.objects.filter(application=OuterRef("pk")))
     ours = Application.objects.filter(ballot__entitled=founder).with_ballot().annotate(has_minutes=has_minutes)
@@ -41,21 +47,21 @@ def list_ballots(request: HttpRequest, founder: Member) -> HttpResponse:
     votes = [(application, application.ballot.stand_of(founder)) for application in under_way]
     context = {
         "founder": founder,
-        "asks_second_factor": is_asked_of_voter(request),
-        "waits_until": waits_until(request.user),
-        "waiting": [(application, mine) for application, mine in votes if not mine.has_spoken],
-        "under_way": [(application, mine) for application, mine in votes if mine.has_spoken],
+        "asks_second_factor": should_prompt_voter_to_set_up(request),
+        "waits_until": voter_waiting_period_end(request.user),
+        "waiting": [(application, mine) for application, mine in votes if not mine.has_voted_or_recused],
+        "under_way": [(application, mine) for application, mine in votes if mine.has_voted_or_recused],
         "past": [(application, application.ballot.stand_of(founder)) for application in past],
     }
     return render(request, "applications/ballot/list.html", context)
 
 
-def ballot(request: HttpRequest, paper: Paper) -> HttpResponseBase:
+def _ballot_detail(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
     """Show the application with the voting form, and cast the vote on POST.
 
     If the user's session had expired when the form was sent, the typed data is restored after logging in.
     """
-    typed_before = unsent.typed(request)
+    typed_before = unsent.recover_unsent_input(request)
     if request.method != "POST":
         if typed_before is not None:
             paper.forms["form"] = BallotForm(
@@ -65,27 +71,27 @@ def ballot(request: HttpRequest, paper: Paper) -> HttpResponseBase:
             messages.info(
                 request, gettext("You were logged out before the vote arrived. Please check it and send it again.")
             )
-        return show(request, paper)
+        return _render_ballot_page(request, paper)
     form = BallotForm(request.POST, earlier=paper.own_vote, person=paper.person)
-    with refusals_shown(request):
-        paper.check(voting.voting_founder)
+    with _show_refusals_as_errors(request):
+        paper.check_may_act(voting.require_founder_able_to_vote)
         if form.is_valid():
             choice = form.cleaned_data["choice"]
             comment = form.cleaned_data["comment"]
             earlier = paper.own_vote
             # Sending the same vote again must not restart the other founders' time to object.
             if earlier is None or earlier.choice != choice or earlier.comment != comment:
-                paper.count_step()
+                paper.count_against_rate_limit()
                 voting.cast_vote(paper.application, paper.person, choice, comment, link=paper.link)
-            messages.success(request, _confirmation(choice))
+            messages.success(request, _vote_success_message(choice))
             if paper.link:
-                return paper.after_step(request)
+                return paper.redirect_to_ballot(request)
             return redirect("ballots:list")
     paper.forms["form"] = form
-    return show(request, paper, status=422)
+    return _render_ballot_page(request, paper, status=422)
 
 
-def _confirmation(choice: str) -> str:
+def _vote_success_message(choice: str) -> str:
     """Return the success message for a vote.
 
     Each choice has its own sentence, because the choice's label would not fit grammatically into a shared one.
@@ -97,68 +103,68 @@ def _confirmation(choice: str) -> str:
     return gettext("You abstained. Thank you.")
 
 
-def recuse(request: HttpRequest, paper: Paper) -> HttpResponseBase:
+def _recusal_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
     """Handle the form with which a founder steps aside from the ballot because of a conflict of interest.
 
     The first POST shows a confirmation page, and the second one saves the recusal. A GET redirects to the ballot page,
     or shows the form again if the user had to log in after sending it.
     """
     if request.method != "POST":
-        return shown_again(request, paper, "recusal_form", RecusalForm)
+        return _render_restored_form(request, paper, "recusal_form", RecusalForm)
     # On a POST, this deletes any copy of the form that was stored while the user was logged out.
-    unsent.typed(request)
+    unsent.recover_unsent_input(request)
     form = RecusalForm(request.POST)
-    with refusals_shown(request):
-        paper.check(voting.voting_founder)
+    with _show_refusals_as_errors(request):
+        paper.check_may_act(voting.require_founder_able_to_vote)
         if form.is_valid():
             data = form.cleaned_data
             if not data["agreed"]:
                 return render(
                     request, "applications/ballot/recuse.html", {"paper": paper, "form": form, "vote": paper.own_vote}
                 )
-            paper.count_step()
+            paper.count_against_rate_limit()
             voting.recuse(paper.application, paper.person, data["interest"], data["word"], link=paper.link)
             messages.success(request, gettext("Your organisation has recused itself from this decision."))
-            return paper.after_step(request)
+            return paper.redirect_to_ballot(request)
     paper.forms["recusal_form"] = form
-    return show(request, paper, status=422)
+    return _render_ballot_page(request, paper, status=422)
 
 
-def take_back(request: HttpRequest, paper: Paper) -> HttpResponseBase:
+def _withdraw_vote_or_recusal_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
     """Withdraw the founder's recusal or vote on POST. Other requests are redirected to the ballot page."""
     if request.method != "POST":
         return redirect(paper.url())
-    with refusals_shown(request):
-        paper.check(voting.to_take_back)
-        paper.count_step()
+    with _show_refusals_as_errors(request):
+        paper.check_may_act(voting.vote_or_recusal_to_withdraw)
+        paper.count_against_rate_limit()
         voting.take_back(paper.application, paper.person, seen=request.POST.get("seen", ""), link=paper.link)
         messages.success(request, gettext("It has been withdrawn. You can vote until the ballot closes."))
-        return paper.after_step(request)
-    return show(request, paper, status=422)
+        return paper.redirect_to_ballot(request)
+    return _render_ballot_page(request, paper, status=422)
 
 
-def object_to_vote(request: HttpRequest, paper: Paper) -> HttpResponseBase:
+def object_to_vote(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
     """On POST, object to the vote that the coordinator recorded for the founder, so that it stops counting.
 
     If the user had to log in first, the GET after the log-in shows the form again with the typed text.
     """
     if request.method != "POST":
-        return shown_again(request, paper, "objection_form", ObjectionForm)
+        return _render_restored_form(request, paper, "objection_form", ObjectionForm)
     # On a POST, this deletes any copy of the form that was stored while the user was logged out.
-    unsent.typed(request)
+    unsent.recover_unsent_input(request)
     form = ObjectionForm(request.POST)
-    with refusals_shown(request):
-        paper.check(voting.vote_to_object_to)
+    with _show_refusals_as_errors(request):
+        paper.check_may_act(voting.vote_to_object_to)
         if form.is_valid():
             voting.object_to_vote(paper.application, paper.person, form.cleaned_data["objection"], link=paper.link)
             messages.success(request, gettext("The coordinator is being notified. The recorded vote no longer counts."))
-            return paper.after_step(request)
+            return paper.redirect_to_ballot(request)
     paper.forms["objection_form"] = form
-    return show(request, paper, status=422)
+    return _render_ballot_page(request, paper, status=422)
 
 
 @contextmanager
-def refusals_shown(request: HttpRequest) -> Iterator[None]:
+def _show_refusals_as_errors(request: HttpRequest) -> Iterator[None]:
     """Catch `Refused` in the block and show its message as an error. Execution continues after the block."""
     try:
         yield
@@ -166,23 +172,23 @@ def refusals_shown(request: HttpRequest) -> Iterator[None]:
         messages.error(request, refusal.message)
 
 
-def shown_again(request: HttpRequest, paper: Paper, name: str, form: type[Form]) -> HttpResponse:
+def _render_restored_form(request: HttpRequest, paper: BallotPaper, name: str, form: type[Form]) -> HttpResponse:
     """Show the ballot page with the form data that the user posted while logged out, so it can be sent again.
 
     If no such data is stored, redirect to the ballot page. `name` is the form's context variable, and `form` is its
     class.
     """
-    typed_before = unsent.typed(request)
+    typed_before = unsent.recover_unsent_input(request)
     if typed_before is None:
         return redirect(paper.url())
     paper.forms[name] = form(typed_before)
     messages.info(
         request, gettext("Nothing has been sent yet. The form is at the end of the page: check it and send it again.")
     )
-    return show(request, paper)
+    return _render_ballot_page(request, paper)
 
 
-def show(request: HttpRequest, paper: Paper, status: int = 200) -> HttpResponse:
+def _render_ballot_page(request: HttpRequest, paper: BallotPaper, status: int = 200) -> HttpResponse:
     """Render the ballot page. Other founders' votes appear only after this founder has voted or voting has ended."""
     application = get_object_or_404(
         Application.objects.with_ballot().select_related("municipality"), pk=paper.application.pk
@@ -194,7 +200,7 @@ def show(request: HttpRequest, paper: Paper, status: int = 200) -> HttpResponse:
     vote = mine.vote
     has_voted = vote is not None and not vote.is_recorded
     may_object = vote is not None and vote.is_recorded and not vote.objected_at
-    waits = waits_until(paper.person)
+    waits = voter_waiting_period_end(paper.person)
     has_forms = paper.is_open and not waits and not mine.recusal
     # If the form that the user sent is not on the page any more, its text is shown separately so that it is not lost.
     form_is_gone = not has_forms or ("objection_form" in paper.forms and not may_object)
@@ -221,24 +227,24 @@ def show(request: HttpRequest, paper: Paper, status: int = 200) -> HttpResponse:
         **paper.forms,
     }
     if form_is_gone:
-        context["typed"] = typed_words(request)
+        context["typed"] = posted_free_text(request)
     if has_voted or not paper.is_open:
         context["shown"] = stands
     if application.status != Status.WITHDRAWN:
-        context["clarifications"] = clarifications(application)
+        context["clarifications"] = answered_questions(application)
     if not paper.link:
         context["minutes"] = application.minutes.listed()
     return render(request, "applications/ballot/detail.html", context, status=status)
 
 
-@by_link
-def link_attachment(request: HttpRequest, paper: Paper, attachment_pk: int) -> HttpResponseBase:
+@authenticate_by_vote_link
+def serve_attachment_by_link(request: HttpRequest, paper: BallotPaper, attachment_pk: int) -> HttpResponseBase:
     """Serve an attachment of the application to a voter who came by an emailed link."""
     return attachment_response(request, get_object_or_404(Attachment, pk=attachment_pk, application=paper.application))
 
 
-@asks_staff
-def scan(request: HttpRequest, scan_pk: int) -> HttpResponseBase:
+@staff_entry_checks_required
+def serve_vote_scan(request: HttpRequest, scan_pk: int) -> HttpResponseBase:
     """Serve the scanned document from which votes were recorded to a logged-in user who may see it."""
     file = get_object_or_404(Scan.objects.select_related("ballot__application"), pk=scan_pk)
     if not may_see_scan(request.user, file):
@@ -246,28 +252,28 @@ def scan(request: HttpRequest, scan_pk: int) -> HttpResponseBase:
     return attachment_response(request, file)
 
 
-@by_link
-def link_scan(request: HttpRequest, paper: Paper, scan_pk: int) -> HttpResponseBase:
+@authenticate_by_vote_link
+def serve_vote_scan_by_link(request: HttpRequest, paper: BallotPaper, scan_pk: int) -> HttpResponseBase:
     """Serve the scanned document of the founder's recorded vote to a voter who came by an emailed link."""
     votes = Vote.objects.filter(founder=paper.founder, ballot=paper.application.ballot)
     return attachment_response(request, get_object_or_404(Scan, pk=scan_pk, votes__in=votes))
 
 
 # Each action has two URLs: one for logged-in voters and one for emailed links.
-ballot_by_log_in = keeps_typed(by_log_in(ballot))
-recuse_by_log_in = keeps_typed(by_log_in(recuse))
-object_by_log_in = keeps_typed(by_log_in(object_to_vote))
-take_back_by_log_in = by_log_in(take_back)
+ballot_by_log_in = preserves_unsent_input(authenticate_by_log_in(_ballot_detail))
+recuse_by_log_in = preserves_unsent_input(authenticate_by_log_in(_recusal_view))
+object_by_log_in = preserves_unsent_input(authenticate_by_log_in(object_to_vote))
+take_back_by_log_in = authenticate_by_log_in(_withdraw_vote_or_recusal_view)
 
-ballot_by_link = keeps_typed(by_link(ballot))
-recuse_by_link = keeps_typed(by_link(recuse))
-object_by_link = keeps_typed(by_link(object_to_vote))
-take_back_by_link = by_link(take_back)
+ballot_by_link = preserves_unsent_input(authenticate_by_vote_link(_ballot_detail))
+recuse_by_link = preserves_unsent_input(authenticate_by_vote_link(_recusal_view))
+object_by_link = preserves_unsent_input(authenticate_by_vote_link(object_to_vote))
+take_back_by_link = authenticate_by_vote_link(_withdraw_vote_or_recusal_view)
 
 
 @require_safe
-@asks_staff
-def download(request: HttpRequest, pk: int, file_name: str) -> HttpResponseBase:
+@staff_entry_checks_required
+def download_minutes(request: HttpRequest, pk: int, file_name: str) -> HttpResponseBase:
     """Serve the minutes of application `pk` as a PDF, by a file name such as "2026-03.lt.pdf".
 
     If the stored PDF fails its checksum, respond with an error page and status 503.
@@ -281,7 +287,7 @@ def download(request: HttpRequest, pk: int, file_name: str) -> HttpResponseBase:
     record, language = files[file_name]
     if not may_see_minutes(request.user, record.application):
         raise Http404
-    pdf = checked_pdf(record, language)
+    pdf = stored_pdf_if_intact(record, language)
     if pdf is None:
         return render(request, "applications/ballot/minutes_damaged.html", {"minutes": record}, status=503)
     with translation.override(language):

@@ -11,7 +11,7 @@ from django.template.response import TemplateResponse
 from django.urls import URLPattern, path
 from django.utils.translation import gettext_lazy as _
 
-from applications.desk.overview import ballot_figures, overview_context, status_badge
+from applications.desk.overview import overview_context, status_badge, vote_count_figures
 from applications.desk.steps import STEPS
 from applications.models import Application, Status
 from applications.models.application import ApplicationQuerySet
@@ -134,5 +134,5 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         application = self.get_editable_or_404(request, pk)
         if not hasattr(application, "ballot"):
             raise Http404
-        context = {"application": application, "figures": ballot_figures(application)}
+        context = {"application": application, "figures": vote_count_figures(application)}
         return TemplateResponse(request, "admin/applications/application/tally.html", context)

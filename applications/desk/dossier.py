@@ -30,13 +30,13 @@ from applications.workflow import closing
 from applications.workflow.balloting import OUTCOME_STATUSES
 from applications.workflow.transitions import VERBS, HistoryLine
 from cluster_portal.base.dates import localize_stored_date, short_date
-from cluster_portal.base.history import user_key
-from cluster_portal.base.required import required
+from cluster_portal.base.history import acting_user_pk
+from cluster_portal.base.required import require_not_none
 from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
-from cluster_portal.country.lt.search import bare
-from cluster_portal.desk.log.trails import Trail, Words, history_of
-from members.desk.duplicates import resembling
-from members.desk.log import trails_of
+from cluster_portal.country.lt.search import normalised_text_expression
+from cluster_portal.desk.log.trails import Trail, Words, history_table_trail
+from members.desk.duplicates import find_possible_duplicates
+from members.desk.log import invitation_and_request_trails
 from members.models import Member, User
 
 if TYPE_CHECKING:
@@ -47,7 +47,7 @@ Description = tuple[str, str]
 
 
 @dataclass(frozen=True)
-class Event:
+class HistoryEntry:
     """One line of an application's history.
 
     `who` is None for a scheduled task. `what` describes the action, and `text` is what the user wrote with it.
@@ -61,7 +61,7 @@ class Event:
 
 
 @dataclass(frozen=True)
-class Alike:
+class PossibleDuplicate:
     """A member or another application that may be the same organisation.
 
     `words` lists the similarities. `duplicate` is the application of the pair that may be closed as a duplicate, if
@@ -80,31 +80,33 @@ class Alike:
         return self.record.rejection_reason or self.record.closing_words or self.record.get_closing_reason_display()
 
 
-def alike(ours: Application) -> list[Alike]:
+def find_similar_records(ours: Application) -> list[PossibleDuplicate]:
     """Return the members and other submitted applications that may be the same organisation as `ours`.
 
-    Other applications of the same applicant are always included and come first. Each `Alike` has the record and a list
-    of its similarities.
+    Other applications of the same applicant are always included and come first. Each `PossibleDuplicate` has the record
+    and a list of its similarities.
     """
     members = Member.objects.exclude(applications=ours.pk)
-    had_this_name = Member.objects.alias(former=bare("former_names")).filter(former__contains=bare(Value(ours.name)))
+    had_this_name = Member.objects.alias(former=normalised_text_expression("former_names")).filter(
+        former__contains=normalised_text_expression(Value(ours.name))
+    )
     found = []
-    for member, similarities in resembling(members, ours, besides=Q(pk__in=had_this_name.values("pk"))):
-        found.append(Alike(member, similarities or [_("it had a similar name before")]))
+    for member, similarities in find_possible_duplicates(members, ours, besides=Q(pk__in=had_this_name.values("pk"))):
+        found.append(PossibleDuplicate(member, similarities or [_("it had a similar name before")]))
 
     applications = Application.objects.filter(submitted_at__isnull=False).exclude(pk=ours.pk)
     applications = applications.select_related("applicant", "ballot")
     of_same_applicant = []
-    for other, similarities in resembling(applications, ours, besides=Q(applicant=ours.applicant_id)):
-        duplicate = duplicate_of(ours, other)
+    for other, similarities in find_possible_duplicates(applications, ours, besides=Q(applicant=ours.applicant_id)):
+        duplicate = _closable_duplicate(ours, other)
         if other.applicant_id == ours.applicant_id:
-            of_same_applicant.append(Alike(other, [*similarities, _("the same applicant")], duplicate))
+            of_same_applicant.append(PossibleDuplicate(other, [*similarities, _("the same applicant")], duplicate))
         else:
-            found.append(Alike(other, list(similarities), duplicate))
+            found.append(PossibleDuplicate(other, list(similarities), duplicate))
     return of_same_applicant + found
 
 
-def duplicate_of(ours: Application, other: Application) -> Application | None:
+def _closable_duplicate(ours: Application, other: Application) -> Application | None:
     """Return which of two duplicate applications the coordinator can close, preferring `other`.
 
     They are duplicates if both are open and share a company code or VAT code. The founders decide on only one. Return
@@ -122,7 +124,7 @@ def duplicate_of(ours: Application, other: Application) -> Application | None:
     return None
 
 
-def code_checks(application: Application) -> dict[str, str]:
+def describe_check_digits(application: Application) -> dict[str, str]:
     """Return {field name: message} that says whether the check digit of the company code and VAT code is correct.
 
     An empty code has no entry.
@@ -139,7 +141,7 @@ def code_checks(application: Application) -> dict[str, str]:
     return found
 
 
-def history(application: Application, *, with_votes: bool = True) -> list[Event]:
+def history_entries(application: Application, *, with_votes: bool = True) -> list[HistoryEntry]:
     """Return what has happened to the application since its submission, oldest first.
 
     Each founder's votes and recusals are included unless `with_votes` is false.
@@ -162,11 +164,13 @@ def history(application: Application, *, with_votes: bool = True) -> list[Event]
             if description:
                 described_rows.append((row, icon, description))
 
-    user_pks = {user_key(row) for row, _icon, _description in described_rows}
+    user_pks = {acting_user_pk(row) for row, _icon, _description in described_rows}
     users = User.objects.in_bulk(user_pks - {None})
     timeline = []
     for row, icon, (what, text) in described_rows:
-        timeline.append(Event(at=action_time(row), icon=icon, who=users.get(user_key(row)), what=what, text=text))
+        timeline.append(
+            HistoryEntry(at=action_time(row), icon=icon, who=users.get(acting_user_pk(row)), what=what, text=text)
+        )
     return sorted(timeline, key=attrgetter("at"))
 
 
@@ -175,7 +179,7 @@ def describe_application_row(row: ApplicationHistory) -> Description | None:
 
     Return None if the action is described from the ballot's history table instead, so that it is not listed twice.
     """
-    line = history_line_of(row)
+    line = _verb_wording_for_row(row)
     if line is None:
         if row.status in OUTCOME_STATUSES:
             return _("Voting closed: %(status)s") % {"status": row.get_status_display()}, ""
@@ -195,7 +199,7 @@ def describe_application_row(row: ApplicationHistory) -> Description | None:
 
 def describe_ballot_row(row: BallotHistory) -> Description | None:
     """Return (what happened, details) for a row of the ballot's history table, or None if it is not to be shown."""
-    line = history_line_of(row)
+    line = _verb_wording_for_row(row)
     if not line or not line.of_ballot:
         return None
     text = getattr(row, line.text) if line.text else ""
@@ -205,7 +209,7 @@ def describe_ballot_row(row: BallotHistory) -> Description | None:
     return _("%(what)s until %(day)s") % {"what": line.words, "day": until}, text
 
 
-def context_of(row: "HistoryRow") -> dict[str, Any]:
+def _history_row_metadata(row: "HistoryRow") -> dict[str, Any]:
     """Return the pghistory metadata of a history row, such as the name of the workflow action, its user and time."""
     if row.pgh_context is None:
         return {}
@@ -214,18 +218,18 @@ def context_of(row: "HistoryRow") -> dict[str, Any]:
 
 def action_time(row: "HistoryRow") -> datetime:
     """Return when the action behind a history row happened: the time in its metadata, or else its timestamp."""
-    recorded = context_of(row).get("moment")
+    recorded = _history_row_metadata(row).get("moment")
     if recorded:
         return datetime.fromisoformat(recorded)
     return row.pgh_created_at
 
 
-def history_line_of(row: "HistoryRow") -> HistoryLine | None:
+def _verb_wording_for_row(row: "HistoryRow") -> HistoryLine | None:
     """Return the `HistoryLine` (display wording) of the workflow action that wrote this history row.
 
     Return None if no known action wrote the row, or the action defines no wording.
     """
-    verb = VERBS.get(context_of(row).get("verb", ""))
+    verb = VERBS.get(_history_row_metadata(row).get("verb", ""))
     if verb is None:
         return None
     return verb.history_line
@@ -234,7 +238,7 @@ def history_line_of(row: "HistoryRow") -> HistoryLine | None:
 def describe_vote_row(row: VoteHistory) -> Description:
     """Return (what happened, the user's comment) for a vote that was cast, withdrawn, set aside or objected to."""
     vote = {"founder": row.founder, "choice": row.get_choice_display()}
-    if context_of(row).get("verb") == "take_back":
+    if _history_row_metadata(row).get("verb") == "take_back":
         return _("%(founder)s withdrew its vote “%(choice)s”") % vote, ""
     if row.pgh_label == "set_aside":
         return _("%(founder)s: the vote “%(choice)s” was set aside") % vote, ""
@@ -242,7 +246,7 @@ def describe_vote_row(row: VoteHistory) -> Description:
         return _("%(founder)s objected to the recorded vote") % vote, row.objection
     manner = row.get_manner_display()
     if row.manner == Vote.Manner.RECORDED:
-        manner = f"{manner}, {short_date(required(row.decided_on))}, {row.reference}"
+        manner = f"{manner}, {short_date(require_not_none(row.decided_on))}, {row.reference}"
     what = _("%(founder)s: vote “%(choice)s” (%(manner)s)")
     return what % {**vote, "manner": manner}, row.comment
 
@@ -255,7 +259,7 @@ def describe_recusal_row(row: RecusalHistory) -> Description:
     return _("%(founder)s recused itself: %(interest)s (%(manner)s)") % recusal, row.word
 
 
-def for_log(describe: Callable[[Any], Description | None]) -> Callable[[Any, Any], Words | None]:
+def _adapt_for_audit_log(describe: Callable[[Any], Description | None]) -> Callable[[Any, Any], Words | None]:
     """Wrap a function that describes one history row so that the admin's audit log can call it.
 
     The audit log also passes the previous row, and expects (sentence, list of field changes) or None.
@@ -271,24 +275,27 @@ def for_log(describe: Callable[[Any], Description | None]) -> Callable[[Any, Any
     return log_line
 
 
-def access_trails() -> list[Trail]:
+def _colleague_audit_trails() -> list[Trail]:
     """Return the audit log's definitions for showing who was invited to an application or asked for access to it.
 
     Each `Trail` names a table whose rows the log shows. Rows about drafts are left out.
     """
     is_submitted = Q(organisation__submitted_at__isnull=False)
-    trails = trails_of(Colleague, ApplicationAccessRequest, Application)
+    trails = invitation_and_request_trails(Colleague, ApplicationAccessRequest, Application)
     return [replace(trail, only=trail.only & is_submitted) for trail in trails]
 
 
 # The tables of this app that appear in the desk's log.
 TRAILS = [
     Trail(
-        ApplicationHistory, {Application: "pgh_obj"}, for_log(describe_application_row), only=~Q(status=Status.DRAFT)
+        ApplicationHistory,
+        {Application: "pgh_obj"},
+        _adapt_for_audit_log(describe_application_row),
+        only=~Q(status=Status.DRAFT),
     ),
-    Trail(BallotHistory, {Application: "application"}, for_log(describe_ballot_row)),
-    Trail(VoteHistory, {Application: "ballot__application"}, for_log(describe_vote_row)),
-    Trail(RecusalHistory, {Application: "ballot__application"}, for_log(describe_recusal_row)),
-    history_of(DecisionRule, of_versions=True),
-    *access_trails(),
+    Trail(BallotHistory, {Application: "application"}, _adapt_for_audit_log(describe_ballot_row)),
+    Trail(VoteHistory, {Application: "ballot__application"}, _adapt_for_audit_log(describe_vote_row)),
+    Trail(RecusalHistory, {Application: "ballot__application"}, _adapt_for_audit_log(describe_recusal_row)),
+    history_table_trail(DecisionRule, of_versions=True),
+    *_colleague_audit_trails(),
 ]

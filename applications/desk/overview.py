@@ -7,9 +7,9 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
 from applications.desk import dossier
-from applications.desk.steps import offered_steps
+from applications.desk.steps import grouped_step_links
 from applications.models import Application, Status
-from applications.models.revision import clarifications
+from applications.models.revision import answered_questions
 from applications.workflow import balloting
 from cluster_portal.base.text.rendering import message
 from cluster_portal.desk.figures import Figure
@@ -38,13 +38,13 @@ def overview_context(request: HttpRequest, application: Application) -> dict[str
     return {
         "application": application,
         "badge": status_badge(application),
-        "steps": offered_steps(application),
+        "steps": grouped_step_links(application),
         "why_open": _why_the_vote_is_open(application),
         "contacts": _contacts(application),
-        "figures": ballot_figures(application),
-        "alike": dossier.alike(application),
-        "code_checks": dossier.code_checks(application),
-        "clarifications": clarifications(application),
+        "figures": vote_count_figures(application),
+        "alike": dossier.find_similar_records(application),
+        "code_checks": dossier.describe_check_digits(application),
+        "clarifications": answered_questions(application),
         "timeline": Timeline(request, application, _timeline_entries(application)),
         "mails": mails,
         "mail_total": sum(count for _status, count in counts),
@@ -64,7 +64,7 @@ def status_badge(application: Application) -> SafeString:
     return render_to_string("admin/components/status.html", context)
 
 
-def ballot_figures(application: Application) -> list[Figure]:
+def vote_count_figures(application: Application) -> list[Figure]:
     """Return the counts of the founders' votes. There are none without a ballot, or if all recused themselves."""
     if not hasattr(application, "ballot"):
         return []
@@ -91,16 +91,16 @@ def _contacts(application: Application) -> list[Contact]:
     """Return the contact person and the applicant. They are one contact if their names and email addresses agree."""
     account = application.applicant
     applicant = Contact(name=str(account), account=account, roles=[_("applicant")])
-    applicant.add(account.phone, account.address)
+    applicant.add_phone_and_email(account.phone, account.address)
     if not (application.contact_name or application.contact_email or application.contact_phone):
         return [applicant]
     has_same_address = application.contact_email.lower() in applicant.emails
     if has_same_address and application.contact_name.casefold() == applicant.name.casefold():
         applicant.roles.insert(0, _("contact person"))
-        applicant.add(application.contact_phone, application.contact_email)
+        applicant.add_phone_and_email(application.contact_phone, application.contact_email)
         return [applicant]
     contact_person = Contact(name=application.contact_name, roles=[_("contact person")])
-    contact_person.add(application.contact_phone, application.contact_email)
+    contact_person.add_phone_and_email(application.contact_phone, application.contact_email)
     return [contact_person, applicant]
 
 
@@ -108,5 +108,5 @@ def _timeline_entries(application: Application) -> list[Entry]:
     """Return the application's history as entries of the timeline."""
     return [
         Entry(at=event.at, icon=event.icon, what=event.what, who=str(event.who or ""), text=message(event.text))
-        for event in dossier.history(application)
+        for event in dossier.history_entries(application)
     ]

@@ -14,7 +14,7 @@ from applications.models import Application, Ballot
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.models import Announcement, Subscription
 from cluster_portal.operations.monthly_email import Counted
-from cluster_portal.reports.tables import ReportRow, ReportTable, Value, listed
+from cluster_portal.reports.tables import ReportRow, ReportTable, Value, count_with_list_url
 from members.models import Kind, Mailing, Member, User
 from members.models.mailings import TO_MEMBERS
 from news.models import Post
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 
-def counted(title: "StrOrPromise", field: str) -> Counted:
+def _application_count_figure(title: "StrOrPromise", field: str) -> Counted:
     """Return a report figure that counts the applications whose date `field` lies in the reported period."""
 
     def count_between(first: date, last: date) -> int:
@@ -37,7 +37,7 @@ def counted(title: "StrOrPromise", field: str) -> Counted:
     return Counted(title, count=count_between, whole_list=list_url)
 
 
-def participation(year: int) -> list[ReportRow]:
+def _founder_turnout_rows(year: int) -> list[ReportRow]:
     """Return a row per founder with how often it voted, recused itself and did not vote in the year's ballots.
 
     A ballot belongs to the year in which it closed.
@@ -50,7 +50,7 @@ def participation(year: int) -> list[ReportRow]:
         for stand in ballot.stands():
             if stand.state == "recused":
                 recused[stand.founder.pk] += 1
-            elif stand.counts:
+            elif stand.is_counted:
                 voted[stand.founder.pk] += 1
             else:
                 did_not_vote[stand.founder.pk] += 1
@@ -62,7 +62,7 @@ def participation(year: int) -> list[ReportRow]:
     return rows
 
 
-def evidence(year: int) -> list[ReportRow]:
+def _quality_label_evidence_rows(year: int) -> list[ReportRow]:
     """Return report rows with the facts that assessors ask for when they award the cluster a quality label.
 
     The rows describe the present, so `year` is ignored. A fact that the portal does not have is shown as not on record,
@@ -72,21 +72,21 @@ def evidence(year: int) -> list[ReportRow]:
     statutes_url = identity().statutes_url
     return [
         evidence_row(_("Years since the cluster was formed"), cluster_age(), reverse("about")),
-        *member_rows(),
-        count_row(
+        *_member_count_rows(),
+        _linked_count_row(
             _("People who work for the cluster in the portal"),
             User.objects.all(),
             is_active__exact=1,
             is_staff__exact=1,
         ),
-        count_row(_("Founders’ decisions with minutes"), Application.objects.all(), minutes__isnull=False),
-        count_row(
+        _linked_count_row(_("Founders’ decisions with minutes"), Application.objects.all(), minutes__isnull=False),
+        _linked_count_row(
             _("News posts in the last year"),
             Post.objects.live().in_news(),
             "&state=published",
             published_at__gte=year_ago,
         ),
-        count_row(
+        _linked_count_row(
             _("News posts in English as well"),
             Post.objects.live().in_news(),
             "&state=published",
@@ -94,13 +94,13 @@ def evidence(year: int) -> list[ReportRow]:
             title_en__gt="",
             body_en__gt="",
         ),
-        count_row(
+        _linked_count_row(
             _("Subscribers to the news"),
             Subscription.objects.all(),
             announcement__exact=Announcement.NEWS.value,
             wanted__exact=1,
         ),
-        count_row(
+        _linked_count_row(
             _("Emails to members in the last year"),
             Mailing.objects.filter(TO_MEMBERS),
             "&to=members",
@@ -109,18 +109,18 @@ def evidence(year: int) -> list[ReportRow]:
         evidence_row(_("Statutes"), statutes_url, url=statutes_url),
         evidence_row(_("Strategy and yearly plan")),
         evidence_row(_("Budget and sources of income")),
-        count_row(_("Joint projects of members"), Post.objects.joint_projects(), "state=projects"),
+        _linked_count_row(_("Joint projects of members"), Post.objects.joint_projects(), "state=projects"),
         evidence_row(_("Survey of the members’ satisfaction")),
         evidence_row(_("Qualifications of the cluster’s manager")),
     ]
 
 
-def member_rows() -> list[ReportRow]:
+def _member_count_rows() -> list[ReportRow]:
     """Return report rows that count the active members, those of each kind, and the counties in which they are."""
     members = Member.objects.public()
-    rows = [count_row(_("Full members"), members, status__exact="active")]
+    rows = [_linked_count_row(_("Full members"), members, status__exact="active")]
     for kind, label in Kind.choices:
-        rows.append(count_row(str(label), members, status__exact="active", kind__exact=kind))
+        rows.append(_linked_count_row(str(label), members, status__exact="active", kind__exact=kind))
     counties = members.values("municipality__county").exclude(municipality=None).distinct().count()
     rows.append(evidence_row(_("Counties in which members are"), counties, reverse("admin:report-year")))
     return rows
@@ -143,25 +143,25 @@ def evidence_row(label: str, value: Value = None, url: str = "") -> ReportRow:
     return ReportRow(label, [value or None], url)
 
 
-def count_row(label: str, records: QuerySet, extra_query: str = "", **lookups: Any) -> ReportRow:
+def _linked_count_row(label: str, records: QuerySet, extra_query: str = "", **lookups: Any) -> ReportRow:
     """Return a report row that counts the `records` matching `lookups` and links to their admin list.
 
     If `records` is already filtered, `extra_query` is the query string that applies the same filter in the admin list.
     """
-    count, url = listed(records, extra_query, **lookups)
+    count, url = count_with_list_url(records, extra_query, **lookups)
     return evidence_row(label, count, url)
 
 
 COUNTED = [
-    counted(gettext_lazy("Applications received"), "submitted_at"),
-    counted(gettext_lazy("Applications decided"), "decided_at"),
+    _application_count_figure(gettext_lazy("Applications received"), "submitted_at"),
+    _application_count_figure(gettext_lazy("Applications decided"), "decided_at"),
 ]
 YEAR = [
     ReportTable(
         name="participation",
         title=gettext_lazy("How founders took part in votes"),
         columns=[gettext_lazy("Voted"), gettext_lazy("Recused themselves"), gettext_lazy("Did not vote")],
-        rows=participation,
+        rows=_founder_turnout_rows,
         subject=gettext_lazy("Founder"),
     ),
 ]
@@ -170,7 +170,7 @@ READINESS = [
         name="label",
         title=gettext_lazy("Evidence for a cluster management label"),
         columns=[gettext_lazy("Now")],
-        rows=evidence,
+        rows=_quality_label_evidence_rows,
         hint=gettext_lazy("Prepare separately any details that are not in the portal."),
     ),
 ]

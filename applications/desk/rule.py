@@ -20,11 +20,11 @@ from applications import emails
 from applications.models import Application, DecisionRule, Status
 from applications.models.rule import MAJORITIES, QUORUMS
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.forms.editing import EditForm, digests
-from cluster_portal.base.history import revisions
+from cluster_portal.base.forms.editing import EditForm, hash_field_values
+from cluster_portal.base.history import recent_revisions
 from cluster_portal.desk.admin import DeskAdmin
 from members.models import Member
-from members.permissions import signed_in
+from members.permissions import logged_in_user_or_403
 
 
 class DaysField(SimpleArrayField):
@@ -83,7 +83,7 @@ class DecisionRuleForm(EditForm):
         for name, choices in self.choices.items():
             cast(forms.ChoiceField, self.fields[name]).choices = choices.items()
         self.stored |= present
-        self.initial.update(present, seen=json.dumps(digests(self.stored)))
+        self.initial.update(present, seen=json.dumps(hash_field_values(self.stored)))
 
     def stored_in_words(self, name: str) -> str:
         """Return the stored value of a field as display text, using the choice's label for majority and quorum."""
@@ -102,7 +102,7 @@ class DecisionRuleForm(EditForm):
 
     def last_editor(self) -> AbstractBaseUser | None:
         """Return the user who created the current rule, or None if that is unknown."""
-        return next((edition.who for edition in revisions(DecisionRule.current())), None)
+        return next((edition.who for edition in recent_revisions(DecisionRule.current())), None)
 
 
 @admin.register(DecisionRule)
@@ -123,10 +123,10 @@ class DecisionRuleAdmin(DeskAdmin):
 
     def get_urls(self) -> list[URLPattern]:
         """Add the URL at which the coordinator confirms the default decision rule without changing it."""
-        keep = self.admin_site.admin_view(require_POST(self.keep_view))
+        keep = self.admin_site.admin_view(require_POST(self.adopt_default_rule_view))
         return [path("keep/", keep, name="applications_decisionrule_keep"), *super().get_urls()]
 
-    def keep_view(self, request: HttpRequest) -> HttpResponse:
+    def adopt_default_rule_view(self, request: HttpRequest) -> HttpResponse:
         """Adopt the default decision rule by saving it, unless a rule exists already, and redirect to the list.
 
         Founders get no email, because nothing changes for them.
@@ -168,7 +168,7 @@ class DecisionRuleAdmin(DeskAdmin):
         if form.is_valid():
             words = form.instance.in_words(Member.objects.founders().count())
             if request.POST.get("agreed") == " ".join(words):
-                emails.rule_changed(form.save(), signed_in(request))
+                emails.notify_of_rule_change(form.save(), logged_in_user_or_403(request))
                 messages.success(request, _("The new rule applies to every vote opened from now on."))
                 return redirect("admin:applications_decisionrule_changelist")
         voting = Application.objects.filter(status=Status.VOTING)

@@ -13,20 +13,20 @@ from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, ApplicationAccessRequest, Ballot, DecisionRule, Recusal, Status, Vote
-from cluster_portal.base.database import count_of
+from cluster_portal.base.database import count_subquery
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.text.bilingual import BilingualF
-from cluster_portal.country.lt.search import bare
+from cluster_portal.country.lt.search import normalised_text_expression
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.desk.rows import Row, Source, Urgency, facts
+from cluster_portal.desk.rows import Row, Source, Urgency, join_with_dots
 from cluster_portal.desk.start_page import FigureSource, Item
 
 PAGE = "admin:applications_application_overview"
 BALLOT_ENDS_AT = Coalesce("ballot__closes_early_at", "ballot__closes_at")
 
 
-def queue(*conditions: Q | Combinable, **values: Any) -> QuerySet:
+def _applications_awaiting_staff(*conditions: Q | Combinable, **values: Any) -> QuerySet:
     """Return the applications on which the coordinator must act next, filtered by the given conditions."""
     return Application.objects.waiting_for_coordinator().filter(*conditions, **values)
 
@@ -55,27 +55,27 @@ def _counted_votes() -> QuerySet:
 
 
 ALL_RECUSED = ~Exists(_voting_founders())
-ENTITLED = count_of(_voting_founders())
-VOTED = count_of(_counted_votes())
-IN_FAVOUR = count_of(_counted_votes().filter(choice=Vote.Choice.FOR))
+ENTITLED = count_subquery(_voting_founders())
+VOTED = count_subquery(_counted_votes())
+IN_FAVOUR = count_subquery(_counted_votes().filter(choice=Vote.Choice.FOR))
 
 
 def _describe_approval(row: Row) -> str:
     """Say how many founders approved the application, and when."""
-    return facts(gettext("Founders approved it, %(in_favour)d of %(entitled)d") % row.details, row.age)
+    return join_with_dots(gettext("Founders approved it, %(in_favour)d of %(entitled)d") % row.details, row.age)
 
 
 def _describe_ballot(row: Row) -> str:
     """Name the applicant, and say how many founders have voted."""
-    return facts(row.label, gettext("%(voted)d of %(entitled)d voted") % row.details)
+    return join_with_dots(row.label, gettext("%(voted)d of %(entitled)d voted") % row.details)
 
 
 WAITING = [
     Source(
         name="applications-approved",
         title=_("Admit the approved applicants"),
-        records=lambda person: queue(status=Status.APPROVED),
-        only_if=queue,
+        records=lambda person: _applications_awaiting_staff(status=Status.APPROVED),
+        only_if=_applications_awaiting_staff,
         page=PAGE,
         moment="decided_at",
         row_title=_("Admit %(name)s"),
@@ -89,12 +89,12 @@ WAITING = [
     Source(
         name="applications-new",
         title=_("Review the new applications"),
-        records=lambda person: queue(status=Status.SUBMITTED, answer=""),
-        only_if=queue,
+        records=lambda person: _applications_awaiting_staff(status=Status.SUBMITTED, answer=""),
+        only_if=_applications_awaiting_staff,
         page=PAGE,
         moment="submitted_at",
         row_title=_("Review the application of %(name)s"),
-        describe=lambda row: facts(row.details["place"], row.age),
+        describe=lambda row: join_with_dots(row.details["place"], row.age),
         details={"place": BilingualF("municipality__name")},
         icon="file-text",
         urgency=Urgency.DECISION,
@@ -103,8 +103,8 @@ WAITING = [
     Source(
         name="applications-answered",
         title=_("Read the applicants’ answers"),
-        records=lambda person: queue(~Q(answer=""), status=Status.SUBMITTED),
-        only_if=queue,
+        records=lambda person: _applications_awaiting_staff(~Q(answer=""), status=Status.SUBMITTED),
+        only_if=_applications_awaiting_staff,
         page=PAGE,
         moment="updated_at",
         row_title=_("Read the answer of %(name)s"),
@@ -116,8 +116,8 @@ WAITING = [
     Source(
         name="applications-silent",
         title=_("Decide on the applicants who have not replied"),
-        records=lambda person: queue(status=Status.INFORMATION_REQUESTED),
-        only_if=queue,
+        records=lambda person: _applications_awaiting_staff(status=Status.INFORMATION_REQUESTED),
+        only_if=_applications_awaiting_staff,
         page=PAGE,
         moment="answer_by",
         row_title=_("Close the application of %(name)s, or set a new date"),
@@ -129,8 +129,8 @@ WAITING = [
     Source(
         name="applications-inquorate",
         title=_("Decide on the votes without a quorum"),
-        records=lambda person: queue(~ALL_RECUSED, status=Status.LAPSED),
-        only_if=queue,
+        records=lambda person: _applications_awaiting_staff(~ALL_RECUSED, status=Status.LAPSED),
+        only_if=_applications_awaiting_staff,
         page=PAGE,
         moment="ballot__closed_at",
         row_title=_("Extend the vote on %(name)s, or reject it"),
@@ -142,8 +142,8 @@ WAITING = [
     Source(
         name="applications-recused",
         title=_("Take the applications to the general meeting"),
-        records=lambda person: queue(ALL_RECUSED, status=Status.LAPSED),
-        only_if=queue,
+        records=lambda person: _applications_awaiting_staff(ALL_RECUSED, status=Status.LAPSED),
+        only_if=_applications_awaiting_staff,
         page=PAGE,
         moment="ballot__closed_at",
         row_title=_("Ask the general meeting to decide on %(name)s"),
@@ -155,8 +155,8 @@ WAITING = [
     Source(
         name="applications-rejected",
         title=_("Tell the rejected applicants"),
-        records=lambda person: queue(status=Status.REJECTED),
-        only_if=queue,
+        records=lambda person: _applications_awaiting_staff(status=Status.REJECTED),
+        only_if=_applications_awaiting_staff,
         page=PAGE,
         moment="decided_at",
         row_title=_("Tell %(name)s the decision"),
@@ -206,7 +206,7 @@ DATES = [
 ]
 
 
-def open_ballots() -> Figure | None:
+def _summarise_open_ballots() -> Figure | None:
     """Count the votes under way, and say when the first of them ends."""
     ballots = Application.objects.filter(status=Status.VOTING).aggregate(count=Count("pk"), first=Min(BALLOT_ENDS_AT))
     if not ballots["count"]:
@@ -223,7 +223,7 @@ def open_ballots() -> Figure | None:
     )
 
 
-FIGURES = [FigureSource(open_ballots, DeskArea.APPLICATIONS)]
+FIGURES = [FigureSource(_summarise_open_ballots, DeskArea.APPLICATIONS)]
 
 CHECKLIST = [
     Item(
@@ -243,8 +243,8 @@ def search_applications(term: str) -> QuerySet:
     address and the reference number.
     """
     submitted = Application.objects.filter(submitted_at__isnull=False)
-    return submitted.annotate(names=bare("name", "legal_name", "contact_name")).filter(
-        Q(names__contains=bare(Value(term)))
+    return submitted.annotate(names=normalised_text_expression("name", "legal_name", "contact_name")).filter(
+        Q(names__contains=normalised_text_expression(Value(term)))
         | Q(company_code=term)
         | Q(applicant__email__icontains=term)
         | Q(pk__in=Application.objects.with_reference(term))
@@ -258,7 +258,7 @@ SEARCHED = [
         records=search_applications,
         page=PAGE,
         moment=Coalesce(F("submitted_at"), F("created_at")),
-        describe=lambda row: facts(Status(row.details["status"]).label, day_in_words(row.day)),
+        describe=lambda row: join_with_dots(Status(row.details["status"]).label, day_in_words(row.day)),
         details={"status": "status"},
         icon="file-text",
     )

@@ -13,16 +13,22 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
-from applications.form.views import locked_application, moved_on, own_application
+from applications.form.views import action_not_allowed_response, get_own_application_or_404, lock_application
 from applications.models import Attachment, DraftEdit
 from applications.permissions import may_edit, may_see_attachments
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.forms.unsent import keeps_typed
-from cluster_portal.base.uploads.attachments import ACCEPT, CheckedFile, CheckedFileField, checked_files, size_limit
+from cluster_portal.base.forms.unsent import preserves_unsent_input
+from cluster_portal.base.uploads.attachments import (
+    ACCEPT,
+    CheckedFile,
+    CheckedFileField,
+    format_size_limit,
+    validate_attachments,
+)
 from cluster_portal.base.uploads.kept import attachment_response
-from cluster_portal.desk.entry_checks import asks_staff
-from members.permissions import signed_in
+from cluster_portal.desk.entry_checks import staff_entry_checks_required
+from members.permissions import logged_in_user_or_403
 
 
 class AttachmentForm(Prompts, forms.Form):
@@ -39,7 +45,7 @@ class AttachmentForm(Prompts, forms.Form):
         super().__init__(*args, **kwargs)
         self.fields["file"].help_text = _(
             "PDF, a picture (PNG, JPEG, WebP) or a signed document (ASiC-E, ADOC), at most %(size)s."
-        ) % {"size": size_limit()}
+        ) % {"size": format_size_limit()}
 
     def clean_file(self) -> CheckedFile:
         """Return the checked upload, or raise ValidationError if no file was chosen."""
@@ -48,16 +54,16 @@ class AttachmentForm(Prompts, forms.Form):
         return self.cleaned_data["file"]
 
 
-@keeps_typed
+@preserves_unsent_input
 def edit_attachments(request: HttpRequest, pk: int) -> HttpResponse:
     """Show the page with the application's attachments, and on POST attach one uploaded file.
 
     The "continue" button attaches the chosen file, if any, and then redirects to the review page.
     """
-    application = own_application(request, pk)
+    application = get_own_application_or_404(request, pk)
     if not may_edit(request.user, application):
-        return moved_on(request, application)
-    if unsent.typed(request) is not None:
+        return action_not_allowed_response(request, application)
+    if unsent.recover_unsent_input(request) is not None:
         messages.warning(request, _("The file was not attached. Please choose it again."))
     too_many = ngettext(
         "At most %(count)d file can be attached.", "At most %(count)d files can be attached.", settings.ATTACHMENTS_MAX
@@ -70,18 +76,18 @@ def edit_attachments(request: HttpRequest, pk: int) -> HttpResponse:
         files = {}
         if "file" in request.FILES:
             files["file"] = request.FILES["file"]
-        form = AttachmentForm(request.POST, checked_files(files))
+        form = AttachmentForm(request.POST, validate_attachments(files))
     else:
         form = AttachmentForm()
     if form.is_valid():
         file = form.cleaned_data["file"]
         with transaction.atomic():
-            locked = locked_application(request, pk)
+            locked = lock_application(request, pk)
             if not locked.is_editable:
-                return moved_on(request, locked)
+                return action_not_allowed_response(request, locked)
             if locked.attachments.count() < settings.ATTACHMENTS_MAX:
                 Attachment(application=locked).keep(*file)
-                DraftEdit.note(locked, signed_in(request), {"attachments"})
+                DraftEdit.note(locked, logged_in_user_or_403(request), {"attachments"})
                 messages.success(request, _("Attached: %(name)s") % {"name": file.name})
                 if is_continuing:
                     return redirect("applications:review", pk)
@@ -98,22 +104,22 @@ def remove_attachment(request: HttpRequest, pk: int, attachment_pk: int) -> Http
 
     A GET, which may follow a log-in, only redirects to the list of attachments.
     """
-    application = own_application(request, pk)
+    application = get_own_application_or_404(request, pk)
     if request.method == "POST":
         with transaction.atomic():
-            locked = locked_application(request, pk)
+            locked = lock_application(request, pk)
             if not may_edit(request.user, locked):
-                return moved_on(request, locked)
+                return action_not_allowed_response(request, locked)
             attachment = locked.attachments.filter(pk=attachment_pk).first()
             if attachment:  # After a double click, the attachment is already gone.
                 attachment.delete()
-                DraftEdit.note(locked, signed_in(request), {"attachments"})
+                DraftEdit.note(locked, logged_in_user_or_403(request), {"attachments"})
                 messages.success(request, _("Removed: %(name)s") % {"name": attachment.name})
     return redirect("applications:attachments", application.pk)
 
 
-@asks_staff
-def attachment(request: HttpRequest, pk: int, attachment_pk: int) -> HttpResponseBase:
+@staff_entry_checks_required
+def serve_attachment(request: HttpRequest, pk: int, attachment_pk: int) -> HttpResponseBase:
     """Serve an attachment to a user who may see it, or raise Http404."""
     file = get_object_or_404(Attachment.objects.select_related("application"), pk=attachment_pk, application=pk)
     if not may_see_attachments(request.user, file.application):

@@ -13,15 +13,20 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from applications.form.forms import ACCESS_SALT
-from applications.form.views import own_application
+from applications.form.views import get_own_application_or_404
 from applications.models import Application, ApplicationAccessRequest, Colleague, ColleagueRole
 from applications.permissions import is_applicant, may_see_status
 from members.models import Member
 from members.people import invitations
 from members.people.forms import NameForm
-from members.people.invitation_views import InvitationForm, invite, offer, send_again
-from members.people.invitations import ask, ask_for_access
-from members.permissions import acting_for, signed_in
+from members.people.invitation_views import (
+    InvitationForm,
+    resend_within_rate_limit,
+    send_invitation_from_form,
+    set_role_choices,
+)
+from members.people.invitations import request_member_access, submit_access_request
+from members.permissions import logged_in_user_or_403, members_user_acts_for
 
 
 class ColleagueForm(InvitationForm):
@@ -33,16 +38,16 @@ class ColleagueForm(InvitationForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Offer the roles that an invited colleague can have in an application, and require one."""
         super().__init__(*args, **kwargs)
-        offer(self, ColleagueRole.choices)
+        set_role_choices(self, ColleagueRole.choices)
 
 
-def colleagues(request: HttpRequest, pk: int) -> HttpResponse:
+def colleague_list(request: HttpRequest, pk: int) -> HttpResponse:
     """Show who works on the application with the applicant, pending invitations and requests, and recent edits.
 
     A POST invites another colleague by email. Only the applicant may do that.
     """
-    application = own_application(request, pk)
-    person = signed_in(request)
+    application = get_own_application_or_404(request, pk)
+    person = logged_in_user_or_403(request)
     decides = is_applicant(person, application)
     if request.method == "POST" and not decides:
         raise PermissionDenied
@@ -50,7 +55,7 @@ def colleagues(request: HttpRequest, pk: int) -> HttpResponse:
         request.POST if request.method == "POST" else None,
         instance=Colleague(organisation=application, role=ColleagueRole.EDITOR),
     )
-    if request.method == "POST" and form.is_valid() and invite(request, form):
+    if request.method == "POST" and form.is_valid() and send_invitation_from_form(request, form):
         return redirect("applications:colleagues", pk)
     invited = application.colleagues.select_related("accepted_by").order_by("-invited_at")
     context = {
@@ -65,18 +70,18 @@ def colleagues(request: HttpRequest, pk: int) -> HttpResponse:
     return render(request, "applications/colleagues.html", context, status=422 if form.errors else 200)
 
 
-def revoke_colleague(request: HttpRequest, pk: int, colleague_pk: int) -> HttpResponse:
+def revoke_or_reinvite_colleague(request: HttpRequest, pk: int, colleague_pk: int) -> HttpResponse:
     """Revoke a colleague's invitation or access, or resend the invitation if the POST contains "again".
 
     Colleagues also use this view to leave an application.
     """
-    application = own_application(request, pk)
-    person = signed_in(request)
+    application = get_own_application_or_404(request, pk)
+    person = logged_in_user_or_403(request)
     colleague = get_object_or_404(Colleague.objects.filter(organisation=application), pk=colleague_pk)
     if "again" in request.POST:
-        send_again(request, colleague)
+        resend_within_rate_limit(request, colleague)
     elif request.method == "POST":
-        invitations.revoke(colleague, person)
+        invitations.revoke_invitation(colleague, person)
         message = _("The invitation to %(address)s has been revoked.")
         if colleague.accepted_by:
             message = _("%(address)s no longer has access.")
@@ -98,21 +103,21 @@ class AccessForm(NameForm):
     )
 
 
-def ask_access(request: HttpRequest) -> HttpResponse:
+def request_access_view(request: HttpRequest) -> HttpResponse:
     """Show and handle the form for requesting access to an organisation that is already a member or has applied.
 
     The organisation is identified by the signed company code in the `code` parameter. `CompanyCodeForm` signs a code
     when it rejects it as a duplicate. The signature stops users from trying other codes here to find out who has
     applied.
     """
-    person = signed_in(request)
+    person = logged_in_user_or_403(request)
     try:
         code = signing.Signer(salt=ACCESS_SALT).unsign(request.GET.get("code", ""))
     except signing.BadSignature:
         return redirect("applications:new")
     member = Member.objects.exclude(status=Member.Status.FORMER).filter(company_code=code).first()
     application = Application.objects.open().filter(company_code=code).order_by("submitted_at").first()
-    if member and acting_for(person).filter(pk=member.pk).exists():
+    if member and members_user_acts_for(person).filter(pk=member.pk).exists():
         return redirect("organisation-people", member.slug)
     if application and member is None and may_see_status(person, application):
         return redirect(application)
@@ -125,12 +130,12 @@ def ask_access(request: HttpRequest) -> HttpResponse:
             with transaction.atomic():
                 form.save()
                 if member:
-                    return redirect(ask_for_access(person, member, code, message))
+                    return redirect(request_member_access(person, member, code, message))
                 if application:
                     asked = ApplicationAccessRequest(
                         person=person, organisation=application, asked_for=code, message=message
                     )
-                    return redirect(ask(asked))
+                    return redirect(submit_access_request(asked))
         except ValidationError as refusal:
             form.add_error(None, refusal)
     status = 422 if form.errors else 200

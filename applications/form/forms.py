@@ -12,12 +12,12 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, Section
 from applications.models.application import SECTION_FIELDS
-from applications.workflow.admission import already_member
+from applications.workflow.admission import already_member_message
 from applications.workflow.joining import PROMPTS, REGISTERED_ONLY_FIELDS
-from cluster_portal.base.forms.changes import comparable, own_field
-from cluster_portal.base.forms.editing import OpenedForm
-from cluster_portal.base.requests.rate_limits import DAY, count_and_allow
-from cluster_portal.base.text.bilingual import field_order
+from cluster_portal.base.forms.changes import get_forward_field, normalise_for_comparison
+from cluster_portal.base.forms.editing import OptimisticLockModelForm
+from cluster_portal.base.requests.rate_limits import DAY, count_and_check_limit
+from cluster_portal.base.text.bilingual import fields_current_language_first
 from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
 from members.fees.classes import depends_on_size
 from members.figures.forms import EmployeesField
@@ -34,7 +34,7 @@ CHECK_DIGIT_TESTS = {"company_code": company_code_is_valid, "vat_code": vat_code
 TOLD_A_DAY = 5
 
 
-class SectionForm(OpenedForm):
+class SectionForm(OptimisticLockModelForm):
     """The base form for one section. With `lenient`, required fields may be empty, so a partial draft can be saved."""
 
     prompts = PROMPTS
@@ -42,9 +42,9 @@ class SectionForm(OpenedForm):
     def __init__(self, *args: Any, lenient: bool = False, **kwargs: Any) -> None:
         """Mark the fields needed for submission as required, unless `lenient` allows saving a partial draft."""
         super().__init__(*args, **kwargs)
-        self.require(not lenient)
+        self.set_fields_required(not lenient)
 
-    def require(self, required: bool) -> None:
+    def set_fields_required(self, required: bool) -> None:
         """Set whether the fields that an application needs for submission are required in this form.
 
         The organisation's name is always required once the application has been submitted.
@@ -52,9 +52,9 @@ class SectionForm(OpenedForm):
         for name, field in self.fields.items():
             if name in self.prompts:
                 was_submitted = name == "name" and self.instance.submitted_at is not None
-                field.required = (required and self.needs(name)) or was_submitted
+                field.required = (required and self.is_required_to_submit(name)) or was_submitted
 
-    def needs(self, name: str) -> bool:
+    def is_required_to_submit(self, name: str) -> bool:
         """Return whether the application cannot be submitted without the field `name`.
 
         Call this only for fields that are normally required. Some of them are optional for an organisation that has no
@@ -71,10 +71,10 @@ class SectionForm(OpenedForm):
     def clean(self) -> dict[str, Any]:
         """Keep a concurrent edit by another user: drop the fields that they changed and this user left untouched."""
         super().clean()
-        self.leave_to_others()
+        self.drop_unedited_stale_fields()
         return self.cleaned_data
 
-    def leave_conflicts(self) -> list[tuple[str, str]]:
+    def drop_conflicting_values(self) -> list[tuple[str, str]]:
         """Drop the posted values that would overwrite a change made since the page was opened.
 
         Call this after validation. Saving the form then keeps the stored values of those fields. Return the label and
@@ -87,11 +87,11 @@ class SectionForm(OpenedForm):
         for name in unseen:
             if name not in self.cleaned_data or name not in self.stored:
                 continue
-            if comparable(self.cleaned_data[name]) != self.stored[name]:
+            if normalise_for_comparison(self.cleaned_data[name]) != self.stored[name]:
                 conflicts.append(name)
         for name in conflicts:
             del self.cleaned_data[name]
-            field = own_field(Application, name)
+            field = get_forward_field(Application, name)
             if not field.many_to_many:
                 setattr(self.instance, field.attname, self.stored[name])
         return [(str(self[name].label), self.stored_in_words(name)) for name in conflicts]
@@ -109,22 +109,22 @@ class CodeForm(SectionForm):
         typed = self.data.get(self.code) if self.is_bound else getattr(self.instance, self.code)
         code = self.fields[self.code].to_python(typed)
         # The confirmation check box appears only for a well-formed code whose check digit is wrong.
-        if not code or CHECK_DIGIT_TESTS[self.code](code) or not is_well_formed(self.code, code):
+        if not code or CHECK_DIGIT_TESTS[self.code](code) or not _is_code_well_formed(self.code, code):
             del self.fields[f"{self.code}_confirmed"]
             setattr(self.instance, f"{self.code}_confirmed", False)
 
-    def leave_conflicts(self) -> list[tuple[str, str]]:
+    def drop_conflicting_values(self) -> list[tuple[str, str]]:
         """Drop the posted values that would overwrite another user's change, and return (label, stored text) for each.
 
         If the stored company or VAT code stays, the user's earlier confirmation of its wrong check digit stays too.
         """
-        conflicts = super().leave_conflicts()
+        conflicts = super().drop_conflicting_values()
         confirm = f"{self.code}_confirmed"
         if confirm not in self.fields and getattr(self.instance, self.code) == self.stored.get(self.code):
             setattr(self.instance, confirm, self.stored[confirm])
         return conflicts
 
-    def help_link(self, code: str) -> "tuple[str, StrOrPromise]":
+    def duplicate_code_help_link(self, code: str) -> "tuple[str, StrOrPromise]":
         """Return the URL and text of the link to show when the entered code is already in use."""
         return reverse("how-to-join"), _("How applications are handled")
 
@@ -137,10 +137,10 @@ class CodeForm(SectionForm):
         code = self.cleaned_data[self.code]
         if not code:
             return code
-        own_field(Application, self.code).run_validators(code)
+        get_forward_field(Application, self.code).run_validators(code)
         with_code = Application(pk=self.instance.pk, **{self.code: code})
-        if message := already_member(with_code):
-            raise_error_with_link(message, *self.help_link(code))
+        if message := already_member_message(with_code):
+            raise_error_with_link(message, *self.duplicate_code_help_link(code))
         of_person = Application.objects.open().filter(applicant=self.instance.applicant_id)
         if other := of_person.of_same_organisation(with_code).first():
             raise_error_with_link(
@@ -195,11 +195,11 @@ class CompanyCodeForm(CodeForm):
         offers_separate = False
         if self.is_bound:
             code = self.fields["company_code"].to_python(self.data.get("company_code"))
-            offers_separate = self.others_apply(str(code or ""))
+            offers_separate = self.should_warn_of_other_applicant(str(code or ""))
         if not offers_separate:
             del self.fields["separate"]
 
-    def others_apply(self, code: str) -> bool:
+    def should_warn_of_other_applicant(self, code: str) -> bool:
         """Return whether to warn the user that somebody else has an open application with this company code.
 
         Each warning counts against a daily rate limit, so that nobody can find the applicants by trying all codes. The
@@ -213,9 +213,9 @@ class CompanyCodeForm(CodeForm):
         others = Application.objects.open().exclude(applicant=self.instance.applicant_id).filter(company_code=code)
         if not others.exists():
             return False
-        return count_and_allow("known codes", str(self.instance.applicant_id), amount=TOLD_A_DAY, seconds=DAY)
+        return count_and_check_limit("known codes", str(self.instance.applicant_id), amount=TOLD_A_DAY, seconds=DAY)
 
-    def help_link(self, code: str) -> "tuple[str, StrOrPromise]":
+    def duplicate_code_help_link(self, code: str) -> "tuple[str, StrOrPromise]":
         """Return the URL and text of a link for requesting access to the organisation with this company code."""
         signed = signing.Signer(salt=ACCESS_SALT).sign(code)
         return f"{reverse('applications:access')}?code={signed}", _("If it is yours, ask for access.")
@@ -227,7 +227,9 @@ class CompanyCodeForm(CodeForm):
         """
         code = self.refuse_duplicate()
         if "separate" in self.fields and not self.data.get("separate"):
-            raise_error_with_link(_("There already is an application for this organisation."), *self.help_link(code))
+            raise_error_with_link(
+                _("There already is an application for this organisation."), *self.duplicate_code_help_link(code)
+            )
         return code
 
     def clean(self) -> dict[str, Any]:
@@ -238,7 +240,7 @@ class CompanyCodeForm(CodeForm):
             self.errors.pop("company_code", None)
         return super().clean()
 
-    def needs(self, name: str) -> bool:
+    def is_required_to_submit(self, name: str) -> bool:
         """Return whether the field `name` is required. The company code is optional if the organisation has none."""
         return name != "company_code" or not self.data.get("without_code", self.instance.without_code)
 
@@ -340,7 +342,7 @@ class ActivityForm(SectionForm):
 
     def writing_language(self) -> str:
         """Return the language ("lt" or "en") of the posted summary, or else of the application's existing text."""
-        for name in field_order("summary"):
+        for name in fields_current_language_first("summary"):
             if name in self.data:
                 return name.removeprefix("summary_")
         return self.instance.described_in
@@ -375,14 +377,14 @@ def display_value(field: forms.BoundField, value: Any) -> str:
     texts = []
     for item in items:
         if item not in (None, ""):
-            texts.append(labels.get(str(comparable(item)), str(item)))
+            texts.append(labels.get(str(normalise_for_comparison(item)), str(item)))
     return ", ".join(texts)
 
 
-def is_well_formed(name: str, code: str) -> bool:
+def _is_code_well_formed(name: str, code: str) -> bool:
     """Return whether `code` has the format that the model field `name` requires, ignoring its check digit."""
     try:
-        own_field(Application, name).run_validators(code)
+        get_forward_field(Application, name).run_validators(code)
     except ValidationError:
         return False
     return True

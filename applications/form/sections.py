@@ -5,10 +5,10 @@ from django.urls import reverse
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.copies import Answer, language_of
+from applications.copies import Answer, language_of_field
 from applications.form.forms import SECTION_FORMS, display_value
 from applications.models import Application, Section
-from applications.workflow.joining import missing_fields
+from applications.workflow.joining import missing_field_errors
 
 # The sections in order. The last two, attachments and review, have their own views.
 SECTION_TITLES = {**dict(Section.choices), "review": _("Review and submit")}
@@ -16,7 +16,7 @@ SECTION_TITLES = {**dict(Section.choices), "review": _("Review and submit")}
 STEPS = {"code": 2, "organisation": 3, "activity": 4}
 
 
-def section_of(field: str) -> str:
+def _section_of_field(field: str) -> str:
     """Return the name of the section whose form has this field, or "review" if none has it."""
     for section, form_class in SECTION_FORMS.items():
         if field in form_class.base_fields:
@@ -31,12 +31,12 @@ def section_url(application: Application, section: str) -> str:
     return reverse("applications:section", args=[application.pk, section])
 
 
-def next_section(application: Application, after: str = "") -> str:
+def next_incomplete_section(application: Application, after: str = "") -> str:
     """Return the first section that lacks required data, or "review" if there is none.
 
     If `after` names a section, only the sections that follow it are considered.
     """
-    incomplete = {section_of(name) for name in missing_fields(application)}
+    incomplete = {_section_of_field(name) for name in missing_field_errors(application)}
     candidates = list(SECTION_TITLES)
     if after:
         candidates = candidates[candidates.index(after) + 1 :]
@@ -49,21 +49,21 @@ def next_section(application: Application, after: str = "") -> str:
 def missing_answers_with_urls(application: Application) -> list[tuple[str, str]]:
     """Return (URL of the input, error message) for each required field that is empty, except the consent."""
     missing = []
-    for name, message in missing_fields(application).items():
+    for name, message in missing_field_errors(application).items():
         if name == "consent":
             continue
         # The areas are check boxes, so the link points to the first of them.
         input_id = "id_areas_0" if name == "areas" else f"id_{name}"
-        missing.append((f"{section_url(application, section_of(name))}#{input_id}", message))
+        missing.append((f"{section_url(application, _section_of_field(name))}#{input_id}", message))
     return missing
 
 
-def tasks(application: Application) -> list[tuple[str, str, str, str]]:
+def section_checklist(application: Application) -> list[tuple[str, str, str, str]]:
     """Return the draft's checklist, with (title, URL, state, state label) for each section.
 
     The state is "done", "to-do" or "optional".
     """
-    incomplete = {section_of(name) for name in missing_fields(application)}
+    incomplete = {_section_of_field(name) for name in missing_field_errors(application)}
     states = {name: "to-do" if name in incomplete else "done" for name in SECTION_FORMS}
     states["attachments"] = "done" if application.attachments.exists() else "optional"
     labels = {"done": gettext("Completed"), "to-do": gettext("To be completed"), "optional": gettext("Optional")}
@@ -73,7 +73,7 @@ def tasks(application: Application) -> list[tuple[str, str, str, str]]:
     ]
 
 
-def answers(application: Application) -> list[tuple[str, str, list[Answer]]]:
+def answers_for_review(application: Application) -> list[tuple[str, str, list[Answer]]]:
     """Return (title, URL, non-empty answers) for each section, for the applicant to check before submitting."""
     sections = []
     for section, form_class in SECTION_FORMS.items():
@@ -82,6 +82,6 @@ def answers(application: Application) -> list[tuple[str, str, list[Answer]]]:
         for field in form.visible_fields():
             value = form.stored.get(field.name)
             if value not in (None, "", []) and not isinstance(field.field, forms.BooleanField):
-                rows.append(Answer(str(field.label), display_value(field, value), language_of(field.name)))
+                rows.append(Answer(str(field.label), display_value(field, value), language_of_field(field.name)))
         sections.append((str(SECTION_TITLES[section]), section_url(application, section), rows))
     return sections

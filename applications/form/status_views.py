@@ -19,23 +19,29 @@ from django.views.decorators.http import require_safe
 
 from applications import copies, emails
 from applications.exceptions import Refused, WrongStatus
-from applications.form.sections import answers, missing_answers_with_urls, next_section, section_url, tasks
-from applications.form.views import moved_on, own_application
+from applications.form.sections import (
+    answers_for_review,
+    missing_answers_with_urls,
+    next_incomplete_section,
+    section_checklist,
+    section_url,
+)
+from applications.form.views import action_not_allowed_response, get_own_application_or_404
 from applications.models import Application, DecisionRule, Section, Status
 from applications.models.application import FOR_APPLICANT
-from applications.models.revision import clarifications
-from applications.models.rule import voting_time
+from applications.models.revision import answered_questions
+from applications.models.rule import describe_voting_period
 from applications.permissions import is_applicant, may_edit, may_withdraw
 from applications.workflow import joining
-from applications.workflow.admission import already_member, member_to_be
+from applications.workflow.admission import already_member_message, build_unsaved_member
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.forms.unsent import keeps_typed
-from cluster_portal.base.requests.rate_limits import DAY, count_and_allow
+from cluster_portal.base.forms.unsent import preserves_unsent_input
+from cluster_portal.base.requests.rate_limits import DAY, count_and_check_limit
 from cluster_portal.mail.models import LETTER, OutgoingMail
 from members.directory import member_page
 from members.models import User
-from members.permissions import signed_in
+from members.permissions import logged_in_user_or_403
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -52,15 +58,15 @@ class QuestionForm(Prompts, forms.Form):
     question = forms.CharField(label=_("Your question"), max_length=2000, widget=forms.Textarea(attrs={"rows": 5}))
 
 
-@keeps_typed
-def ask(request: HttpRequest, pk: int) -> HttpResponse:
+@preserves_unsent_input
+def ask_coordinator_view(request: HttpRequest, pk: int) -> HttpResponse:
     """Show the question form, and on POST email the question to the coordinator's staff, who reply by email."""
-    application = own_application(request, pk)
-    person = signed_in(request)
-    form = QuestionForm(request.POST if request.method == "POST" else unsent.typed(request))
+    application = get_own_application_or_404(request, pk)
+    person = logged_in_user_or_403(request)
+    form = QuestionForm(request.POST if request.method == "POST" else unsent.recover_unsent_input(request))
     if request.method == "POST" and form.is_valid():
-        if count_and_allow("questions", str(person.pk), amount=A_DAY, seconds=DAY):
-            queue_question(application, person, form.cleaned_data["question"])
+        if count_and_check_limit("questions", str(person.pk), amount=A_DAY, seconds=DAY):
+            _email_question_to_staff(application, person, form.cleaned_data["question"])
             messages.success(
                 request,
                 gettext("Your question has been sent. Replies will go to %(address)s.") % {"address": person.email},
@@ -73,33 +79,33 @@ def ask(request: HttpRequest, pk: int) -> HttpResponse:
 
 
 @transaction.atomic
-def queue_question(application: Application, person: User, question: str) -> None:
+def _email_question_to_staff(application: Application, person: User, question: str) -> None:
     """Queue an email with the user's question to the coordinator's staff, with the user as Reply-To.
 
     The same question from the same user is emailed only once.
     """
     # The key contains a hash of the text, so the same question is emailed only once however often it is submitted.
     digest = sha256(question.encode()).hexdigest()[:20]
-    emails.queue(
+    emails.queue_application_email(
         application,
         "applicant_asks",
-        emails.staff(),
+        emails.staff_recipients(),
         {"person": person, "question": question},
         key=f"{application.topic}:applicant_asks:{person.pk}-{digest}",
-        series=_series_of_questions(application, person),
+        series=_question_series_key(application, person),
         kind=LETTER,
         reply_to=person.email,
     )
 
 
-def _series_of_questions(application: Application, person: User) -> str:
+def _question_series_key(application: Application, person: User) -> str:
     """Return the key that groups, in the outbox, the emails with this user's questions about the application."""
     return f"questions:{application.pk}:{person.pk}"
 
 
-def asked_at(application: Application, person: User) -> datetime | None:
+def _last_question_time(application: Application, person: User) -> datetime | None:
     """Return when the user last sent a question about the application, or None if the outbox has no such email."""
-    asked = OutgoingMail.objects.filter(series=_series_of_questions(application, person))
+    asked = OutgoingMail.objects.filter(series=_question_series_key(application, person))
     return asked.aggregate(last=Max("created_at"))["last"]
 
 
@@ -126,9 +132,9 @@ class AnswerForm(Prompts, forms.Form):
     answer = forms.CharField(label=_("Your answer"), max_length=5000, widget=forms.Textarea(attrs={"rows": 5}))
 
 
-def list_applications(request: HttpRequest) -> HttpResponse:
+def application_list(request: HttpRequest) -> HttpResponse:
     """List the applications in which the user is the applicant or a colleague, and what the user's draft lacks."""
-    person = signed_in(request)
+    person = logged_in_user_or_403(request)
     applications = list(Application.objects.shown_to(person).select_related("applicant"))
     drafts = (one for one in applications if one.status == Status.DRAFT and one.applicant == person)
     draft = next(drafts, None)
@@ -140,18 +146,18 @@ def list_applications(request: HttpRequest) -> HttpResponse:
     return render(request, "applications/list.html", context)
 
 
-def detail(request: HttpRequest, pk: int, answer: AnswerForm | None = None) -> HttpResponse:
+def application_status_view(request: HttpRequest, pk: int, answer: AnswerForm | None = None) -> HttpResponse:
     """Show the status page: where the application is, what happens next and by when.
 
     `answer` is a bound form to display again, passed by the `answer` view.
     """
-    application = own_application(request, pk)
+    application = get_own_application_or_404(request, pk)
     if application.status == Status.DRAFT:
-        return draft(request, application)
+        return _render_draft_overview(request, application)
     public_status = Status(application.public_status)
     voting_days = DecisionRule.current().voting_days
     # Restore an answer that the applicant had begun before leaving to edit a section.
-    begun = unsent.typed(request, reverse("applications:answer", args=[application.pk]))
+    begun = unsent.recover_unsent_input(request, reverse("applications:answer", args=[application.pk]))
     initial = {}
     if begun:
         initial["answer"] = begun.get("answer", "")
@@ -174,12 +180,12 @@ def detail(request: HttpRequest, pk: int, answer: AnswerForm | None = None) -> H
         "may_edit": may_edit(request.user, application),
         "may_withdraw": may_withdraw(request.user, application),
         "steps": progress_steps(public_status),
-        "voting_time": voting_time(voting_days),
+        "voting_time": describe_voting_period(voting_days),
         "voted_by": timezone.localdate() + timedelta(days=voting_days),
         "sections": Section.choices,
         "first_section": section_url(application, application.question_section or Section.ORGANISATION),
-        "clarifications": clarifications(application),
-        "asked_at": asked_at(application, signed_in(request)),
+        "clarifications": answered_questions(application),
+        "asked_at": _last_question_time(application, logged_in_user_or_403(request)),
         "copies": application.revisions.defer("answers").order_by("-number"),
     }
     status = 422 if answer and request.method == "POST" else 200
@@ -206,16 +212,16 @@ def progress_steps(public_status: Status) -> "list[tuple[StrOrPromise, str]]":
     return steps
 
 
-def draft(request: HttpRequest, application: Application) -> HttpResponse:
+def _render_draft_overview(request: HttpRequest, application: Application) -> HttpResponse:
     """Render the overview of a draft: a checklist of its sections and a link to the next incomplete one."""
     missing = missing_answers_with_urls(application)
     context = {
         "application": application,
-        "tasks": tasks(application),
-        "sections": answers(application),
+        "tasks": section_checklist(application),
+        "sections": answers_for_review(application),
         "missing": missing,
-        "next_url": section_url(application, next_section(application)),
-        "asked_at": asked_at(application, signed_in(request)),
+        "next_url": section_url(application, next_incomplete_section(application)),
+        "asked_at": _last_question_time(application, logged_in_user_or_403(request)),
         "is_applicant": is_applicant(request.user, application),
         "may_edit": may_edit(request.user, application),
     }
@@ -223,54 +229,54 @@ def draft(request: HttpRequest, application: Application) -> HttpResponse:
 
 
 @require_safe
-def copy(request: HttpRequest, pk: int, number: int, as_pdf: bool = False) -> HttpResponse:
+def submitted_revision_view(request: HttpRequest, pk: int, number: int, as_pdf: bool = False) -> HttpResponse:
     """Show the submitted version `number` of the application as a printable page, or download it as a PDF."""
-    application = own_application(request, pk)
+    application = get_own_application_or_404(request, pk)
     revision = get_object_or_404(application.revisions, number=number)
     if as_pdf:
-        name, content = copies.pdf(revision, get_language())
+        name, content = copies.render_revision_pdf(revision, get_language())
         return HttpResponse(
             content, content_type="application/pdf", headers={"Content-Disposition": f'attachment; filename="{name}"'}
         )
-    context = {"application": application, "revision": revision, "sections": copies.sections_of(revision)}
+    context = {"application": application, "revision": revision, "sections": copies.answers_by_section(revision)}
     return render(request, "applications/copy.html", context)
 
 
 @require_safe
-def preview(request: HttpRequest, pk: int) -> HttpResponse:
+def directory_preview_view(request: HttpRequest, pk: int) -> HttpResponse:
     """Show how the organisation's directory page would look after admission.
 
     The member is created and rendered in a transaction that is then rolled back.
     """
-    application = own_application(request, pk)
-    if message := already_member(application):
+    application = get_own_application_or_404(request, pk)
+    if message := already_member_message(application):
         messages.error(request, message)
         return redirect(application)
     with transaction.atomic():
-        member = member_to_be(application)
+        member = build_unsaved_member(application)
         member.name = str(application)
         member.joined_on = None
         member.takes_messages = False
         member.save()
         member.areas.set(application.areas.all())
-        response = member_page.preview(request, member.slug, "applications/preview.html")
+        response = member_page.render_uncached_preview(request, member.slug, "applications/preview.html")
         transaction.set_rollback(True)
     return response
 
 
-@keeps_typed
-def answer(request: HttpRequest, pk: int) -> HttpResponse:
+@preserves_unsent_input
+def answer_coordinator_view(request: HttpRequest, pk: int) -> HttpResponse:
     """Handle the applicant's answer to the coordinator's question, and submit the application again.
 
     If the POST parameter `change` names a section of the form, redirect to that section instead, and store the
     unfinished answer until the user returns.
     """
-    application = own_application(request, pk)
-    typed_before = unsent.typed(request)
+    application = get_own_application_or_404(request, pk)
+    typed_before = unsent.recover_unsent_input(request)
     section = request.POST.get("change")
     if section in Section.values and application.status == Status.INFORMATION_REQUESTED:
         response = redirect(section_url(application, section))
-        unsent.keep(request, answer, response)
+        unsent.store_unsent_input(request, answer_coordinator_view, response)
         return response
     sent = request.POST if request.method == "POST" else typed_before
     if sent is None:
@@ -278,7 +284,7 @@ def answer(request: HttpRequest, pk: int) -> HttpResponse:
     form = AnswerForm(sent)
     if request.method == "POST" and application.status == Status.INFORMATION_REQUESTED and form.is_valid():
         try:
-            joining.resubmit(application, signed_in(request), form.cleaned_data["answer"])
+            joining.resubmit(application, logged_in_user_or_403(request), form.cleaned_data["answer"])
         except WrongStatus:
             application.refresh_from_db()
         except Refused as refusal:
@@ -289,35 +295,35 @@ def answer(request: HttpRequest, pk: int) -> HttpResponse:
             )
             return redirect(application)
     if application.status == Status.INFORMATION_REQUESTED:
-        return detail(request, pk, form)
+        return application_status_view(request, pk, form)
     text = sent.get("answer", "").strip()
     if not text:
-        return moved_on(request, application)
+        return action_not_allowed_response(request, application)
     if text == application.answer:
         # After a double click, the first request has already saved this answer.
         return redirect(application)
-    return moved_on(request, application, typed=[(str(form.fields["answer"].label), text)])
+    return action_not_allowed_response(request, application, typed=[(str(form.fields["answer"].label), text)])
 
 
-def withdraw(request: HttpRequest, pk: int) -> HttpResponse:
+def withdraw_application_view(request: HttpRequest, pk: int) -> HttpResponse:
     """Show a confirmation page, and on POST withdraw the application or discard the draft."""
-    application = own_application(request, pk)
+    application = get_own_application_or_404(request, pk)
     if application.status == Status.DRAFT:
         done = gettext("The draft is discarded.")
     else:
         done = gettext("The application is withdrawn.")
     if request.method == "POST":
         try:
-            joining.withdraw(application, signed_in(request))
+            joining.withdraw(application, logged_in_user_or_403(request))
         except Refused:
             # The refusal's message is not shown, because it could reveal a decision the applicant does not know yet.
             application.refresh_from_db()
             # After a double click the application is already withdrawn, which is not an error.
             if application.status != Status.WITHDRAWN:
-                return moved_on(request, application)
+                return action_not_allowed_response(request, application)
         else:
             messages.success(request, done)
         return redirect(application)
     if not may_withdraw(request.user, application):
-        return moved_on(request, application)
+        return action_not_allowed_response(request, application)
     return render(request, "applications/withdraw.html", {"application": application})

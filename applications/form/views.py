@@ -22,9 +22,9 @@ from applications.form.forms import SECTION_FORMS, SectionForm, display_value
 from applications.form.sections import (
     SECTION_TITLES,
     STEPS,
-    answers,
+    answers_for_review,
     missing_answers_with_urls,
-    next_section,
+    next_incomplete_section,
     section_url,
 )
 from applications.models import ONE_OPEN_APPLICATION, Application, DraftEdit, Section, Status
@@ -33,16 +33,16 @@ from applications.workflow import joining
 from applications.workflow.joining import CONFIRM
 from cluster_portal.base.database import violated_constraint
 from cluster_portal.base.forms import unsent
-from cluster_portal.base.forms.changes import values
+from cluster_portal.base.forms.changes import snapshot_field_values
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.forms.unsent import keeps_typed
+from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.permissions import keeps_rights
 from members.models import User
-from members.permissions import signed_in
+from members.permissions import logged_in_user_or_403
 
 
-def own_application(request: HttpRequest, pk: int) -> Application:
+def get_own_application_or_404(request: HttpRequest, pk: int) -> Application:
     """Return the application if the user is its applicant or a colleague.
 
     Otherwise raise Http404, so that the response does not reveal that the application exists.
@@ -53,14 +53,14 @@ def own_application(request: HttpRequest, pk: int) -> Application:
     return application
 
 
-def locked_application(request: HttpRequest, pk: int) -> Application:
+def lock_application(request: HttpRequest, pk: int) -> Application:
     """Lock the application's row and return it. Call this inside a transaction.
 
     Raise PermissionDenied if the user may not edit it, for example after losing access while waiting for the lock. The
     caller must check whether the application's status still allows editing.
     """
     application = Application.objects.select_for_update().get(pk=pk)
-    person = signed_in(request)
+    person = logged_in_user_or_403(request)
     if application.is_editable and not may_edit(person, application):
         raise PermissionDenied
     if not keeps_rights(person):
@@ -68,7 +68,9 @@ def locked_application(request: HttpRequest, pk: int) -> Application:
     return application
 
 
-def moved_on(request: HttpRequest, application: Application, typed: Sequence[tuple[str, str]] = ()) -> HttpResponse:
+def action_not_allowed_response(
+    request: HttpRequest, application: Application, typed: Sequence[tuple[str, str]] = ()
+) -> HttpResponse:
     """Respond to an action that the application's status or the user's role does not allow.
 
     If `typed` has (label, text) pairs, show them with status 409 so that the user's text is not lost. Otherwise
@@ -101,17 +103,17 @@ class ConsentForm(Prompts, forms.Form):
     )
 
 
-@keeps_typed
+@preserves_unsent_input
 @login_required(login_url=reverse_lazy("account_request_login_code"))
-def new(request: HttpRequest) -> HttpResponse:
+def start_application_view(request: HttpRequest) -> HttpResponse:
     """Start an application, or continue the user's existing draft.
 
     A user has at most one draft, even after a double click. `?from=<pk>` prefills the new draft from one of the user's
     ended applications.
     """
-    person = signed_in(request)
+    person = logged_in_user_or_403(request)
     draft = person.applications.filter(status=Status.DRAFT).first()
-    typed_before = unsent.typed(request)
+    typed_before = unsent.recover_unsent_input(request)
     if draft and request.method == "GET" and not typed_before:
         messages.info(request, _("You already have a draft; continue it here."))
         return redirect(draft)
@@ -122,13 +124,15 @@ def new(request: HttpRequest) -> HttpResponse:
             get_object_or_404(User.objects.select_for_update(no_key=True), pk=person.pk, is_active=True)
             draft = person.applications.select_for_update().filter(status=Status.DRAFT).first()
         if draft:
-            return fill_in(request, draft, "code", typed_before)
+            return _render_or_save_section(request, draft, "code", typed_before)
         earlier = application_to_copy(request, person)
         if earlier:
             initial = {name: getattr(earlier, name) for name in (*Application.COPIED, "employees", "motivation")}
         else:
             initial = {"contact_email": person.email}
-        return fill_in(request, Application(applicant=person, **initial), "code", typed_before, earlier=earlier)
+        return _render_or_save_section(
+            request, Application(applicant=person, **initial), "code", typed_before, earlier=earlier
+        )
 
 
 def application_to_copy(request: HttpRequest, person: User) -> Application | None:
@@ -139,36 +143,36 @@ def application_to_copy(request: HttpRequest, person: User) -> Application | Non
     return ended.filter(pk=parse_pk(Application, request.GET.get("from", ""))).first()
 
 
-@keeps_typed
-def section(request: HttpRequest, pk: int, section: str) -> HttpResponse:
+@preserves_unsent_input
+def edit_section_view(request: HttpRequest, pk: int, section: str) -> HttpResponse:
     """Show or save one section of the application form.
 
     A user who has no access gets a 404 page that shows any posted text, so that the text is not lost.
     """
     # The motivation is asked on the activity page, but a page opened before an upgrade may still post to its own URL.
     if section == Section.MOTIVATION:
-        if request.method != "POST" and not unsent.typed(request):
+        if request.method != "POST" and not unsent.recover_unsent_input(request):
             return redirect("applications:section", pk, Section.ACTIVITY)
         section = Section.ACTIVITY
     if section not in SECTION_FORMS:
         raise Http404
     try:
-        application = own_application(request, pk)
+        application = get_own_application_or_404(request, pk)
     except Http404:
-        if typed := typed_into(section, request.POST):
+        if typed := _posted_labels_and_values(section, request.POST):
             return render(request, "members/not_yours.html", {"typed": typed}, status=404)
         raise
-    typed_before = unsent.typed(request)
+    typed_before = unsent.recover_unsent_input(request)
     with transaction.atomic():
         if request.method == "POST":
-            application = locked_application(request, pk)
+            application = lock_application(request, pk)
         if not may_edit(request.user, application):
             data = request.POST if request.method == "POST" else typed_before
-            return moved_on(request, application, typed_into(section, data))
+            return action_not_allowed_response(request, application, _posted_labels_and_values(section, data))
         # The company code is not autosaved. Checking it can reveal other applications, so it is rate-limited.
         if "keep" in request.POST and section != "code":
             return autosave(request, application, section)
-        return fill_in(request, application, section, typed_before)
+        return _render_or_save_section(request, application, section, typed_before)
 
 
 def autosave(request: HttpRequest, application: Application, section: str) -> JsonResponse:
@@ -179,10 +183,10 @@ def autosave(request: HttpRequest, application: Application, section: str) -> Js
     """
     form = SECTION_FORMS[section](request.POST, instance=application, lenient=True)
     form.is_valid()
-    conflicts = form.leave_conflicts()
-    if not save(request, form):
+    conflicts = form.drop_conflicting_values()
+    if not save_valid_fields(request, form):
         return JsonResponse({}, status=409)
-    stored = values(Application.objects.get(pk=application.pk), form.names)
+    stored = snapshot_field_values(Application.objects.get(pk=application.pk), form.names)
     invalid_fields = [field for field in form.visible_fields() if field.errors]
     if conflicts:
         label, _stored_text = conflicts[0]
@@ -192,10 +196,10 @@ def autosave(request: HttpRequest, application: Application, section: str) -> Js
         message = _("“%(field)s” is not saved: %(why)s") % {"field": field.label, "why": field.errors[0]}
     else:
         message = _("Saved at %(time)s.") % {"time": date_format(timezone.localtime(), "H:i")}
-    return JsonResponse({"seen": form.seen_once_saved(stored), "words": message})
+    return JsonResponse({"seen": form.value_hashes_after_save(stored), "words": message})
 
 
-def typed_into(section: str, data: QueryDict | None) -> list[tuple[str, str]]:
+def _posted_labels_and_values(section: str, data: QueryDict | None) -> list[tuple[str, str]]:
     """Return (label, text) for each filled-in field in a section's posted `data`, whether valid or not.
 
     Error pages show these so that the user can copy text that could not be saved. Check boxes are left out.
@@ -214,7 +218,7 @@ def typed_into(section: str, data: QueryDict | None) -> list[tuple[str, str]]:
     return typed
 
 
-def fill_in(
+def _render_or_save_section(
     request: HttpRequest,
     application: Application,
     section: str,
@@ -240,13 +244,13 @@ def fill_in(
     status = 200
     if sent is not None:
         is_valid = form.is_valid()
-        conflicts = form.leave_conflicts()
+        conflicts = form.drop_conflicting_values()
         if request.method == "POST":
             form.before_save()
             is_saved = False
             # An invalid first page does not create a draft, unless the user wants to continue later.
             if is_valid or leaving or application.pk:
-                is_saved = save(request, form, earlier)
+                is_saved = save_valid_fields(request, form, earlier)
             if is_valid and is_saved and not conflicts:
                 return redirect_after_saving(request, application, section, leaving=leaving)
             context["partly"] = is_saved and not conflicts
@@ -258,9 +262,9 @@ def fill_in(
         if application.pk:
             # Reload the application, because validation has put unsaved values into the form's instance.
             application = Application.objects.get(pk=application.pk)
-            form.show_as_seen(values(application, form.names))
+            form.show_as_seen(snapshot_field_values(application, form.names))
         # The page marks the fields that submission needs, even if this request did not require them.
-        form.require(required=True)
+        form.set_fields_required(required=True)
     action = request.get_full_path()
     if application.pk:
         action = section_url(application, section)
@@ -282,10 +286,10 @@ def redirect_after_saving(
     if leaving:
         messages.success(request, _("The draft is saved. You can continue whenever you like."))
         return redirect(application)
-    return redirect(section_url(application, next_section(application, after=section)))
+    return redirect(section_url(application, next_incomplete_section(application, after=section)))
 
 
-def save(request: HttpRequest, form: SectionForm, earlier: Application | None = None) -> bool:
+def save_valid_fields(request: HttpRequest, form: SectionForm, earlier: Application | None = None) -> bool:
     """Save the form's valid fields to the application, log the edit, and return whether saving succeeded.
 
     Add a form error and return False if the application is a duplicate or the user has started too many today. A new
@@ -311,32 +315,32 @@ def save(request: HttpRequest, form: SectionForm, earlier: Application | None = 
         form.instance.areas.set(form.cleaned_data["areas"])
     if is_new and earlier:
         form.instance.areas.set(earlier.areas.all())
-    DraftEdit.note(form.instance, signed_in(request), changed_fields(form))
+    DraftEdit.note(form.instance, logged_in_user_or_403(request), changed_fields(form))
     return True
 
 
 def changed_fields(form: SectionForm) -> set[str]:
     """Return the names of the fields whose value in the database has changed since the form was created."""
-    saved = values(Application.objects.get(pk=form.instance.pk), form.names)
+    saved = snapshot_field_values(Application.objects.get(pk=form.instance.pk), form.names)
     if not form.stored:
         # The application is new, so every field that is not empty counts as changed.
         return {name for name in form.names if saved[name]}
     return {name for name in form.names if saved[name] != form.stored.get(name)}
 
 
-@keeps_typed
-def review(request: HttpRequest, pk: int) -> HttpResponse:
+@preserves_unsent_input
+def review_and_submit_view(request: HttpRequest, pk: int) -> HttpResponse:
     """Show all of the draft's answers and what is missing. On POST, record the consent and submit the draft."""
-    application = own_application(request, pk)
+    application = get_own_application_or_404(request, pk)
     if application.status != Status.DRAFT:
         if request.method == "POST":
-            return already_submitted(request, application)
+            return _redirect_already_submitted(request, application)
         return redirect(application)
     if not may_edit(request.user, application):
-        return moved_on(request, application)
+        return action_not_allowed_response(request, application)
     if request.method == "POST" and not is_applicant(request.user, application):
-        return moved_on(request, application)
-    typed_before = unsent.typed(request)
+        return action_not_allowed_response(request, application)
+    typed_before = unsent.recover_unsent_input(request)
     sent = request.POST if request.method == "POST" else typed_before
     form = ConsentForm(sent, initial={"consent": bool(application.consented_at)})
     if request.method == "POST" and form.is_valid():
@@ -344,11 +348,11 @@ def review(request: HttpRequest, pk: int) -> HttpResponse:
             application.consented_at = timezone.now()
             application.save(update_fields=["consented_at", "updated_at"])
         try:
-            joining.submit(application, signed_in(request))
+            joining.submit(application, logged_in_user_or_403(request))
         except WrongStatus:
             # After a double click, the first request has already submitted the application.
             application.refresh_from_db()
-            return already_submitted(request, application)
+            return _redirect_already_submitted(request, application)
         except Incomplete:
             # The page lists what is missing, so no message is needed.
             pass
@@ -363,14 +367,14 @@ def review(request: HttpRequest, pk: int) -> HttpResponse:
         "is_applicant": is_applicant(request.user, application),
         "refused": request.method == "POST",
         "missing": missing_answers_with_urls(application),
-        "sections": answers(application),
+        "sections": answers_for_review(application),
     }
     return render(request, "applications/review.html", context, status=422 if request.method == "POST" else 200)
 
 
-def already_submitted(request: HttpRequest, application: Application) -> HttpResponse:
+def _redirect_already_submitted(request: HttpRequest, application: Application) -> HttpResponse:
     """Redirect to the status page when a user submits an application that is not a draft, as after a double click."""
     if application.status == Status.SUBMITTED:
         messages.info(request, _("The application is submitted."))
         return redirect(application)
-    return moved_on(request, application)
+    return action_not_allowed_response(request, application)

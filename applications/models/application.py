@@ -18,7 +18,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.bilingual import text_language
 from cluster_portal.base.text.cleaning import LineField, LongTextField
 from cluster_portal.base.uploads.kept import KeptFile
@@ -43,7 +43,7 @@ def end_of_day(day: date) -> datetime:
     return datetime.combine(day, time(23, 59, 59), tzinfo=timezone.get_default_timezone())
 
 
-def reminder_due(last_day: date, days_before: Iterable[int], since: datetime, now: datetime) -> bool:
+def is_reminder_due(last_day: date, days_before: Iterable[int], since: datetime, now: datetime) -> bool:
     """Return whether a reminder of the deadline `last_day` became due after `since` and no later than `now`.
 
     With `days_before` of [7, 1], reminders are due on the mornings 7 days and 1 day before the deadline. `since` is
@@ -128,7 +128,7 @@ REFERENCE = re.compile(r"(?:P-?)?(2[0-9]{3})-([0-9]{1,18})", re.IGNORECASE)
 ONE_OPEN_APPLICATION = {"one_open_application_a_company": "company_code", "one_open_application_a_vat_code": "vat_code"}
 
 
-def _involving(person: User | AnonymousUser) -> Q:
+def _applicant_or_colleague_filter(person: User | AnonymousUser) -> Q:
     """Return a query condition: the user is the applicant or a colleague. Its join can repeat an application."""
     return Q(applicant=person.pk) | Q(colleagues__accepted_by=person.pk, colleagues__revoked_at=None)
 
@@ -150,11 +150,11 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
 
     def shown_to(self, person: User | AnonymousUser) -> "ApplicationQuerySet":
         """Return the applications in which the user is the applicant or a colleague."""
-        return self.filter(pk__in=self.model.objects.filter(_involving(person)).values("pk"))
+        return self.filter(pk__in=self.model.objects.filter(_applicant_or_colleague_filter(person)).values("pk"))
 
     def any_shown_to(self, person: User | AnonymousUser) -> bool:
         """Return whether `shown_to` has any application. Every page's menu asks this, so it saves the subquery."""
-        return self.filter(_involving(person)).exists()
+        return self.filter(_applicant_or_colleague_filter(person)).exists()
 
     def with_ballot_over_at(self, moment: datetime) -> "ApplicationQuerySet":
         """Return the applications still in voting whose deadline or early closing time had passed at `moment`."""
@@ -416,7 +416,7 @@ class Application(Organisation):
     @property
     def reopens_until(self) -> date:
         """Return the last day on which this closed application can be reopened."""
-        return timezone.localdate(required(self.closed_at) + TIME_TO_REOPEN)
+        return timezone.localdate(require_not_none(self.closed_at) + TIME_TO_REOPEN)
 
     def reminder_due(self, now: datetime) -> bool:
         """Return whether the applicant should now be reminded to answer the coordinator's question.
@@ -425,7 +425,7 @@ class Application(Organisation):
         """
         if self.answer_by is None or self.reminded_at is None or timezone.localdate(now) > self.answer_by:
             return False
-        return reminder_due(self.answer_by, REMINDER_DAYS, self.reminded_at, now)
+        return is_reminder_due(self.answer_by, REMINDER_DAYS, self.reminded_at, now)
 
     @property
     def public_status(self) -> str:

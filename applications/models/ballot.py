@@ -15,10 +15,10 @@ from django.utils import timezone
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from applications.counting import Tally, count
-from applications.models.application import Application, reminder_due
+from applications.counting import Tally, tally_votes
+from applications.models.application import Application, is_reminder_due
 from applications.models.rule import DecisionRule
-from applications.models.vote import Recusal, Vote, only_by_workflow
+from applications.models.vote import Recusal, Vote, workflow_only_write_trigger
 from cluster_portal.base.text.cleaning import LongTextField
 from cluster_portal.base.uploads.kept import KeptFile
 from members.models import Member, Representative
@@ -46,19 +46,19 @@ class FoundersVote:
         self.vote = None if recusal else vote
 
     @property
-    def counts(self) -> bool:
+    def is_counted(self) -> bool:
         """Return whether the founder has a vote that is counted. A recusal or an objection cancels the vote."""
         return self.vote is not None and self.vote.objected_at is None
 
     @property
-    def has_spoken(self) -> bool:
+    def has_voted_or_recused(self) -> bool:
         """Return whether the founder voted or recused itself. A vote entered by the coordinator is ignored."""
         return self.recusal is not None or (self.vote is not None and not self.vote.is_recorded)
 
     @property
     def is_recorded(self) -> bool:
         """Return whether the counted vote was recorded by the coordinator, so the founder may still object to it."""
-        return self.counts and self.vote is not None and self.vote.is_recorded
+        return self.is_counted and self.vote is not None and self.vote.is_recorded
 
     @property
     def state(self) -> str:
@@ -129,7 +129,7 @@ class Ballot(models.Model):
             ),
         ]
         indexes = [models.Index(fields=["closes_at"], condition=Q(closed_at=None), name="ballot_due")]
-        triggers = [only_by_workflow()]
+        triggers = [workflow_only_write_trigger()]
 
     def __str__(self) -> str:
         """Return the name of the organisation whose application is voted on."""
@@ -238,7 +238,7 @@ class Ballot(models.Model):
         if self.closes_early_at:
             return False
         since = max(filter(None, [self.opened_at, self.reminded_at]))
-        return now < self.closes_at and reminder_due(self.last_day, self.rule.reminder_days, since, now)
+        return now < self.closes_at and is_reminder_due(self.last_day, self.rule.reminder_days, since, now)
 
     def tally(self, *, settled: bool = False) -> Tally:
         """Count the votes cast so far, and work out whether the outcome can still change.
@@ -254,7 +254,7 @@ class Ballot(models.Model):
                 open_to_objection.append(stand.state)
             else:
                 final_states.append(stand.state)
-        return count(
+        return tally_votes(
             founders=len(stands),
             choices=[state for state in final_states if state in Vote.CAST],
             quorum=self.rule.quorum,
@@ -279,7 +279,7 @@ class Ballot(models.Model):
                 ends.append(stand.recusal.declared_at + time_to_change)
             elif stand.vote and stand.is_recorded:
                 ends.append(stand.vote.cast_at + TIME_TO_OBJECT_TO_RECORDED)
-            elif stand.vote and stand.counts:
+            elif stand.vote and stand.is_counted:
                 ends.append(stand.vote.cast_at + time_to_change)
         if not ends:
             return None
@@ -297,7 +297,7 @@ class Scan(KeptFile):
     class Meta:
         verbose_name = _("scan")
         verbose_name_plural = _("scans")
-        triggers = [only_by_workflow()]
+        triggers = [workflow_only_write_trigger()]
 
 
 # The type checker does not accept an automatically created model as a base class.
@@ -312,4 +312,4 @@ class Entitlement(EntitledThrough):
 
     class Meta:
         proxy = True
-        triggers = [only_by_workflow()]
+        triggers = [workflow_only_write_trigger()]

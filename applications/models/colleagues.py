@@ -14,8 +14,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from applications.models.application import Application, Status
-from cluster_portal.base.forms.changes import own_field
-from cluster_portal.base.text.cleaning import mailbox
+from cluster_portal.base.forms.changes import get_forward_field
+from cluster_portal.base.text.cleaning import canonical_email_address
 from cluster_portal.desk.permissions import DeskArea
 from members.models import Access, AccessRequest, Invitation, User
 
@@ -148,7 +148,7 @@ class ApplicationAccessRequest(ForApplication, AccessRequest):
             organisation=self.organisation,
             role=self.role,
             email=person.email,
-            mailbox=mailbox(person.email),
+            mailbox=canonical_email_address(person.email),
             invited_by=self.answered_by,
             accepted_by=person,
             accepted_at=timezone.now(),
@@ -199,7 +199,7 @@ class DraftEdit(models.Model):
             if name == "attachments":
                 labels.append(_("attachments"))
             else:
-                labels.append(str(own_field(Application, name).verbose_name))
+                labels.append(str(get_forward_field(Application, name).verbose_name))
         return ", ".join(labels)
 
     @classmethod

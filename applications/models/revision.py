@@ -13,8 +13,14 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.models.application import SECTION_FIELDS, Application, Section
 from cluster_portal.base.dates import localize_stored_date
-from cluster_portal.base.forms.changes import Change, changes, in_words, own_field, values
-from cluster_portal.base.numbering import number_after_the_last
+from cluster_portal.base.forms.changes import (
+    Change,
+    diff_field_values,
+    format_field_value,
+    get_forward_field,
+    snapshot_field_values,
+)
+from cluster_portal.base.numbering import peek_next_number
 from cluster_portal.base.text.cleaning import LineField, LongTextField
 from members.models import Area, Municipality
 
@@ -23,14 +29,14 @@ WITHOUT_CONTACT = f"%s - '{{{','.join(SECTION_FIELDS[Section.CONTACT])}}}'::text
 
 
 class AnswersField(models.JSONField):
-    """A JSON field with an application's field values, as `cluster_portal.base.forms.changes.values` returns them."""
+    """A JSON field with an application's field values, as `snapshot_field_values` returns them."""
 
     def in_words(self, value: dict[str, Any]) -> str:
         """Format the non-empty answers as text, with one "Label: value" line each."""
         lines = []
         for name, answer in value.items():
-            field = own_field(Application, name)
-            text = in_words(field, answer)
+            field = get_forward_field(Application, name)
+            text = format_field_value(field, answer)
             if text:
                 lines.append(f"{capfirst(field.verbose_name)}: {text}")
         return "\n".join(lines)
@@ -114,8 +120,8 @@ class Revision(models.Model):
             }
         return cls.objects.create(
             application=application,
-            number=number_after_the_last(cls, application=application),
-            answers=values(application, chain(*SECTION_FIELDS.values())),
+            number=peek_next_number(cls, application=application),
+            answers=snapshot_field_values(application, chain(*SECTION_FIELDS.values())),
             files=[
                 f"{file.name} ({timezone.localtime(file.uploaded_at):%Y-%m-%d %H:%M})"
                 for file in application.attachments.all()
@@ -126,10 +132,10 @@ class Revision(models.Model):
     def changes_since(self, earlier: "Revision") -> list[Change]:
         """Return the differences in answers and attachments between an earlier revision and this one."""
         answers_before = {name: value for name, value in earlier.answers.items() if name in self.answers}
-        answer_changes = changes(Application, answers_before, self.answers)
+        answer_changes = diff_field_values(Application, answers_before, self.answers)
         files_before = [localize_stored_date(file) for file in earlier.files]
         files_now = [localize_stored_date(file) for file in self.files]
-        return answer_changes + changes(Revision, {"files": files_before}, {"files": files_now})
+        return answer_changes + diff_field_values(Revision, {"files": files_before}, {"files": files_now})
 
 
 class Clarification(NamedTuple):
@@ -139,7 +145,7 @@ class Clarification(NamedTuple):
     changes: list[Change]
 
 
-def clarifications(application: Application) -> list[Clarification]:
+def answered_questions(application: Application) -> list[Clarification]:
     """Return the coordinator's questions that the applicant has answered, newest first.
 
     Each `Clarification` has the submitted version with the question and answer, and what changed since the previous

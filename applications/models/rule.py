@@ -175,7 +175,7 @@ class DecisionRule(models.Model):
 
     def in_words(self, entitled: int) -> list[str]:
         """Describe the rule in translated sentences, for a ballot with `entitled` founders."""
-        return rule_in_words(self.as_data(), entitled)
+        return describe_rule(self.as_data(), entitled)
 
 
 # The majorities offered for a new rule. The keys are values of `DecisionRule.approves_by`.
@@ -187,7 +187,7 @@ MAJORITIES: "dict[str, StrOrPromise]" = {
 }
 
 
-def rule_in_words(rule: Mapping[str, Any], entitled: int) -> list[str]:
+def describe_rule(rule: Mapping[str, Any], entitled: int) -> list[str]:
     """Describe a rule in translated sentences, for a ballot with `entitled` founders.
 
     `rule` is a dictionary from `DecisionRule.as_data`.
@@ -200,8 +200,8 @@ def rule_in_words(rule: Mapping[str, Any], entitled: int) -> list[str]:
     needed = votes_needed(entitled, Fraction(rule["quorum_numerator"], rule["quorum_denominator"]))
     sentences = [
         quorum % {"needed": needed, "entitled": entitled},
-        threshold_in_words(rule["threshold"], Fraction(rule["share_numerator"], rule["share_denominator"]), entitled),
-        voting_time(rule["voting_days"]),
+        _describe_threshold(rule["threshold"], Fraction(rule["share_numerator"], rule["share_denominator"]), entitled),
+        describe_voting_period(rule["voting_days"]),
     ]
     if hours := rule["objection_hours"]:
         time_to_object = ngettext(
@@ -226,7 +226,7 @@ def rule_in_words(rule: Mapping[str, Any], entitled: int) -> list[str]:
     return sentences
 
 
-def threshold_in_words(kind: str, share: Fraction, entitled: int) -> str:
+def _describe_threshold(kind: str, share: Fraction, entitled: int) -> str:
     """Return a sentence that states the majority needed for approval. `kind` is a `Majority` value.
 
     `share` and `entitled` are used only for SHARE_OF_ENTITLED, where that share of the `entitled` founders must vote in
@@ -255,7 +255,7 @@ def threshold_in_words(kind: str, share: Fraction, entitled: int) -> str:
     return sentence % {"needed": votes_needed(entitled, share), "entitled": entitled, "share": share_text}
 
 
-def voting_time(days: int) -> str:
+def describe_voting_period(days: int) -> str:
     """Return a translated sentence that says how many days voting takes."""
     return ngettext(
         "Voting takes %(days)d day, or less if the result is clear sooner.",

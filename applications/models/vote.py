@@ -21,10 +21,10 @@ if TYPE_CHECKING:
     from applications.models.history_types import VoteHistory
 
 
-def only_by_workflow() -> pgtrigger.Trigger:
+def workflow_only_write_trigger() -> pgtrigger.Trigger:
     """Return a database trigger that rejects every write to its table made outside a workflow action (`@verb`).
 
-    An action allows writes through the PostgreSQL setting `portal.door` (see `guard_lifted` in
+    An action allows writes through the PostgreSQL setting `portal.door` (see `allow_ballot_writes` in
     `workflow/transitions.py`). Released migrations contain the name of that setting, so it cannot change.
     """
     return pgtrigger.Trigger(
@@ -128,7 +128,7 @@ class Vote(models.Model):
                 name="recorded_vote_has_its_source",
             ),
         ]
-        triggers = [only_by_workflow()]
+        triggers = [workflow_only_write_trigger()]
 
     def __str__(self) -> str:
         """Return the founder's name and its choice."""
@@ -175,7 +175,7 @@ class Recusal(models.Model):
                 condition=Q(interest__in=["competitor", "affiliate", "other"]), name="recusal_interest_known"
             ),
         ]
-        triggers = [only_by_workflow()]
+        triggers = [workflow_only_write_trigger()]
 
     def __str__(self) -> str:
         """Return the founder's name and the kind of its conflict of interest."""

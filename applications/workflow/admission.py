@@ -8,19 +8,19 @@ from django.utils.translation import gettext_lazy
 
 from applications import emails
 from applications.exceptions import AlreadyKnown
-from applications.minutes import issue_admission
+from applications.minutes import reissue_with_admission
 from applications.models import Application, Colleague, Status
-from applications.workflow.transitions import Actor, HistoryLine, required_text, set_status, verb
+from applications.workflow.transitions import Actor, HistoryLine, require_non_blank_text, set_status, verb
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.numbering import number_after_the_last
+from cluster_portal.base.numbering import peek_next_number
 from cluster_portal.mail.words import Words
 from members.fees.joining import FirstFees
-from members.fees.mail.access import redirect_emails
+from members.fees.mail.access import redirect_unsent_emails
 from members.fees.mail.outdated import recall_reminders
 from members.models import Member, Representative, User
-from members.people.access import loss_of_person, stop_emails
-from members.people.own_access import reporting_own_access
-from news.announcement import announce
+from members.people.access import access_loss_for_person, stop_emails
+from members.people.own_access import alerting_on_self_granted_access
+from news.announcement import publish_new_member_post
 
 
 @verb(
@@ -49,11 +49,13 @@ def admit(
     refuse_duplicate(application)
     if application.status == Status.LAPSED:
         # `holds` above allows this status only if all founders recused themselves.
-        outside_decision = required_text(outside_decision, _("Name the decision that admits the organisation."))
+        outside_decision = require_non_blank_text(
+            outside_decision, _("Name the decision that admits the organisation.")
+        )
     else:
         outside_decision = ""
-    member = member_to_be(application)
-    with reporting_own_access(by):
+    member = build_unsaved_member(application)
+    with alerting_on_self_granted_access(by):
         member.save()
         # An email about a returning member's debt would still say that the membership has ended.
         recall_reminders([member.pk])
@@ -61,8 +63,8 @@ def admit(
     member.areas.set(application.areas.all())
     FirstFees(member, application.employees).charge()
     set_status(application, Status.ADMITTED, member=member, outside_decision=outside_decision)
-    issue_admission(application)
-    emails.member_admitted(application, member, announce(member), words)
+    reissue_with_admission(application)
+    emails.notify_of_admission(application, member, publish_new_member_post(member), words)
     return application
 
 
@@ -77,11 +79,11 @@ def _replace_representatives(member: Member, application: Application) -> None:
     for person in User.objects.filter(representations__member=member):
         person.ask_again_about_contacts()
     for person in earlier - {application.applicant}:
-        stop_emails(loss_of_person(member, person))
-    redirect_emails(member)
+        stop_emails(access_loss_for_person(member, person))
+    redirect_unsent_emails(member)
 
 
-def member_to_be(application: Application) -> Member:
+def build_unsaved_member(application: Application) -> Member:
     """Return an unsaved `Member` filled with the application's data.
 
     If a former member has the same company code, its record is reused. A former founder returns as an ordinary member,
@@ -90,7 +92,7 @@ def member_to_be(application: Application) -> Member:
     former = Member.objects.filter(status=Member.Status.FORMER).exclude(company_code="")
     member = former.filter(company_code=application.company_code).first()
     if member is None:
-        member = Member(slug=Member.free_slug(application.name), number=number_after_the_last(Member))
+        member = Member(slug=Member.free_slug(application.name), number=peek_next_number(Member))
     for name in Application.COPIED:
         value = getattr(application, name)
         # A returning member keeps its old text in a language that the application leaves empty.
@@ -107,13 +109,13 @@ def member_to_be(application: Application) -> Member:
 
 def refuse_duplicate(application: Application) -> None:
     """Raise AlreadyKnown if the organisation is a member or the applicant has another open application for it."""
-    if message := already_member(application):
+    if message := already_member_message(application):
         raise AlreadyKnown(message)
     if Application.objects.open().of_same_organisation(application).filter(applicant=application.applicant_id).exists():
         raise AlreadyKnown(_("This organisation already has an open application."))
 
 
-def already_member(application: Application) -> str:
+def already_member_message(application: Application) -> str:
     """Return an error message if a current member has the same company or VAT code, or else an empty string."""
     members = Member.objects.exclude(status=Member.Status.FORMER)
     if application.company_code and members.filter(company_code=application.company_code).exists():

@@ -9,18 +9,18 @@ from django.utils.translation import gettext_lazy
 
 from applications import emails
 from applications.exceptions import Refused
-from applications.minutes import issue
+from applications.minutes import issue_ballot_minutes
 from applications.models import Application, Ballot, DecisionRule, Status
 from applications.models.application import end_of_day
-from applications.workflow.admission import already_member
-from applications.workflow.joining import is_not_told_of_a_rejection
+from applications.workflow.admission import already_member_message
+from applications.workflow.joining import has_no_sent_rejection
 from applications.workflow.transitions import (
     Actor,
     HistoryLine,
     record_action_time,
-    required_text,
+    require_non_blank_text,
+    save_fields,
     set_status,
-    update,
     verb,
 )
 from cluster_portal.base.database import lock_table
@@ -67,7 +67,7 @@ def update_early_closing(application: Application, ballot: Ballot) -> None:
     if is_decided:
         closes_early_at = min(now + ballot.rule.time_to_object, ballot.closes_at)
     if closes_early_at != ballot.closes_early_at:
-        update(ballot, closes_early_at=closes_early_at)
+        save_fields(ballot, closes_early_at=closes_early_at)
 
 
 def record_outcome(application: Application, ballot: Ballot) -> None:
@@ -80,30 +80,30 @@ def record_outcome(application: Application, ballot: Ballot) -> None:
     closed_at = min(timezone.now(), ballot.ends_at)
     record_action_time(closed_at)
     result = Ballot.Outcome(tally.if_closed_now)
-    update(ballot, outcome=result, closed_at=closed_at, closes_early_at=None)
+    save_fields(ballot, outcome=result, closed_at=closed_at, closes_early_at=None)
 
     status = STATUS_BY_OUTCOME[result]
     if status == Status.REJECTED:
         # The applicant must see no change until the coordinator sends the rejection, not even a new `updated_at`.
-        update(application, status=status, decided_at=closed_at)
+        save_fields(application, status=status, decided_at=closed_at)
     elif status == Status.LAPSED:
         set_status(application, status, decided_at=None)
     else:
         set_status(application, status, decided_at=closed_at)
 
-    minutes = issue(application, ballot)
+    minutes = issue_ballot_minutes(application, ballot)
     context = {"ballot": ballot, "minutes": minutes, "tally": tally}
-    emails.discard(application, *emails.CALLS_TO_VOTE)
+    emails.cancel_unsent_emails(application, *emails.CALLS_TO_VOTE)
     if tally.all_recused:
         staff_email, voters_email = EMAILS_BY_OUTCOME["all_recused"]
     else:
         staff_email, voters_email = EMAILS_BY_OUTCOME[result]
     for kind, email_name, recipients in (
-        ("voting_closed", staff_email, emails.staff()),
-        ("ballot_result", voters_email, emails.people_of(ballot.entitled.all())),
+        ("voting_closed", staff_email, emails.staff_recipients()),
+        ("ballot_result", voters_email, emails.voter_recipients(ballot.entitled.all())),
     ):
         key = f"{application.topic}:{kind}:{minutes.number}"
-        emails.queue(application, email_name, recipients, context, key=key, kind=kind)
+        emails.queue_application_email(application, email_name, recipients, context, key=key, kind=kind)
 
 
 # The coordinator must wait this long between reminders, so that a double click does not email anyone twice.
@@ -117,7 +117,7 @@ def why_cannot_open_voting(application: Application) -> str:
     """
     if Application.objects.with_founders().of_same_organisation(application).exists():
         return _("The founders are already considering another application from this organisation.")
-    return already_member(application)
+    return already_member_message(application)
 
 
 @verb(
@@ -145,7 +145,7 @@ def open_voting(application: Application, by: User) -> Application:
     )
     ballot.entitled.set(founders)
     set_status(application, Status.VOTING)
-    emails.call_to_vote(application, "please_vote", founders)
+    emails.email_vote_links(application, "please_vote", founders)
     return application
 
 
@@ -191,8 +191,8 @@ def remind_voters(application: Application, by: User | None) -> Application:
         raise Refused(_("No reminder is due."))
     if by is not None and ballot.reminded_at and now - ballot.reminded_at < REMINDER_PAUSE:
         raise Refused(_("They were reminded a moment ago."))
-    update(ballot, reminded_at=now)
-    emails.call_to_vote(application, "ballot_reminder", ballot.missing)
+    save_fields(ballot, reminded_at=now)
+    emails.email_vote_links(application, "ballot_reminder", ballot.missing)
     return application
 
 
@@ -207,8 +207,8 @@ def call_new_voters(application: Application, by: None) -> Application:
     roles = ballot.new_voters()
     if not roles:
         raise Refused(_("No reminder is due."))
-    update(ballot, called_at=timezone.now())
-    emails.call_to_vote(application, "please_vote", ballot.missing, Q(pk__in=[role.pk for role in roles]))
+    save_fields(ballot, called_at=timezone.now())
+    emails.email_vote_links(application, "please_vote", ballot.missing, Q(pk__in=[role.pk for role in roles]))
     return application
 
 
@@ -257,8 +257,8 @@ def extend_voting(application: Application, by: User, days: int, reason: str) ->
     """
     ballot = application.ballot
     reopen_ballot(application, max(ballot.last_day, timezone.localdate()), days, reason)
-    emails.discard(application, *emails.CALLS_TO_VOTE, *emails.RESULTS)
-    emails.call_to_vote(application, "voting_extended", ballot.voting)
+    emails.cancel_unsent_emails(application, *emails.CALLS_TO_VOTE, *emails.RESULTS)
+    emails.email_vote_links(application, "voting_extended", ballot.voting)
     return application
 
 
@@ -275,7 +275,7 @@ def extend_voting(application: Application, by: User, days: int, reason: str) ->
             "set aside."
         ),
     ),
-    holds=is_not_told_of_a_rejection,
+    holds=has_no_sent_rejection,
     obstacle=all_recused_message,
 )
 def reopen_voting(application: Application, by: User, days: int, reason: str) -> Application:
@@ -288,8 +288,8 @@ def reopen_voting(application: Application, by: User, days: int, reason: str) ->
     ballot = application.ballot
     ballot.votes.all().delete()
     reopen_ballot(application, timezone.localdate(), days, reason, round=ballot.round + 1)
-    emails.discard(application, *emails.RESULTS)
-    emails.call_to_vote(application, "voting_reopened", ballot.voting)
+    emails.cancel_unsent_emails(application, *emails.RESULTS)
+    emails.email_vote_links(application, "voting_reopened", ballot.voting)
     return application
 
 
@@ -337,10 +337,10 @@ def reopen_ballot(application: Application, start: date, days: int, reason: str,
     The deadline is the end of the day that is `days` days after `start`. `values` are further ballot fields to save.
     Raise Refused if the reason is empty or `days` is not between 1 and 90.
     """
-    reason = required_text(reason, _("Write the reason; the founders will read it."))
+    reason = require_non_blank_text(reason, _("Write the reason; the founders will read it."))
     if not 1 <= days <= 90:
         raise Refused(_("Extend by 1 to 90 days."))
-    update(
+    save_fields(
         application.ballot,
         closes_at=end_of_day(start + timedelta(days=days)),
         closes_early_at=None,

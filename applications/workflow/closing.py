@@ -10,10 +10,10 @@ from django.utils.translation import gettext_lazy
 from applications import emails
 from applications.exceptions import AlreadyKnown, Refused
 from applications.models import Application, Ballot, ClosingReason, Status
-from applications.workflow.admission import already_member, refuse_duplicate
+from applications.workflow.admission import already_member_message, refuse_duplicate
 from applications.workflow.balloting import why_cannot_open_voting
-from applications.workflow.joining import DAYS_TO_ANSWER, is_not_told_of_a_rejection, set_status_unless_duplicate
-from applications.workflow.transitions import Actor, HistoryLine, required_text, set_status, verb
+from applications.workflow.joining import DAYS_TO_ANSWER, has_no_sent_rejection, set_status_unless_duplicate
+from applications.workflow.transitions import Actor, HistoryLine, require_non_blank_text, set_status, verb
 from cluster_portal.base.database import lock_table
 from members.models import User
 
@@ -23,7 +23,7 @@ from members.models import User
     sources=(Status.LAPSED, Status.REJECTED),
     targets=(Status.REJECTED,),
     history_line=HistoryLine(gettext_lazy("The applicant was told of the rejection"), text="rejection_reason"),
-    holds=is_not_told_of_a_rejection,
+    holds=has_no_sent_rejection,
 )
 def reject(application: Application, by: User, reason: str) -> Application:
     """Make the application's rejection final and email it to the applicant with the reason.
@@ -31,10 +31,10 @@ def reject(application: Application, by: User, reason: str) -> Application:
     This also rejects an application whose ballot ended without a decision (status "lapsed").
     """
     now = timezone.now()
-    reason = required_text(reason, _("Write the reason; the applicant will read it."))
+    reason = require_non_blank_text(reason, _("Write the reason; the applicant will read it."))
     decided_at = application.decided_at or now
     set_status(application, Status.REJECTED, rejection_reason=reason, decided_at=decided_at, applicant_told_at=now)
-    emails.tell_applicant(application, "application_rejected")
+    emails.email_applicant(application, "application_rejected")
     return application
 
 
@@ -43,7 +43,7 @@ def why_cannot_close(application: Application) -> str:
 
     Closing must not replace the founders' decision, unless the organisation has become a member in another way.
     """
-    if hasattr(application, "ballot") and not already_member(application):
+    if hasattr(application, "ballot") and not already_member_message(application):
         return _("The founders decide on this application: it cannot be closed in place of their decision.")
     return ""
 
@@ -71,9 +71,9 @@ def close(application: Application, by: User, reason: str, words: str = "") -> A
         closing_words=words.strip(),
         closed_at=timezone.now(),
     )
-    emails.discard(application, *emails.QUESTIONS)
+    emails.cancel_unsent_emails(application, *emails.QUESTIONS)
     if reason != ClosingReason.SPAM:
-        emails.tell_applicant(application, "application_closed")
+        emails.email_applicant(application, "application_closed")
     return application
 
 
@@ -109,23 +109,23 @@ def reopen(application: Application, by: User) -> Application:
     """
     # Another application of the organisation may be put to the vote at the same moment.
     lock_table(Ballot)
-    refuse_reopening(application)
+    check_may_reopen(application)
     was_spam = application.closing_reason == ClosingReason.SPAM
-    status = status_before(application)
+    status = status_before_closing(application)
     values: dict[str, Any] = {"closing_reason": "", "closing_words": "", "closed_at": None}
     if status == Status.INFORMATION_REQUESTED:
         values["answer_by"] = timezone.localdate() + timedelta(days=DAYS_TO_ANSWER)
         values["reminded_at"] = timezone.now()
     set_status_unless_duplicate(application, status, **values)
-    emails.discard(application, "application_closed")
+    emails.cancel_unsent_emails(application, "application_closed")
     if status == Status.INFORMATION_REQUESTED:
-        emails.tell_applicant(application, "information_requested")
+        emails.email_applicant(application, "information_requested")
     elif not was_spam:  # Closing as spam sends no email, so reopening sends none either.
-        emails.tell_applicant(application, "application_reopened")
+        emails.email_applicant(application, "application_reopened")
     return application
 
 
-def refuse_reopening(application: Application) -> None:
+def check_may_reopen(application: Application) -> None:
     """Raise Refused if the closed application must not be reopened.
 
     That is so if the applicant's account is closed, the organisation has become a member, or the application would
@@ -140,6 +140,6 @@ def refuse_reopening(application: Application) -> None:
             raise AlreadyKnown(message)
 
 
-def status_before(application: Application) -> Status:
+def status_before_closing(application: Application) -> Status:
     """Return the status that the application had before it was closed."""
     return Status(application.history.exclude(status=Status.CLOSED).latest("pgh_id").status)

@@ -14,7 +14,15 @@ from applications import copies, emails
 from applications.exceptions import AlreadyKnown, Incomplete, Refused
 from applications.models import ONE_OPEN_APPLICATION, Application, Ballot, DecisionRule, Revision, Status
 from applications.workflow.admission import refuse_duplicate
-from applications.workflow.transitions import Actor, HistoryLine, check, required_text, set_status, update, verb
+from applications.workflow.transitions import (
+    Actor,
+    HistoryLine,
+    require_non_blank_text,
+    save_fields,
+    set_status,
+    validate_or_refuse,
+    verb,
+)
 from cluster_portal.base.database import violated_constraint
 from cluster_portal.base.dates import day_until_now
 from members.models import User
@@ -39,7 +47,7 @@ REGISTERED_ONLY_FIELDS = {"company_code", "legal_name", "municipality"}
 CONFIRM = _("Please tick the confirmation.")
 
 
-def missing_fields(application: Application) -> dict[str, str]:
+def missing_field_errors(application: Application) -> dict[str, str]:
     """Return an error message for each required field that is empty, by field name.
 
     The result is empty if the application can be submitted.
@@ -73,18 +81,20 @@ def submit(application: Application, by: User) -> Application:
     Raise Incomplete if required data is missing. Raise AlreadyKnown if the organisation is a member or this user has
     already applied for it.
     """
-    if missing := missing_fields(application):
+    if missing := missing_field_errors(application):
         raise Incomplete(missing)
     set_status_unless_duplicate(application, Status.SUBMITTED, submitted_at=timezone.now())
-    recipients = [emails.recipient(application.applicant)]
+    recipients = [emails.recipient_for_user(application.applicant)]
     context = {"rule": DecisionRule.current()}
     revision = Revision.keep(application)
-    emails.queue(application, "application_submitted", recipients, context, attach=partial(copies.pdf, revision))
-    emails.tell_staff(application, "application_waiting")
+    emails.queue_application_email(
+        application, "application_submitted", recipients, context, attach=partial(copies.render_revision_pdf, revision)
+    )
+    emails.email_staff(application, "application_waiting")
     return application
 
 
-def validate_answer_date(day: date) -> None:
+def validate_answer_deadline(day: date) -> None:
     """Raise ValidationError unless the deadline for an answer is between tomorrow and a year from today."""
     if not 1 <= (day - timezone.localdate()).days <= MOST_DAYS_TO_ANSWER:
         raise ValidationError(gettext("Choose a day from tomorrow on, at most a year ahead."), code="day")
@@ -105,10 +115,10 @@ def request_information(
     end of the day `answer_by`, which defaults to 14 days from today. Asking again replaces the question and its
     deadline.
     """
-    question = required_text(question, gettext("Write what the applicant should clarify."))
+    question = require_non_blank_text(question, gettext("Write what the applicant should clarify."))
     if answer_by is None:
         answer_by = timezone.localdate() + timedelta(days=DAYS_TO_ANSWER)
-    check(validate_answer_date, answer_by)
+    validate_or_refuse(validate_answer_deadline, answer_by)
     set_status(
         application,
         Status.INFORMATION_REQUESTED,
@@ -118,8 +128,8 @@ def request_information(
         reminded_at=timezone.now(),
         answer="",
     )
-    emails.discard(application, *emails.QUESTIONS)
-    emails.tell_applicant(application, "information_requested")
+    emails.cancel_unsent_emails(application, *emails.QUESTIONS)
+    emails.email_applicant(application, "information_requested")
     return application
 
 
@@ -132,8 +142,8 @@ def remind_applicant(application: Application, by: None) -> Application:
     now = timezone.now()
     if not application.reminder_due(now):
         raise Refused(gettext("No reminder is due."))
-    update(application, reminded_at=now)
-    emails.tell_applicant(application, "answer_reminder")
+    save_fields(application, reminded_at=now)
+    emails.email_applicant(application, "answer_reminder")
     return application
 
 
@@ -149,8 +159,8 @@ def resubmit(application: Application, by: User, answer: str) -> Application:
     Raise Incomplete if required data is missing, AlreadyKnown if the application is a duplicate, and Refused if the
     answer is blank.
     """
-    save_answer(application, answer)
-    emails.tell_staff(application, "application_answered")
+    _save_answer_and_resubmit(application, answer)
+    emails.email_staff(application, "application_answered")
     return application
 
 
@@ -162,25 +172,25 @@ def resubmit(application: Application, by: User, answer: str) -> Application:
 )
 def record_answer(application: Application, by: User, answer: str) -> Application:
     """Submit the application again with an answer that the applicant gave the coordinator outside the portal."""
-    save_answer(application, answer)
+    _save_answer_and_resubmit(application, answer)
     return application
 
 
-def save_answer(application: Application, answer: str) -> None:
+def _save_answer_and_resubmit(application: Application, answer: str) -> None:
     """Save the answer to the coordinator's question, set the status back to submitted, and store a snapshot.
 
     Unsent emails with the question are cancelled. Raise Incomplete if required data is missing, AlreadyKnown if the
     application is a duplicate, and Refused if the answer is blank.
     """
-    if missing := missing_fields(application):
+    if missing := missing_field_errors(application):
         raise Incomplete(missing)
-    answer = required_text(answer, gettext("Write your answer."))
+    answer = require_non_blank_text(answer, gettext("Write your answer."))
     set_status_unless_duplicate(application, Status.SUBMITTED, answer=answer, answer_by=None)
     Revision.keep(application)
-    emails.discard(application, *emails.QUESTIONS)
+    emails.cancel_unsent_emails(application, *emails.QUESTIONS)
 
 
-def is_not_told_of_a_rejection(application: Application) -> bool:
+def has_no_sent_rejection(application: Application) -> bool:
     """Return whether no rejection has been sent to the applicant."""
     return application.applicant_told_at is None
 
@@ -200,7 +210,7 @@ UNDER_WAY = (
     sources=(Status.DRAFT, *UNDER_WAY),
     targets=(Status.WITHDRAWN,),
     history_line=HistoryLine(_("The applicant withdrew")),
-    holds=is_not_told_of_a_rejection,
+    holds=has_no_sent_rejection,
 )
 def withdraw(application: Application, by: User) -> Application:
     """Withdraw the application as its applicant, and email the coordinator's staff unless it is a draft.
@@ -211,7 +221,7 @@ def withdraw(application: Application, by: User) -> Application:
     """
     mark_withdrawn(application)
     if application.submitted_at:  # The coordinator does not see drafts.
-        emails.tell_staff(application, "application_withdrawn")
+        emails.email_staff(application, "application_withdrawn")
     return application
 
 
@@ -220,7 +230,7 @@ def withdraw(application: Application, by: User) -> Application:
     sources=UNDER_WAY,
     targets=(Status.WITHDRAWN,),
     history_line=HistoryLine(_("Withdrawn at the applicant’s request"), text="withdrawal_request"),
-    holds=is_not_told_of_a_rejection,
+    holds=has_no_sent_rejection,
 )
 def withdraw_for_applicant(application: Application, by: User, requested_on: date, reference: str) -> Application:
     """Withdraw the application on behalf of an applicant who asked for that by letter or email.
@@ -228,10 +238,10 @@ def withdraw_for_applicant(application: Application, by: User, requested_on: dat
     The applicant is emailed, and so are the voters if a ballot is open. `requested_on` is the date of the request, and
     `reference` says where the letter or email can be found.
     """
-    check(day_until_now, requested_on)
-    reference = required_text(reference, gettext("Enter where the applicant’s letter or email can be found."))
+    validate_or_refuse(day_until_now, requested_on)
+    reference = require_non_blank_text(reference, gettext("Enter where the applicant’s letter or email can be found."))
     mark_withdrawn(application, f"{requested_on:%Y-%m-%d}, {reference}")
-    emails.tell_applicant(application, "withdrawn_for_applicant")
+    emails.email_applicant(application, "withdrawn_for_applicant")
     return application
 
 
@@ -242,9 +252,9 @@ def mark_withdrawn(application: Application, request: str = "") -> None:
     `request` describes the applicant's request if the coordinator withdraws on the applicant's behalf.
     """
     set_status(application, Status.WITHDRAWN, answer_by=None, withdrawal_request=request)
-    emails.discard(application, *emails.CALLS_TO_VOTE, *emails.QUESTIONS)
+    emails.cancel_unsent_emails(application, *emails.CALLS_TO_VOTE, *emails.QUESTIONS)
     if ballot := Ballot.objects.filter(application=application, closed_at=None).first():
-        emails.queue(application, "voting_cancelled", emails.people_of(ballot.entitled.all()))
+        emails.queue_application_email(application, "voting_cancelled", emails.voter_recipients(ballot.entitled.all()))
 
 
 def set_status_unless_duplicate(application: Application, status: Status, **values: Any) -> None:

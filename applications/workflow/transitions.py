@@ -25,7 +25,7 @@ from applications.exceptions import NotEntitled, Refused, VotingClosed, WrongSta
 from applications.models import Application, Status
 from cluster_portal.desk.permissions import DeskArea, keeps_rights, works_on
 from members.models import Member, User
-from members.permissions import founder_of, keeps_vote
+from members.permissions import founder_user_votes_for, lock_and_check_is_voter
 
 By = TypeVar("By", bound=User | None)
 P = ParamSpec("P")
@@ -38,7 +38,7 @@ class Actor(Enum):
     APPLICANT = "the applicant"
     COORDINATOR = "the coordinator"
     CLOCK = "the scheduled task"
-    # The verb itself checks that the founder is entitled to vote. See `voting.entitled_founder`.
+    # The verb itself checks that the founder is entitled to vote. See `voting._require_entitled_founder`.
     VOTER = "a founder's voter"
 
 
@@ -78,7 +78,7 @@ class Verb(Generic[By, P, R]):
         The wrapped function gets a locked, reloaded copy of the application. Raise Refused if the user or the
         application's state does not allow the action.
         """
-        with self.step(application, by) as locked:
+        with self.locked_transaction(application, by) as locked:
             return self.act(locked, by, *args, **kwargs)
 
     @property
@@ -110,7 +110,7 @@ class Verb(Generic[By, P, R]):
         return None
 
     @contextmanager
-    def step(self, application: Application, by: User | None) -> Iterator[Application]:
+    def locked_transaction(self, application: Application, by: User | None) -> Iterator[Application]:
         """Wrap a run of this workflow action in a transaction, and yield the locked and reloaded application.
 
         Raise NotEntitled, WrongStatus, VotingClosed or Refused if the user `by` or the application's state does not
@@ -120,7 +120,7 @@ class Verb(Generic[By, P, R]):
         if self.actor == Actor.COORDINATOR and not self._may_act_as_coordinator(by):
             raise NotEntitled(_("Only the coordinator may do this."))
         user_pk = by.pk if by else None
-        with transaction.atomic(), pghistory.context(verb=self.name, user=user_pk), guard_lifted():
+        with transaction.atomic(), pghistory.context(verb=self.name, user=user_pk), allow_ballot_writes():
             locked = Application.objects.select_for_update(of=("self",)).get(pk=application.pk)
             record_action_time()
             if self.actor == Actor.APPLICANT and (by is None or locked.applicant_id != by.pk):
@@ -130,7 +130,7 @@ class Verb(Generic[By, P, R]):
                 raise refusal
             founder = None
             if by and self.actor == Actor.VOTER:
-                founder = founder_of(by)
+                founder = founder_user_votes_for(by)
 
             yield locked
 
@@ -156,7 +156,7 @@ def _still_has_permission(user: User, founder: Member | None) -> bool:
     If `founder` is None, return whether the user still has the rights that they had at the start of the request.
     """
     if founder:
-        return keeps_vote(user, founder)
+        return lock_and_check_is_voter(user, founder)
     return keeps_rights(user)
 
 
@@ -212,7 +212,7 @@ def record_action_time(moment: datetime | None = None) -> None:
 
 
 @contextmanager
-def guard_lifted() -> Iterator[None]:
+def allow_ballot_writes() -> Iterator[None]:
     """Allow writes to ballots, votes and recusals inside the block. Database triggers reject them at other times.
 
     This must be used inside a transaction, and it affects only that transaction.
@@ -227,24 +227,24 @@ def guard_lifted() -> Iterator[None]:
 def set_status(application: Application, status: Status, **values: Any) -> None:
     """Save the new status and the given field values, and refresh `updated_at`."""
     # `updated_at` only has to be among the saved fields. Its `auto_now` replaces the None.
-    update(application, status=status, updated_at=None, **values)
+    save_fields(application, status=status, updated_at=None, **values)
 
 
-def update(record: Model, **values: Any) -> None:
+def save_fields(record: Model, **values: Any) -> None:
     """Set the given fields on the record and save only those fields."""
     for name, value in values.items():
         setattr(record, name, value)
     record.save(update_fields=[*values])
 
 
-def required_text(text: str, message: str) -> str:
+def require_non_blank_text(text: str, message: str) -> str:
     """Return the text without surrounding white space, or raise Refused with `message` if it is blank."""
     if not text.strip():
         raise Refused(message)
     return text.strip()
 
 
-def check(validator: Callable[[Any], None], value: Any) -> None:
+def validate_or_refuse(validator: Callable[[Any], None], value: Any) -> None:
     """Run a Django validator on the value, and raise Refused with its message if the value is invalid."""
     try:
         validator(value)

@@ -13,10 +13,10 @@ from applications.exceptions import LinkSpent, NotEntitled, Refused, VotingClose
 from applications.models import Application, Ballot, Recusal, Scan, Status, Vote
 from applications.vote_links import VoteLink
 from applications.workflow.balloting import OUTCOME_STATUSES, being_counted_message, update_early_closing
-from applications.workflow.transitions import Actor, check, required_text, update, verb
+from applications.workflow.transitions import Actor, require_non_blank_text, save_fields, validate_or_refuse, verb
 from cluster_portal.base.dates import day_until_now
 from members.models import Member, User
-from members.permissions import founder_of, waits_until
+from members.permissions import founder_user_votes_for, voter_waiting_period_end
 
 
 @verb(Actor.VOTER, sources=(Status.VOTING,), targets=(Status.VOTING, *OUTCOME_STATUSES))
@@ -30,16 +30,16 @@ def cast_vote(
     or VotingClosed if the user cannot vote.
     """
     ballot = application.ballot
-    founder = voting_founder(ballot, by, link)
+    founder = require_founder_able_to_vote(ballot, by, link)
     if choice not in Vote.CAST:
         raise Refused(_("Choose for, against or abstain."))
-    vote = write_vote(ballot, founder, by, choice, manner_of(link), comment=comment.strip())
+    vote = write_vote(ballot, founder, by, choice, _voting_manner(link), comment=comment.strip())
     update_early_closing(application, ballot)
     send_receipt(application, founder, by, link)
     return vote
 
 
-def manner_of(link: VoteLink | None) -> Vote.Manner:
+def _voting_manner(link: VoteLink | None) -> Vote.Manner:
     """Return the manner of voting to store: by emailed link if there is a link, or else in the portal."""
     return Vote.Manner.MAIL_LINK if link else Vote.Manner.PAGE
 
@@ -84,21 +84,21 @@ def recuse(
     conflict and is required if `interest` is "other". `link` is the emailed link that the user came by, if any.
     """
     ballot = application.ballot
-    founder = voting_founder(ballot, by, link)
+    founder = require_founder_able_to_vote(ballot, by, link)
     if interest not in Recusal.Interest.values:
         raise Refused(_("Choose the reason for recusal."))
     if interest == Recusal.Interest.OTHER:
-        word = required_text(word, _("Describe the conflict of interest in a few words."))
+        word = require_non_blank_text(word, _("Describe the conflict of interest in a few words."))
     recusal = Recusal.objects.create(
         ballot=ballot,
         founder=founder,
         declared_by=by,
         interest=interest,
         word=word.strip(),
-        manner=manner_of(link),
+        manner=_voting_manner(link),
         declared_at=timezone.now(),
     )
-    emails.tell_staff(application, "founder_recused", recusal=recusal)
+    emails.email_staff(application, "founder_recused", recusal=recusal)
     update_early_closing(application, ballot)
     send_receipt(application, founder, by, link)
     return recusal
@@ -113,7 +113,7 @@ def take_back(application: Application, by: User, *, seen: str = "", link: VoteL
     match, so a double click cannot withdraw the earlier vote as well.
     """
     ballot = application.ballot
-    founder, said = to_take_back(ballot, by, link)
+    founder, said = vote_or_recusal_to_withdraw(ballot, by, link)
     if isinstance(said, Recusal):
         said_at = said.declared_at
     else:
@@ -122,19 +122,19 @@ def take_back(application: Application, by: User, *, seen: str = "", link: VoteL
         raise Refused(
             _("Your organisation has voted or recused itself since you opened this page. Nothing was withdrawn.")
         )
-    emails.tell_staff(application, "taken_back", said=said, by=by)
+    emails.email_staff(application, "taken_back", said=said, by=by)
     said.delete()
     update_early_closing(application, ballot)
     send_receipt(application, founder, by, link, taken_back=said)
 
 
-def to_take_back(ballot: Ballot, by: User, link: VoteLink | None) -> tuple[Member, Recusal | Vote]:
+def vote_or_recusal_to_withdraw(ballot: Ballot, by: User, link: VoteLink | None) -> tuple[Member, Recusal | Vote]:
     """Return (founder, record to withdraw) for the founder that the user `by` votes for.
 
     The record is the founder's recusal if it has one, and otherwise the vote that it cast itself. Raise Refused if
     there is neither, and NotEntitled, LinkSpent or VotingClosed if the user may not act on the ballot.
     """
-    founder = entitled_founder(ballot, by, link)
+    founder = _require_entitled_founder(ballot, by, link)
     recusal = ballot.recusals.filter(founder=founder).first()
     vote = ballot.votes.filter(founder=founder).exclude(manner=Vote.Manner.RECORDED).first()
     if recusal:
@@ -173,8 +173,10 @@ def record_votes(
     `Ballot.recordable`, for example because it has voted itself.
     """
     ballot = application.ballot
-    check(day_until_now, decided_on)
-    reference = required_text(reference, _("Enter where the document or the minutes of the meeting can be found."))
+    validate_or_refuse(day_until_now, decided_on)
+    reference = require_non_blank_text(
+        reference, _("Enter where the document or the minutes of the meeting can be found.")
+    )
     recordable = ballot.recordable
     earlier_votes = Vote.objects.filter(ballot=ballot)
     # Without a new upload, reuse the scan of votes that were recorded from the same document.
@@ -204,14 +206,14 @@ def record_votes(
             )
             new_votes.append(vote)
         elif scan:
-            update(same_vote, scan=document)
+            save_fields(same_vote, scan=document)
     if not new_votes and not scan:
         raise Refused(_("These votes are recorded already. Nothing was changed."))
     if ballot.closes_early_at and new_votes:
         # Postpone the early closing, so that these founders also have time to object.
         update_early_closing(application, ballot)
     for vote in new_votes:
-        emails.call_to_vote(application, "vote_recorded", [vote.founder], vote=vote)
+        emails.email_vote_links(application, "vote_recorded", [vote.founder], vote=vote)
     return new_votes
 
 
@@ -222,9 +224,9 @@ def object_to_vote(application: Application, by: User, objection: str, *, link: 
     `by` is the user who votes for that founder. The vote stops counting, and the coordinator's staff are notified.
     """
     vote = vote_to_object_to(application.ballot, by, link)
-    objection = required_text(objection, _("Describe what is wrong with the recorded vote."))
-    update(vote, objection=objection, objected_at=timezone.now())
-    emails.tell_staff(application, "vote_objected", vote=vote)
+    objection = require_non_blank_text(objection, _("Describe what is wrong with the recorded vote."))
+    save_fields(vote, objection=objection, objected_at=timezone.now())
+    emails.email_staff(application, "vote_objected", vote=vote)
     return vote
 
 
@@ -241,15 +243,15 @@ def send_receipt(
         return
     stand = application.ballot.stand_of(founder)
     email_name = "vote_receipt"
-    if taken_back and not stand.recusal and not stand.counts:
+    if taken_back and not stand.recusal and not stand.is_counted:
         email_name = "vote_withdrawn"
     among = Q() if link else ~Q(user=by)
-    emails.call_to_vote(
+    emails.email_vote_links(
         application, email_name, [founder], among, after=timezone.now(), stand=stand, said=taken_back, by=by
     )
 
 
-def entitled_founder(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
+def _require_entitled_founder(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
     """Return the founder that the user `by` votes for, after checking that the user may act on the ballot now.
 
     Raise NotEntitled if the user does not vote for a founder on this ballot, or is a new voter who must still wait.
@@ -257,10 +259,10 @@ def entitled_founder(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
     """
     founder = None
     if by.is_active:
-        founder = founder_of(by)
+        founder = founder_user_votes_for(by)
     if founder is None or not ballot.entitled.filter(pk=founder.pk).exists():
         raise NotEntitled(_("Only a founder’s voter may vote on this application."))
-    if until := waits_until(by):
+    if until := voter_waiting_period_end(by):
         moment = formats.date_format(timezone.localtime(until), "DATETIME_FORMAT")
         raise NotEntitled(_("You may vote from %(moment)s.") % {"moment": moment})
     if link and (link.person_id != by.pk or link.founder_id != founder.pk or link.is_spent(ballot)):
@@ -270,13 +272,13 @@ def entitled_founder(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
     return founder
 
 
-def voting_founder(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
+def require_founder_able_to_vote(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
     """Return the founder that the user `by` votes for, after checking that the user may cast its vote now.
 
     Raise NotEntitled if the user may not vote on this ballot or the founder has recused itself. Raise LinkSpent if the
     emailed `link` is not valid any more, and VotingClosed if voting has ended.
     """
-    founder = entitled_founder(ballot, by, link)
+    founder = _require_entitled_founder(ballot, by, link)
     if ballot.recusals.filter(founder=founder).exists():
         raise NotEntitled(_("Your organisation has recused itself from this decision."))
     return founder
@@ -288,7 +290,7 @@ def vote_to_object_to(ballot: Ballot, by: User, link: VoteLink | None) -> Vote:
     Raise Refused if there is none or the founder has already objected. Raise NotEntitled, LinkSpent or VotingClosed if
     the user may not vote now.
     """
-    founder = voting_founder(ballot, by, link)
+    founder = require_founder_able_to_vote(ballot, by, link)
     vote = ballot.votes.filter(founder=founder, manner=Vote.Manner.RECORDED, objected_at=None).first()
     if vote is None:
         raise Refused(_("There is no recorded vote to object to."))

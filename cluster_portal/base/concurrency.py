@@ -30,7 +30,7 @@ class ConcurrencyLimit:
         self._work = BoundedSemaphore(at_once)
 
     @contextmanager
-    def slot(self) -> Iterator[None]:
+    def occupy_slot(self) -> Iterator[None]:
         """Occupy a slot for the duration of the `with` block. Raises Busy if none becomes free."""
         if not self._admitted.acquire(blocking=False):
             raise Busy
@@ -45,7 +45,7 @@ class ConcurrencyLimit:
             self._admitted.release()
 
 
-def refused_while_busy(view: Callable[..., HttpResponseBase]) -> Callable[..., HttpResponseBase]:
+def respond_503_when_busy(view: Callable[..., HttpResponseBase]) -> Callable[..., HttpResponseBase]:
     """Decorate a view so that it responds with 503 and a Retry-After header when it raises `Busy`."""
 
     @wraps(view)

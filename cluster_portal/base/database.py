@@ -11,14 +11,14 @@ from django.core.exceptions import EmptyResultSet
 from django.db import IntegrityError, connection, models, transaction
 from environ import Env
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 
 # The value of a placeholder in an SQL statement.
 Parameter = str | int | Decimal | date | None
 
 
 @contextmanager
-def as_owner() -> Iterator[None]:
+def connect_as_table_owner() -> Iterator[None]:
     """Connect as the role that owns the tables (DATABASE_OWNER_URL) for the duration of the `with` block.
 
     If that setting is empty, the portal's usual role is the owner and nothing changes.
@@ -30,12 +30,12 @@ def as_owner() -> Iterator[None]:
     credentials = {name: owner[name] for name in ("USER", "PASSWORD", "HOST", "PORT")}
     # The directory of a Unix socket is given among the options.
     options = {**connection.settings_dict["OPTIONS"], **owner.get("OPTIONS", {})}
-    with connected_with(**credentials, OPTIONS=options):
+    with override_connection_settings(**credentials, OPTIONS=options):
         yield
 
 
 @contextmanager
-def connected_with(**changes: Any) -> Iterator[None]:
+def override_connection_settings(**changes: Any) -> Iterator[None]:
     """Reconnect with these changes to the database settings for the duration of the `with` block.
 
     `NAME=None` selects the database `postgres`, which every server has.
@@ -73,7 +73,7 @@ def lock_for_share(rows: models.QuerySet[Any]) -> bool:
         return cursor.fetchone() is not None
 
 
-def reserve_keys(model: type[models.Model], count: int) -> list[int]:
+def reserve_primary_keys(model: type[models.Model], count: int) -> list[int]:
     """Return `count` primary keys for new rows of the model, so that other rows can refer to them before they exist."""
     with connection.cursor() as cursor:
         cursor.execute(
@@ -92,7 +92,7 @@ def violated_constraint(error: IntegrityError) -> str:
     return getattr(diagnostics, "constraint_name", None) or ""
 
 
-def union_of(queries: Sequence[models.QuerySet]) -> list[tuple]:
+def fetch_union(queries: Sequence[models.QuerySet]) -> list[tuple]:
     """Return the rows of all these `values` queries in no certain order, using one query. JSON arrives as text.
 
     Django's `union` would copy each of them, and compile the first one twice.
@@ -111,7 +111,7 @@ def union_of(queries: Sequence[models.QuerySet]) -> list[tuple]:
         return cursor.fetchall()
 
 
-def have_rows(queries: Sequence[models.QuerySet]) -> list[bool]:
+def exists_for_each(queries: Sequence[models.QuerySet]) -> list[bool]:
     """Return for each of the queries whether it has any row, using one query.
 
     The ORM's own ways to combine queries, `Exists` and `union`, copy each of them several times.
@@ -126,10 +126,10 @@ def have_rows(queries: Sequence[models.QuerySet]) -> list[bool]:
         else:
             conditions.append(f"EXISTS({statement})")
             values += own_values
-    return _evaluate(conditions, values)
+    return _evaluate_sql_conditions(conditions, values)
 
 
-def _evaluate(conditions: list[str], values: list[Parameter]) -> list[bool]:
+def _evaluate_sql_conditions(conditions: list[str], values: list[Parameter]) -> list[bool]:
     """Return whether each of these SQL conditions is true. `values` fills their placeholders."""
     if not conditions:
         return []
@@ -138,7 +138,7 @@ def _evaluate(conditions: list[str], values: list[Parameter]) -> list[bool]:
         return list(cursor.fetchone())
 
 
-def keys_referring_to(record: models.Model, foreign_keys: Collection[models.Field]) -> set[models.Field]:
+def foreign_keys_referring_to(record: models.Model, foreign_keys: Collection[models.Field]) -> set[models.Field]:
     """Return those of the foreign keys by which any row refers to the record, using one query.
 
     A page on which most of these tables have nothing saves building and running a query for each. The SQL is written
@@ -146,14 +146,14 @@ def keys_referring_to(record: models.Model, foreign_keys: Collection[models.Fiel
     """
     quote = connection.ops.quote_name
     conditions = [
-        f"EXISTS(SELECT FROM {quote(key.model._meta.db_table)} WHERE {quote(required(key.column))} = %s)"
+        f"EXISTS(SELECT FROM {quote(key.model._meta.db_table)} WHERE {quote(require_not_none(key.column))} = %s)"
         for key in foreign_keys
     ]
-    answers = _evaluate(conditions, [record.pk] * len(conditions))
+    answers = _evaluate_sql_conditions(conditions, [record.pk] * len(conditions))
     return {key for key, has_rows in zip(foreign_keys, answers, strict=True) if has_rows}
 
 
-def count_of(rows: models.QuerySet[Any]) -> models.Subquery:
+def count_subquery(rows: models.QuerySet[Any]) -> models.Subquery:
     """Return a query expression for the number of `rows`, which may refer to the outer query with `OuterRef`."""
     # Django's `Count` would add a GROUP BY, and then give no row where there is nothing to count.
     count = models.Func("pk", function="COUNT", output_field=models.IntegerField())

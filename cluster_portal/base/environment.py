@@ -99,16 +99,16 @@ NOWHERE = {
 }
 
 
-def missing(environ: Mapping[str, str]) -> list[str]:
+def missing_variables(environ: Mapping[str, str]) -> list[str]:
     """Return the names of the required variables that are unset or empty."""
     if environ.get("DEBUG", "").lower() in ON:
         required = ["DATABASE_URL", "REDIS_URL"]
     else:
         required = ["SECRET_KEY", "DATABASE_URL", "REDIS_URL", "ALLOWED_HOSTS"]
-    return [name for name in required if not environ.get(name)] + missing_for_oauth(environ)
+    return [name for name in required if not environ.get(name)] + missing_oauth_variables(environ)
 
 
-def missing_for_oauth(environ: Mapping[str, str]) -> list[str]:
+def missing_oauth_variables(environ: Mapping[str, str]) -> list[str]:
     """Return the names of the variables that a log-in with a token lacks, if any of its variables is set."""
     if not any(environ.get(name) for name in OAUTH):
         return []
@@ -119,7 +119,7 @@ def missing_for_oauth(environ: Mapping[str, str]) -> list[str]:
     return [name for name in required if not environ.get(name)]
 
 
-def wrong(environ: Mapping[str, str]) -> dict[str, str]:
+def invalid_variables(environ: Mapping[str, str]) -> dict[str, str]:
     """Map the name of each environment variable that has an invalid value to a description of the expected format.
 
     The value itself is left out, because it may contain a password.
@@ -134,18 +134,18 @@ def wrong(environ: Mapping[str, str]) -> dict[str, str]:
     }
 
 
-def refusal(environ: Mapping[str, str]) -> str:
+def describe_bad_variables(environ: Mapping[str, str]) -> str:
     """Return error text that lists the missing and invalid environment variables, or "" if there are none."""
     problems = []
-    if missing_names := missing(environ):
+    if missing_names := missing_variables(environ):
         problems.append(f"set {', '.join(missing_names)} in the environment")
-    for name, description in wrong(environ).items():
+    for name, description in invalid_variables(environ).items():
         problems.append(f"{name} must be {description}")
     return "; ".join(problems)
 
 
-def usable(environ: Mapping[str, str]) -> dict[str, str]:
+def sanitise_environment(environ: Mapping[str, str]) -> dict[str, str]:
     """Return the environment without empty and invalid values, and with placeholders for missing required ones."""
-    invalid = wrong(environ)
+    invalid = invalid_variables(environ)
     valid = {name: value for name, value in environ.items() if value and name not in invalid}
-    return valid | {name: NOWHERE[name] for name in missing(valid) if name in NOWHERE}
+    return valid | {name: NOWHERE[name] for name in missing_variables(valid) if name in NOWHERE}

@@ -6,11 +6,11 @@ DOMAIN = "anonymised.invalid"
 FORGOTTEN = f"forgotten@{DOMAIN}"
 
 
-def stand_in(number: int) -> str:
+def placeholder_email_address(number: int) -> str:
     """Return the placeholder email address for the erased user with this primary key."""
     return f"person-{number}@{DOMAIN}"
 
 
-def is_erased(address: str) -> bool:
+def is_erased_address(address: str) -> bool:
     """Return whether the email address is a placeholder for an erased one."""
     return address.endswith(f"@{DOMAIN}")

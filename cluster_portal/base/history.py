@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from django.contrib.auth import get_user_model
 
-from cluster_portal.base.forms.changes import Change, changes, values
+from cluster_portal.base.forms.changes import Change, diff_field_values, snapshot_field_values
 
 if TYPE_CHECKING:
     from cluster_portal.base.history_types import HistoryRow
@@ -30,7 +30,7 @@ class HistoryEntry:
     changes: list[Change]
 
 
-def revisions(record: Any, besides: ExtraChanges | None = None) -> list[HistoryEntry]:
+def recent_revisions(record: Any, besides: ExtraChanges | None = None) -> list[HistoryEntry]:
     """Return who changed which of the record's fields and when, newest first, up to HISTORY_SHOWN entries.
 
     `besides` adds changes from other history tables, such as those of many-to-many fields. It maps the time of each
@@ -40,28 +40,30 @@ def revisions(record: Any, besides: ExtraChanges | None = None) -> list[HistoryE
     # One more row is read, so that the oldest entry that is shown has a row to be compared with.
     rows = list(record.events.select_related("pgh_context").order_by("-pgh_id")[: HISTORY_SHOWN + 1])
     extra_rows = [row for row, _change in extra_changes.values()]
-    user_pks = {user_key(row) for row in rows + extra_rows} - {None}
+    user_pks = {acting_user_pk(row) for row in rows + extra_rows} - {None}
     users = get_user_model()._base_manager.in_bulk(user_pks)
-    names = kept_fields(type(record))
+    names = tracked_field_names(type(record))
     entries = []
     for row, previous in zip(rows, [*rows[1:], None], strict=True):
         if row.pgh_label == KNOWN:
             continue
         changed = []
         if previous is not None:
-            changed = changes(type(record), values(previous, names), values(row, names))
+            changed = diff_field_values(
+                type(record), snapshot_field_values(previous, names), snapshot_field_values(row, names)
+            )
         # Equal timestamps mean that both were saved in one transaction.
         if row.pgh_created_at in extra_changes:
             _extra_row, change = extra_changes.pop(row.pgh_created_at)
             changed.append(change)
-        author = users.get(user_key(row))
+        author = users.get(acting_user_pk(row))
         entries.append(HistoryEntry(at=row.pgh_created_at, who=author, is_first=previous is None, changes=changed))
     for at, (row, change) in extra_changes.items():
-        entries.append(HistoryEntry(at=at, who=users.get(user_key(row)), is_first=False, changes=[change]))
+        entries.append(HistoryEntry(at=at, who=users.get(acting_user_pk(row)), is_first=False, changes=[change]))
     return sorted(entries, key=attrgetter("at"), reverse=True)[:HISTORY_SHOWN]
 
 
-def kept_fields(model: Any) -> list[str]:
+def tracked_field_names(model: Any) -> list[str]:
     """Return the names of the editable fields that the model's history table tracks.
 
     Fields that are not editable are computed by the portal, so they are not shown as someone's change.
@@ -70,7 +72,7 @@ def kept_fields(model: Any) -> list[str]:
     return [field.name for field in model._meta.concrete_fields if field.name in tracked and field.editable]
 
 
-def user_key(row: "HistoryRow") -> int | None:
+def acting_user_pk(row: "HistoryRow") -> int | None:
     """Return the primary key of the user who caused a history row, or None if no logged-in user did."""
     if not row.pgh_context:
         return None

@@ -20,16 +20,16 @@ _CURRENCY = re.compile(r"^(?:€|eur\b)|(?:€|eur)$", re.IGNORECASE)
 _CENTS = re.compile(r"[.,]([0-9]{1,2})$")
 
 
-def _marks() -> tuple[str, str]:
+def _number_separators() -> tuple[str, str]:
     """Return the current language's separator of thousands and its decimal mark."""
     if get_language() == "en":
         return ",", "."
     return NO_BREAK_SPACE, ","
 
 
-def write_amount(amount: Decimal | int) -> str:
+def format_amount(amount: Decimal | int) -> str:
     """Return an amount without its currency, as in "1 200,50". A whole amount is written without cents."""
-    separator, decimal_mark = _marks()
+    separator, decimal_mark = _number_separators()
     whole, _mark, cents = f"{amount:,.2f}".partition(".")
     whole = whole.replace(",", separator)
     if cents == "00":
@@ -40,13 +40,13 @@ def write_amount(amount: Decimal | int) -> str:
 def euros(amount: Decimal | int) -> str:
     """Return an amount with its currency: "1 200,50 €" in Lithuanian and "€1,200.50" in English."""
     sign = "\N{MINUS SIGN}" if amount < 0 else ""
-    number = write_amount(abs(Decimal(amount)))
+    number = format_amount(abs(Decimal(amount)))
     if get_language() == "en":
         return f"{sign}€{number}"
     return f"{sign}{number}{NO_BREAK_SPACE}€"
 
 
-def read_amount(text: str) -> Decimal | None:
+def parse_amount(text: str) -> Decimal | None:
     """Return the amount that a person has typed, or None if the text is not clearly one amount.
 
     Cents may follow a comma or a full stop, and thousands may be separated by spaces or by the other mark. Three digits
@@ -54,7 +54,7 @@ def read_amount(text: str) -> Decimal | None:
     """
     whole = _CURRENCY.sub("", " ".join(text.split())).strip()
     cents = "00"
-    _separator, decimal_mark = _marks()
+    _separator, decimal_mark = _number_separators()
     if found := _CENTS.search(whole):
         cents = found[1].ljust(2, "0")
         decimal_mark = found[0][0]
@@ -68,7 +68,7 @@ def read_amount(text: str) -> Decimal | None:
 
 
 class AmountField(forms.Field):
-    """A form field for an amount in euros that is not negative. It accepts what `read_amount` can read."""
+    """A form field for an amount in euros that is not negative. It accepts what `parse_amount` can read."""
 
     widget = forms.TextInput(attrs={"inputmode": "decimal", "class": "amount", "autocomplete": "off"})
     default_error_messages = {
@@ -86,7 +86,7 @@ class AmountField(forms.Field):
     def prepare_value(self, value: object) -> object:
         """Write a stored amount as the user would type it. What the user has typed stays as it is."""
         if isinstance(value, Decimal):
-            return write_amount(value)
+            return format_amount(value)
         return value
 
     def to_python(self, value: object) -> Decimal | None:
@@ -95,7 +95,7 @@ class AmountField(forms.Field):
             return value
         if value is None or not str(value).strip():
             return None
-        amount = read_amount(str(value))
+        amount = parse_amount(str(value))
         if amount is None:
             raise ValidationError(self.error_messages["invalid"], "invalid")
         if amount < self.least:

@@ -7,17 +7,17 @@ from django.db.models import Max, Model
 from cluster_portal.base.database import lock_table
 
 
-def next_number(model: type[Model], field: str = "number", **scope: Any) -> int:
+def lock_and_get_next_number(model: type[Model], field: str = "number", **scope: Any) -> int:
     """Lock the model's table and return the highest value of `field` plus one, or 1 for the first row.
 
     `scope` has filter arguments that select the rows to consider. The lock lasts until the transaction ends, so nobody
     else gets the same number. After a rollback the number is used again.
     """
     lock_table(model)
-    return number_after_the_last(model, field, **scope)
+    return peek_next_number(model, field, **scope)
 
 
-def number_after_the_last(model: type[Model], field: str = "number", **scope: Any) -> int:
+def peek_next_number(model: type[Model], field: str = "number", **scope: Any) -> int:
     """Return the highest value of `field` plus one among the rows that match `scope`, or 1 if there are none.
 
     This takes no lock. Use it to display the number, or when the table is already locked.

@@ -5,7 +5,7 @@ from typing import TypeVar
 T = TypeVar("T")
 
 
-def required(value: T | None) -> T:
+def require_not_none(value: T | None) -> T:
     """Return the value, or raise LookupError if it is None.
 
     Use it where a status or a database constraint guarantees the value, but the type checker cannot know that.

@@ -14,7 +14,7 @@ def restored_copy() -> RestoredCopy | None:
     return RestoredCopy.objects.first()
 
 
-def mark_as_copy(backed_up_at: datetime, is_drill: bool) -> None:
+def mark_database_as_restored(backed_up_at: datetime, is_drill: bool) -> None:
     """Mark the database as a restored backup, which pauses background tasks until `manage.py resume` is run.
 
     `is_drill` marks a test of the restore procedure. Such a copy can never be resumed.

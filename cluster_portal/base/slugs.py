@@ -14,7 +14,7 @@ from django.utils.text import slugify
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
-from cluster_portal.base.forms.changes import own_field
+from cluster_portal.base.forms.changes import get_forward_field
 
 # The number of characters that are reserved for a suffix such as "-2".
 SUFFIX_LENGTH = 10
@@ -27,29 +27,31 @@ def free_slug(model: type[Model], text: str, fallback: str, used: set[str] | Non
     empty slug. A caller that saves the row must call `lock_table` first. To generate many slugs without a query for
     each, pass the slugs of all rows as `used`. The new slug is added to that set.
     """
-    length = own_field(model, "slug").max_length or 0
-    base = slugify(_with_numbers_apart(text))[: length - SUFFIX_LENGTH].strip("-_") or fallback
+    length = get_forward_field(model, "slug").max_length or 0
+    base = slugify(_hyphenate_adjacent_numbers(text))[: length - SUFFIX_LENGTH].strip("-_") or fallback
     if used is None:
         used = set(model._base_manager.filter(slug__startswith=base).values_list("slug", flat=True))
-    slug = next(slug for slug in numbered(base) if slug not in used and not is_of_another_page(model, slug))
+    slug = next(
+        slug for slug in numbered_slug_candidates(base) if slug not in used and not clashes_with_other_url(model, slug)
+    )
     used.add(slug)
     return slug
 
 
-def _with_numbers_apart(text: str) -> str:
+def _hyphenate_adjacent_numbers(text: str) -> str:
     """Put a hyphen wherever `slugify` would join digits into another number, as in "10⁶" and "1½"."""
     text = re.sub(r"(?<=\d)(?=[¹²³⁰-₎¼-¾⅐-⅞])", "-", text)
     return unicodedata.normalize("NFKC", text).replace("\N{FRACTION SLASH}", "-")
 
 
-def numbered(base: str) -> Iterator[str]:
+def numbered_slug_candidates(base: str) -> Iterator[str]:
     """Yield `base`, then `base` with the suffixes "-2", "-3" and so on without end."""
     yield base
     for number in count(2):
         yield f"{base}-{number}"
 
 
-def is_of_another_page(model: type[Model], slug: str) -> bool:
+def clashes_with_other_url(model: type[Model], slug: str) -> bool:
     """Return whether a record with this slug would have the URL of another page, in any language.
 
     An example is "/naujienos/prenumerata/". Models without `get_absolute_url`, such as areas, never collide.
@@ -73,7 +75,7 @@ class PageSlugField(SlugField):
     def validate(self, value: Any, model_instance: Model | None) -> None:
         """Run the usual validation, and reject a slug that would give the record the URL of another page."""
         super().validate(value, model_instance)
-        if is_of_another_page(self.model, value):
+        if clashes_with_other_url(self.model, value):
             raise ValidationError(
                 _("“%(slug)s” is the address of another page. Choose another."), code="taken", params={"slug": value}
             )

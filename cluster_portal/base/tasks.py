@@ -11,5 +11,5 @@ def forget_expired() -> None:
     """Delete expired rate-limit counters, cache entries, stored form input and stored uploads."""
     Limit.objects.filter(ends__lte=timezone.now()).delete()
     CacheEntry.objects.filter(expires__lte=timezone.now()).delete()
-    UnsentForm.objects.filter(kept_at__lte=unsent.an_hour_ago()).delete()
+    UnsentForm.objects.filter(kept_at__lte=unsent.expiry_cutoff()).delete()
     ChosenFile.objects.filter(kept_at__lte=timezone.now() - chosen.KEPT_FOR).delete()

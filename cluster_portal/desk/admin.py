@@ -26,11 +26,11 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.forms.editing import EditForm, RecordRows, model_fields
+from cluster_portal.base.forms.editing import EditForm, RecordFormSet, writable_model_fields
 from cluster_portal.base.forms.editor import EditorField, FormattedField
-from cluster_portal.base.history import kept_fields, revisions
-from cluster_portal.base.required import required
-from cluster_portal.desk.filters import filter_of
+from cluster_portal.base.history import recent_revisions, tracked_field_names
+from cluster_portal.base.required import require_not_none
+from cluster_portal.desk.filters import canonical_query_string
 from cluster_portal.desk.models import SavedFilter
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import Account, DeskArea, works_on
@@ -45,7 +45,7 @@ if TYPE_CHECKING:
 def parse_pk(model: type[models.Model], text: str) -> Any:
     """Convert text to a primary key of the model, or return None if it is not a valid one. No row is looked up."""
     try:
-        return required(model._meta.pk).clean(text, None)
+        return require_not_none(model._meta.pk).clean(text, None)
     except ValidationError:
         return None
 
@@ -200,7 +200,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
             return redirect(request.get_full_path())
         if "_save" in request.POST:
             self.lock(None)
-        current_filter = filter_of(request.GET)
+        current_filter = canonical_query_string(request.GET)
         saved_filters = self.saved_filters(request)
         context = {
             "title": self.list_title,
@@ -245,7 +245,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
             elif isinstance(list_filter, tuple):
                 names |= self._field_filter_parameters(str(list_filter[0]))
             elif isinstance(list_filter, type) and issubclass(list_filter, admin.SimpleListFilter):
-                names.add(required(list_filter.parameter_name))
+                names.add(require_not_none(list_filter.parameter_name))
         return names
 
     def _field_filter_parameters(self, path: str) -> set[str]:
@@ -300,8 +300,8 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         """
         if self.takes_notes:
             return {}
-        editions = revisions(record) if hasattr(record, "events") else []
-        log_url = Subject(self.model, record.pk).log
+        editions = recent_revisions(record) if hasattr(record, "events") else []
+        log_url = Subject(self.model, record.pk).log_url
         return {"editions": editions, "log_url": log_url, "history_url": "#history" if editions else log_url}
 
     def construct_change_message(self, request: HttpRequest, form: Any, formsets: Any, add: bool = False) -> list[Any]:
@@ -315,10 +315,10 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
                 return []
             return [{"added": {}}]
         if has_history:
-            in_history = kept_fields(self.model)
+            in_history = tracked_field_names(self.model)
             fields = [field for field in self.opts.concrete_fields if field.name not in in_history]
         else:
-            fields = model_fields(form.instance)
+            fields = writable_model_fields(form.instance)
         with translation.override(None):
             changed = [str(field.verbose_name) for field in fields if field.name in form.changed_data]
         if not changed:
@@ -331,7 +331,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         Unlike `log_change`, this does not copy the record's name into the log.
         """
         LogEntry.objects.create(
-            user_id=required(request.user.pk),
+            user_id=require_not_none(request.user.pk),
             content_type=ContentType.objects.get_for_model(record),
             object_id=str(record.pk),
             action_flag=CHANGE,
@@ -352,7 +352,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
 
     def get_changelist_formset(self, request: HttpRequest, **kwargs: Any) -> type[forms.BaseModelFormSet]:
         """Return a formset for editable list rows that tolerates records which were deleted in the meantime."""
-        return super().get_changelist_formset(request, **{"formset": RecordRows, **kwargs})
+        return super().get_changelist_formset(request, **{"formset": RecordFormSet, **kwargs})
 
     def changeform_view(
         self, request: HttpRequest, object_id: str | None = None, form_url: str = "", extra_context: Any = None
@@ -368,14 +368,14 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
             self.lock(object_id)
             is_deleted = object_id and self.get_object(request, unquote(object_id)) is None
             if is_deleted:
-                response = self.removed_meanwhile(request)
+                response = self.render_deleted_record_page(request)
                 if response:
                     return response
             if "_preview" in request.POST:
                 return self.preview_submitted(request, object_id)
         return super().changeform_view(request, object_id, form_url, context)
 
-    def removed_meanwhile(self, request: HttpRequest) -> HttpResponse | None:
+    def render_deleted_record_page(self, request: HttpRequest) -> HttpResponse | None:
         """Return a 410 page with the texts that were submitted for a deleted record, so that the user can copy them.
 
         Return None if no text was submitted.
@@ -383,7 +383,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         typed = []
         for field in self.opts.concrete_fields:
             if isinstance(field, FormattedField):
-                html = field.profile.as_html(field.profile.submitted(request.POST, field.name))
+                html = field.profile.as_html(field.profile.submitted_markdown(request.POST, field.name))
             else:
                 html = linebreaksbr(request.POST.get(field.name, "").strip(), autoescape=True)
             if html and isinstance(field, models.CharField | models.TextField):
@@ -512,7 +512,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
 
     def history_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> HttpResponse:
         """Redirect to the audit log, filtered to this record."""
-        return redirect(Subject(self.model, object_id).log)
+        return redirect(Subject(self.model, object_id).log_url)
 
 
 class StaffReads(DeskAdmin):

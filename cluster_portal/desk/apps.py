@@ -12,7 +12,7 @@ class DeskConfig(AppConfig):
     name = "cluster_portal.desk"
 
 
-def yes_or_no(value: bool) -> SafeString:
+def _render_boolean_icon(value: bool) -> SafeString:
     """Render a boolean as a tick or a dash with translated alt text. There is no red cross, as "no" is not an error."""
     if value:
         icon = "img/yes.svg"
@@ -35,4 +35,4 @@ class DeskSiteConfig(SimpleAdminConfig):
 
         super().ready()
         # Django's own icons have the alt text "True" or "False" in every language, and no setting changes that.
-        vars(admin_list)["_boolean_icon"] = yes_or_no
+        vars(admin_list)["_boolean_icon"] = _render_boolean_icon

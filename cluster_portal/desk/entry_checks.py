@@ -14,7 +14,7 @@ Check = Callable[[HttpRequest], HttpResponseBase | None]
 CHECKS: list[Check] = []
 
 
-def answer_before(request: HttpRequest) -> HttpResponseBase | None:
+def run_entry_checks(request: HttpRequest) -> HttpResponseBase | None:
     """Run the checks that staff must pass before any admin page, such as two-factor authentication.
 
     Return the response of the first check that fails, to send instead of the page, or None if all pass. The checks are
@@ -26,7 +26,7 @@ def answer_before(request: HttpRequest) -> HttpResponseBase | None:
     return None
 
 
-def asks_staff(view: Callable[..., HttpResponseBase]) -> Callable[..., HttpResponseBase]:
+def staff_entry_checks_required(view: Callable[..., HttpResponseBase]) -> Callable[..., HttpResponseBase]:
     """Decorate a view outside the admin, so that staff must first pass checks such as two-factor authentication.
 
     The checks are the same as for admin pages. Use this where staff see something because they are staff. Other users
@@ -37,7 +37,7 @@ def asks_staff(view: Callable[..., HttpResponseBase]) -> Callable[..., HttpRespo
     def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         """Return the response of a failed admin entrance check if the user is staff, and otherwise call the view."""
         if is_coordinator(request.user):
-            response = answer_before(request)
+            response = run_entry_checks(request)
             if response:
                 return response
         return view(request, *args, **kwargs)

@@ -16,7 +16,7 @@ from cluster_portal.base.text.cleaning import clean_line
 TEXT_LENGTH_MAX = 100
 
 
-def filter_of(parameters: QueryDict) -> str:
+def canonical_query_string(parameters: QueryDict) -> str:
     """Return an admin list's query parameters as a sorted query string, so that equal filters give equal strings.
 
     The page number, Django's error flag and parameters that begin with "_" are left out.
@@ -39,7 +39,7 @@ class SavedFilterForm(Prompts, forms.Form):
 
     def clean_query(self) -> str:
         """Return the query string with its parameters sorted, dropping the page number and internal ones."""
-        return filter_of(QueryDict(self.cleaned_data["query"]))
+        return canonical_query_string(QueryDict(self.cleaned_data["query"]))
 
 
 class TextFilter(admin.SimpleListFilter):
@@ -50,7 +50,7 @@ class TextFilter(admin.SimpleListFilter):
     parameter_name: str
 
     @property
-    def typed(self) -> str:
+    def entered_text(self) -> str:
         """Return the cleaned and truncated text that the user entered."""
         return clean_line(self.value() or "")[:TEXT_LENGTH_MAX]
 
@@ -68,9 +68,9 @@ class TextFilter(admin.SimpleListFilter):
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
         """Filter the list by the entered text, using the subclass's `matching`. Without a text, return it unchanged."""
-        if not self.typed:
+        if not self.entered_text:
             return queryset
-        return self.matching(queryset, self.typed)
+        return self.matching(queryset, self.entered_text)
 
     def matching(self, records: QuerySet, text: str) -> QuerySet:
         """Return the records that match the entered text. Subclasses must implement this."""

@@ -13,7 +13,7 @@ from django.core.files.images import get_image_dimensions
 from django.utils.safestring import SafeString, mark_safe
 from markdown_it import MarkdownIt
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 
 FILES = {
     "en": settings.BASE_DIR / "docs" / "guide.md",
@@ -61,10 +61,10 @@ class GuideTask:
         return get_image_dimensions(settings.BASE_DIR / "static" / self.picture)
 
 
-def read_tasks(language: str) -> list[GuideTask]:
+def read_guide_tasks(language: str) -> list[GuideTask]:
     """Return the tasks of the guide in this language."""
     _opening, *sections = FILES[language].read_text("utf-8").split("\n## ")
-    return [GuideTask(**required(TASK.fullmatch(section)).groupdict()) for section in sections]
+    return [GuideTask(**require_not_none(TASK.fullmatch(section)).groupdict()) for section in sections]
 
 
 def tasks_of_section(section: str, tasks: list[GuideTask]) -> list[GuideTask]:

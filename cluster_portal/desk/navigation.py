@@ -46,10 +46,10 @@ class Subject(NamedTuple):
     @property
     def url(self) -> str:
         """Return the URL of the record's page: its overview if it has one, and otherwise its change form."""
-        return self.overview or self._url("change")
+        return self.overview_url or self._url("change")
 
     @property
-    def overview(self) -> str:
+    def overview_url(self) -> str:
         """Return the URL of the record's overview, or "" if its model has no overviews."""
         try:
             return self._url("overview")
@@ -61,7 +61,7 @@ class Subject(NamedTuple):
         return cached_reverse(f"admin:{self.model._meta.app_label}_{self.model._meta.model_name}_{page}", self.key)
 
     @property
-    def log(self) -> str:
+    def log_url(self) -> str:
         """Return the URL of the audit log, filtered to this model or record."""
         return f"{reverse('admin:log')}?of={self}"
 
@@ -124,7 +124,7 @@ class MenuSection:
         return any(page.url == self.request.path for page in self.pages)
 
     @cached_property
-    def badge(self) -> int:
+    def badge_count(self) -> int:
         """Return how many records of this section wait for the user's decision."""
         if self.name not in BADGES:
             return 0
@@ -141,9 +141,9 @@ BADGES: dict[str, Callable[[HttpRequest], int]] = {}
 HELP: dict[str, str] = {}
 
 
-def navigation(request: HttpRequest, admins: "Mapping[type[Model], DeskAdmin]") -> list[MenuSection]:
+def build_menu(request: HttpRequest, admins: "Mapping[type[Model], DeskAdmin]") -> list[MenuSection]:
     """Return the menu's sections with the pages that the user may see. Sections without such pages are left out."""
-    list_pages = {model: _list_page(model_admin) for model, model_admin in admins.items()}
+    list_pages = {model: _changelist_menu_entry(model_admin) for model, model_admin in admins.items()}
     menu = {section: _visible_pages(request, section, list_pages) for section in SECTIONS}
 
     section_by_url = {reverse(name): section for name, section in SECTION_OF_PAGE.items()}
@@ -165,13 +165,13 @@ def navigation(request: HttpRequest, admins: "Mapping[type[Model], DeskAdmin]") 
     ]
 
 
-def way_back(request: HttpRequest, menu: list[MenuSection], edited: Model | None) -> Link | None:
+def parent_page_link(request: HttpRequest, menu: list[MenuSection], edited: Model | None) -> Link | None:
     """Return the link to the page above the requested one, or None for a page that the bar links to.
 
     The form of the record `edited` leads back to its overview. Other pages lead to the menu entry that they belong to,
     and a page of the settings leads to the list of settings.
     """
-    if edited and (overview := Subject(type(edited), edited.pk).overview):
+    if edited and (overview := Subject(type(edited), edited.pk).overview_url):
         return Link(_("Back"), overview)
     section = next((section for section in menu if section.is_current), None)
     if section is None:
@@ -187,7 +187,7 @@ def way_back(request: HttpRequest, menu: list[MenuSection], edited: Model | None
     return Link(section.title, section.url)
 
 
-def _list_page(model_admin: "DeskAdmin") -> Page:
+def _changelist_menu_entry(model_admin: "DeskAdmin") -> Page:
     """Return the menu entry for the admin's list of records."""
     return Page(
         title=model_admin.list_title,

@@ -21,22 +21,22 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_POST
 
 from cluster_portal.base.forms.editing import EditForm
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.navigation import Link, Subject
-from cluster_portal.desk.permissions import Account, is_coordinator, staff, works_on
+from cluster_portal.desk.permissions import Account, is_coordinator, staff_with_access, works_on
 from cluster_portal.desk.rows import Row, Source
 
 
-def page_of(record: models.Model | None) -> str:
+def _record_page_url(record: models.Model | None) -> str:
     """Return the URL of the record's page at the desk, or of the start page if `record` is None."""
     if record is None:
         return reverse("admin:index")
     return Subject(type(record), record.pk).url
 
 
-def content_types_for(person: Account) -> list[ContentType]:
+def _permitted_content_types(person: Account) -> list[ContentType]:
     """Return the content types of the records to which this staff member may attach notes and tasks."""
     accessible_models = [
         model
@@ -46,21 +46,21 @@ def content_types_for(person: Account) -> list[ContentType]:
     return list(ContentType.objects.get_for_models(*accessible_models).values())
 
 
-def record_named(request: HttpRequest, about: str) -> models.Model | None:
+def _record_from_reference(request: HttpRequest, about: str) -> models.Model | None:
     """Return the record that `about` names as "<content type ID>-<pk>", or None if the user can open no such record."""
     content_type_id, _dash, pk = about.partition("-")
-    for content_type in content_types_for(request.user):
+    for content_type in _permitted_content_types(request.user):
         if str(content_type.pk) == content_type_id:
-            return desk_admin_for(required(content_type.model_class())).get_object(request, pk)
+            return desk_admin_for(require_not_none(content_type.model_class())).get_object(request, pk)
     return None
 
 
-def visible_to(person: Account) -> models.Q:
+def _visibility_filter(person: Account) -> models.Q:
     """Return a Q filter for the notes and tasks that this staff member may see.
 
     They are those attached to no record, and those attached to a type of record that the person has access to.
     """
-    return models.Q(content_type=None) | models.Q(content_type__in=content_types_for(person))
+    return models.Q(content_type=None) | models.Q(content_type__in=_permitted_content_types(person))
 
 
 class AboutForm(EditForm):
@@ -77,7 +77,7 @@ class AboutForm(EditForm):
         about: str = self.cleaned_data["about"]
         if self.instance.pk or (not about and not self.must_be_about):
             return about
-        record = record_named(self.request, about)
+        record = _record_from_reference(self.request, about)
         if record is None:
             raise ValidationError(_("The related record has been removed."))
         self.instance.record = record
@@ -109,7 +109,7 @@ class TaskForm(AboutForm):
         cleaned = super().clean()
         assignee = cleaned.get("assignee")
         content_type = self.instance.content_type
-        if assignee and content_type and content_type not in content_types_for(assignee):
+        if assignee and content_type and content_type not in _permitted_content_types(assignee):
             self.add_error("assignee", _("This person does not work on such records: choose somebody else."))
         return cleaned
 
@@ -126,7 +126,7 @@ class AboutAdmin(DeskAdmin):
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet:
         """Return the notes or tasks that concern no record, or a record that the user may see."""
-        return super().get_queryset(request).filter(visible_to(request.user))
+        return super().get_queryset(request).filter(_visibility_filter(request.user))
 
     def get_form(
         self, request: HttpRequest, obj: Any = None, change: bool = False, **kwargs: Any
@@ -144,8 +144,8 @@ class AboutAdmin(DeskAdmin):
         if original := context["original"]:
             record = original.record
         else:
-            record = record_named(request, request.POST.get("about") or request.GET.get("about", ""))
-        page = page_of(record)
+            record = _record_from_reference(request, request.POST.get("about") or request.GET.get("about", ""))
+        page = _record_page_url(record)
         context |= {"record": record, "record_page": page, "back_link": Link(gettext("Back"), page)}
         return super().render_change_form(request, context, *args, **kwargs)
 
@@ -175,7 +175,7 @@ class AboutAdmin(DeskAdmin):
         messages.success(request, gettext("Saved."))
         if obj.record is None:
             return redirect("admin:index")
-        return redirect(f"{page_of(obj.record)}#timeline")
+        return redirect(f"{_record_page_url(obj.record)}#timeline")
 
     response_change = response_add
 
@@ -200,7 +200,7 @@ class NoteAdmin(AboutAdmin):
     def save_model(self, request: HttpRequest, obj: Note, form: forms.ModelForm, change: bool) -> None:
         """Save the note. A new one gets the current user as its author."""
         if not change:
-            obj.author_id = required(request.user.pk)
+            obj.author_id = require_not_none(request.user.pk)
         super().save_model(request, obj, form, change)
 
 
@@ -260,7 +260,7 @@ class TaskAdmin(AboutAdmin):
         self, db_field: models.ForeignKey, request: HttpRequest, **kwargs: Any
     ) -> forms.ModelChoiceField | None:
         """Offer only staff as assignees, because nobody else sees tasks."""
-        kwargs.setdefault("queryset", staff().order_by("first_name", "email"))
+        kwargs.setdefault("queryset", staff_with_access().order_by("first_name", "email"))
         return super().formfield_for_foreignkey(db_field, request, **kwargs)
 
     def get_urls(self) -> list[URLPattern]:
@@ -280,16 +280,16 @@ class TaskAdmin(AboutAdmin):
             messages.warning(request, gettext("The task was done already, by %(person)s.") % {"person": task.done_by})
         else:
             task.done_at = timezone.now()
-            task.done_by_id = required(request.user.pk)
+            task.done_by_id = require_not_none(request.user.pk)
             task.save(update_fields=["done_at", "done_by"])
             self.log_change(request, task, gettext_noop("A task was done."))
             messages.success(request, gettext("Done: %(task)s") % {"task": task})
-        return redirect(page_of(task.record))
+        return redirect(_record_page_url(task.record))
 
 
-def tasks_of(person: Account) -> models.QuerySet:
+def open_tasks_assigned_to(person: Account) -> models.QuerySet:
     """Return the open tasks assigned to the person, except those about records that the person may not access."""
-    return Task.objects.open().filter(visible_to(person), assignee=person.pk)
+    return Task.objects.open().filter(_visibility_filter(person), assignee=person.pk)
 
 
 def orphaned_tasks(person: Account) -> models.QuerySet:
@@ -297,14 +297,16 @@ def orphaned_tasks(person: Account) -> models.QuerySet:
 
     Only the tasks that `person` may see are included.
     """
-    assignee_has_access = models.Q(content_type=None, assignee__in=staff().order_by().values("pk"))
-    for content_type in content_types_for(person):
-        area = desk_admin_for(required(content_type.model_class())).area
-        assignee_has_access |= models.Q(content_type=content_type, assignee__in=staff(area).order_by().values("pk"))
-    return Task.objects.open().filter(visible_to(person)).exclude(assignee_has_access)
+    assignee_has_access = models.Q(content_type=None, assignee__in=staff_with_access().order_by().values("pk"))
+    for content_type in _permitted_content_types(person):
+        area = desk_admin_for(require_not_none(content_type.model_class())).area
+        assignee_has_access |= models.Q(
+            content_type=content_type, assignee__in=staff_with_access(area).order_by().values("pk")
+        )
+    return Task.objects.open().filter(_visibility_filter(person)).exclude(assignee_has_access)
 
 
-def _describe_task(row: Row) -> str:
+def _describe_due_date(row: Row) -> str:
     """Say when the task was due."""
     return gettext("Your task, due %(when)s") % {"when": row.age}
 
@@ -315,12 +317,12 @@ WAITING = [
     Source(
         name="tasks",
         title=_("Do your tasks"),
-        records=lambda person: tasks_of(person).filter(due_on__lte=timezone.localdate()),
+        records=lambda person: open_tasks_assigned_to(person).filter(due_on__lte=timezone.localdate()),
         only_if=Task.objects.open,
         page=TASK_PAGE,
         label="text",
         moment="due_on",
-        describe=_describe_task,
+        describe=_describe_due_date,
         icon="square-check",
     ),
     Source(
@@ -340,7 +342,7 @@ DATES = [
     Source(
         name="tasks",
         title=_("Task"),
-        records=lambda person: tasks_of(person).filter(due_on__gt=timezone.localdate()),
+        records=lambda person: open_tasks_assigned_to(person).filter(due_on__gt=timezone.localdate()),
         only_if=Task.objects.open,
         page=TASK_PAGE,
         label="text",

@@ -52,7 +52,7 @@ def works_on(user: Account, *areas: str) -> bool:
     return user.is_superuser or set(areas) <= set(getattr(user, "desk_areas", ()))
 
 
-def is_lead(user: Account) -> bool:
+def is_lead_coordinator(user: Account) -> bool:
     """Return whether the user is a lead coordinator: staff with access to every admin area and no expiry date.
 
     Lead coordinators decide who else works at the desk, on which areas and until when.
@@ -60,7 +60,7 @@ def is_lead(user: Account) -> bool:
     return works_on(user, *DeskArea.values) and getattr(user, "desk_until", None) is None
 
 
-def staff(*areas: str) -> models.QuerySet:
+def staff_with_access(*areas: str) -> models.QuerySet:
     """Return the active, unexpired staff users who have access to all of these admin areas, such as "news".
 
     Superusers have access to every area. Without `areas`, all current staff are returned.

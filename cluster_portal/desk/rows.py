@@ -17,7 +17,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext, ngettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.database import have_rows, union_of
+from cluster_portal.base.database import exists_for_each, fetch_union
 from cluster_portal.desk.permissions import Account
 
 SHORT_FACT = 16
@@ -143,7 +143,7 @@ class Group:
     total: int
 
     @property
-    def left_out(self) -> int:
+    def omitted_count(self) -> int:
         """Return the number of records that are not shown."""
         return self.total - len(self.rows)
 
@@ -154,7 +154,7 @@ def reverse_with_query(page: str) -> str:
     return parts._replace(path=reverse(parts.path.removeprefix("/"))).geturl()
 
 
-def facts(*parts: str | Promise | None) -> str:
+def join_with_dots(*parts: str | Promise | None) -> str:
     """Join the parts of a grey line with dots, leaving out the empty ones.
 
     A short last part, such as "2 answers", does not break across lines.
@@ -165,7 +165,9 @@ def facts(*parts: str | Promise | None) -> str:
     return "\N{NO-BREAK SPACE}· ".join(texts)
 
 
-def worth_reading(sources: Sequence[Source], records_of: Callable[[Source], QuerySet]) -> list[tuple[Source, QuerySet]]:
+def non_empty_sources(
+    sources: Sequence[Source], records_of: Callable[[Source], QuerySet]
+) -> list[tuple[Source, QuerySet]]:
     """Pair each source with its records, but drop those that certainly have none. One query checks them all.
 
     Most sources are empty on most days. Asking only that is much quicker than building the query for their rows.
@@ -176,7 +178,7 @@ def worth_reading(sources: Sequence[Source], records_of: Callable[[Source], Quer
             checks[source.name] = records_of(source)
         elif source.only_if not in checks:
             checks[source.only_if] = source.only_if()
-    has_passed = dict(zip(checks, have_rows(list(checks.values())), strict=True))
+    has_passed = dict(zip(checks, exists_for_each(list(checks.values())), strict=True))
     found = []
     for source in sources:
         if source.only_if is None and has_passed[source.name]:
@@ -186,15 +188,17 @@ def worth_reading(sources: Sequence[Source], records_of: Callable[[Source], Quer
     return found
 
 
-def groups_of(found: Sequence[tuple[Source, QuerySet]], most: int, newest_first: bool = False) -> list[Group]:
+def fetch_rows_by_source(
+    found: Sequence[tuple[Source, QuerySet]], most: int, newest_first: bool = False
+) -> list[Group]:
     """Return a group of up to `most` rows, oldest first by default, for each source that has any records.
 
     `found` pairs each source with its records. One query reads them all, because the start page has dozens of sources.
     """
-    queries = [_columns(source, records, most, newest_first) for source, records in found]
+    queries = [_uniform_columns_query(source, records, most, newest_first) for source, records in found]
     sources = {source.name: source for source, _records in found}
     groups: dict[str, Group] = {}
-    for name, key, label, moment, details, total in union_of(queries):
+    for name, key, label, moment, details, total in fetch_union(queries):
         source = sources[name]
         row = Row(source, key, label, moment, json.loads(details))
         groups.setdefault(name, Group(source, [], total)).rows.append(row)
@@ -204,7 +208,7 @@ def groups_of(found: Sequence[tuple[Source, QuerySet]], most: int, newest_first:
     return [groups[name] for name in sources if name in groups]
 
 
-def _columns(source: Source, records: QuerySet, most: int, newest_first: bool) -> QuerySet:
+def _uniform_columns_query(source: Source, records: QuerySet, most: int, newest_first: bool) -> QuerySet:
     """Return the first `most` records in columns that have the same types for every source."""
     columns = records.values(
         row_source=Value(source.name),
@@ -235,4 +239,4 @@ def search(words: str, sources: list[Source], user: Account | None = None) -> li
         if user:
             records = records.exclude(source.hidden_from(user))
         found.append((source, records))
-    return groups_of(found, SEARCH_RESULTS_SHOWN, newest_first=True)
+    return fetch_rows_by_source(found, SEARCH_RESULTS_SHOWN, newest_first=True)

@@ -30,13 +30,13 @@ from cluster_portal import __version__
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk import start_page, to_do
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
-from cluster_portal.desk.entry_checks import answer_before
-from cluster_portal.desk.filters import SavedFilterForm, filter_of
-from cluster_portal.desk.guide import read_tasks, tasks_of_section
+from cluster_portal.desk.entry_checks import run_entry_checks
+from cluster_portal.desk.filters import SavedFilterForm, canonical_query_string
+from cluster_portal.desk.guide import read_guide_tasks, tasks_of_section
 from cluster_portal.desk.log.forms import LogForm
 from cluster_portal.desk.log.reading import read_page
 from cluster_portal.desk.models import SavedFilter
-from cluster_portal.desk.navigation import HELP, SECTIONS, Link, navigation
+from cluster_portal.desk.navigation import HELP, SECTIONS, Link, build_menu
 from cluster_portal.desk.permissions import DeskArea, is_coordinator, keeps_rights, works_on
 from cluster_portal.desk.rows import SEARCHED, Source, Urgency, search
 
@@ -48,7 +48,7 @@ PAGES: list[Callable[["CoordinatorSite"], list[URLPattern]]] = []
 View = TypeVar("View", bound=Callable[..., HttpResponseBase])
 
 
-def page_of_view(view: object) -> DeskAdmin | None:
+def admin_of_view(view: object) -> DeskAdmin | None:
     """Return the `DeskAdmin` whose method the view is, or None. Decorators and `partial` are unwrapped."""
     while view:
         owner = getattr(view, "__self__", None)
@@ -84,13 +84,13 @@ class CoordinatorSite(admin.AdminSite):
         """Add the desk's own pages, and remove Django's `view_on_site` URL, which can look up rows of any table."""
         urls: list[URLPattern | URLResolver] = [
             path("search/", self.admin_view(self.search), name="search"),
-            path("log/", self.admin_view(self.log), name="log"),
+            path("log/", self.admin_view(self.audit_log_view), name="log"),
             path("snooze/", self.admin_view(require_POST(self.snooze)), name="snooze"),
             path("to-do/<slug:name>/", self.admin_view(self.to_do_list), name="to-do"),
             path("help/", self.admin_view(self.help), name="help"),
             path("guide/", self.admin_view(self.guide), name="guide"),
             path("settings/", self.admin_view(self.settings), name="settings"),
-            path("filters/", self.admin_view(require_POST(self.saved_filters)), name="saved-filters"),
+            path("filters/", self.admin_view(require_POST(self.save_or_delete_filter_view)), name="saved-filters"),
         ]
         for get_patterns in PAGES:
             urls += get_patterns(self)
@@ -124,7 +124,7 @@ class CoordinatorSite(admin.AdminSite):
         areas = [area for area in DeskArea.values if works_on(request.user, area)]
         return {
             **super().each_context(request),
-            "navigation": navigation(request, self.desk_admins()),
+            "navigation": build_menu(request, self.desk_admins()),
             "areas": areas,
             "version": __version__,
         }
@@ -165,15 +165,15 @@ class CoordinatorSite(admin.AdminSite):
             _("Today"),
             greeting=start_page.greeting(),
             today=localdate(),
-            new_entries=start_page.new_entries(person),
+            new_entries=start_page.create_menu_entries(person),
             todays_rows=start_page.earliest_rows(person, self.visible_sources(start_page.TODAY, request)),
-            parts=start_page.parts(person),
-            figures=start_page.figures(person),
-            sections=to_do.sections(waiting.groups(with_housekeeping=is_unfolded)),
+            parts=start_page.visible_blocks(person),
+            figures=start_page.visible_key_figures(person),
+            sections=to_do.group_into_sections(waiting.groups(with_housekeeping=is_unfolded)),
             has_folded_housekeeping=not is_unfolded and waiting.has_housekeeping(),
             snoozed=waiting.snoozed_count,
-            snooze_until=to_do.usual_snooze_day(),
-            checklist=start_page.checklist(person),
+            snooze_until=to_do.default_snooze_date(),
+            checklist=start_page.open_setup_items(person),
             dates=start_page.earliest_rows(person, self.visible_sources(start_page.DATES, request)),
         )
 
@@ -192,14 +192,14 @@ class CoordinatorSite(admin.AdminSite):
             "admin/to_do/list.html",
             group.source.title,
             group=group,
-            items=[to_do.item_for(row) for row in group.rows],
-            snooze_until=to_do.usual_snooze_day(),
+            items=[to_do.item_for_row(row) for row in group.rows],
+            snooze_until=to_do.default_snooze_date(),
             back_link=Link(_("To do"), start_page_url),
         )
 
     def help(self, request: HttpRequest) -> TemplateResponse:
         """Show the help page, which has a part for each section of the menu."""
-        tasks = read_tasks(get_language())
+        tasks = read_guide_tasks(get_language())
         parts = [
             (section, SECTIONS[section], template, tasks_of_section(section, tasks))
             for section, template in HELP.items()
@@ -212,7 +212,7 @@ class CoordinatorSite(admin.AdminSite):
             request,
             "admin/guide.html",
             _("The coordinator’s guide"),
-            tasks=read_tasks(get_language()),
+            tasks=read_guide_tasks(get_language()),
             back_link=Link(_("Help"), reverse("admin:help")),
         )
 
@@ -226,7 +226,7 @@ class CoordinatorSite(admin.AdminSite):
         found = search(words, self.visible_sources(SEARCHED, request), request.user)
         return self.show(request, "admin/search.html", _("Search the desk"), searched_for=words, groups=found)
 
-    def log(self, request: HttpRequest) -> TemplateResponse:
+    def audit_log_view(self, request: HttpRequest) -> TemplateResponse:
         """Show the audit log for the models that the user may see."""
         admins = self.visible_admins(request)
         form = LogForm(request, admins)
@@ -236,7 +236,7 @@ class CoordinatorSite(admin.AdminSite):
         page, lines = read_page(admins, request.GET.get("p"), hidden=hidden, **form.cleaned_data)
         return self.show(request, "admin/log.html", _("Log"), form=form, page=page, lines=lines)
 
-    def report_errors(self, request: HttpRequest, form: Form) -> None:
+    def flash_form_errors(self, request: HttpRequest, form: Form) -> None:
         """Show all of the form's errors to the user as one message."""
         messages.error(request, " ".join(str(error) for errors in form.errors.values() for error in errors))
 
@@ -256,13 +256,13 @@ class CoordinatorSite(admin.AdminSite):
         if "from_list" in request.POST and "source" in form.cleaned_data:
             back_url = reverse("admin:to-do", args=[form.cleaned_data["source"]])
         if not is_valid:
-            self.report_errors(request, form)
+            self.flash_form_errors(request, form)
             # The message is at the top of the page.
             return redirect(urldefrag(back_url).url)
         form.save(request.user, self.visible_sources(start_page.WAITING, request))
         return redirect(back_url)
 
-    def saved_filters(self, request: HttpRequest) -> HttpResponse:
+    def save_or_delete_filter_view(self, request: HttpRequest) -> HttpResponse:
         """Save a list's filter under a name, or remove a saved one, and redirect back to the list."""
         admins = {model._meta.label_lower: model_admin for model, model_admin in self.visible_admins(request).items()}
         model_admin = admins.get(request.POST.get("page", ""))
@@ -275,8 +275,8 @@ class CoordinatorSite(admin.AdminSite):
             return redirect(list_url)
         form = SavedFilterForm(request.POST)
         if not form.is_valid():
-            self.report_errors(request, form)
-            query = filter_of(QueryDict(request.POST.get("query", "")))
+            self.flash_form_errors(request, form)
+            query = canonical_query_string(QueryDict(request.POST.get("query", "")))
             return redirect(f"{list_url}?{query}")
         saved, _created = SavedFilter.objects.update_or_create(
             page=form.cleaned_data["page"],
@@ -305,7 +305,7 @@ class CoordinatorSite(admin.AdminSite):
         A view that is a method of a model admin belongs to that admin. For a plain function, name it in `part_of`.
         """
         inner = super().admin_view(view, cacheable)
-        model_admin = part_of or page_of_view(view)
+        model_admin = part_of or admin_of_view(view)
 
         def wrapper(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
             """Check the user's access and call the view. Roll back a POST if that access was revoked meanwhile."""
@@ -314,7 +314,7 @@ class CoordinatorSite(admin.AdminSite):
                     raise PermissionDenied
                 if model_admin and not model_admin.has_module_permission(request):
                     raise PermissionDenied
-                if entrance_response := answer_before(request):
+                if entrance_response := run_entry_checks(request):
                     return entrance_response
             if request.method != "POST":
                 return inner(request, *args, **kwargs)

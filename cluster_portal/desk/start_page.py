@@ -17,7 +17,7 @@ from django.utils.translation import gettext
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.models import Snooze
 from cluster_portal.desk.permissions import Account, works_on
-from cluster_portal.desk.rows import Row, Source, groups_of, reverse_with_query, worth_reading
+from cluster_portal.desk.rows import Row, Source, fetch_rows_by_source, non_empty_sources, reverse_with_query
 
 DATES_SHOWN = 6
 FIGURES_SHOWN = 4
@@ -107,7 +107,7 @@ def greeting() -> str:
     return gettext("Good evening")
 
 
-def checklist(person: Account) -> list[Item]:
+def open_setup_items(person: Account) -> list[Item]:
     """Return the items of the portal's setup checklist that the person has yet to complete, using one query.
 
     The list is empty while the person has snoozed the checklist.
@@ -119,7 +119,7 @@ def checklist(person: Account) -> list[Item]:
     return [item for item, is_done in zip(items, done, strict=False) if not is_done]
 
 
-def figures(person: Account) -> list[Figure]:
+def visible_key_figures(person: Account) -> list[Figure]:
     """Return the first FIGURES_SHOWN key figures that the person may see and that have something to count."""
     shown = []
     for source in FIGURES:
@@ -130,19 +130,19 @@ def figures(person: Account) -> list[Figure]:
     return shown
 
 
-def parts(person: Account) -> list[tuple[str, object]]:
+def visible_blocks(person: Account) -> list[tuple[str, object]]:
     """Return the template and the content of each custom block that the person may see and that is not empty."""
     contents = [(part.template, part.content()) for part in PARTS if works_on(person, part.area)]
     return [(template, content) for template, content in contents if content]
 
 
-def new_entries(person: Account) -> list[NewEntry]:
+def create_menu_entries(person: Account) -> list[NewEntry]:
     """Return the entries of the menu "New" that the person may open."""
     return [entry for entry in NEW if works_on(person, entry.area)]
 
 
 def earliest_rows(person: Account, sources: list[Source]) -> list[Row]:
     """Return the first DATES_SHOWN rows of all these sources together, earliest first."""
-    groups = groups_of(worth_reading(sources, lambda source: source.records(person)), DATES_SHOWN)
+    groups = fetch_rows_by_source(non_empty_sources(sources, lambda source: source.records(person)), DATES_SHOWN)
     rows = [row for group in groups for row in group.rows]
     return sorted(rows, key=attrgetter("moment"))[:DATES_SHOWN]

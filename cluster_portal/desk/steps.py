@@ -13,8 +13,8 @@ from django.db.models import Model
 from django.utils.datastructures import MultiValueDict
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.forms.editing import SeenForm
-from cluster_portal.base.text.cleaning import single_marks
+from cluster_portal.base.forms.editing import OptimisticLockForm
+from cluster_portal.base.text.cleaning import collapse_doubled_quotes
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import Account
 
@@ -45,7 +45,7 @@ class Preview:
     @property
     def lines(self) -> "list[StrOrPromise]":
         """Return the sentences that describe the action, with doubled quotation marks reduced to single ones."""
-        return [single_marks(sentence) for sentence in self.sentences]
+        return [collapse_doubled_quotes(sentence) for sentence in self.sentences]
 
     @property
     def addressed(self) -> "list[Recipient]":
@@ -53,7 +53,7 @@ class Preview:
         return [recipient for letter in self.letters for recipient in letter.recipients]
 
 
-class Step(SeenForm, Generic[RecordT]):
+class Step(OptimisticLockForm, Generic[RecordT]):
     """The base form for an action on one record. A step without fields is a plain confirmation.
 
     Subclasses set `title` and implement `preview` and `take`. Displaying the page must not write or lock anything.

@@ -89,12 +89,12 @@ class Timeline:
         found = [*_note_entries(record), *entries]
         if self.topic:
             found = [entry for entry in found if entry.topic == self.topic]
-        self.entries = sorted(found, key=attrgetter("at"), reverse=True)[: number_asked_for(request)]
+        self.entries = sorted(found, key=attrgetter("at"), reverse=True)[: requested_entry_count(request)]
         self.has_earlier = len(found) > len(self.entries)
         self.tasks = Task.objects.open().about(record).select_related("assignee")
         # The forms of notes and tasks name their record in this way.
         self.about = f"{ContentType.objects.get_for_model(record).pk}-{record.pk}"
-        self.log_url = Subject(type(record), record.pk).log
+        self.log_url = Subject(type(record), record.pk).log_url
         self.note_kinds = Note.Kind.choices
         self.today = timezone.localdate()
 
@@ -123,17 +123,17 @@ def topic_url(topic: str) -> str:
 
 def logged_entries(record: Model) -> list[Entry]:
     """Return an entry for each action on the record that the audit log describes."""
-    return [entry_for(line) for line in lines_about(record)]
+    return [entry_from_log_line(line) for line in lines_about(record)]
 
 
-def entry_for(line: LogLine) -> Entry:
+def entry_from_log_line(line: LogLine) -> Entry:
     """Return the timeline's entry for a line of the audit log."""
     what, *details = line.sentences or [_("Details changed")]
     who = str(line.by or line.manner)
     return Entry(at=line.at, icon="history", what=what, who=who, details=details, changes=line.changes)
 
 
-def number_asked_for(request: HttpRequest) -> int:
+def requested_entry_count(request: HttpRequest) -> int:
     """Return the number of entries to show. A missing or invalid query parameter gives the first few."""
     try:
         return max(int(request.GET.get("entries", "")), SHOWN_AT_FIRST)

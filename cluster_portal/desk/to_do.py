@@ -14,11 +14,19 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.database import have_rows
+from cluster_portal.base.database import exists_for_each
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.models import Snooze
 from cluster_portal.desk.permissions import Account
-from cluster_portal.desk.rows import Group, Row, Source, Urgency, facts, groups_of, worth_reading
+from cluster_portal.desk.rows import (
+    Group,
+    Row,
+    Source,
+    Urgency,
+    fetch_rows_by_source,
+    join_with_dots,
+    non_empty_sources,
+)
 from cluster_portal.desk.start_page import CHECKLIST_SNOOZED, WAITING
 
 # More records of one source than this become a single item, which opens their list.
@@ -60,23 +68,23 @@ class ToDoSection:
         """Return an item for each record, but a single one for a source that has many."""
         items = []
         for group in self.groups:
-            if group.left_out:
-                items.append(item_for_all(group))
+            if group.omitted_count:
+                items.append(_summary_item_for_group(group))
             else:
-                items += [item_for(row) for row in group.rows]
+                items += [item_for_row(row) for row in group.rows]
         return items
 
 
-def item_for(row: Row) -> ToDo:
+def item_for_row(row: Row) -> ToDo:
     """Return the to-do item for one record. A plain hint also says how long the record has waited, if that matters."""
     source = row.source
     line = row.line
     if source.describe is None and source.urgency != Urgency.HOUSEKEEPING:
-        line = facts(line, row.age)
+        line = join_with_dots(line, row.age)
     return ToDo(source, row.key, row.title, row.url, line, source.button, row.button_url)
 
 
-def item_for_all(group: Group) -> ToDo:
+def _summary_item_for_group(group: Group) -> ToDo:
     """Return the single to-do item for a source with many records, which names the first of them."""
     source = group.source
     url = reverse("admin:to-do", args=[source.name])
@@ -86,14 +94,14 @@ def item_for_all(group: Group) -> ToDo:
         record=ALL,
         title=source.title,
         url=url,
-        line=gettext("%(names)s and %(count)d more") % {"names": names, "count": group.left_out},
+        line=gettext("%(names)s and %(count)d more") % {"names": names, "count": group.omitted_count},
         button=source.step or gettext("Show the list"),
         button_url=source.whole_list_address or url,
         count=group.total,
     )
 
 
-def sections(groups: list[Group]) -> list[ToDoSection]:
+def group_into_sections(groups: list[Group]) -> list[ToDoSection]:
     """Sort the groups into the sections of the to-do list, leaving out the empty sections."""
     found = []
     for urgency in Urgency:
@@ -121,16 +129,16 @@ class ToDoList:
     def groups(self, most: int = ROWS_SHOWN, with_housekeeping: bool = True) -> list[Group]:
         """Return the oldest `most` records of each source that has any."""
         sources = [source for source in self.sources if with_housekeeping or source.urgency != Urgency.HOUSEKEEPING]
-        return groups_of(worth_reading(sources, self._records), most)
+        return fetch_rows_by_source(non_empty_sources(sources, self._unsnoozed_records), most)
 
     def has_housekeeping(self) -> bool:
         """Return whether there is any housekeeping. The other sources are asked only if the first is empty."""
         sources = [source for source in self.sources if source.urgency == Urgency.HOUSEKEEPING]
-        if sources and self._records(sources[0]).exists():
+        if sources and self._unsnoozed_records(sources[0]).exists():
             return True
-        return any(have_rows([self._records(source) for source in sources[1:]]))
+        return any(exists_for_each([self._unsnoozed_records(source) for source in sources[1:]]))
 
-    def _records(self, source: Source) -> QuerySet:
+    def _unsnoozed_records(self, source: Source) -> QuerySet:
         """Return the source's records that are not snoozed."""
         records = source.records(self.person)
         # Most sources have no snoozes. Checking for them in every source's query would take a third of the page's time.
@@ -167,7 +175,7 @@ def start_page_url(urgency: str) -> str:
     return reverse("admin:index")
 
 
-def usual_snooze_day() -> date:
+def default_snooze_date() -> date:
     """Return the day until which the forms offer to put an item off."""
     return timezone.localdate() + timedelta(days=7)
 

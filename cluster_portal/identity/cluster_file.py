@@ -156,7 +156,7 @@ class Table:
         except ValidationError as error:
             yield from validation_faults(error, self.place(key))
 
-    def referred(self, name: str, entry: dict[str, Any], loaded: dict[str, int]) -> list[int]:
+    def referenced_pks(self, name: str, entry: dict[str, Any], loaded: dict[str, int]) -> list[int]:
         """Return the primary keys of the records that `entry[name]` refers to by their keys in the TOML file.
 
         `loaded` maps "table.key" to the primary key of every entry that has been loaded so far.
@@ -261,7 +261,7 @@ def read_file(path: Path) -> File:
         raise FileRefused(Fault(str(path), _("Its lists and tables are nested too deeply."))) from error
 
 
-def check(file: File) -> list[Fault]:
+def _validate_cluster_file(file: File) -> list[Fault]:
     """Validate the parsed TOML file that sets up a cluster, and return all its errors. Nothing is saved."""
     key = file.get("key")
     if not isinstance(key, str) or not is_valid_key(key):
@@ -285,7 +285,7 @@ def load(file: File, folder: Path = Path()) -> dict[str, int]:
     Entries that were loaded before are skipped. Raise FileRefused, and save nothing, if the file has any error or the
     portal was set up from another file. The other files that it names are in `folder`.
     """
-    if faults := check(file):
+    if faults := _validate_cluster_file(file):
         raise FileRefused(*faults)
     lock_table(LaidOut)
     loaded = {str(entry): entry.record for entry in LaidOut.objects.all()}
@@ -322,7 +322,7 @@ def load_table(table: Table, file: File, loaded: dict[str, int]) -> int:
     return len(new)
 
 
-def record_of(table: str, key: str) -> int | None:
+def loaded_record_pk(table: str, key: str) -> int | None:
     """Return the primary key of the record that was created from the entry `[table.key]` of the set-up TOML file.
 
     Return None if that entry was never loaded. The record may have been deleted since.

@@ -26,7 +26,7 @@ LIGHTER = 0.01
 DARKER = -0.01
 
 
-def channels(colour: str) -> tuple[float, float, float]:
+def _parse_rgb_channels(colour: str) -> tuple[float, float, float]:
     """Return the red, green and blue of a "#rrggbb" colour, each from 0 to 1."""
     red, green, blue = (int(colour[start : start + 2], 16) / 255 for start in (1, 3, 5))
     return red, green, blue
@@ -42,7 +42,9 @@ def linearise(channel: float) -> float:
 def luminance(colour: str) -> float:
     """Return the relative luminance of a colour, from 0 (black) to 1 (white)."""
     weights = (0.2126, 0.7152, 0.0722)
-    return sum(weight * linearise(channel) for weight, channel in zip(weights, channels(colour), strict=True))
+    return sum(
+        weight * linearise(channel) for weight, channel in zip(weights, _parse_rgb_channels(colour), strict=True)
+    )
 
 
 def contrast(one: str, other: str) -> float:
@@ -53,13 +55,13 @@ def contrast(one: str, other: str) -> float:
 
 def lightness_of(colour: str) -> float:
     """Return the HSL lightness of a colour, from 0 to 1."""
-    _hue, lightness, _saturation = colorsys.rgb_to_hls(*channels(colour))
+    _hue, lightness, _saturation = colorsys.rgb_to_hls(*_parse_rgb_channels(colour))
     return lightness
 
 
 def shade(colour: str, *, lightness: float, saturation: float = 1) -> str:
     """Return the colour with the given lightness (0 to 1) and with its saturation multiplied by `saturation`."""
-    hue, _lightness, original_saturation = colorsys.rgb_to_hls(*channels(colour))
+    hue, _lightness, original_saturation = colorsys.rgb_to_hls(*_parse_rgb_channels(colour))
     values = colorsys.hls_to_rgb(hue, lightness, min(original_saturation * saturation, 1))
     return "#" + "".join(f"{round(value * 255):02x}" for value in values)
 
@@ -79,7 +81,7 @@ def readable_shade(colour: str, *, on: str, ratio: float, start: float, step: fl
     return WHITE if step > 0 else BLACK
 
 
-def primary_soft(primary: str) -> str:
+def _light_primary_tint(primary: str) -> str:
     """Return a light tint of the primary colour, the background of selected rows and of placeholder logos."""
     return shade(primary, lightness=0.91, saturation=0.45)
 
@@ -90,13 +92,13 @@ def lowest_contrasts(primary: str, signal: str) -> tuple[float, float]:
     `primary` is the colour of links and buttons, and `signal` marks what needs action. Only these two need validation,
     because the derived colours are adjusted until they are readable.
     """
-    backgrounds = (WHITE, GREY_PANEL, primary_soft(primary))
+    backgrounds = (WHITE, GREY_PANEL, _light_primary_tint(primary))
     primary_contrast = min(contrast(primary, background) for background in backgrounds)
     return primary_contrast, contrast(TEXT_COLOUR, signal)
 
 
 @lru_cache(maxsize=32)
-def variables(primary: str, signal: str) -> dict[str, dict[str, str]]:
+def palette_css_variables(primary: str, signal: str) -> dict[str, dict[str, str]]:
     """Derive the colour palette from a cluster's two colours, as {"light" or "dark": {CSS variable: value}}."""
     return {"light": light_mode_variables(primary, signal), "dark": dark_mode_variables(primary, signal)}
 
@@ -112,10 +114,10 @@ def light_mode_variables(primary: str, signal: str) -> dict[str, str]:
     signal_soft = shade(signal, lightness=0.93)
     return {
         "primary": primary,
-        "primary-rgb": rgb(primary),
+        "primary-rgb": _format_rgb_triplet(primary),
         "primary-strong": strong,
-        "primary-strong-rgb": rgb(strong),
-        "primary-soft": primary_soft(primary),
+        "primary-strong-rgb": _format_rgb_triplet(strong),
+        "primary-soft": _light_primary_tint(primary),
         "on-primary": WHITE,
         "band": band,
         "band-ink": WHITE,
@@ -139,9 +141,9 @@ def dark_mode_variables(primary: str, signal: str) -> dict[str, str]:
     signal_soft = shade(signal, lightness=0.14, saturation=0.65)
     return {
         "primary": dark_primary,
-        "primary-rgb": rgb(dark_primary),
+        "primary-rgb": _format_rgb_triplet(dark_primary),
         "primary-strong": strong,
-        "primary-strong-rgb": rgb(strong),
+        "primary-strong-rgb": _format_rgb_triplet(strong),
         "primary-soft": shade(primary, lightness=0.15, saturation=0.5),
         "on-primary": shade(primary, lightness=0.07, saturation=0.7),
         "band": readable_shade(primary, on=WHITE, ratio=12, start=0.16, step=DARKER, saturation=0.8),
@@ -151,15 +153,15 @@ def dark_mode_variables(primary: str, signal: str) -> dict[str, str]:
     }
 
 
-def rgb(colour: str) -> str:
+def _format_rgb_triplet(colour: str) -> str:
     """Format a "#rrggbb" colour as "35, 75, 107", the form that Bootstrap's `-rgb` variables need."""
-    return ", ".join(str(round(value * 255)) for value in channels(colour))
+    return ", ".join(str(round(value * 255)) for value in _parse_rgb_channels(colour))
 
 
 @lru_cache(maxsize=32)
 def style_sheet(primary: str, signal: str) -> str:
     """Return the CSS that defines the palette's variables for light and dark mode."""
-    palette = variables(primary, signal)
+    palette = palette_css_variables(primary, signal)
     light = "".join(f"--{name}:{value};" for name, value in palette["light"].items())
     dark = "".join(f"--{name}:{value};" for name, value in palette["dark"].items())
     return f":root{{{light}}}@media (prefers-color-scheme:dark){{:root:not(.light){{{dark}}}}}\n"

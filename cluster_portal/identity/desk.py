@@ -25,7 +25,7 @@ from cluster_portal.identity.models import Identity, LaidOut
 Fieldset = tuple[str | Promise, dict[str, Any]]
 
 
-def language_pairs(*names: str) -> list[tuple[str, str]]:
+def _bilingual_field_pairs(*names: str) -> list[tuple[str, str]]:
     """Return the pair ("<name>_lt", "<name>_en") for each name, so that a fieldset shows the two side by side."""
     return [(f"{name}_lt", f"{name}_en") for name in names]
 
@@ -46,10 +46,23 @@ HOME = _("Home")
 ABOUT = _("About the cluster")
 JOINING = _("How to join")
 
-NAME_FIELDS = [*language_pairs("name"), "name_genitive_lt", *language_pairs("short_name", "official_name"), "formed_on"]
-HOME_FIELDS = [*language_pairs("headline", "introduction"), "picture", *language_pairs("picture_alt"), "totals_year"]
+NAME_FIELDS = [
+    *_bilingual_field_pairs("name"),
+    "name_genitive_lt",
+    *_bilingual_field_pairs("short_name", "official_name"),
+    "formed_on",
+]
+HOME_FIELDS = [
+    *_bilingual_field_pairs("headline", "introduction"),
+    "picture",
+    *_bilingual_field_pairs("picture_alt"),
+    "totals_year",
+]
 CONTACT_FIELDS = ["contact_person", "contact_email", "contact_phone", "postal_address"]
-JOINING_FIELDS = [*language_pairs("fee", "duties", "benefits", "may_join", "welcome", "decision_time"), "statutes_url"]
+JOINING_FIELDS = [
+    *_bilingual_field_pairs("fee", "duties", "benefits", "may_join", "welcome", "decision_time"),
+    "statutes_url",
+]
 
 # The keys are the values of the `part` query parameter.
 PARTS = {
@@ -65,7 +78,7 @@ PARTS = {
         title=_("Texts of the public pages"),
         fieldsets=[
             (HOME, {"fields": HOME_FIELDS}),
-            (ABOUT, {"fields": language_pairs("about", "purpose_lead", "purpose", "participation")}),
+            (ABOUT, {"fields": _bilingual_field_pairs("about", "purpose_lead", "purpose", "participation")}),
         ],
         shown_on={"home": HOME, "about": ABOUT},
     ),
@@ -86,7 +99,10 @@ PARTS = {
 # Staff must not decide whether they need a second factor themselves. The other fields here rarely change.
 SUPERUSER_FIELDSETS: list[Fieldset] = [
     (_("Logging in"), {"fields": ["second_factor"]}),
-    (_("More"), {"fields": [*language_pairs("description"), "signal_colour", "licence"], "classes": ["collapse"]}),
+    (
+        _("More"),
+        {"fields": [*_bilingual_field_pairs("description"), "signal_colour", "licence"], "classes": ["collapse"]},
+    ),
 ]
 
 
@@ -100,7 +116,7 @@ class IdentityAdmin(DeskAdmin):
     list_title = change_title = _("The cluster’s data")
     change_form_template = "admin/identity/change_form.html"
 
-    def current_part(self, request: HttpRequest) -> str:
+    def requested_settings_page(self, request: HttpRequest) -> str:
         """Return which page of the cluster's settings the `part` query parameter selects, "names" by default."""
         requested = request.GET.get("part", "")
         if requested in PARTS:
@@ -109,7 +125,7 @@ class IdentityAdmin(DeskAdmin):
 
     def get_fieldsets(self, request: HttpRequest, obj: Identity | None = None) -> list[Any]:
         """Return the fieldsets of the selected settings page. Superusers get extra ones on the "looks" page."""
-        part = self.current_part(request)
+        part = self.requested_settings_page(request)
         fieldsets = list(PARTS[part].fieldsets)
         if part == "looks" and request.user.is_superuser:
             fieldsets += SUPERUSER_FIELDSETS
@@ -119,7 +135,7 @@ class IdentityAdmin(DeskAdmin):
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
         """Render the form with links to the other settings pages and buttons that preview the public pages."""
-        part = self.current_part(request)
+        part = self.requested_settings_page(request)
         context |= {"parts": PARTS, "present": part, "pages": PARTS[part].shown_on, "show_save_and_continue": False}
         # This admin has no list to go back to.
         context["back_link"] = Link(SECTIONS["settings"], reverse("admin:settings"))
@@ -163,10 +179,10 @@ class IdentityAdmin(DeskAdmin):
 
     def get_urls(self) -> list[URLPattern]:
         """Add the URL of the form that sets up a new portal."""
-        set_up = self.admin_site.admin_view(self.set_up)
+        set_up = self.admin_site.admin_view(self.set_up_view)
         return [path("set-up/", set_up, name="identity_set_up"), *super().get_urls()]
 
-    def set_up(self, request: HttpRequest) -> HttpResponse:
+    def set_up_view(self, request: HttpRequest) -> HttpResponse:
         """Show and process the form with which a superuser sets up a new portal.
 
         A valid form creates the cluster's identity, founders and areas of activity, with the same code as `manage.py

@@ -12,16 +12,16 @@ from django.utils.text import slugify
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.forms.editing import EditForm, SeenField, copy_with
+from cluster_portal.base.forms.editing import EditForm, ShownStateField, copy_data_with_value
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.required import required
-from cluster_portal.base.slugs import numbered
+from cluster_portal.base.required import require_not_none
+from cluster_portal.base.slugs import numbered_slug_candidates
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from cluster_portal.identity import totals
 from cluster_portal.identity.cluster_file import Fault, File
-from cluster_portal.identity.logo import mark_from_upload
+from cluster_portal.identity.logo import logo_svg_from_upload
 from cluster_portal.identity.models import PLAIN_PRIMARY, Identity
 from cluster_portal.identity.picture import PictureField, PictureInput
 
@@ -69,8 +69,8 @@ class MarkField(forms.FileField):
         if upload.size > settings.LOGO_MAX_BYTES:
             params = {"max": settings.LOGO_MAX_BYTES // 1024**2}
             raise ValidationError(gettext("The file is larger than %(max)d MB."), code="too_big", params=params)
-        mark = mark_from_upload(upload.read())
-        self.widget.keep(required(upload.name), ContentFile(mark.encode()))
+        mark = logo_svg_from_upload(upload.read())
+        self.widget.keep(require_not_none(upload.name), ContentFile(mark.encode()))
         return mark
 
 
@@ -115,10 +115,10 @@ class IdentityForm(EditForm):
         """Offer the years whose totals the home page can show, if the page has that field."""
         super().__init__(*args, **kwargs)
         if "totals_year" in self.fields:
-            choices = self._totals_choices()
+            choices = self._totals_year_choices()
             self.fields["totals_year"].widget = forms.Select(choices=choices)
             labels = SEPARATOR.join(label for _year, label in choices)
-            self.fields["totals_seen"] = SeenField(required=False, initial=labels)
+            self.fields["totals_seen"] = ShownStateField(required=False, initial=labels)
 
     def clean_totals_year(self) -> int | None:
         """Refuse once a new year whose totals are no longer those that the page showed."""
@@ -128,21 +128,23 @@ class IdentityForm(EditForm):
         if year and seen and "_preview" not in self.data and year != self.instance.totals_year:
             for source in totals.SOURCES:
                 source.lock()
-            label = _totals_label(year)
+            label = _totals_year_label(year)
             if clean_line(label) not in clean_line(seen).split(SEPARATOR):
-                self.data = copy_with(self.data, "totals_seen", SEPARATOR.join([self["totals_seen"].initial, label]))
+                self.data = copy_data_with_value(
+                    self.data, "totals_seen", SEPARATOR.join([self["totals_seen"].initial, label])
+                )
                 raise ValidationError(
                     gettext("The totals have changed since you opened this page. Check them and confirm again.")
                 )
         return year
 
-    def _totals_choices(self) -> list[tuple[int | str, str]]:
+    def _totals_year_choices(self) -> list[tuple[int | str, str]]:
         """Return the choice to show no totals, then the latest years and the one that is stored."""
         this_year = timezone.localdate().year
         years = {this_year - back for back in range(TOTALS_YEARS)}
         if self.instance.totals_year:
             years.add(self.instance.totals_year)
-        choices = [(year, _totals_label(year)) for year in sorted(years, reverse=True)]
+        choices = [(year, _totals_year_label(year)) for year in sorted(years, reverse=True)]
         return [("", gettext("Do not show")), *choices]
 
     def clean(self) -> dict[str, Any]:
@@ -153,12 +155,12 @@ class IdentityForm(EditForm):
             self.instance.small_picture = ""
             cleaned |= {"picture_alt_lt": "", "picture_alt_en": ""}
         elif picture:
-            self._take_picture(cast(PictureField, self.fields["picture"]))
+            self._assign_uploaded_picture(cast(PictureField, self.fields["picture"]))
             if cleaned.get("picture_alt_lt") == "":
                 self.add_error("picture_alt_lt", gettext("Describe the picture in a few words."))
         return cleaned
 
-    def _take_picture(self, field: PictureField) -> None:
+    def _assign_uploaded_picture(self, field: PictureField) -> None:
         """Give the identity the small copy of a newly chosen picture, and the URL with which a preview shows it."""
         if field.files:
             self.instance.small_picture = field.files.small or ""
@@ -166,7 +168,7 @@ class IdentityForm(EditForm):
             self.instance.unsaved_picture_url = field.widget.preview(field.files.large.read())
 
 
-def _totals_label(year: int) -> str:
+def _totals_year_label(year: int) -> str:
     """Return the text of a year's choice, which says which numbers it publishes."""
     described = ", ".join(source.describe(year) for source in totals.SOURCES)
     return gettext("%(year)s: %(totals)s") % {"year": year, "totals": described}
@@ -187,7 +189,7 @@ def names_by_slug(names: list[str], fallback: str) -> dict[str, str]:
     by_slug: dict[str, str] = {}
     for name in names:
         base = slugify(name.replace("_", " "))[:LONGEST_KEY].strip("-") or fallback
-        free_slug = next(slug for slug in numbered(base) if slug not in by_slug)
+        free_slug = next(slug for slug in numbered_slug_candidates(base) if slug not in by_slug)
         by_slug[free_slug] = name
     return by_slug
 

@@ -18,8 +18,8 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext as _
 from PIL import Image
 
-from cluster_portal.base.uploads.pictures import redrawn
-from cluster_portal.base.uploads.reencoding import drawn, is_drawing
+from cluster_portal.base.uploads.pictures import reencode_in_sandbox
+from cluster_portal.base.uploads.reencoding import is_svg, render_svg_as_png
 
 SVG = "http://www.w3.org/2000/svg"
 # The limits of an SVG mark: its length in characters, and how deeply its groups may be nested.
@@ -83,7 +83,7 @@ NOT_SHAPES = {
 
 # A raster logo is scaled to fit a square of this many pixels.
 PICTURE_SIDE = 256
-# This matches exactly the SVG wrapper that `mark_from_upload` writes around a PNG.
+# This matches exactly the SVG wrapper that `logo_svg_from_upload` writes around a PNG.
 PICTURE = re.compile(
     rf'<svg xmlns="{SVG}" viewBox="0 0 (\d+) (\d+)"><image width="\d+" height="\d+" '
     r'href="data:image/png;base64,[A-Za-z0-9+/]+=*"/></svg>'
@@ -92,17 +92,18 @@ PICTURE = re.compile(
 MAX_ASPECT_RATIO = 3
 
 
-def mark_from_upload(picture: bytes) -> str:
+def logo_svg_from_upload(picture: bytes) -> str:
     """Convert an uploaded logo to safe SVG text. Raise ValidationError if it is not a usable picture.
 
     An SVG of plain shapes is sanitised. Any other picture becomes a small PNG that is embedded in an SVG.
     """
-    small = redrawn(picture, bytes_max=0, side=PICTURE_SIDE)
-    # An upload with <image> must not reach `clean_mark`, which accepts the PNG wrapper below without checking the PNG.
-    if is_drawing(picture) and b"<image" not in picture:
+    small = reencode_in_sandbox(picture, bytes_max=0, side=PICTURE_SIDE)
+    # An upload with <image> must not reach `sanitise_logo_svg`, which accepts the PNG wrapper below without checking
+    # the PNG.
+    if is_svg(picture) and b"<image" not in picture:
         # An SVG with more than plainly coloured shapes falls back to the PNG.
         with suppress(ValidationError, UnicodeDecodeError):
-            return clean_mark(picture.decode())
+            return sanitise_logo_svg(picture.decode())
     width, height = Image.open(BytesIO(small)).size
     data = b64encode(small).decode()
     return (
@@ -111,11 +112,11 @@ def mark_from_upload(picture: bytes) -> str:
     )
 
 
-def clean_mark(text: str) -> str:
+def sanitise_logo_svg(text: str) -> str:
     """Sanitise a logo's SVG text by rebuilding it from allowed shapes and attributes only.
 
-    An SVG that only wraps a PNG, as `mark_from_upload` writes it, is returned unchanged. Raise ValidationError if the
-    text is not an SVG, is too complex, uses unsupported elements or has no shapes.
+    An SVG that only wraps a PNG, as `logo_svg_from_upload` writes it, is returned unchanged. Raise ValidationError if
+    the text is not an SVG, is too complex, uses unsupported elements or has no shapes.
     """
     if PICTURE.fullmatch(text):
         return text
@@ -193,7 +194,7 @@ def cleaned_attributes(element: ElementTree.Element) -> dict[str, str]:
     for name, value in attributes.items():
         value = re.sub(r"px$", "", value.strip())
         if value.lower() == "currentcolor":
-            # `coloured` replaces exactly this spelling.
+            # `recolour_logo` replaces exactly this spelling.
             value = "currentColor"
         pattern = ALLOWED_ATTRIBUTES.get(name)
         if pattern and pattern.fullmatch(value):
@@ -206,7 +207,7 @@ def format_attributes(attributes: dict[str, str]) -> str:
     return "".join(f' {name}="{" ".join(value.split())}"' for name, value in attributes.items())
 
 
-def in_page(mark: str, size: int, url: str = "") -> SafeString:
+def render_logo_html(mark: str, size: int, url: str = "") -> SafeString:
     """Return the HTML that shows a sanitised logo in a page, `size` pixels high.
 
     A vector logo is inlined and takes its colour from the CSS `color`. A raster logo is loaded from `url`, or from a
@@ -224,14 +225,14 @@ def in_page(mark: str, size: int, url: str = "") -> SafeString:
     return mark_safe(mark.replace("<svg ", f"<svg {attributes} ", 1))
 
 
-def coloured(mark: str, colour: str) -> str:
+def recolour_logo(mark: str, colour: str) -> str:
     """Return a sanitised SVG logo with `currentColor` replaced by `colour`, for use as a standalone file."""
     return mark.replace("currentColor", colour)
 
 
 def square_icon(svg: str, *, side: int, margin: int, background: str) -> Image.Image:
     """Render an SVG logo in the centre of a square image. `side` and `margin` are in pixels."""
-    mark = Image.open(BytesIO(drawn(svg.encode(), side - 2 * margin)))
+    mark = Image.open(BytesIO(render_svg_as_png(svg.encode(), side - 2 * margin)))
     square = Image.new("RGBA", (side, side), background)
     square.alpha_composite(mark.convert("RGBA"), ((side - mark.width) // 2, (side - mark.height) // 2))
     return square

@@ -20,7 +20,7 @@ View = TypeVar("View", bound=Callable)
 open_views: set[Callable] = set()
 
 
-def needs_no_cluster(view: View) -> View:
+def allow_before_setup(view: View) -> View:
     """Decorate a view so that it works even before the portal has been set up, when other views answer 503."""
     open_views.add(view)
     return view
@@ -44,8 +44,8 @@ class IdentityMiddleware:
     def process_view(self, request: HttpRequest, view: Callable, *_arguments: Any) -> HttpResponse | None:
         """Answer with a 503 response until the portal has been set up. Return None to let the view run.
 
-        Log-in pages, the set-up form and `@needs_no_cluster` views always run. In the admin, a superuser is redirected
-        to the set-up form instead.
+        Log-in pages, the set-up form and `@allow_before_setup` views always run. In the admin, a superuser is
+        redirected to the set-up form instead.
         """
         url_name = ""
         app_name = ""

@@ -23,12 +23,12 @@ from cluster_portal.base.text.cleaning import (
     LineField,
     LongTextField,
     WebsiteField,
-    ascii_address,
-    clean_address,
+    clean_email_address,
+    punycode_email_address,
 )
 from cluster_portal.base.uploads.files import RowFileField
 from cluster_portal.identity import colours, totals
-from cluster_portal.identity.logo import clean_mark, coloured, in_page
+from cluster_portal.identity.logo import recolour_logo, render_logo_html, sanitise_logo_svg
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -65,12 +65,14 @@ class SecondFactor(models.TextChoices):
     REQUIRED = "required", _("the desk requires it, and founders’ voters are asked to use it")
 
 
-def text(label: "StrOrPromise", help_text: "StrOrPromise" = "") -> LongTextField:
+def _long_text_field(label: "StrOrPromise", help_text: "StrOrPromise" = "") -> LongTextField:
     """Return an optional model field for a multi-line text of up to 3,000 characters."""
     return LongTextField(label, help_text=help_text, max_length=3000, blank=True)
 
 
-def line(label: "StrOrPromise", help_text: "StrOrPromise" = "", *, length: int = 200, blank: bool = True) -> LineField:
+def _single_line_field(
+    label: "StrOrPromise", help_text: "StrOrPromise" = "", *, length: int = 200, blank: bool = True
+) -> LineField:
     """Return a model field for a single line of text, which is optional by default."""
     return LineField(label, help_text=help_text, max_length=length, blank=blank)
 
@@ -80,7 +82,7 @@ POINTS = _("Paragraphs separated by an empty line; the first line of each is its
 
 
 @contextmanager
-def _publishing_chosen_totals() -> Iterator[None]:
+def _publish_totals_on_year_change() -> Iterator[None]:
     """Publish a year's totals, in the same transaction, if the `with` block changes `totals_year` to that year."""
     with transaction.atomic():
         stored_year = Identity.objects.select_for_update().values_list("totals_year", flat=True)
@@ -97,7 +99,7 @@ class IdentityQuerySet(models.QuerySet["Identity"]):
 
     def update(self, **kwargs: object) -> int:
         """Update the row. A new `totals_year` publishes that year's totals, as it does in `save`."""
-        with _publishing_chosen_totals():
+        with _publish_totals_on_year_change():
             return super().update(**kwargs)
 
 
@@ -113,24 +115,24 @@ class Identity(models.Model):
     Pages leave out an empty text together with its heading.
     """
 
-    name_lt = line(_("name (Lithuanian)"), length=120, blank=False)
-    name_genitive_lt = line(
+    name_lt = _single_line_field(_("name (Lithuanian)"), length=120, blank=False)
+    name_genitive_lt = _single_line_field(
         _("name in the genitive (Lithuanian)"),
         _("As in „… nariai“, „tapo … nare“."),
         length=120,
         blank=False,
     )
-    name_en = line(_("name (English)"), _("Without “the” at the beginning."), length=120, blank=False)
-    short_name_lt = line(_("short name (Lithuanian)"), length=60)
-    short_name_en = line(_("short name (English)"), length=60)
-    official_name_lt = line(_("official name (Lithuanian)"), _("If it differs from the name."))
-    official_name_en = line(_("official name (English)"))
+    name_en = _single_line_field(_("name (English)"), _("Without “the” at the beginning."), length=120, blank=False)
+    short_name_lt = _single_line_field(_("short name (Lithuanian)"), length=60)
+    short_name_en = _single_line_field(_("short name (English)"), length=60)
+    official_name_lt = _single_line_field(_("official name (Lithuanian)"), _("If it differs from the name."))
+    official_name_en = _single_line_field(_("official name (English)"))
     formed_on = models.DateField(_("formed on"), null=True, blank=True, validators=[day_until_now])
 
-    headline_lt = line(_("heading of the home page (Lithuanian)"))
-    headline_en = line(_("heading of the home page (English)"))
-    introduction_lt = text(_("who we are (Lithuanian)"), _("Below the heading of the home page."))
-    introduction_en = text(_("who we are (English)"))
+    headline_lt = _single_line_field(_("heading of the home page (Lithuanian)"))
+    headline_en = _single_line_field(_("heading of the home page (English)"))
+    introduction_lt = _long_text_field(_("who we are (Lithuanian)"), _("Below the heading of the home page."))
+    introduction_en = _long_text_field(_("who we are (English)"))
     picture = RowFileField(_("picture of the home page"), upload_to="site/", blank=True, default="", db_default="")
     small_picture = RowFileField(upload_to="site/", blank=True, default="", db_default="", editable=False)
     picture_alt_lt = LineField(
@@ -141,37 +143,43 @@ class Identity(models.Model):
     )
     # The home page shows this year's published totals. Changing it publishes those that are ready.
     totals_year = models.PositiveSmallIntegerField(_("members’ totals on the home page"), null=True, blank=True)
-    description_lt = line(_("description for search engines (Lithuanian)"), length=300)
-    description_en = line(_("description for search engines (English)"), length=300)
-    purpose_lead_lt = line(_("purpose in a sentence (Lithuanian)"), length=300)
-    purpose_lead_en = line(_("purpose in a sentence (English)"), length=300)
-    purpose_lt = text(_("purpose (Lithuanian)"), POINTS)
-    purpose_en = text(_("purpose (English)"), POINTS)
-    about_lt = text(
+    description_lt = _single_line_field(_("description for search engines (Lithuanian)"), length=300)
+    description_en = _single_line_field(_("description for search engines (English)"), length=300)
+    purpose_lead_lt = _single_line_field(_("purpose in a sentence (Lithuanian)"), length=300)
+    purpose_lead_en = _single_line_field(_("purpose in a sentence (English)"), length=300)
+    purpose_lt = _long_text_field(_("purpose (Lithuanian)"), POINTS)
+    purpose_en = _long_text_field(_("purpose (English)"), POINTS)
+    about_lt = _long_text_field(
         _("how the cluster came about (Lithuanian)"), _("The first paragraph of the page about the cluster.")
     )
-    about_en = text(_("how the cluster came about (English)"))
-    participation_lt = line(_("participation (Lithuanian)"), _("For example: voluntary, as partners."), length=300)
-    participation_en = line(_("participation (English)"), length=300)
+    about_en = _long_text_field(_("how the cluster came about (English)"))
+    participation_lt = _single_line_field(
+        _("participation (Lithuanian)"), _("For example: voluntary, as partners."), length=300
+    )
+    participation_en = _single_line_field(_("participation (English)"), length=300)
 
-    welcome_lt = text(_("whom the cluster welcomes (Lithuanian)"), _("The first paragraph of the page on joining."))
-    welcome_en = text(_("whom the cluster welcomes (English)"))
-    may_join_lt = text(_("who may join (Lithuanian)"), ONE_A_LINE)
-    may_join_en = text(_("who may join (English)"), ONE_A_LINE)
-    benefits_lt = text(_("what members get (Lithuanian)"), ONE_A_LINE)
-    benefits_en = text(_("what members get (English)"), ONE_A_LINE)
-    duties_lt = text(_("members’ obligations (Lithuanian)"), ONE_A_LINE)
-    duties_en = text(_("members’ obligations (English)"), ONE_A_LINE)
-    fee_lt = line(_("fee (Lithuanian)"), _("The amount and how often, or “free of charge”."), length=300)
-    fee_en = line(_("fee (English)"), length=300)
-    decision_time_lt = line(_("time to a decision (Lithuanian)"), _("From the application to the answer."), length=300)
-    decision_time_en = line(_("time to a decision (English)"), length=300)
+    welcome_lt = _long_text_field(
+        _("whom the cluster welcomes (Lithuanian)"), _("The first paragraph of the page on joining.")
+    )
+    welcome_en = _long_text_field(_("whom the cluster welcomes (English)"))
+    may_join_lt = _long_text_field(_("who may join (Lithuanian)"), ONE_A_LINE)
+    may_join_en = _long_text_field(_("who may join (English)"), ONE_A_LINE)
+    benefits_lt = _long_text_field(_("what members get (Lithuanian)"), ONE_A_LINE)
+    benefits_en = _long_text_field(_("what members get (English)"), ONE_A_LINE)
+    duties_lt = _long_text_field(_("members’ obligations (Lithuanian)"), ONE_A_LINE)
+    duties_en = _long_text_field(_("members’ obligations (English)"), ONE_A_LINE)
+    fee_lt = _single_line_field(_("fee (Lithuanian)"), _("The amount and how often, or “free of charge”."), length=300)
+    fee_en = _single_line_field(_("fee (English)"), length=300)
+    decision_time_lt = _single_line_field(
+        _("time to a decision (Lithuanian)"), _("From the application to the answer."), length=300
+    )
+    decision_time_en = _single_line_field(_("time to a decision (English)"), length=300)
     statutes_url = WebsiteField(_("statutes"), blank=True, help_text=_("The address of the document."))
 
-    contact_person = line(_("contact person"))
+    contact_person = _single_line_field(_("contact person"))
     contact_email = AddressField(_("contact email"), blank=True)
     contact_phone = PhoneNumberField(_("contact phone"), blank=True)
-    postal_address = line(_("postal address"), _("On the pages and at the foot of every email."))
+    postal_address = _single_line_field(_("postal address"), _("On the pages and at the foot of every email."))
 
     mark = models.TextField(_("logo"), default=PLAIN_MARK, help_text=_("An SVG drawing of shapes alone."))
     primary_colour = models.CharField(
@@ -188,7 +196,7 @@ class Identity(models.Model):
         validators=[hex_colour],
         help_text=_("Marks only what needs action."),
     )
-    sender_name = line(
+    sender_name = _single_line_field(
         _("sender of emails: name"),
         _("If you leave this empty, the cluster’s name in the email’s language is used."),
         length=120,
@@ -275,14 +283,14 @@ class Identity(models.Model):
     def save(self, *args: Any, **kwargs: Any) -> None:
         """Save with primary key 1, because the table has only one row. A new `totals_year` publishes its totals."""
         self.pk = 1
-        with _publishing_chosen_totals():
+        with _publish_totals_on_year_change():
             super().save(*args, **kwargs)
 
     def clean(self) -> None:
         """Sanitise the logo, lower-case the colours, and reject colours whose contrast is too low."""
         faults = {}
         try:
-            self.mark = clean_mark(self.mark)
+            self.mark = sanitise_logo_svg(self.mark)
         except ValidationError as fault:
             faults["mark"] = fault
         self.primary_colour = self.primary_colour.lower()
@@ -345,27 +353,27 @@ class Identity(models.Model):
 
     def colour(self, name: str, mode: str = "light") -> str:
         """Return the value of a CSS variable, such as "primary", in the cluster's light or dark palette."""
-        return colours.variables(self.primary_colour, self.signal_colour)[mode][name]
+        return colours.palette_css_variables(self.primary_colour, self.signal_colour)[mode][name]
 
     def mark_in_page(self, size: int) -> SafeString:
         """Return the HTML that shows the cluster's logo in a page, `size` pixels high."""
         if self.is_preview:
-            return in_page(self.mark, size)
-        return in_page(self.mark, size, url=cached_reverse("mark", "light"))
+            return render_logo_html(self.mark, size)
+        return render_logo_html(self.mark, size, url=cached_reverse("mark", "light"))
 
     def mark_file(self, mode: str = "light") -> str:
         """Return the logo as a standalone SVG, in the primary colour of "light" or "dark" mode."""
-        return coloured(self.mark, self.colour("primary", mode))
+        return recolour_logo(self.mark, self.colour("primary", mode))
 
     @property
     def sender_email(self) -> str:
         """Return the email address that the portal sends from. The default is that of DEFAULT_FROM_EMAIL."""
-        return self.sender_address or clean_address(parseaddr(settings.DEFAULT_FROM_EMAIL)[1])
+        return self.sender_address or clean_email_address(parseaddr(settings.DEFAULT_FROM_EMAIL)[1])
 
     @property
     def sender(self) -> str:
         """Return the From header for emails: the sender's name in the current language, and the email address."""
-        return formataddr((self.sender_name or self.name, ascii_address(self.sender_email)))
+        return formataddr((self.sender_name or self.name, punycode_email_address(self.sender_email)))
 
 
 def low_contrast_error(message: "StrOrPromise", contrast: float) -> ValidationError:

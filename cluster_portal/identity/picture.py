@@ -6,7 +6,7 @@ from django import forms
 from django.core.files.base import ContentFile, File
 from django.core.files.uploadedfile import UploadedFile
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.uploads.photos import PhotoFiles, resize_photo
 from cluster_portal.base.uploads.pictures import KeepsPicture
 
@@ -29,5 +29,5 @@ class PictureField(forms.FileField):
         if upload is None:
             return None
         self.files = resize_photo(cast(UploadedFile, upload))
-        self.widget.keep(required(upload.name), self.files.large)
+        self.widget.keep(require_not_none(upload.name), self.files.large)
         return self.files.large

@@ -14,40 +14,40 @@ PAGE = "admin:identity_identity_changelist"
 FEE_IS_STATED: list[Callable[[], Exists]] = []
 
 
-def filled_in(*names: str) -> Value:
+def _fields_filled_condition(*names: str) -> Value:
     """Return a query condition that is true if all the named fields of the identity are non-empty."""
     # Every page reads the identity anyway, so this needs no subquery.
     cluster = identity()
     return Value(all(getattr(cluster, name) for name in names))
 
 
-def states_fee_and_duties() -> ExpressionWrapper:
+def _fee_and_duties_condition() -> ExpressionWrapper:
     """Return a query condition that is true if the page about joining states both the fee and the duties."""
-    has_fee = Q(filled_in("fee_lt"))
+    has_fee = Q(_fields_filled_condition("fee_lt"))
     for condition in FEE_IS_STATED:
         has_fee |= Q(condition())
-    return ExpressionWrapper(has_fee & Q(filled_in("duties_lt")), BooleanField())
+    return ExpressionWrapper(has_fee & Q(_fields_filled_condition("duties_lt")), BooleanField())
 
 
 CHECKLIST = [
     Item(
         title=_("Describe the terms of membership"),
         why=_("Applicants look for them first."),
-        is_done=states_fee_and_duties,
+        is_done=_fee_and_duties_condition,
         page=f"{PAGE}?part=joining#id_fee_lt",
         area=DeskArea.SETTINGS,
     ),
     Item(
         title=_("Enter the cluster’s contact details"),
         why=_("Applicants and visitors write to them; the postal address is at the foot of every email."),
-        is_done=lambda: filled_in("contact_email", "postal_address"),
+        is_done=lambda: _fields_filled_condition("contact_email", "postal_address"),
         page=f"{PAGE}?part=names#id_contact_email",
         area=DeskArea.SETTINGS,
     ),
     Item(
         title=_("Describe your cluster"),
         why=_("The home page begins with it."),
-        is_done=lambda: filled_in("headline_lt", "introduction_lt"),
+        is_done=lambda: _fields_filled_condition("headline_lt", "introduction_lt"),
         page=f"{PAGE}?part=texts#id_headline_lt",
         area=DeskArea.SETTINGS,
     ),

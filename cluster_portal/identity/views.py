@@ -28,7 +28,7 @@ def style_sheet(request: HttpRequest, version: str, primary: str, signal: str) -
 @login_not_required
 @public_page()
 @require_safe
-def mark(request: HttpRequest, mode: str) -> HttpResponse:
+def logo_svg_view(request: HttpRequest, mode: str) -> HttpResponse:
     """Serve the cluster's logo as an SVG file, coloured for "light" or "dark" mode."""
     if mode not in ("light", "dark"):
         raise Http404
@@ -38,7 +38,7 @@ def mark(request: HttpRequest, mode: str) -> HttpResponse:
 @login_not_required
 @public_page()
 @require_safe
-def icon(request: HttpRequest, name: str) -> HttpResponse:
+def favicon_view(request: HttpRequest, name: str) -> HttpResponse:
     """Serve the cluster's logo as favicon.ico or apple-touch-icon.png."""
     svg = identity().mark_file()
     file = BytesIO()

@@ -9,7 +9,7 @@ from pathlib import Path
 from cluster_portal.base.encoding import use_utf8
 from cluster_portal.local_services.environment import read_dotenv
 from cluster_portal.local_services.folder import LocalServiceError, default_data_dir, lock
-from cluster_portal.local_services.portal import check, run
+from cluster_portal.local_services.portal import check_data_dir_and_port, run
 from cluster_portal.local_services.postgres import socket_dir
 
 
@@ -67,7 +67,7 @@ def main(arguments: list[str]) -> None:
     try:
         match options.command:
             case "check":
-                check(data_dir, int(port))
+                check_data_dir_and_port(data_dir, int(port))
             case "run":
                 run(data_dir, int(port), cluster)
             case "reset":

@@ -7,9 +7,9 @@ from functools import partial
 from pathlib import Path
 from typing import Self, TextIO
 
-from cluster_portal.local_services.folder import keep_state, lock, read_state
+from cluster_portal.local_services.folder import lock, read_state, update_state
 from cluster_portal.local_services.postgres import database_url, is_ready, socket_dir, start_postgres
-from cluster_portal.local_services.processes import Child, port_is_free, server_program, stop, wait_until
+from cluster_portal.local_services.processes import Child, find_server_binary, port_is_free, stop, wait_until
 
 
 class BackingServices:
@@ -81,18 +81,18 @@ class BackingServices:
         if not port or not port_is_free(port):
             with socket.create_server(("127.0.0.1", 0)) as free:
                 port = free.getsockname()[1]
-        keep_state(self.data_dir, redis_password=password, redis_port=port)
+        update_state(self.data_dir, redis_password=password, redis_port=port)
         folder.mkdir(exist_ok=True)
         append_only = "yes" if self.durable else "no"
         # The settings go through standard input, so that the password does not appear in the process list.
         settings = f'bind 127.0.0.1\nport {port}\nrequirepass {password}\nsave ""\nappendonly {append_only}\n'
-        valkey = Child("valkey", [str(server_program("valkey-server")), "-"], self.logs, cwd=folder, stdin=settings)
+        valkey = Child("valkey", [str(find_server_binary("valkey-server")), "-"], self.logs, cwd=folder, stdin=settings)
         self.children.append(valkey)
-        wait_until(partial(valkey_answers, port, password), [valkey], seconds=30, what="Valkey")
+        wait_until(partial(_is_valkey_ready, port, password), [valkey], seconds=30, what="Valkey")
         self.redis_url = f"redis://:{password}@127.0.0.1:{port}/0"
 
 
-def valkey_answers(port: int, password: str) -> bool:
+def _is_valkey_ready(port: int, password: str) -> bool:
     """Return whether a Valkey on this port accepts the password and has finished loading its data."""
     try:
         with socket.create_connection(("127.0.0.1", port), timeout=2) as connection:

@@ -7,9 +7,15 @@ import secrets
 from cluster_portal.base.environment import OFF, ON
 from cluster_portal.base.folders import COMMAND, ENV_FILE
 from cluster_portal.local_services.backing import BackingServices
-from cluster_portal.local_services.folder import LocalServiceError, default_data_dir, is_running, keep_state, read_state
+from cluster_portal.local_services.folder import (
+    LocalServiceError,
+    default_data_dir,
+    is_running,
+    read_state,
+    update_state,
+)
 from cluster_portal.local_services.postgres import RUNTIME_ROLE, database_url
-from cluster_portal.local_services.processes import server_program
+from cluster_portal.local_services.processes import find_server_binary
 
 SERVICES = {"DATABASE_URL": "database", "REDIS_URL": "broker"}
 
@@ -23,14 +29,14 @@ def read_dotenv() -> None:
         environ.Env.read_env(ENV_FILE)
 
 
-def environment_of(services: BackingServices, port: int) -> dict[str, str]:
+def build_local_environment(services: BackingServices, port: int) -> dict[str, str]:
     """Return the environment variables for a local portal that uses this database and Redis and serves on `port`.
 
     By default the portal is a demo with production settings. SECRET_KEY, ALLOWED_HOSTS, SITE_URL and DEMO keep their
     values if this process has them set. The default secret key is generated once and saved in the data folder.
     """
     secret_key = read_state(services.data_dir).get("secret_key") or secrets.token_urlsafe(48)
-    keep_state(services.data_dir, secret_key=secret_key)
+    update_state(services.data_dir, secret_key=secret_key)
     variables = {
         "SECRET_KEY": secret_key,
         "ALLOWED_HOSTS": "localhost,127.0.0.1,[::1]",
@@ -83,4 +89,4 @@ def use_local_environment() -> None:
         if name in environment and not os.environ.get(name):
             os.environ[name] = environment[name]
     # Backups need a pg_dump and pg_restore of the same version as the server.
-    os.environ["PATH"] = f"{os.environ.get('PATH', os.defpath)}{os.pathsep}{server_program('postgres').parent}"
+    os.environ["PATH"] = f"{os.environ.get('PATH', os.defpath)}{os.pathsep}{find_server_binary('postgres').parent}"

@@ -33,7 +33,7 @@ def read_state(data_dir: Path) -> dict[str, Any]:
         return {}
 
 
-def keep_state(data_dir: Path, **changes: Any) -> None:
+def update_state(data_dir: Path, **changes: Any) -> None:
     """Update the given keys in `state.json`, where the local portal saves its secrets and settings between runs.
 
     The file is replaced atomically, and only its owner can read it.

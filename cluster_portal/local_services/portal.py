@@ -12,14 +12,14 @@ from pathlib import Path
 from cluster_portal.base.environment import ON
 from cluster_portal.base.folders import COMMAND
 from cluster_portal.local_services.backing import BackingServices
-from cluster_portal.local_services.environment import environment_of
-from cluster_portal.local_services.folder import LocalServiceError, keep_state, lock, log_ins_file
+from cluster_portal.local_services.environment import build_local_environment
+from cluster_portal.local_services.folder import LocalServiceError, lock, log_ins_file, update_state
 from cluster_portal.local_services.processes import Child, die_with_parent, stop, wait_until
 
 STOPS = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
 
 
-def check(data_dir: Path, port: int) -> None:
+def check_data_dir_and_port(data_dir: Path, port: int) -> None:
     """Raise LocalServiceError if the data folder is locked or not writable, or if the port is unavailable."""
     lock(data_dir).close()
     try:
@@ -41,8 +41,8 @@ def run(data_dir: Path, port: int, cluster: Path | None = None) -> None:
     `cluster` is a TOML file with initial data to load into the database. Raise LocalServiceError if the portal cannot
     start or one of its processes dies.
     """
-    check(data_dir, port)
-    if calling_make():
+    check_data_dir_and_port(data_dir, port)
+    if _parent_make_status():
         die_with_parent(signal.SIGTERM)
     for number in STOPS:
         signal.signal(number, signal.default_int_handler)
@@ -53,10 +53,10 @@ def run(data_dir: Path, port: int, cluster: Path | None = None) -> None:
     try:
         print(f"Starting the database and the broker, with the data in {data_dir} …", flush=True)
         services.start()
-        environment = environment_of(services, port)
+        environment = build_local_environment(services, port)
         # Bytecode is cached whatever the caller's setting, because many processes load the same code at every start.
         start(services, port, {**os.environ, **environment, "PYTHONDONTWRITEBYTECODE": ""}, children, cluster)
-        keep_state(data_dir, environment=environment)  # manage.py reads the environment from here.
+        update_state(data_dir, environment=environment)  # manage.py reads the environment from here.
         print(f"\nPortal ready at http://127.0.0.1:{port}/")
         log_ins = log_ins_file(data_dir).read_text()
         if log_ins:
@@ -64,7 +64,7 @@ def run(data_dir: Path, port: int, cluster: Path | None = None) -> None:
         print("Ctrl-C stops it.", flush=True)
         while not make_was_interrupted():
             for child in [*children, *services.children]:
-                child.check()
+                child.raise_if_exited()
             time.sleep(0.5)
         raise KeyboardInterrupt
     except KeyboardInterrupt:
@@ -96,7 +96,9 @@ def start(
     preparing = [sys.executable, "-m", "cluster_portal.local_services.prepare"]
     if cluster:
         preparing.append(str(cluster))
-    Child("prepare", preparing, services.logs, orphan=signal.SIGKILL, env=env, stdout=None).finish(seconds=600)
+    Child("prepare", preparing, services.logs, orphan=signal.SIGKILL, env=env, stdout=None).wait_for_success(
+        seconds=600
+    )
     print("Starting web, worker and beat …", flush=True)
     # One process is enough for one visitor. With --preload, it shares the loaded code with gunicorn's master process.
     web = (
@@ -129,7 +131,7 @@ def is_healthy(port: int) -> bool:
         connection.close()
 
 
-def calling_make() -> dict[str, str]:
+def _parent_make_status() -> dict[str, str]:
     """Return the fields of the parent process's /proc status file if the parent is make, or else an empty dict."""
     try:
         parent = Path("/proc", str(os.getppid()), "status").read_text()
@@ -147,7 +149,7 @@ def make_was_interrupted() -> bool:
     Ctrl-C signals the whole process group, but `kill -INT` can signal make alone. make then resets its SIGINT handler
     and waits for this process without forwarding the signal, so the missing handler is the only sign.
     """
-    fields = calling_make()
+    fields = _parent_make_status()
     if not fields:
         return False
     caught_or_ignored = int(fields["SigCgt"], 16) | int(fields["SigIgn"], 16)

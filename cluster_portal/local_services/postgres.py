@@ -15,7 +15,7 @@ from typing import IO
 
 from cluster_portal.base.folders import COMMAND
 from cluster_portal.local_services.folder import LocalServiceError
-from cluster_portal.local_services.processes import Child, server_program
+from cluster_portal.local_services.processes import Child, find_server_binary
 
 # This is the name of both the database and the role that owns it.
 DATABASE = "cluster_portal"
@@ -44,7 +44,7 @@ def start_postgres(data_dir: Path, logs: Path, *, durable: bool) -> Child:
 
     Poll `is_ready` before connecting. `durable=False` turns off syncing to disk, which is faster but can lose data.
     """
-    postgres = str(server_program("postgres"))
+    postgres = str(find_server_binary("postgres"))
     folder = data_dir / "postgres"
     sockets = socket_dir(data_dir)
     owner = None
@@ -58,7 +58,7 @@ def start_postgres(data_dir: Path, logs: Path, *, durable: bool) -> Child:
     env = {**os.environ, "LC_ALL": "C.UTF-8", "LANG": "C.UTF-8", "LANGUAGE": ""}
     run = partial(Child, logs=logs, env=env, cwd=data_dir, owner=owner)
     if folder.exists():
-        refuse_other_major(folder, postgres)
+        _check_data_major_version(folder, postgres)
     else:
         make_database(folder, postgres, owner, run)
     shutil.rmtree(sockets, ignore_errors=True)
@@ -114,13 +114,13 @@ def make_database(folder: Path, postgres: str, owner: tuple[int, int] | None, ru
         os.chown(temporary, *owner)
     program = str(Path(postgres).with_name("initdb"))
     initdb = [program, "-D", str(temporary), "-U", DATABASE, "--auth=trust", "--no-sync"]
-    run("initdb", [*initdb, "--locale=C.UTF-8", "--encoding=UTF8", "--no-instructions"]).finish(seconds=120)
+    run("initdb", [*initdb, "--locale=C.UTF-8", "--encoding=UTF8", "--no-instructions"]).wait_for_success(seconds=120)
     single = [postgres, "--single", "-D", str(temporary), "postgres"]
-    run("createdb", single, stdin=f"CREATE DATABASE {DATABASE};\n").finish(seconds=120)
+    run("createdb", single, stdin=f"CREATE DATABASE {DATABASE};\n").wait_for_success(seconds=120)
     temporary.rename(folder)
 
 
-def refuse_other_major(folder: Path, postgres: str) -> None:
+def _check_data_major_version(folder: Path, postgres: str) -> None:
     """Raise LocalServiceError if the data in `folder` is for another major version than the program `postgres`."""
     version = folder / "PG_VERSION"
     made_by = "another program"

@@ -21,7 +21,7 @@ from django.db.migrations.loader import MigrationLoader
 from redis import Redis
 from redis.exceptions import RedisError
 
-from cluster_portal.base.database import as_owner
+from cluster_portal.base.database import connect_as_table_owner
 from cluster_portal.base.folders import COMMAND
 from cluster_portal.local_services.folder import LocalServiceError, log_ins_file
 from cluster_portal.local_services.postgres import RUNTIME_ROLE, database_url
@@ -36,9 +36,9 @@ def prepare(cluster: Path | None = None) -> None:
     """
     django.setup()
     # The portal's own role does not exist until the first migration has run.
-    with as_owner():
+    with connect_as_table_owner():
         check_connections()
-        refuse_other_version()
+        refuse_unknown_migrations()
     print("Migrating the database …", flush=True)
     call_command("migrate", verbosity=0)
     log_ins_file(settings.DATA_DIR).write_text(seed(cluster))
@@ -63,7 +63,7 @@ def check_connections() -> None:
         raise LocalServiceError(f"The broker cannot be used: {error}. Correct REDIS_URL.") from None
 
 
-def refuse_other_version() -> None:
+def refuse_unknown_migrations() -> None:
     """Raise LocalServiceError if the database has a migration that this version of the portal does not know."""
     loader = MigrationLoader(connection)
     ours = {app.label for app in apps.get_app_configs() if app.name.split(".")[0] in OWN_PACKAGES}

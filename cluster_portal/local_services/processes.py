@@ -25,7 +25,7 @@ AS_ANOTHER_USER = (
 )
 
 
-def server_program(name: str) -> Path:
+def find_server_binary(name: str) -> Path:
     """Return the path of a PostgreSQL or Valkey binary, installed either by `make` or as part of a package."""
     # manage.py may run in another Python than the one that `make` has set up in the checkout.
     venv = ROOT / ".venv"
@@ -87,7 +87,7 @@ class Child:
             self.process.stdin.write(stdin.encode())
             self.process.stdin.close()
 
-    def check(self) -> None:
+    def raise_if_exited(self) -> None:
         """Raise LocalServiceError with the last lines of the log if the process has exited."""
         status = self.process.poll()
         if status is not None:
@@ -102,11 +102,11 @@ class Child:
             first = f"{self.name} stopped with status {status}; its log {self.log} ends with:"
             raise LocalServiceError("\n  ".join([first, *last_lines]))
 
-    def finish(self, seconds: float) -> None:
+    def wait_for_success(self, seconds: float) -> None:
         """Wait for the process to exit. Raise LocalServiceError if it fails or takes longer than `seconds`."""
         try:
             if self.process.wait(seconds):
-                self.check()
+                self.raise_if_exited()
         except subprocess.TimeoutExpired:
             raise LocalServiceError(f"{self.name} did not finish within {seconds:.0f} s; see {self.log}.") from None
         finally:
@@ -137,7 +137,7 @@ def wait_until(ready: Callable[[], bool], children: Iterable[Child], seconds: fl
     deadline = time.monotonic() + seconds
     while not ready():
         for child in children:
-            child.check()
+            child.raise_if_exited()
         if time.monotonic() > deadline:
             raise LocalServiceError(f"{what} did not answer within {seconds:.0f} s; see {children[0].log}.")
         time.sleep(0.05)

@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 from django.conf import settings
 from django.core.mail.backends import smtp
 
-from cluster_portal.mail.connection import MailConnection, SslMailConnection, greeting_name
+from cluster_portal.mail.connection import MailConnection, SslMailConnection, ehlo_hostname
 from cluster_portal.mail.oauth import AccessToken, OAuthClient, TokenError, TokenRefused
 
 # Every new email starts a delivery run, even during an outage. To spare the token server, a process does not ask it
@@ -50,7 +50,7 @@ class _SiteConnection(MailConnection):
 
     def ehlo_or_helo_if_needed(self) -> None:
         """Greet the server unless that is done. smtplib calls this before STARTTLS, a log-in and an email."""
-        self.local_hostname = greeting_name(urlsplit(settings.SITE_URL).hostname or "localhost")
+        self.local_hostname = ehlo_hostname(urlsplit(settings.SITE_URL).hostname or "localhost")
         super().ehlo_or_helo_if_needed()
 
 
@@ -76,21 +76,21 @@ class EmailBackend(smtp.EmailBackend):
         # Django would log in with a password that was left in EMAIL_URL.
         self.password = ""
         try:
-            self._open_as(client)
+            self._open_with_oauth(client)
         except OSError:
             if not self.fail_silently:
                 raise
             return None
         return True
 
-    def _open_as(self, client: OAuthClient) -> None:
+    def _open_with_oauth(self, client: OAuthClient) -> None:
         """Log in with the cached token, or with a new one if that is about to expire or the server refuses it."""
         cached = token_cache(client)
         if time.monotonic() < cached.rests_until:
             raise TokenError(cached.failure)
         if cached.token and time.monotonic() < cached.token.usable_until:
             try:
-                self._open_with(cached.token)
+                self._open_with_token(cached.token)
                 return
             except TokenRefused as refusal:
                 # The token may have been revoked, or issued before the application got its permission.
@@ -98,13 +98,13 @@ class EmailBackend(smtp.EmailBackend):
                     raise
         try:
             cached.token = client.fetch_token()
-            self._open_with(cached.token)
+            self._open_with_token(cached.token)
         except TokenError as error:
             cached.failure = str(error)
             cached.rests_until = time.monotonic() + REST_SECONDS
             raise
 
-    def _open_with(self, token: AccessToken) -> None:
+    def _open_with_token(self, token: AccessToken) -> None:
         """Connect and log in with the token. On failure, leave no connection open."""
         if not super().open():
             raise smtplib.SMTPServerDisconnected("not connected")

@@ -35,7 +35,7 @@ AT_WORK = timedelta(seconds=2 * RUN_SECONDS)
 MAX_DELAY = timedelta(hours=5)
 
 
-def due() -> QuerySet[OutgoingMail]:
+def due_emails() -> QuerySet[OutgoingMail]:
     """Return the queued emails that may be sent now.
 
     An email of a series is left out while an earlier one on the same topic to the same person is unsent. Emails whose
@@ -48,12 +48,12 @@ def due() -> QuerySet[OutgoingMail]:
 
 def queue_age() -> timedelta:
     """Return how long the oldest due email has waited, or the length of the SMTP outage if that is longer."""
-    longest_wait = due().order_by().aggregate(age=Max(Now() - F("due_at")))["age"]
+    longest_wait = due_emails().order_by().aggregate(age=Max(Now() - F("due_at")))["age"]
     outage = Stoppage.objects.aggregate(age=Max(Now() - F("since")))["age"]
     return max(filter(None, [longest_wait, outage]), default=timedelta())
 
 
-def others_at_work() -> bool:
+def is_another_worker_sending() -> bool:
     """Return whether another worker is sending emails right now.
 
     A worker counts if it has just marked an email as `sending`, or is waiting for its turn under MAIL_RATE. An email
@@ -65,7 +65,7 @@ def others_at_work() -> bool:
     return claimed.exists() or bool(settings.MAIL_RATE and paced.exists())
 
 
-def claim(urgent: bool | None = None, save_first: Callable[[], None] | None = None) -> OutgoingMail | None:
+def claim_next_email(urgent: bool | None = None, save_first: Callable[[], None] | None = None) -> OutgoingMail | None:
     """Mark the next due email as `sending` and return it, or return None if none is due.
 
     Urgent emails come first. With `urgent=True` only they are considered, and with `urgent=False` only the others.
@@ -90,11 +90,11 @@ def claim_first_due(
 ) -> OutgoingMail | None:
     """Mark the first due email that no other worker has locked as `sending`, and return it or None.
 
-    `claim_id` is stored on the row to identify this attempt. `claim` explains the other arguments.
+    `claim_id` is stored on the row to identify this attempt. `claim_next_email` explains the other arguments.
     """
     if save_first:
         save_first()
-    mail = _claimable(urgent).first()
+    mail = _lock_due_emails_query(urgent).first()
     if mail:
         if mail.has_files:
             # Without this, the trigger of `sql/files.sql` refuses the claim.
@@ -113,12 +113,12 @@ def claim_first_due(
 
 
 @cache
-def _claimable(urgent: bool | None) -> QuerySet:
+def _lock_due_emails_query(urgent: bool | None) -> QuerySet:
     """Return the query that locks due emails in their order. It is built once, as that takes as long as running it.
 
     Callers must derive another queryset from it, for example with `first()`, so that no rows are cached in it.
     """
-    waiting = due()
+    waiting = due_emails()
     if urgent is not None:
         waiting = waiting.filter(urgent=urgent)
     waiting = waiting.select_related("content").order_by("-urgent", "due_at", "pk")
@@ -145,7 +145,7 @@ def retry_on_disconnect(work: Callable[[bool], Result]) -> Result:
             time.sleep(0.2)
 
 
-def mark_abandoned() -> int:
+def mark_abandoned_as_uncertain() -> int:
     """Mark emails as `uncertain` if their worker died while sending them, and return how many.
 
     A worker counts as dead if it claimed the email more than `LEASE` ago. If the time of a claim lies in the future,

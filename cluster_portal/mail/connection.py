@@ -38,7 +38,7 @@ class MailConnection(smtplib.SMTP):
             if self._refusal is None:
                 raise
             code, answer = self._refusal
-            answer = _masked(answer, f"\0{user}\0{password}", password)
+            answer = _mask_secrets_in_reply(answer, f"\0{user}\0{password}", password)
             raise smtplib.SMTPAuthenticationError(code, answer) from None
 
     def login_with_token(self, mailbox: str, token: str) -> None:
@@ -55,7 +55,7 @@ class MailConnection(smtplib.SMTP):
             code, answer = self.docmd("")
         if code == 235:
             return
-        answer = _masked(answer, credentials, token)
+        answer = _mask_secrets_in_reply(answer, credentials, token)
         if code >= 500:
             raise TokenRefused(code, answer.decode(errors="replace"))
         raise smtplib.SMTPResponseException(code, answer)
@@ -65,7 +65,7 @@ class SslMailConnection(MailConnection, smtplib.SMTP_SSL):
     """A `MailConnection` that uses TLS from the start."""
 
 
-def greeting_name(host: str) -> str:
+def ehlo_hostname(host: str) -> str:
     """Return the portal's host as EHLO needs it: a domain in ASCII, or an IP address in brackets (RFC 5321, 4.1.3)."""
     try:
         address = ip_address(host)
@@ -76,7 +76,7 @@ def greeting_name(host: str) -> str:
     return f"[{address}]"
 
 
-def _masked(answer: bytes, *secrets: str) -> bytes:
+def _mask_secrets_in_reply(answer: bytes, *secrets: str) -> bytes:
     """Return the server's reply on one line and without the secrets, which some servers quote as text or in Base64."""
     for secret in secrets:
         answer = answer.replace(b64encode(secret.encode()), b"***").replace(secret.encode(), b"***")

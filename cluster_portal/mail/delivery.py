@@ -25,16 +25,16 @@ from django.db.models import Case, QuerySet, Value, When
 from django.db.models.functions import Now
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.current import identity, read_once
 from cluster_portal.mail import expiry, outages
 from cluster_portal.mail.backend import EmailBackend
-from cluster_portal.mail.claims import claim, due, mark_abandoned, retry_on_disconnect
+from cluster_portal.mail.claims import claim_next_email, due_emails, mark_abandoned_as_uncertain, retry_on_disconnect
 from cluster_portal.mail.files import EncodedFiles, UnreadableFile
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
-from cluster_portal.mail.outages import growing_pause
-from cluster_portal.mail.outbox import closed_addresses
-from cluster_portal.mail.refusals import About
+from cluster_portal.mail.outages import backoff_delay
+from cluster_portal.mail.outbox import deactivated_account_addresses
+from cluster_portal.mail.refusals import RefusalScope
 from cluster_portal.mail.send_rate import RUN_SECONDS, may_send_early, reserve_slot
 from cluster_portal.mail.smtp import (
     POLL_SECONDS,
@@ -42,11 +42,11 @@ from cluster_portal.mail.smtp import (
     NotDelivered,
     Refusal,
     close,
-    converse,
-    reason,
+    describe_connection_error,
     reset_or_close,
+    transmit_email,
 )
-from cluster_portal.mail.topics import is_kept_on_failure
+from cluster_portal.mail.topics import keeps_body_on_failure
 
 logger = logging.getLogger(__name__)
 Status = OutgoingMail.Status
@@ -72,22 +72,22 @@ class Attempt:
     mail: OutgoingMail
     status: str
     fields: dict[str, Any] = field(default_factory=dict)
-    refused: About | None = None
+    refused: RefusalScope | None = None
 
 
-def can_send() -> bool:
+def is_sending_configured() -> bool:
     """Return whether queued emails get sent: EMAIL_URL is set, or this is a demo that pretends to send."""
     return bool(settings.EMAIL_URL or settings.DEMO)
 
 
-def needs_help() -> bool:
+def needs_second_worker() -> bool:
     """Return whether so many emails are due that a second worker should send some over a connection of its own.
 
     That would gain nothing under MAIL_RATE. During an outage, the server is tried with one connection only.
     """
     if settings.MAIL_RATE:
         return False
-    return due().order_by()[BACKLOG:].exists() and not Stoppage.objects.exists()
+    return due_emails().order_by()[BACKLOG:].exists() and not Stoppage.objects.exists()
 
 
 def deliver_due(*, is_helper: bool = False, once_connected: Callable[[], None] | None = None) -> int:
@@ -96,9 +96,9 @@ def deliver_due(*, is_helper: bool = False, once_connected: Callable[[], None] |
     Any number of workers may call this at once. Without EMAIL_URL the emails stay queued, except that a demo marks them
     as sent and shows them at /demo/mail/. `DeliveryRun` explains the arguments.
     """
-    mark_abandoned()
+    mark_abandoned_as_uncertain()
     expiry.withdraw_expired()
-    if not can_send():
+    if not is_sending_configured():
         return 0
     with read_once():
         # Load the sender's details once for the whole run.
@@ -132,7 +132,7 @@ class DeliveryRun:
         self.once_connected = once_connected
         self.second_connection_works = True
         self.encoded_files = EncodedFiles()
-        self.closed_addresses = closed_addresses()
+        self.closed_addresses = deactivated_account_addresses()
         self.bad_addresses = set(BadAddress.objects.values_list("address", flat=True))
         self.sent = 0
         self.last_was_sent = False
@@ -155,13 +155,13 @@ class DeliveryRun:
                     # The next claim follows at once and saves this too, so that an email costs only one commit.
                     self.unsaved = attempt
                 else:
-                    self.record(attempt)
+                    self.save_attempt_with_retry(attempt)
                 if attempt.status == Status.SENT:
-                    self.note_success(mail)
+                    self.record_success(mail)
                 self.last_was_sent = attempt.status == Status.SENT
-                if attempt.refused is About.SENDER and self.is_main and not outages.is_confirmed():
-                    outages.suspect(attempt.fields["error"], mail)
-                elif attempt.refused in (About.SESSION, About.SENDER):
+                if attempt.refused is RefusalScope.SENDER and self.is_main and not outages.is_outage_confirmed():
+                    outages.record_suspected_outage(attempt.fields["error"], mail)
+                elif attempt.refused in (RefusalScope.SESSION, RefusalScope.SENDER):
                     self.report_outage(attempt.fields["error"], mail)
                     break
         finally:
@@ -171,7 +171,7 @@ class DeliveryRun:
     def finish(self) -> None:
         """Save what the run has not saved yet, and close the SMTP connection."""
         if self.unsaved:
-            self.record(self.unsaved)
+            self.save_attempt_with_retry(self.unsaved)
         # Another worker may have reported an outage meanwhile, and no email may be left whose success would end it.
         if self.last_was_sent:
             _end_outage()
@@ -185,12 +185,12 @@ class DeliveryRun:
         """
         if self.smtp is None or self.smtp.connection:
             return True
-        if not due().exists():
+        if not due_emails().exists():
             return False
         try:
             self.smtp.open()
         except (OSError, smtplib.SMTPException) as error:
-            self.report_outage(reason(error))
+            self.report_outage(describe_connection_error(error))
             return False
         if self.once_connected:
             self.once_connected()
@@ -205,7 +205,7 @@ class DeliveryRun:
         if not self.is_main or not self.second_connection_works:
             return
         try:
-            if due().filter(urgent=True).exists():
+            if due_emails().filter(urgent=True).exists():
                 sent = DeliveryRun(EmailBackend(), is_secondary=True).run()
                 self.second_connection_works = sent > 0
         except (OperationalError, InterfaceError) as error:
@@ -228,7 +228,7 @@ class DeliveryRun:
                 # This email does not wait for a send slot but still uses one up, so the others wait longer.
                 reserve_slot(max_wait=inf)
                 return mail
-        if self.is_secondary or not due().exists():
+        if self.is_secondary or not due_emails().exists():
             return None
         return self.claim_at_next_slot()
 
@@ -263,7 +263,7 @@ class DeliveryRun:
         With `urgent=True` only urgent emails are considered, and with False only the others. The run's count of urgent
         emails in a row is updated.
         """
-        mail = claim(urgent, self.save_unsaved)
+        mail = claim_next_email(urgent, self.save_pending_attempt)
         self.unsaved = None
         if mail is None:
             return None
@@ -273,7 +273,7 @@ class DeliveryRun:
             self.urgent_in_a_row = 0
         return mail
 
-    def save_unsaved(self) -> None:
+    def save_pending_attempt(self) -> None:
         """Save the result of the previous email in the caller's transaction, unless it is saved already."""
         if self.unsaved:
             _save_attempt(self.unsaved)
@@ -284,13 +284,13 @@ class DeliveryRun:
         Nothing is sent, and the result is `discarded`, if the recipient's account is deactivated or a later email has
         superseded this one. An email whose code has expired during this run is not sent either.
         """
-        if mail.to.lower() in self.closed_addresses or _is_overtaken(mail):
+        if mail.to.lower() in self.closed_addresses or _is_superseded(mail):
             return Attempt(mail, Status.DISCARDED)
         if mail.is_expired:
             return Attempt(mail, expiry.status_when_expired(mail))
         return send(mail, self.smtp, self.send_urgent_meanwhile, self.encoded_files)
 
-    def note_success(self, mail: OutgoingMail) -> None:
+    def record_success(self, mail: OutgoingMail) -> None:
         """Count an email that was accepted, and draw the conclusions: the server works, and so does the address."""
         self.sent += 1
         if not self.last_was_sent:
@@ -305,20 +305,20 @@ class DeliveryRun:
         `refused` is the email that was just rejected, if any. Only a main run records anything.
         """
         if self.is_main:
-            outages.stop(answer, refused)
+            outages.record_outage_postponing_all(answer, refused)
 
-    def record(self, attempt: Attempt) -> None:
+    def save_attempt_with_retry(self, attempt: Attempt) -> None:
         """Save the result of an attempt to send an email, retrying if the database connection breaks."""
         retry_on_disconnect(lambda _is_retry: _save_attempt(attempt))
-        if attempt.refused is About.ADDRESS:
+        if attempt.refused is RefusalScope.ADDRESS:
             self.bad_addresses.add(attempt.mail.to.lower())
-        elif self.is_main and attempt.refused in (About.MAIL, About.MAILBOX):
-            outages.note_refusal(attempt.mail, attempt.refused, attempt.fields["error"])
+        elif self.is_main and attempt.refused in (RefusalScope.MAIL, RefusalScope.MAILBOX):
+            outages.record_outage_if_likely(attempt.mail, attempt.refused, attempt.fields["error"])
 
 
 def _end_outage() -> None:
     """End the SMTP outage, if there is one, retrying if the database connection breaks."""
-    retry_on_disconnect(lambda _is_retry: outages.end())
+    retry_on_disconnect(lambda _is_retry: outages.end_outage())
 
 
 @transaction.atomic(savepoint=False)
@@ -342,12 +342,12 @@ def _save_attempt(attempt: Attempt) -> None:
     statuses = [Status.SENDING, Status.UNCERTAIN]
     OutgoingMail.objects.filter(pk=mail.pk, claim=mail.claim, status__in=statuses).update(**fields)
     if wipes_content:
-        Content.objects.filter(pk=required(mail.content_id), mails=None).delete()
-    if attempt.refused is About.ADDRESS:
+        Content.objects.filter(pk=require_not_none(mail.content_id), mails=None).delete()
+    if attempt.refused is RefusalScope.ADDRESS:
         BadAddress.objects.update_or_create(address=mail.to.lower(), defaults={"answer": attempt.fields["error"]})
 
 
-def _is_overtaken(mail: OutgoingMail) -> bool:
+def _is_superseded(mail: OutgoingMail) -> bool:
     """Return whether a later email on the same topic has already gone to this recipient.
 
     That happens if staff resend this email just as the later one is sent, or if it was postponed by an older release
@@ -355,11 +355,11 @@ def _is_overtaken(mail: OutgoingMail) -> bool:
     """
     if not mail.series:
         return False
-    return retry_on_disconnect(lambda _is_retry: _overtaken().filter(pk=mail.pk).exists())
+    return retry_on_disconnect(lambda _is_retry: _superseded_emails_query().filter(pk=mail.pk).exists())
 
 
 @cache
-def _overtaken() -> QuerySet[OutgoingMail]:
+def _superseded_emails_query() -> QuerySet[OutgoingMail]:
     """Return the query for superseded emails. It is built once, because that takes as long as running it."""
     return OutgoingMail.objects.overtaken()
 
@@ -371,10 +371,10 @@ def _should_wipe_content(attempt: Attempt) -> bool:
     """
     if settings.DEMO or not attempt.mail.confidential or attempt.status == Status.QUEUED:
         return False
-    if attempt.refused in (About.MAIL, About.MAILBOX):
+    if attempt.refused in (RefusalScope.MAIL, RefusalScope.MAILBOX):
         # It has run out of attempts, and staff can send it again once the cause is mended.
         return False
-    return attempt.status in (Status.SENT, Status.DISCARDED) or not is_kept_on_failure(attempt.mail.topic)
+    return attempt.status in (Status.SENT, Status.DISCARDED) or not keeps_body_on_failure(attempt.mail.topic)
 
 
 def send(
@@ -386,9 +386,9 @@ def send(
     counts as sent.
     """
     try:
-        files = encoded_files.parts_for(mail.files)
+        files = encoded_files.mime_parts_for(mail.files)
         if smtp:
-            converse(smtp, mail, meanwhile, files)
+            transmit_email(smtp, mail, meanwhile, files)
     except UnreadableFile as error:
         return result_of_unreadable_file(mail, error)
     except Refusal as refusal:
@@ -396,7 +396,7 @@ def send(
         return result_of_refusal(mail, refusal.about, str(refusal))
     except NotDelivered as error:
         close(smtp)
-        return result_of_refusal(mail, About.MAIL, str(error))
+        return result_of_refusal(mail, RefusalScope.MAIL, str(error))
     except DeliveryUnknown as error:
         close(smtp)
         return Attempt(mail, Status.UNCERTAIN, {"error": str(error)})
@@ -412,18 +412,18 @@ def result_of_unreadable_file(mail: OutgoingMail, error: UnreadableFile) -> Atte
     return retry_later(mail, answer)
 
 
-def result_of_refusal(mail: OutgoingMail, about: About, answer: str) -> Attempt:
+def result_of_refusal(mail: OutgoingMail, about: RefusalScope, answer: str) -> Attempt:
     """Return the result for an email that the server did not accept. Only its address or its size fails it at once."""
-    if about in (About.ADDRESS, About.SIZE):
+    if about in (RefusalScope.ADDRESS, RefusalScope.SIZE):
         return Attempt(mail, Status.FAILED, {"error": answer}, about)
-    if about is About.SENDER and retry_on_disconnect(lambda _is_retry: outages.is_singled_out(mail)):
-        about = About.MAIL
-    if about in (About.SESSION, About.SENDER):
+    if about is RefusalScope.SENDER and retry_on_disconnect(lambda _is_retry: outages.is_only_this_email_refused(mail)):
+        about = RefusalScope.MAIL
+    if about in (RefusalScope.SESSION, RefusalScope.SENDER):
         return Attempt(mail, Status.QUEUED, {"error": answer, "attempts": mail.attempts - 1}, about)
     return retry_later(mail, answer, about)
 
 
-def retry_later(mail: OutgoingMail, answer: str, refused: About | None = None) -> Attempt:
+def retry_later(mail: OutgoingMail, answer: str, refused: RefusalScope | None = None) -> Attempt:
     """Return an unsaved result that requeues the email with exponential back-off, or fails it after `MAX_ATTEMPTS`.
 
     `answer` is the error text to store with the email. No email runs out of attempts during an outage.
@@ -433,5 +433,5 @@ def retry_later(mail: OutgoingMail, answer: str, refused: About | None = None) -
         attempts -= 1
     if attempts >= MAX_ATTEMPTS:
         return Attempt(mail, Status.FAILED, {"error": answer}, refused)
-    due_at = Now() + growing_pause(attempts, LONGEST_RETRY)
+    due_at = Now() + backoff_delay(attempts, LONGEST_RETRY)
     return Attempt(mail, Status.QUEUED, {"error": answer, "due_at": due_at, "attempts": attempts}, refused)

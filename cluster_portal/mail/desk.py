@@ -22,19 +22,19 @@ from django.utils.translation import gettext_lazy, gettext_noop, ngettext
 from django.views.decorators.http import require_POST
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.restored import restored_copy
 from cluster_portal.desk.admin import StaffReads
 from cluster_portal.desk.permissions import Account
 from cluster_portal.mail import outbox
-from cluster_portal.mail.delivery import can_send
+from cluster_portal.mail.delivery import is_sending_configured
 from cluster_portal.mail.editor import WORDING
 from cluster_portal.mail.forms import DefaultWordsForm, WordsForm
 from cluster_portal.mail.kinds import KINDS, EmailKind
 from cluster_portal.mail.models import BadAddress, OutgoingMail, Subscription, Wording
 from cluster_portal.mail.topics import describe_topic, emails_hidden_from
-from cluster_portal.mail.views import file_response, framed, framed_faults
-from cluster_portal.mail.words import default_words, example
+from cluster_portal.mail.views import file_response, iframe_errors_response, iframe_response
+from cluster_portal.mail.words import default_wording, render_example_email
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -53,7 +53,7 @@ class UndeletedFilter(admin.ChoicesFieldListFilter):
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
         """Filter the emails by the selected status. If none is selected, hide the discarded ones."""
-        mails = required(super().queryset(request, queryset))
+        mails = require_not_none(super().queryset(request, queryset))
         if self.lookup_val:
             return mails
         return mails.exclude(status=OutgoingMail.Status.DISCARDED)
@@ -129,18 +129,18 @@ class OutgoingMailAdmin(StaffReads):
     def get_urls(self) -> list[URLPattern]:
         """Add the URLs that resend or discard emails, send a test email, and serve an email's HTML and files."""
         view = self.admin_site.admin_view
-        resend = view(require_POST(partial(self.action_view, verb="resend")))
-        discard = view(require_POST(partial(self.action_view, verb="discard")))
+        resend = view(require_POST(partial(self.resend_or_discard_view, verb="resend")))
+        discard = view(require_POST(partial(self.resend_or_discard_view, verb="discard")))
         return [
             path("resend/", resend, name="mail_outgoingmail_resend"),
             path("discard/", discard, name="mail_outgoingmail_discard"),
-            path("test/", view(self.test_view), name="mail_outgoingmail_test"),
+            path("test/", view(self.send_test_email_view), name="mail_outgoingmail_test"),
             path("<int:pk>/html/", view(self.html_view), name="mail_outgoingmail_html"),
-            path("<int:pk>/file/<int:file>/", view(self.file_view), name="mail_outgoingmail_file"),
+            path("<int:pk>/file/<int:file>/", view(self.attachment_view), name="mail_outgoingmail_file"),
             *super().get_urls(),
         ]
 
-    def file_view(self, request: HttpRequest, pk: int, file: int) -> HttpResponseBase:
+    def attachment_view(self, request: HttpRequest, pk: int, file: int) -> HttpResponseBase:
         """Serve a file that staff have attached to the email."""
         mail = self.get_object(request, str(pk))
         if mail is None or mail.confidential:
@@ -152,9 +152,9 @@ class OutgoingMailAdmin(StaffReads):
         mail = self.get_object(request, str(pk))
         if mail is None:
             raise Http404
-        return framed(request, "" if mail.confidential else mail.html)
+        return iframe_response(request, "" if mail.confidential else mail.html)
 
-    def test_view(self, request: HttpRequest) -> HttpResponse:
+    def send_test_email_view(self, request: HttpRequest) -> HttpResponse:
         """Queue a test email to the current user on POST, and show the latest one's status on GET.
 
         The page reloads itself during the first minute, until there is a result. Reloading for longer would disturb a
@@ -174,7 +174,7 @@ class OutgoingMailAdmin(StaffReads):
         mail = OutgoingMail.objects.filter(topic="test", to=person.email).first()
         is_on_its_way = mail is not None and mail.status in (OutgoingMail.Status.QUEUED, OutgoingMail.Status.SENDING)
         is_restored = restored_copy() is not None
-        sends = can_send() and not is_restored
+        sends = is_sending_configured() and not is_restored
         is_fresh = False
         if sends and mail is not None and is_on_its_way:
             is_fresh = not mail.error and now() - mail.created_at < TEST_DELIVERY_TIME
@@ -218,7 +218,7 @@ class OutgoingMailAdmin(StaffReads):
         """Show the page that asks the user to confirm discarding the selected emails. Nothing is changed yet."""
         return self.confirmation_page(request, mails, "discard")
 
-    def action_view(self, request: HttpRequest, verb: str) -> HttpResponse:
+    def resend_or_discard_view(self, request: HttpRequest, verb: str) -> HttpResponse:
         """Resend or discard the emails whose primary keys were posted. `verb` is "resend" or "discard".
 
         The first POST only shows a confirmation page. Emails that the user may not resend or discard are skipped.
@@ -228,7 +228,7 @@ class OutgoingMailAdmin(StaffReads):
         if "confirmed" not in request.POST:
             return self.confirmation_page(request, mails, verb)
         chosen = self.permitted_mails(request, mails, verb)
-        user_id = required(request.user.pk)
+        user_id = require_not_none(request.user.pk)
         if verb == "resend":
             LogEntry.objects.log_actions(user_id, chosen, CHANGE, change_message=gettext_noop("Sent again."))
             count = outbox.resend(chosen)
@@ -237,7 +237,7 @@ class OutgoingMailAdmin(StaffReads):
             LogEntry.objects.log_actions(user_id, chosen, CHANGE, change_message=gettext_noop("Discarded."))
             count = outbox.discard(chosen)
             text = ngettext("%(count)d email was deleted.", "%(count)d emails were deleted.", count)
-        _report_count(request, text, count)
+        _flash_affected_count(request, text, count)
         return redirect("admin:mail_outgoingmail_changelist")
 
     def permitted_mails(self, request: HttpRequest, mails: QuerySet, verb: str) -> QuerySet:
@@ -301,7 +301,7 @@ class OutgoingMailAdmin(StaffReads):
         return format_html_join(", ", '<a href="{}" download>{}</a>', links) or self.get_empty_value_display()
 
 
-def _report_count(request: HttpRequest, text: str, count: int) -> None:
+def _flash_affected_count(request: HttpRequest, text: str, count: int) -> None:
     """Show a message with `count` filled in: a success, or a warning if the action affected nothing."""
     level = messages.SUCCESS if count else messages.WARNING
     messages.add_message(request, level, text % {"count": count})
@@ -333,7 +333,7 @@ class SubscriptionAdmin(StaffReads):
             )
             self.log_done(request, subscription, gettext_noop("Ended at the person’s request."))
         text = ngettext("%(count)d subscription was ended.", "%(count)d subscriptions were ended.", count)
-        _report_count(request, text, count)
+        _flash_affected_count(request, text, count)
 
 
 @admin.register(Wording)
@@ -385,7 +385,7 @@ class WordingAdmin(StaffReads):
                 other_rows.append((kind, languages))
         return self.show(request, "admin/mail/wording/list.html", self.list_title, parts=[first_rows, other_rows])
 
-    def email_kind(self, request: HttpRequest, template: str, language: str) -> EmailKind:
+    def email_kind_or_404(self, request: HttpRequest, template: str, language: str) -> EmailKind:
         """Return the kind of email named `template`. Raise Http404 if it or the language is unknown to the user."""
         if (
             template not in KINDS
@@ -400,7 +400,7 @@ class WordingAdmin(StaffReads):
 
         A change applies to emails that are queued afterwards. Saving the default text deletes the customised one.
         """
-        kind = self.email_kind(request, template, language)
+        kind = self.email_kind_or_404(request, template, language)
         data = None
         if request.method == "POST":
             WORDING.render_ahead(request.POST, "text")
@@ -408,10 +408,10 @@ class WordingAdmin(StaffReads):
             data = request.POST
         form = WordsForm(kind, language, data)
         if form.is_valid():
-            if form.words == default_words(kind, language):
+            if form.subject_and_text == default_wording(kind, language):
                 self.restore_default(template, language)
             else:
-                form.instance.changed_by_id = required(request.user.pk)
+                form.instance.changed_by_id = require_not_none(request.user.pk)
                 form.save()
             self.message_user(request, _("Saved: the new text applies from the next email."), messages.SUCCESS)
             return redirect("admin:mail_wording_changelist")
@@ -439,22 +439,22 @@ class WordingAdmin(StaffReads):
         A POST previews the submitted text, and a GET the current one. If the text is invalid, its errors are shown
         instead. `?part=text` serves plain text instead of HTML.
         """
-        kind = self.email_kind(request, template, language)
+        kind = self.email_kind_or_404(request, template, language)
         submitted: Mapping[str, Any] = request.POST
         if request.method != "POST":
             submitted = WordsForm(kind, language).initial
         # A preview saves nothing, so it does not check for a colleague's edit.
         form = WordsForm(kind, language, {name: value for name, value in submitted.items() if name != "seen"})
         if not form.is_valid():
-            return framed_faults(request, form)
-        mail = example(kind, language, form.words)
+            return iframe_errors_response(request, form)
+        mail = render_example_email(kind, language, form.subject_and_text)
         if request.GET.get("part") == "text":
-            return framed(request, mail["text"], "text/plain")
-        return framed(request, mail["html"])
+            return iframe_response(request, mail["text"], "text/plain")
+        return iframe_response(request, mail["html"])
 
     def reset_view(self, request: HttpRequest, language: str, template: str) -> HttpResponse:
         """Ask for confirmation, then restore the default text of an email."""
-        kind = self.email_kind(request, template, language)
+        kind = self.email_kind_or_404(request, template, language)
         data = None
         if request.method == "POST":
             WORDING.render_ahead(request.POST, "text")
@@ -473,5 +473,5 @@ class WordingAdmin(StaffReads):
             kind=kind,
             language=language,
             form=form,
-            words=default_words(kind, language),
+            words=default_wording(kind, language),
         )

@@ -4,7 +4,7 @@ from typing import Any
 
 from bs4 import Tag
 
-from cluster_portal.base.forms.editor import Editor, EditorField, Profile
+from cluster_portal.base.forms.editor import Editor, EditorField, EditorProfile
 from cluster_portal.base.text import rendering
 from cluster_portal.base.text.converting import SimpleConverter
 from cluster_portal.mail.kinds import EmailKind
@@ -33,9 +33,9 @@ class WordingConverter(SimpleConverter):
 
     tags = SimpleConverter.tags | {"blockquote", "h1"}
 
-    def accepts(self, url: str) -> bool:
+    def is_allowed_link_url(self, url: str) -> bool:
         """Accept also a placeholder as the target of a link."""
-        return PLACEHOLDER.fullmatch(url) is not None or super().accepts(url)
+        return PLACEHOLDER.fullmatch(url) is not None or super().is_allowed_link_url(url)
 
     def convert_h1(self, element: Tag, text: str, parent_tags: set[str]) -> str:
         """Return large text, which is one line without links, or nothing if it is empty."""
@@ -45,8 +45,8 @@ class WordingConverter(SimpleConverter):
         return f"\n\n# {words}\n\n"
 
 
-PARSER = rendering.with_addresses(WordingParser())
-WORDING = Profile(
+PARSER = rendering.enable_autolinks(WordingParser())
+WORDING = EditorProfile(
     tools=("bullets", "numbers", "quotation", "large", "link", "undo"),
     render=lambda text: rendering.as_html(text, PARSER),
     converter=WordingConverter,

@@ -34,7 +34,7 @@ class EncodedFiles:
         self.files: Sequence[MailFile] = []
         self.parts: list[MIMEBase] = []
 
-    def parts_for(self, files: Sequence[MailFile]) -> list[MIMEBase]:
+    def mime_parts_for(self, files: Sequence[MailFile]) -> list[MIMEBase]:
         """Return a MIME part for each file. Raise UnreadableFile if the storage does not yield one of them."""
         if not files:
             return []
@@ -54,11 +54,11 @@ def _mime_part(file: MailFile) -> MIMEBase:
     part = MIMEBase(*file.content_type.split("/"))
     part.set_payload(content)
     encode_base64(part)
-    part.add_header("Content-Disposition", "attachment", filename=_fitting_name(file.name))
+    part.add_header("Content-Disposition", "attachment", filename=_shorten_file_name(file.name))
     return part
 
 
-def _fitting_name(name: str) -> str:
+def _shorten_file_name(name: str) -> str:
     """Return the file name, shortened before its extension if it would not fit on a header line once encoded."""
     extension = PurePath(name).suffix
     stem = name.removesuffix(extension)

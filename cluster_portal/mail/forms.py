@@ -7,12 +7,12 @@ from django import forms
 from django.contrib.auth.base_user import AbstractBaseUser
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.forms.editing import EditForm, SeenForm
+from cluster_portal.base.forms.editing import EditForm, OptimisticLockForm
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.mail.editor import WORDING, WordingField
 from cluster_portal.mail.kinds import EmailKind
 from cluster_portal.mail.models import Announcement, Subscription, Wording
-from cluster_portal.mail.words import Words, default_words, faults
+from cluster_portal.mail.words import Words, default_wording, wording_errors
 
 
 class WordsForm(EditForm):
@@ -34,23 +34,23 @@ class WordsForm(EditForm):
         """
         self.kind = kind
         changed = Wording.objects.filter(template=kind.template, language=language).select_related("changed_by").first()
-        default = Wording(template=kind.template, language=language, **default_words(kind, language)._asdict())
+        default = Wording(template=kind.template, language=language, **default_wording(kind, language)._asdict())
         super().__init__(data, instance=changed or default)
         self.fields["subject"].widget.attrs["lang"] = language
         self.fields["text"] = WordingField(kind, language, label=_("Text"))
-        self.prompt_fields()
+        self.customise_field_messages()
 
     def stored_in_words(self, name: str) -> str:
         """Return the stored subject, or the stored text without its markup."""
         if name == "text":
-            return WORDING.as_words(self.stored[name])
+            return WORDING.strip_markup(self.stored[name])
         return super().stored_in_words(name)
 
     def clean(self) -> dict[str, Any]:
         """Add a form error for each misused placeholder or invalid link in the email's subject and text."""
         cleaned = super().clean()
         # Both fields are checked even if one of them is invalid, so that the user sees all errors at once.
-        for fault in faults(self.kind, cleaned.get("subject", ""), cleaned.get("text", "")):
+        for fault in wording_errors(self.kind, cleaned.get("subject", ""), cleaned.get("text", "")):
             self.add_error(None, fault)
         return cleaned
 
@@ -59,12 +59,12 @@ class WordsForm(EditForm):
         return self.instance.changed_by
 
     @property
-    def words(self) -> Words:
+    def subject_and_text(self) -> Words:
         """The submitted subject and text. The form must be valid."""
         return Words(self.cleaned_data["subject"], self.cleaned_data["text"].strip())
 
 
-class DefaultWordsForm(SeenForm):
+class DefaultWordsForm(OptimisticLockForm):
     """Confirms restoring an email's default text. It is rejected if the text changed after the page was opened."""
 
     stale = _("Somebody has changed the text since you opened this page. Look at it before you delete it.")

@@ -18,7 +18,7 @@ from django.utils.functional import cached_property
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.erased import is_erased
+from cluster_portal.base.erased import is_erased_address
 from cluster_portal.base.text.cleaning import AddressField
 from cluster_portal.base.uploads.kept import KeptFile
 from cluster_portal.mail.kinds import KINDS
@@ -251,7 +251,7 @@ class OutgoingMail(models.Model):
     @property
     def recipient(self) -> str:
         """The recipient's email address for display, or "erased address" if it has been erased."""
-        if is_erased(self.to):
+        if is_erased_address(self.to):
             return gettext("erased address")
         return self.to
 
@@ -268,7 +268,7 @@ class OutgoingMail(models.Model):
             return 0
         return int(pk)
 
-    def reaches_any(self, addresses: Iterable[str]) -> bool:
+    def has_copy_for_any(self, addresses: Iterable[str]) -> bool:
         """Return whether one of these addresses has its own copy of this email, which was not discarded."""
         copies = OutgoingMail.objects.filter(occasion=self.occasion).exclude(status=self.Status.DISCARDED)
         return copies.alias(address=Lower("to")).filter(address__in=[one.lower() for one in addresses]).exists()

@@ -78,20 +78,20 @@ class OAuthClient:
         try:
             status, body = _post(self.token_url, form)
         except (OSError, HTTPException, ValueError) as error:
-            raise self._error(str(error)) from None
-        answer = _json_object(body)
+            raise self._redacted_error(str(error)) from None
+        answer = _parse_json_object(body)
         if status != 200:
             description = answer.get("error_description") or answer.get("error") or ""
-            raise self._error(f"HTTP {status} {description}")
+            raise self._redacted_error(f"HTTP {status} {description}")
         token = answer.get("access_token")
         if not isinstance(token, str) or not re.fullmatch(r"[!-~]+", token):
-            raise self._error("its answer contains none")
+            raise self._redacted_error("its answer contains none")
         lifetime = DEFAULT_LIFETIME_SECONDS
         if match := re.fullmatch(r"[0-9]{1,9}", str(answer.get("expires_in"))):
             lifetime = int(match[0])
         return AccessToken(token, asked_at + USED_SHARE * lifetime)
 
-    def _error(self, reason: str) -> TokenError:
+    def _redacted_error(self, reason: str) -> TokenError:
         """Return an error with the reason on one short line, and without the secret, which a server might quote."""
         for secret in (quote_plus(self.secret), self.secret):
             reason = reason.replace(secret, "***")
@@ -113,10 +113,10 @@ def _post(url: str, form: dict[str, str]) -> tuple[int, bytes]:
         raise ValueError("the secret is not sent over an unencrypted connection")
     with closing(connection):
         connection.request("POST", parts.path, urlencode(form), {"Content-Type": "application/x-www-form-urlencoded"})
-        return _read_answer(connection)
+        return _read_http_response(connection)
 
 
-def _read_answer(connection: HTTPConnection) -> tuple[int, bytes]:
+def _read_http_response(connection: HTTPConnection) -> tuple[int, bytes]:
     """Return the answer's status and body. Raise TimeoutError if it is too slow, and ValueError if it is too long."""
     # The socket's time-out applies to each read, so it would not stop a server that sends byte after byte.
     deadline = time.monotonic() + TIMEOUT_SECONDS
@@ -140,7 +140,7 @@ def _hang_up(sock: socket.socket) -> None:
         sock.shutdown(socket.SHUT_RDWR)
 
 
-def _json_object(body: bytes) -> dict[str, object]:
+def _parse_json_object(body: bytes) -> dict[str, object]:
     """Return the JSON object in `body`, or an empty one if it contains anything else."""
     with suppress(ValueError, RecursionError):
         parsed = json.loads(body)

@@ -1,10 +1,12 @@
 """Records an SMTP outage. While it lasts, the desk and the doctor show the server's words, and no email gives up.
 
 - If the server is out of reach, or refuses us before it knows the recipient, all emails pause and a single one is tried
-  after each pause (`stop`).
-- If it refuses an email in words that blame us, such as a sending limit, only that email pauses (`suspect`). Words can
-  deceive, so the others pause only when it has happened for several recipients in a row (`is_confirmed`).
-- After any other refusal the others carry on, and it counts as an outage only if none gets through (`note_refusal`).
+  after each pause (`record_outage_postponing_all`).
+- If it refuses an email in words that blame us, such as a sending limit, only that email pauses
+  (`record_suspected_outage`). Words can deceive, so the others pause only when it has happened for several recipients
+  in a row (`is_outage_confirmed`).
+- After any other refusal the others carry on, and it counts as an outage only if none gets through
+  (`record_outage_if_likely`).
 
 The first email that the server accepts ends the outage.
 """
@@ -17,9 +19,9 @@ from django.db import transaction
 from django.db.models import Case, Max, Q, When
 from django.db.models.functions import Lower, Now
 
-from cluster_portal.mail.claims import due
+from cluster_portal.mail.claims import due_emails
 from cluster_portal.mail.models import OutgoingMail, Stoppage
-from cluster_portal.mail.refusals import About, blames_sender
+from cluster_portal.mail.refusals import RefusalScope, blames_sender
 
 logger = logging.getLogger(__name__)
 
@@ -30,12 +32,12 @@ LONGEST_STOP = timedelta(minutes=2)
 MANY_RECIPIENTS = 3
 
 
-def growing_pause(attempts: int, longest: timedelta) -> timedelta:
+def backoff_delay(attempts: int, longest: timedelta) -> timedelta:
     """Return the delay before the next attempt: 15 seconds, doubled each time up to `longest`, with 20% jitter."""
     return min(FIRST_RETRY * 2 ** min(attempts - 1, 12), longest) * random.uniform(0.8, 1.2)
 
 
-def stop(answer: str, refused: OutgoingMail | None = None) -> None:
+def record_outage_postponing_all(answer: str, refused: OutgoingMail | None = None) -> None:
     """Record an SMTP outage with the server's reply `answer`, and postpone all due emails.
 
     This does not count as an attempt for any email. Emails that were tried before wait a little longer, and the one
@@ -43,10 +45,10 @@ def stop(answer: str, refused: OutgoingMail | None = None) -> None:
     """
     logger.warning("the mail server takes nothing: %s", answer)
     with transaction.atomic():
-        pause = _record_try(answer)
+        pause = _record_outage_attempt(answer)
         # Emails that would become due during the pause wait too, so that the server is contacted once per pause.
         queued = OutgoingMail.objects.filter(status=OutgoingMail.Status.QUEUED)
-        soon = queued.filter(Q(due_at__lt=Now() + pause) | Q(pk__in=due().values("pk")))
+        soon = queued.filter(Q(due_at__lt=Now() + pause) | Q(pk__in=due_emails().values("pk")))
         waiting = soon.select_for_update(skip_locked=True).values("pk")
         due_at = Case(
             When(pk__in=[refused.pk] if refused else [], then=Now() + 1.5 * pause),
@@ -57,39 +59,39 @@ def stop(answer: str, refused: OutgoingMail | None = None) -> None:
 
 
 @transaction.atomic
-def suspect(answer: str, refused: OutgoingMail) -> None:
+def record_suspected_outage(answer: str, refused: OutgoingMail) -> None:
     """Record an SMTP outage with the server's reply `answer`, but postpone only the email that was `refused`."""
-    pause = _record_try(answer)
+    pause = _record_outage_attempt(answer)
     OutgoingMail.objects.filter(pk=refused.pk).update(due_at=Now() + pause)
 
 
-def is_confirmed() -> bool:
+def is_outage_confirmed() -> bool:
     """Return whether the server has blamed us in its replies for many recipients since it last accepted an email."""
     tried = OutgoingMail.objects.filter(status=OutgoingMail.Status.QUEUED, claimed_at__isnull=False)
-    if last_accepted := _last_accepted():
+    if last_accepted := _last_accepted_at():
         tried = tried.filter(claimed_at__gt=last_accepted)
     recipients = {to.lower() for to, answer in tried.values_list("to", "error") if blames_sender(answer)}
     return len(recipients) >= MANY_RECIPIENTS
 
 
-def _record_try(answer: str) -> timedelta:
+def _record_outage_attempt(answer: str) -> timedelta:
     """Begin an outage or count another try of it, in the caller's transaction, and return the pause before the next."""
     stoppage, is_new = Stoppage.objects.select_for_update().get_or_create(pk=1, defaults={"answer": answer})
     if not is_new:
         stoppage.answer = answer
         stoppage.tries += 1
         stoppage.save()
-    return growing_pause(stoppage.tries, LONGEST_STOP)
+    return backoff_delay(stoppage.tries, LONGEST_STOP)
 
 
-def note_refusal(mail: OutgoingMail, about: About, answer: str) -> None:
+def record_outage_if_likely(mail: OutgoingMail, about: RefusalScope, answer: str) -> None:
     """Record an outage if the refusal of `mail`, which is saved already, suggests that no email gets through.
 
     It does if the server has accepted nothing since the email was written, or has refused many recipients in a row.
     """
-    last_accepted = _last_accepted()
+    last_accepted = _last_accepted_at()
     is_all_refused = last_accepted is None or last_accepted < mail.created_at
-    may_concern_all = about is About.MAIL and (is_all_refused or Stoppage.objects.exists())
+    may_concern_all = about is RefusalScope.MAIL and (is_all_refused or Stoppage.objects.exists())
     # Retries prove nothing: the same few emails may be refused again and again while all others get through.
     if may_concern_all or (mail.attempts == 1 and count_refused_recipients(since=last_accepted) >= MANY_RECIPIENTS):
         Stoppage.objects.update_or_create(pk=1, defaults={"answer": answer})
@@ -103,22 +105,22 @@ def count_refused_recipients(since: datetime | None = None) -> int:
     return mails.order_by().values(address=Lower("to")).distinct().count()
 
 
-def is_singled_out(mail: OutgoingMail) -> bool:
+def is_only_this_email_refused(mail: OutgoingMail) -> bool:
     """Return whether the server has blamed us for this claimed email before, although it accepts others."""
     # On a claimed email, `claimed_at` and `error` are still those of the previous attempt.
     if mail.claimed_at is None or not blames_sender(mail.error) or Stoppage.objects.exists():
         return False
-    last_accepted = _last_accepted()
+    last_accepted = _last_accepted_at()
     return last_accepted is not None and last_accepted > mail.created_at
 
 
-def _last_accepted() -> datetime | None:
+def _last_accepted_at() -> datetime | None:
     """Return when the server last accepted an email, or None if it never has."""
     return OutgoingMail.objects.aggregate(last=Max("sent_at"))["last"]
 
 
 @transaction.atomic(savepoint=False)
-def end() -> None:
+def end_outage() -> None:
     """End the outage, if there is one. Emails whose pauses have grown long meanwhile are retried soon."""
     if stoppage := Stoppage.objects.first():
         stoppage.delete()

@@ -17,12 +17,12 @@ from django.db.models import CharField, Exists, OuterRef, QuerySet, Value
 from django.db.models.functions import Cast, Concat, Lower, Now
 from django.utils import timezone
 
-from cluster_portal.base.text.cleaning import ascii_address
+from cluster_portal.base.text.cleaning import punycode_email_address
 from cluster_portal.identity.current import identity, read_once
 from cluster_portal.mail.files import delete_unused_files
 from cluster_portal.mail.kinds import KINDS, Context, EmailKind
 from cluster_portal.mail.models import BadAddress, Content, MailFile, OutgoingMail, Stoppage, Subscription
-from cluster_portal.mail.words import SUBJECT_LENGTH, Words, compose, sendable
+from cluster_portal.mail.words import SUBJECT_LENGTH, Words, render_email, valid_wording_by_language
 
 logger = logging.getLogger(__name__)
 Status = OutgoingMail.Status
@@ -61,12 +61,12 @@ class Letter:
     recipients: list[Recipient]
 
     @property
-    def text_without_marks(self) -> str:
+    def text_without_quote_markers(self) -> str:
         """Return the plain text without the ">" that begins each quoted line, for a preview at the desk."""
         return "\n".join(line.removeprefix("> ") for line in self.text.replace("\n>\n", "\n\n").splitlines())
 
 
-def without_repeats(recipients: Iterable[Recipient]) -> list[Recipient]:
+def deduplicate_recipients(recipients: Iterable[Recipient]) -> list[Recipient]:
     """Return the recipients without duplicate email addresses, ignoring case. The first of each is kept."""
     first: dict[str, Recipient] = {}
     for recipient in recipients:
@@ -74,7 +74,7 @@ def without_repeats(recipients: Iterable[Recipient]) -> list[Recipient]:
     return list(first.values())
 
 
-def closed_addresses() -> set[str]:
+def deactivated_account_addresses() -> set[str]:
     """Return the lower-case email addresses of deactivated accounts, which get no emails."""
     accounts = get_user_model().objects.filter(is_active=False).values_list(Lower("email"))
     others = EmailAddress.objects.filter(user__is_active=False, verified=True).values_list(Lower("email"))
@@ -87,10 +87,10 @@ def deliverable_recipients(announcement: str, recipients: Iterable[Recipient]) -
     `announcement` is the email's category, a value of `Announcement`. Pass an empty string for an email that nobody can
     unsubscribe from.
     """
-    left_out = closed_addresses()
+    left_out = deactivated_account_addresses()
     if announcement:
         left_out |= Subscription.objects.refused(announcement)
-    return [recipient for recipient in without_repeats(recipients) if recipient.email.lower() not in left_out]
+    return [recipient for recipient in deduplicate_recipients(recipients) if recipient.email.lower() not in left_out]
 
 
 def queue_mails(
@@ -149,12 +149,12 @@ def queue_mails(
     if not addressed:
         return
     with read_once():
-        domain = ascii_address(identity().sender_email).rpartition("@")[2] or "localhost"
+        domain = punycode_email_address(identity().sender_email).rpartition("@")[2] or "localhost"
         letters = render_letters(email_kind, addressed, context, words)
         attachment_for = cache(attach or pdf or _no_attachment)
         contents = Content.objects.bulk_create(
             Content(
-                subject=_extended_subject(letter.subject, about),
+                subject=_subject_with_suffix(letter.subject, about),
                 text=letter.text,
                 html=letter.html,
                 reply_to=reply_to,
@@ -191,7 +191,7 @@ def queue_mails(
         ],
         ignore_conflicts=True,
     )
-    wake_up_after_commit()
+    trigger_delivery_on_commit()
 
 
 def queue_notification(
@@ -232,7 +232,7 @@ def queue_copies(mail: OutgoingMail, recipients: Iterable[Recipient]) -> None:
         for recipient in deliverable_recipients(mail.announcement, recipients)
     ]
     OutgoingMail.objects.bulk_create(copies, ignore_conflicts=True)
-    wake_up_after_commit()
+    trigger_delivery_on_commit()
 
 
 def _no_attachment(_language: str) -> AttachedFile:
@@ -240,7 +240,7 @@ def _no_attachment(_language: str) -> AttachedFile:
     return AttachedFile(name="", content=b"")
 
 
-def _extended_subject(subject: str, about: str) -> str:
+def _subject_with_suffix(subject: str, about: str) -> str:
     """Return "subject: about" on one line and within the length limit, or an empty string without `about`.
 
     `about` is the part of an email's subject that a person wrote.
@@ -258,7 +258,7 @@ def render_letters(
     There is one version for each language, and a separate one for each recipient who has a context of their own
     (`Recipient.alone`). `words` maps languages to a subject and text that replace the kind's current ones.
     """
-    words_by_language = sendable(kind, {recipient.language for recipient in recipients})
+    words_by_language = valid_wording_by_language(kind, {recipient.language for recipient in recipients})
     words_by_language.update(words or {})
     groups: dict[str, list[Recipient]] = {}
     for recipient in recipients:
@@ -270,7 +270,7 @@ def render_letters(
     for group in groups.values():
         first = group[0]
         full_context = {**(context or {}), **(first.alone or {})}
-        rendered = compose(kind, first.language, full_context, words_by_language[first.language])
+        rendered = render_email(kind, first.language, full_context, words_by_language[first.language])
         letters.append(Letter(recipients=group, **rendered))
     return letters
 
@@ -307,14 +307,14 @@ class MailPreview:
         self.letters += render_letters(kind, addressed, context, words)
 
 
-def wake_up_after_commit() -> None:
+def trigger_delivery_on_commit() -> None:
     """Start the delivery task when the transaction commits, only once however many emails it queues."""
     callbacks = [hook[1] for hook in connection.run_on_commit]
-    if wake_up not in callbacks:
-        transaction.on_commit(wake_up, robust=True)
+    if trigger_delivery not in callbacks:
+        transaction.on_commit(trigger_delivery, robust=True)
 
 
-def wake_up(after: timedelta = timedelta(), task: str = "cluster_portal.mail.tasks.deliver") -> None:
+def trigger_delivery(after: timedelta = timedelta(), task: str = "cluster_portal.mail.tasks.deliver") -> None:
     """Ask a Celery worker to deliver the outbox, optionally after a delay.
 
     If the broker is down, the error is only logged. The scheduled sweep delivers the emails later.
@@ -357,7 +357,7 @@ def resend(mails: QuerySet[OutgoingMail]) -> int:
             status=Status.QUEUED, due_at=timezone.now(), attempts=0, claim=None, claimed_at=None
         )
         if count:
-            wake_up_after_commit()
+            trigger_delivery_on_commit()
     return count
 
 
@@ -366,13 +366,13 @@ def discard(mails: QuerySet[OutgoingMail]) -> int:
     return discardable(mails).update(status=Status.DISCARDED, claim=None)
 
 
-def forget(address: str, stand_in: str) -> None:
+def erase_email_address(address: str, stand_in: str) -> None:
     """Erase an email address from the outbox, the subscriptions and the list of rejected addresses.
 
     The rows of its emails stay, without their bodies and with `stand_in` as the recipient. Unsent emails are cancelled.
     """
     with transaction.atomic():
-        forget_mails(OutgoingMail.objects.filter(to__iexact=address), stand_in)
+        anonymise_emails(OutgoingMail.objects.filter(to__iexact=address), stand_in)
         Subscription.objects.filter(address=address.lower()).delete()
         BadAddress.objects.filter(address=address.lower()).delete()
         for outage in Stoppage.objects.filter(answer__icontains=address):
@@ -380,7 +380,7 @@ def forget(address: str, stand_in: str) -> None:
 
 
 @transaction.atomic
-def forget_mails(mails: QuerySet[OutgoingMail], stand_in: str) -> None:
+def anonymise_emails(mails: QuerySet[OutgoingMail], stand_in: str) -> None:
     """Replace the recipient of these emails with `stand_in`, remove their bodies, and cancel the unsent ones."""
     pks = list(mails.values_list("pk", flat=True))
     mails = OutgoingMail.objects.filter(pk__in=pks)
@@ -392,7 +392,7 @@ def forget_mails(mails: QuerySet[OutgoingMail], stand_in: str) -> None:
     delete_unused_files()
 
 
-def old_contents(keep: timedelta) -> QuerySet[Content]:
+def prunable_email_bodies(keep: timedelta) -> QuerySet[Content]:
     """Return the email bodies that are older than `keep` and that no unsent email needs.
 
     Failed and uncertain emails count as unsent, because staff may resend them.
@@ -402,11 +402,11 @@ def old_contents(keep: timedelta) -> QuerySet[Content]:
     )
 
 
-def prune(keep: timedelta) -> int:
+def delete_old_email_bodies(keep: timedelta) -> int:
     """Delete the unneeded email bodies older than `keep` with their files, and return the number of bodies.
 
     The emails' rows stay as a log.
     """
-    _total, deleted_by_model = old_contents(keep).only("pk").delete()
+    _total, deleted_by_model = prunable_email_bodies(keep).only("pk").delete()
     delete_unused_files()
     return deleted_by_model.get(Content._meta.label, 0)

@@ -18,7 +18,7 @@ EXAMPLE_URL = "https://example.org/"
 Getter = Callable[[Context], object]
 
 
-def context_value(lookup: str) -> Getter:
+def context_value_getter(lookup: str) -> Getter:
     """Return a function that resolves a dotted `lookup`, such as "post.title", in an email's context.
 
     As in a template, callables are called, and dates and times are formatted in the active language.
@@ -36,11 +36,11 @@ def context_value(lookup: str) -> Getter:
     return get_value
 
 
-def view_path(view_name: str, *lookups: str) -> Getter:
+def view_path_getter(view_name: str, *lookups: str) -> Getter:
     """Return a function that reverses `view_name`, taking its arguments from `lookups` in an email's context."""
 
     def get_path(context: Context) -> str:
-        return reverse(view_name, args=[context_value(lookup)(context) for lookup in lookups])
+        return reverse(view_name, args=[context_value_getter(lookup)(context) for lookup in lookups])
 
     return get_path
 
@@ -61,7 +61,7 @@ def text_placeholder(
     `meaning` explains it to staff who edit the email's text, and previews show `example`. A `required` placeholder
     cannot be removed from the text.
     """
-    return Placeholder(name, meaning, example, context_value(lookup), required=required)
+    return Placeholder(name, meaning, example, context_value_getter(lookup), required=required)
 
 
 def link_placeholder(name: str, meaning: str | Promise, target: Getter, *, required: bool = False) -> Placeholder:
@@ -80,7 +80,7 @@ def link_placeholder(name: str, meaning: str | Promise, target: Getter, *, requi
     return Placeholder(name, meaning, EXAMPLE_URL, get_url, is_link=True, required=required)
 
 
-def main_link(meaning: str | Promise, target: Getter) -> Placeholder:
+def main_link_placeholder(meaning: str | Promise, target: Getter) -> Placeholder:
     """Return the required placeholder {link}, for the link that an email asks its recipient to follow.
 
     `meaning` explains it to staff who edit the text. `target` takes the email's context and returns the URL or path.

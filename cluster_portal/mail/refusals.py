@@ -1,7 +1,8 @@
 """Reads a mail server's error reply to find out what it refuses.
 
 No list of providers' wordings can be complete. So a reply that is not recognised must be harmless: the email is
-retried. Only `About.ADDRESS` and `About.SIZE` fail an email at once, so their patterns must leave no doubt.
+retried. Only `RefusalScope.ADDRESS` and `RefusalScope.SIZE` fail an email at once, so their patterns must leave no
+doubt.
 """
 
 import re
@@ -10,7 +11,7 @@ from enum import Enum
 from cluster_portal.mail.microsoft_errors import cause_of
 
 
-class About(Enum):
+class RefusalScope(Enum):
     """What a server's error reply applies to."""
 
     SESSION = "all our emails"
@@ -56,27 +57,27 @@ _SENDING = re.compile(r"\b(sending|submission|outgoing|outbound|daily|day|today|
 _RECEIVING = re.compile(r"\b[45]\.2\.[12]\b|\breceiv|\b(this|that|per) recipient\b")
 
 
-def classify_refusal(stage: About, reply: str, *, names_sender: bool = False) -> About:
+def classify_refusal(stage: RefusalScope, reply: str, *, names_sender: bool = False) -> RefusalScope:
     """Return what an SMTP error reply, such as "550 No such user", applies to.
 
     `stage` is what the refused command was about: SESSION up to MAIL FROM, ADDRESS for RCPT TO, and MAIL for the
     message. Pass `names_sender` if the reply quotes the sender's email address.
     """
-    if stage is About.SESSION:
-        return About.SESSION
-    text = _normalised(reply)
+    if stage is RefusalScope.SESSION:
+        return RefusalScope.SESSION
+    text = _normalise_reply(reply)
     is_permanent = reply.startswith("5")
-    if is_permanent and stage is About.MAIL and _TOO_LARGE.search(text) and not _STORAGE_OR_VOLUME.search(text):
-        return About.SIZE
+    if is_permanent and stage is RefusalScope.MAIL and _TOO_LARGE.search(text) and not _STORAGE_OR_VOLUME.search(text):
+        return RefusalScope.SIZE
     if blames_sender(reply):
-        return About.SENDER
-    if stage is not About.ADDRESS or names_sender or _ABOUT_US.search(text):
-        return About.MAIL
+        return RefusalScope.SENDER
+    if stage is not RefusalScope.ADDRESS or names_sender or _ABOUT_US.search(text):
+        return RefusalScope.MAIL
     if _BAD_ADDRESS.search(text) and not _PASSING.search(text):
-        return About.ADDRESS if is_permanent else About.MAILBOX
+        return RefusalScope.ADDRESS if is_permanent else RefusalScope.MAILBOX
     if _BUSY_MAILBOX.search(text):
-        return About.MAILBOX
-    return About.MAIL
+        return RefusalScope.MAILBOX
+    return RefusalScope.MAIL
 
 
 def blames_sender(reply: str) -> bool:
@@ -86,11 +87,11 @@ def blames_sender(reply: str) -> bool:
 
 def is_sending_limit(reply: str) -> bool:
     """Return whether an SMTP reply says that we have sent too many emails."""
-    text = _normalised(reply)
+    text = _normalise_reply(reply)
     return bool(_TOO_MANY.search(text) and _SENDING.search(text) and not _RECEIVING.search(text))
 
 
-def _normalised(reply: str) -> str:
+def _normalise_reply(reply: str) -> str:
     """Return an SMTP reply on one line, in lower case, without `_NAMES`, and with CamelCase split."""
     words = re.sub(r"(?<=[a-z])(?=[A-Z])", " ", _NAMES.sub(" ", reply)).split()
     return " ".join(words).lower()

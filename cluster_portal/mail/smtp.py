@@ -12,11 +12,11 @@ from django.conf import settings
 from django.core.mail.backends.smtp import EmailBackend
 from django.core.mail.message import sanitize_address
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.mail.refusals import About, classify_refusal, is_sending_limit
+from cluster_portal.mail.refusals import RefusalScope, classify_refusal, is_sending_limit
 
 logger = logging.getLogger(__name__)
 
@@ -32,7 +32,7 @@ PIECE_BYTES = 256 * 1024
 class Refusal(Exception):
     """The server sent an error reply."""
 
-    def __init__(self, about: About, code: int, answer: bytes | str) -> None:
+    def __init__(self, about: RefusalScope, code: int, answer: bytes | str) -> None:
         """Create the exception for an SMTP error reply with the status `code` and the text `answer`.
 
         `about` says what the server rejected.
@@ -57,14 +57,14 @@ def format_reply(code: int, answer: bytes | str) -> str:
     return f"{code} {answer}".replace("\0", "")
 
 
-def reason(error: Exception) -> str:
+def describe_connection_error(error: Exception) -> str:
     """Return a readable description of an error that occurred while connecting to the mail server."""
     if isinstance(error, smtplib.SMTPResponseException):
         return format_reply(error.smtp_code, error.smtp_error)
     return str(error)
 
 
-def converse(
+def transmit_email(
     smtp: EmailBackend, mail: OutgoingMail, meanwhile: Callable[[], None], files: Sequence[MIMEBase] = ()
 ) -> None:
     """Send one email over an open SMTP connection. Raise Refusal, NotDelivered or DeliveryUnknown on failure.
@@ -75,16 +75,16 @@ def converse(
     server = smtp.connection
     if server is None:
         raise NotDelivered("not connected")
-    sender = envelope_address(identity().sender_email, About.SESSION)
-    recipient = envelope_address(mail.to, About.ADDRESS)
+    sender = envelope_address(identity().sender_email, RefusalScope.SESSION)
+    recipient = envelope_address(mail.to, RefusalScope.ADDRESS)
     # A full stop at the start of a line must be doubled (RFC 5321, 4.5.2).
     content = re.sub(rb"(?m)^\.", b"..", message_bytes(mail, files))
     try:
-        greet(server)
+        _send_ehlo_if_needed(server)
         refuse_too_large(server, len(content))
-        expect(250, About.SESSION, *server.mail(sender))
-        expect(250, About.ADDRESS, *server.rcpt(recipient))
-        expect(354, About.MAIL, *server.docmd("DATA"))
+        _check_reply_code(250, RefusalScope.SESSION, *server.mail(sender))
+        _check_reply_code(250, RefusalScope.ADDRESS, *server.rcpt(recipient))
+        _check_reply_code(354, RefusalScope.MAIL, *server.docmd("DATA"))
     except (OSError, smtplib.SMTPException) as error:
         raise NotDelivered(error) from error
     try:
@@ -98,7 +98,7 @@ def converse(
     if not 200 <= code < 600:
         # This is not a valid SMTP reply, so it neither accepts nor rejects the email.
         raise DeliveryUnknown(format_reply(code, answer))
-    expect(250, About.MAIL, code, answer)
+    _check_reply_code(250, RefusalScope.MAIL, code, answer)
 
 
 def refuse_too_large(server: smtplib.SMTP, size: int) -> None:
@@ -109,14 +109,14 @@ def refuse_too_large(server: smtplib.SMTP, size: int) -> None:
     limit = server.esmtp_features.get("size", "")
     if limit.isdecimal() and 0 < int(limit) < size:
         answer = f"5.3.4 Message size of {size} bytes exceeds the server's limit of {limit} bytes"
-        raise Refusal(About.SIZE, 552, answer)
+        raise Refusal(RefusalScope.SIZE, 552, answer)
 
 
 def wait_for_reply(server: smtplib.SMTP, meanwhile: Callable[[], None]) -> None:
     """Call `meanwhile` repeatedly until the server replies. Raise TimeoutError after `DATA_TIMEOUT` seconds."""
     deadline = time.monotonic() + DATA_TIMEOUT
     while True:
-        readable, _writable, _failed = select([required(server.sock)], [], [], POLL_SECONDS)
+        readable, _writable, _failed = select([require_not_none(server.sock)], [], [], POLL_SECONDS)
         if readable:
             return
         if time.monotonic() > deadline:
@@ -124,7 +124,7 @@ def wait_for_reply(server: smtplib.SMTP, meanwhile: Callable[[], None]) -> None:
         meanwhile()
 
 
-def envelope_address(address: str, about: About) -> str:
+def envelope_address(address: str, about: RefusalScope) -> str:
     """Encode an email address for an SMTP command. If it is invalid, raise Refusal as a server would.
 
     `about` is what that Refusal applies to: the whole session for the sender's address, or else the one recipient.
@@ -135,15 +135,15 @@ def envelope_address(address: str, about: About) -> str:
         raise Refusal(about, 553, str(error)) from error
 
 
-def greet(server: smtplib.SMTP) -> None:
+def _send_ehlo_if_needed(server: smtplib.SMTP) -> None:
     """Send EHLO or HELO unless this connection already has. Raise Refusal if the server rejects it."""
     try:
         server.ehlo_or_helo_if_needed()
     except smtplib.SMTPHeloError as error:
-        expect(250, About.SESSION, error.smtp_code, error.smtp_error)
+        _check_reply_code(250, RefusalScope.SESSION, error.smtp_code, error.smtp_error)
 
 
-def expect(wanted: int, stage: About, code: int, answer: bytes | str) -> None:
+def _check_reply_code(wanted: int, stage: RefusalScope, code: int, answer: bytes | str) -> None:
     """Check an SMTP reply, and raise Refusal unless its `code` is in the same class (2xx, 3xx) as `wanted`.
 
     `answer` is the reply's text. `stage` is what the command was about: the session, the address or the email. Raise

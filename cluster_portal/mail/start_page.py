@@ -9,9 +9,9 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base import erased
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.desk.rows import Source, facts
+from cluster_portal.desk.rows import Source, join_with_dots
 from cluster_portal.desk.start_page import Item, Part
-from cluster_portal.mail.delivery import can_send
+from cluster_portal.mail.delivery import is_sending_configured
 from cluster_portal.mail.models import OutgoingMail, Stoppage
 from cluster_portal.mail.topics import emails_hidden_from
 
@@ -42,7 +42,7 @@ def delivery_problems() -> dict[str, object]:
     late = OutgoingMail.objects.filter(status="queued", created_at__lt=timezone.now() - LATE)
     problems: dict[str, object] = {
         "late": late.count(),
-        "goes_nowhere": not can_send(),
+        "goes_nowhere": not is_sending_configured(),
         "stoppage": Stoppage.objects.first(),
     }
     if problems["late"] and not problems["stoppage"]:
@@ -59,7 +59,7 @@ WAITING = [
         page=PAGE,
         label="to",
         row_title=_("Resend or delete a failed email to %(name)s"),
-        describe=lambda row: facts(row.details["subject"], row.age),
+        describe=lambda row: join_with_dots(row.details["subject"], row.age),
         details={"subject": "subject"},
         whole_list=f"{LIST}?status__exact=failed",
         icon="mail-x",
@@ -71,7 +71,7 @@ WAITING = [
         page=PAGE,
         label="to",
         row_title=_("Check whether an email reached %(name)s"),
-        describe=lambda row: facts(row.details["subject"], row.age),
+        describe=lambda row: join_with_dots(row.details["subject"], row.age),
         details={"subject": "subject"},
         whole_list=f"{LIST}?status__exact=uncertain",
         icon="mail-warning",
@@ -94,7 +94,7 @@ SEARCHED = [
         hidden_from=emails_hidden_from,
         page=PAGE,
         label="subject",
-        describe=lambda row: facts(row.details["to"], day_in_words(row.day)),
+        describe=lambda row: join_with_dots(row.details["to"], day_in_words(row.day)),
         details={"to": "to"},
         icon="mail",
     )

@@ -13,13 +13,13 @@ def deliver(sweep: bool = False) -> int:
     due, it schedules itself again. A periodic run skips that if other workers were already sending, because it would
     start a second chain of runs. Each run of a chain asks for one helper if there is a backlog.
     """
-    joins_others = sweep and claims.others_at_work()
+    joins_others = sweep and claims.is_another_worker_sending()
     began = timezone.now()
-    sent = delivery.deliver_due(once_connected=None if joins_others else _call_helper_if_needed)
+    sent = delivery.deliver_due(once_connected=None if joins_others else _start_second_worker_if_needed)
     refused = OutgoingMail.objects.filter(status__in=["queued", "failed"], claimed_at__range=(began, timezone.now()))
     # A run that tried nothing must end the chain, which would otherwise spin.
-    if (sent or refused.exists()) and not joins_others and claims.due().exists():
-        outbox.wake_up(after=send_rate.interval())
+    if (sent or refused.exists()) and not joins_others and claims.due_emails().exists():
+        outbox.trigger_delivery(after=send_rate.interval())
     return sent
 
 
@@ -29,10 +29,10 @@ def help_deliver() -> int:
     return delivery.deliver_due(is_helper=True)
 
 
-def _call_helper_if_needed() -> None:
+def _start_second_worker_if_needed() -> None:
     """Ask for a helper if there is a backlog.
 
     The caller must be connected already. Otherwise the helper might take the only connection that the server allows.
     """
-    if delivery.needs_help():
-        outbox.wake_up(task=help_deliver.name)
+    if delivery.needs_second_worker():
+        outbox.trigger_delivery(task=help_deliver.name)

@@ -31,7 +31,7 @@ def emails_hidden_from(user: Account) -> Q:
     return hidden
 
 
-def is_kept_on_failure(topic: str) -> bool:
+def keeps_body_on_failure(topic: str) -> bool:
     """Return whether a confidential email with this topic keeps its body after a failed delivery."""
     return topic.partition(":")[0] in KEPT_ON_FAILURE
 

@@ -21,7 +21,7 @@ from django.views.decorators.clickjacking import xframe_options_sameorigin
 from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_http_methods
 
-from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link
+from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, moves_url_token_to_cookie
 from cluster_portal.base.uploads.kept import attachment_response
 from cluster_portal.mail.forms import AnnouncementsForm
 from cluster_portal.mail.models import (
@@ -40,7 +40,7 @@ MAX_PK_DIGITS = 17
 
 
 @login_not_required
-def demo_mail(request: HttpRequest) -> HttpResponseBase:
+def demo_inbox_view(request: HttpRequest) -> HttpResponseBase:
     """List the emails of the demo as their recipients see them, newest first. It exists only with DEMO=1.
 
     `?mail=<id>` opens one email. Adding `&part=html` serves only its HTML for the iframe, `&part=pdf` serves its
@@ -48,21 +48,23 @@ def demo_mail(request: HttpRequest) -> HttpResponseBase:
     English.
     """
     if request.GET.get("part") == "html":
-        mail = chosen_mail(request)
-        return framed(request, mail.html if mail else "")
+        mail = _requested_email_or_404(request)
+        return iframe_response(request, mail.html if mail else "")
     if request.GET.get("part") == "pdf":
-        mail = chosen_mail(request)
+        mail = _requested_email_or_404(request)
         content = Content()
         if mail and mail.content:
             content = mail.content
         return HttpResponse(bytes(content.file or b""), content_type=content.file_type)
     if "file" in request.GET:
-        mail = chosen_mail(request)
+        mail = _requested_email_or_404(request)
         return file_response(request, mail.files if mail else [], request.GET["file"])
     mails = OutgoingMail.objects.exclude(status=OutgoingMail.Status.DISCARDED)
     page = Paginator(mails, per_page=DEMO_PAGE_SIZE).get_page(request.GET.get("page"))
     language = "en" if request.GET.get("lang") == "en" else "lt"
-    return render_in_language(language, request, "mail/demo.html", {"page_obj": page, "mail": chosen_mail(request)})
+    return render_in_language(
+        language, request, "mail/demo.html", {"page_obj": page, "mail": _requested_email_or_404(request)}
+    )
 
 
 def file_response(request: HttpRequest, files: Iterable[MailFile], pk: int | str) -> HttpResponseBase:
@@ -83,7 +85,7 @@ def render_in_language(
     return response
 
 
-def framed(request: HttpRequest, body: str, content_type: str = "text/html") -> HttpResponseBase:
+def iframe_response(request: HttpRequest, body: str, content_type: str = "text/html") -> HttpResponseBase:
     """Return a response that shows an email's body in an iframe on one of the portal's own pages.
 
     Its Content Security Policy allows inline styles, but no scripts and no further requests.
@@ -97,7 +99,7 @@ def framed(request: HttpRequest, body: str, content_type: str = "text/html") -> 
     return view(request)
 
 
-def framed_faults(request: HttpRequest, form: BaseForm) -> HttpResponseBase:
+def iframe_errors_response(request: HttpRequest, form: BaseForm) -> HttpResponseBase:
     """Return an HTML list of the form's errors, to be shown in the preview iframe instead of the email."""
     faults = []
     for name, errors in form.errors.items():
@@ -106,10 +108,10 @@ def framed_faults(request: HttpRequest, form: BaseForm) -> HttpResponseBase:
         else:
             label = _("Words")
         faults += [(label, error) for error in errors]
-    return framed(request, format_html("<ul>{}</ul>", format_html_join("", "<li>{}: {}</li>", faults)))
+    return iframe_response(request, format_html("<ul>{}</ul>", format_html_join("", "<li>{}: {}</li>", faults)))
 
 
-def chosen_mail(request: HttpRequest) -> OutgoingMail | None:
+def _requested_email_or_404(request: HttpRequest) -> OutgoingMail | None:
     """Return the email that `?mail=` names, or None without a valid number. Raise Http404 if it does not exist."""
     pk = request.GET.get("mail", "")
     if not pk.isdecimal() or len(pk) > MAX_PK_DIGITS:
@@ -119,9 +121,9 @@ def chosen_mail(request: HttpRequest) -> OutgoingMail | None:
 
 # The signed token authorises the request, and email clients post here without a cookie (RFC 8058).
 @csrf_exempt
-@by_emailed_link
+@moves_url_token_to_cookie
 @require_http_methods(["GET", "HEAD", "POST"])
-def leave(request: HttpRequest, token: str) -> HttpResponseBase:
+def unsubscribe_view(request: HttpRequest, token: str) -> HttpResponseBase:
     """Show the page behind an email's unsubscribe link, and on POST unsubscribe or subscribe again.
 
     The signed `token` names the email address and the category of email. The URL has no language prefix. The page uses
@@ -147,7 +149,7 @@ def leave(request: HttpRequest, token: str) -> HttpResponseBase:
     return response
 
 
-def announcements(request: HttpRequest) -> HttpResponseBase:
+def email_preferences_view(request: HttpRequest) -> HttpResponseBase:
     """Let the logged-in user choose which optional emails to receive: news, new members and mailings."""
     if not request.user.is_authenticated:
         raise PermissionDenied

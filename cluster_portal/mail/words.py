@@ -30,7 +30,7 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.text import plain
-from cluster_portal.base.text.rendering import ITEM, LINK, as_html, as_markdown, as_text, message
+from cluster_portal.base.text.rendering import ITEM, LINK, as_html, as_text, message, typed_text_to_markdown
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.kinds import Context, EmailKind
@@ -102,34 +102,34 @@ class Paragraph(NamedTuple):
     html: SafeString = mark_safe("")
 
 
-def default_words(kind: EmailKind, language: str) -> Words:
+def default_wording(kind: EmailKind, language: str) -> Words:
     """Return the default subject and text of a kind of email, from its template file."""
     source = Engine.get_default().get_template(f"{kind.template}_{language}.txt").source
     subject, _line, text = source.strip().partition("\n")
     return Words(subject.strip(), text.strip())
 
 
-def current(kind: EmailKind, language: str) -> Words:
+def current_wording(kind: EmailKind, language: str) -> Words:
     """Return the customised subject and text of a kind of email, or the default ones if there are none."""
     wording = Wording.objects.filter(template=kind.template, language=language).first()
     if wording:
         return Words(wording.subject, wording.text)
-    return default_words(kind, language)
+    return default_wording(kind, language)
 
 
-def sendable(kind: EmailKind, languages: Iterable[str]) -> dict[str, Words]:
+def valid_wording_by_language(kind: EmailKind, languages: Iterable[str]) -> dict[str, Words]:
     """Return the subject and text to send for each language: the customised ones if valid, or else the defaults.
 
     A customised text becomes invalid if a new release removes one of its placeholders. The email must still be sent.
     """
     customised = {}
     for wording in Wording.objects.filter(template=kind.template, language__in=languages):
-        if not faults(kind, wording.subject, wording.text):
+        if not wording_errors(kind, wording.subject, wording.text):
             customised[wording.language] = Words(wording.subject, wording.text)
-    return {language: customised.get(language) or default_words(kind, language) for language in languages}
+    return {language: customised.get(language) or default_wording(kind, language) for language in languages}
 
 
-def faults(kind: EmailKind, subject: str, text: str) -> list[str]:
+def wording_errors(kind: EmailKind, subject: str, text: str) -> list[str]:
     """Validate the placeholders and links in an email's subject and text, and return the error messages."""
     errors = []
     in_subject = PLACEHOLDER.findall(subject)
@@ -182,17 +182,17 @@ def _is_part_of_url(name: str, text: str) -> bool:
     return False
 
 
-def compose(kind: EmailKind, language: str, context: Context, words: Words | None = None) -> dict[str, str]:
+def render_email(kind: EmailKind, language: str, context: Context, words: Words | None = None) -> dict[str, str]:
     """Render an email, and return a dict with the keys `language`, `subject`, `text` and `html`.
 
     The placeholders take their values from `context`. `words`, if given, replaces the current subject and text of this
     kind of email.
     """
     with translation.override(language):
-        words = words or sendable(kind, [language])[language]
+        words = words or valid_wording_by_language(kind, [language])[language]
         values = _placeholder_values(kind, words, context)
         # A subject must be one line, even if an organisation's name contains a line break.
-        subject = shorten(" ".join(filled(words.subject, values).split()), SUBJECT_LENGTH)
+        subject = shorten(" ".join(fill_placeholders(words.subject, values).split()), SUBJECT_LENGTH)
         text = LINE_ENDS.sub("\n", words.text).strip()
         paragraphs = _render_paragraphs(_set_long_texts_apart(text, values), values)
         layout_context = {
@@ -233,7 +233,7 @@ def _placeholder_values(kind: EmailKind, words: Words, context: Context) -> dict
 def _inbox_preview(paragraphs: list[Paragraph]) -> str:
     """Return the preview text that an inbox shows after the subject. Large text, such as a code, is left out."""
     text = "\n".join(paragraph.text for paragraph in paragraphs if paragraph.kind != "large")
-    text = plain.on_one_line(LINK_TARGET.sub("", text))
+    text = plain.join_into_one_line(LINK_TARGET.sub("", text))
     # Figure spaces do not collapse. Without this padding, the inbox would add the cluster's name and the subject.
     return shorten(text, BEGINNING_LENGTH).ljust(BEGINNING_LENGTH, "\u2007")
 
@@ -247,7 +247,7 @@ def _has_greeting(text: str, values: Mapping[str, str]) -> bool:
     return any(GREETING.match(passage.lstrip("*_")) for passage in passages)
 
 
-def example(kind: EmailKind, language: str, words: Words) -> dict[str, str]:
+def render_example_email(kind: EmailKind, language: str, words: Words) -> dict[str, str]:
     """Render a preview of an email from the subject and text `words`, with example values in its placeholders.
 
     Return a dict with the keys `language`, `subject`, `text` and `html`.
@@ -255,7 +255,7 @@ def example(kind: EmailKind, language: str, words: Words) -> dict[str, str]:
     with translation.override(language):
         examples = {placeholder.name: str(placeholder.example) for placeholder in kind.placeholders}
     stand_ins = tuple(replace(placeholder, value=itemgetter(placeholder.name)) for placeholder in kind.placeholders)
-    return compose(replace(kind, placeholders=stand_ins), language, examples, words)
+    return render_email(replace(kind, placeholders=stand_ins), language, examples, words)
 
 
 def _set_long_texts_apart(text: str, values: Mapping[str, str]) -> str:
@@ -280,7 +280,7 @@ def _split_paragraphs(text: str) -> list[str]:
     """Split an email's text at its blank lines, but keep a list together with what is indented under its items."""
     sources: list[str] = []
     is_in_list = False
-    for source in re.split(r"\n\s*\n", as_markdown(text).strip()):
+    for source in re.split(r"\n\s*\n", typed_text_to_markdown(text).strip()):
         if is_in_list and INDENTED.match(source):
             sources[-1] += f"\n\n{source.rstrip()}"
         else:
@@ -300,16 +300,18 @@ def _render_paragraphs(text: str, values: dict[str, str]) -> list[Paragraph]:
         if alone and isinstance(value := values[alone[1]], LongText):
             paragraphs.append(Paragraph("long text", value.text, html=value.html))
         elif link := LINK.fullmatch(source):
-            url = filled(link[2], values)
+            url = fill_placeholders(link[2], values)
             if url:
-                paragraphs.append(Paragraph("link" if has_button else "button", filled(link[1], values), url=url))
+                paragraphs.append(
+                    Paragraph("link" if has_button else "button", fill_placeholders(link[1], values), url=url)
+                )
                 has_button = True
         elif source.startswith(">") and not source.startswith(">\xa0"):
             # The editor puts a no-break space after a ">" that is meant as text.
-            quoted = filled(re.sub(r"(?m)^> ?", "", source), values)
+            quoted = fill_placeholders(re.sub(r"(?m)^> ?", "", source), values)
             paragraphs.append(Paragraph("quotation", as_text(quoted), html=message(quoted)))
         elif source.startswith("# "):
-            paragraphs.append(Paragraph("large", filled(source.removeprefix("# "), values)))
+            paragraphs.append(Paragraph("large", fill_placeholders(source.removeprefix("# "), values)))
         else:
             paragraphs.append(_render_ordinary_paragraph(source, values))
     return paragraphs
@@ -331,10 +333,10 @@ def _render_ordinary_paragraph(paragraph: str, values: dict[str, str]) -> Paragr
     """
     urls_only = {name: "{" + name + "}" for name in values}
     urls_only.update({name: value for name, value in values.items() if isinstance(value, Url)})
-    paragraph = LINK.sub(_label_if_url_is_empty, filled(paragraph, urls_only))
+    paragraph = LINK.sub(_label_if_url_is_empty, fill_placeholders(paragraph, urls_only))
     escaped = {name: linebreaksbr(value, autoescape=True) for name, value in values.items()}
-    html = mark_safe(filled(as_html(paragraph), escaped))
-    return Paragraph("paragraph", filled(as_text(paragraph), values), html=html)
+    html = mark_safe(fill_placeholders(as_html(paragraph), escaped))
+    return Paragraph("paragraph", fill_placeholders(as_text(paragraph), values), html=html)
 
 
 def _label_if_url_is_empty(link: re.Match[str]) -> str:
@@ -344,7 +346,7 @@ def _label_if_url_is_empty(link: re.Match[str]) -> str:
     return link[1]
 
 
-def filled(text: str, values: Mapping[str, str]) -> str:
+def fill_placeholders(text: str, values: Mapping[str, str]) -> str:
     """Return `text` with each {placeholder} replaced by its value.
 
     If a value ends in a full stop ("gruodžio 9 d.", "Alfa Inc."), a full stop after the placeholder is dropped.

@@ -14,7 +14,7 @@ from django.views.decorators.cache import cache_control
 
 from cluster_portal import __version__
 from cluster_portal.operations import metrics
-from cluster_portal.operations.checks import WATCHED, State, findings, worst
+from cluster_portal.operations.checks import WATCHED, State, run_health_checks, worst_state
 from cluster_portal.operations.checks.database import database
 
 logger = logging.getLogger(__name__)
@@ -69,8 +69,8 @@ def local_or_token_required(view: Callable[[HttpRequest], HttpResponse]) -> Call
 
 def healthz_full(request: HttpRequest) -> JsonResponse:
     """Run the quick health checks and return their results as JSON, with status 503 if one finds a fault."""
-    found = list(findings(WATCHED))
-    state = worst(found)
+    found = list(run_health_checks(WATCHED))
+    state = worst_state(found)
     body = {
         "status": state.name.lower(),
         "version": __version__,

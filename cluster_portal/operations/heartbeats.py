@@ -22,7 +22,7 @@ PROCESSES = ("beat", "worker")
 _next: dict[str, float] = {}
 
 
-def beat(process: str) -> None:
+def record_heartbeat(process: str) -> None:
     """Store the current time as the heartbeat of Celery's "beat" or "worker" process, for the health checks.
 
     The time comes from the database's clock. This may be called at any rate, and writes at most once every
@@ -41,7 +41,7 @@ def beat(process: str) -> None:
         logger.warning("%s is at work, but cannot tell the database: %s", process, error)
 
 
-def ages() -> dict[str, timedelta]:
+def heartbeat_ages() -> dict[str, timedelta]:
     """Map "beat" and "worker" to the time since that process's last heartbeat, or to `timedelta.max` if none."""
     never = dict.fromkeys(PROCESSES, timedelta.max)
     return never | dict(Heartbeat.objects.annotate(age=Now() - F("seen_at")).values_list("process", "age"))

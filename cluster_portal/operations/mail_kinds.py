@@ -8,12 +8,12 @@ from cluster_portal.mail.kinds import Context, EmailKind, Placeholder
 from cluster_portal.mail.topics import Topics
 
 
-def count_lines(context: Context) -> str:
+def _format_monthly_figures(context: Context) -> str:
     """Return the month's figures as text, with one "label: count" per line."""
     return "\n".join(f"{label}: {count}" for label, count in context["counts"])
 
 
-def command(value: str) -> str:
+def seal_check_command(value: str) -> str:
     """Return the shell command which checks that `value`, a checksum of the history, is still in the database.
 
     The checksum is split into groups of eight characters, so that it is easy to compare and can wrap.
@@ -33,7 +33,7 @@ KINDS = [
                 _("May 2027"),
                 lambda context: date_format(context["month"], "YEAR_MONTH_FORMAT"),
             ),
-            Placeholder("counts", _("the month in numbers"), _("Applications received: 3"), count_lines),
+            Placeholder("counts", _("the month in numbers"), _("Applications received: 3"), _format_monthly_figures),
             Placeholder(
                 "day",
                 _("the day of the checksum"),
@@ -43,8 +43,8 @@ KINDS = [
             Placeholder(
                 "command",
                 _("the command that checks it"),
-                command("0123456789abcdef" * 4),
-                lambda context: command(context["seal"].value),
+                seal_check_command("0123456789abcdef" * 4),
+                lambda context: seal_check_command(context["seal"].value),
                 required=True,
             ),
         ),

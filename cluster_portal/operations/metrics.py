@@ -20,7 +20,7 @@ from cluster_portal import __version__
 from cluster_portal.base.requests.middleware import METHODS
 from cluster_portal.mail.claims import queue_age
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.operations.checks import WATCHED, State, findings
+from cluster_portal.operations.checks import WATCHED, State, run_health_checks
 from cluster_portal.operations.checks.database import database
 
 LATENCY = Histogram(
@@ -76,7 +76,7 @@ FIGURES = [
     Gauge(
         name="portal_check_state",
         words="What /healthz/full checks: 0 is well, 1 a warning, 2 a fault.",
-        read=lambda: {finding.check: finding.state for finding in findings(WATCHED)},
+        read=lambda: {finding.check: finding.state for finding in run_health_checks(WATCHED)},
         label="check",
     ),
     Gauge(name="portal_mails", words="Emails by status.", read=email_counts, label="status"),

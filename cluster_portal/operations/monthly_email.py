@@ -10,7 +10,7 @@ from datetime import date, timedelta
 from django.utils import timezone
 from django.utils.functional import Promise
 
-from cluster_portal.desk.permissions import staff
+from cluster_portal.desk.permissions import staff_with_access
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.operations.models import Seal
@@ -50,7 +50,7 @@ def queue_monthly_email() -> None:
         return
     queue_mails(
         key=key,
-        recipients=[Recipient(user.email, user.language, str(user)) for user in staff()],
+        recipients=[Recipient(user.email, user.language, str(user)) for user in staff_with_access()],
         template="operations/emails/month",
         context={
             "month": first_day,

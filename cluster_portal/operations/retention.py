@@ -56,8 +56,8 @@ RULES = {
         days=settings.MAIL_KEEP_DAYS,
         least=min(30, settings.MAIL_KEEP_DAYS),
         most=max(730, settings.MAIL_KEEP_DAYS),
-        count=lambda period: outbox.old_contents(period).count(),
-        erase=outbox.prune,
+        count=lambda period: outbox.prunable_email_bodies(period).count(),
+        erase=outbox.delete_old_email_bodies,
     )
 }
 
@@ -65,7 +65,7 @@ RULES = {
 FORGET_ADDRESS: list[Callable[[str], int]] = []
 
 
-def periods() -> dict[str, int]:
+def retention_days_by_rule() -> dict[str, int]:
     """Map each retention rule's name to the number of days for which its personal data is stored.
 
     That is the number that the coordinator has chosen, or else the rule's default.
@@ -74,14 +74,14 @@ def periods() -> dict[str, int]:
     return {name: chosen.get(name, rule.days) for name, rule in RULES.items()}
 
 
-def carry_out_when_due() -> None:
+def run_due_retention_rules() -> None:
     """Erase old personal data by running each retention rule that has not run today. Do nothing before HOUR o'clock.
 
     A rule may first warn the people whose data will be erased soon. A rule that fails is rolled back and does not stop
     the others. It is tried again every hour, and `manage.py doctor` reports it if it keeps failing.
     """
     now = timezone.localtime()
-    days_by_rule = periods()
+    days_by_rule = retention_days_by_rule()
     if now.hour < HOUR:
         return
     for name, rule in RULES.items():

@@ -37,7 +37,7 @@ def make_seal() -> None:
         cursor.execute("SELECT make_seal()")
 
 
-def broken() -> list[datetime]:
+def broken_seal_times() -> list[datetime]:
     """Return the creation time of each daily checksum (seal) that does not match the history that it covers.
 
     An empty list means that the history is intact.

@@ -18,4 +18,4 @@ def mail_month() -> None:
 @shared_task
 def erase_what_is_old() -> None:
     """Erase the personal data whose retention period has ended. The erasing runs only once a night."""
-    retention.carry_out_when_due()
+    retention.run_due_retention_rules()

@@ -63,7 +63,7 @@ class Generation:
             logger.warning("the database is away, and what was kept stays: %s", error)
             return self.value
 
-    def confirmed(self) -> Value:
+    def current_from_database(self) -> Value:
         """Return the generation like `current`, but always ask the database, and return None if it is unreachable.
 
         The result reflects every change that was committed before the call, by any process.
@@ -73,7 +73,7 @@ class Generation:
         known = self.value
         try:
             # The marks alone take a quarter of the time. The scheduled changes may wait for the next refresh.
-            if known and monotonic() < self.valid_until and _read_marks() == known[0]:
+            if known and monotonic() < self.valid_until and _read_change_marks() == known[0]:
                 return known
             return self._refresh()
         except (DatabaseError, InterfaceError):
@@ -84,7 +84,7 @@ class Generation:
         """Read the generation, and empty the cache if it has changed. Raise an error if the database is unreachable."""
         started_at = monotonic()
         try:
-            value = read()
+            value = query_generation()
         except OperationalError:
             raise
         except DatabaseError as error:
@@ -107,7 +107,7 @@ class Generation:
         # The first item of every key is the generation.
         self.entries: dict[tuple, Any] = {}
 
-    def store(self, key: tuple, entry: object, size: int) -> None:
+    def cache_if_current(self, key: tuple, entry: object, size: int) -> None:
         """Cache a page or a part of `size` bytes, unless the public content has changed since it was made.
 
         `key[0]` is the version (generation) of the content that the entry shows. If the cache is full, all other
@@ -136,14 +136,14 @@ def _may_cache() -> bool:
     return settings.PAGE_CACHE and not connection.in_atomic_block
 
 
-def _read_marks() -> str:
+def _read_change_marks() -> str:
     """Query the generation's first item, which changes with every write to a table that public pages read."""
     with connection.cursor() as cursor:
         cursor.execute(f"SELECT {ALL_MARKS} FROM public_mark")
         return cursor.fetchone()[0]
 
 
-def read() -> Value:
+def query_generation() -> Value:
     """Query the database for a tuple (the generation) that changes whenever anything on a public page changes."""
     columns = ", ".join([ALL_MARKS, *SCHEDULED_CHANGES])
     with connection.cursor() as cursor:

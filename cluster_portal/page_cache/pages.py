@@ -22,7 +22,7 @@ from django.utils.translation import get_language_from_request
 
 from cluster_portal.base.requests import messages
 from cluster_portal.page_cache import generation
-from cluster_portal.page_cache.parts import parts_of
+from cluster_portal.page_cache.parts import use_cached_parts
 
 View = TypeVar("View", bound=Callable)
 # Larger pages are not cached.
@@ -86,7 +86,7 @@ class PageCacheMiddleware:
             return response
         if not self.personal_cookies.isdisjoint(request.COOKIES):
             # This visitor may have just changed something through another process, and must see the change at once.
-            with parts_of(generation.latest.confirmed()):
+            with use_cached_parts(generation.latest.current_from_database()):
                 return self.get_response(request)
         if not is_cacheable_request(request):
             return self.get_response(request)
@@ -103,7 +103,7 @@ class PageCacheMiddleware:
             request.resolver_match, headers, body = entry
             return conditional_response(request, HttpResponse(body, headers=headers))
 
-        with parts_of(current):
+        with use_cached_parts(current):
             response = self.get_response(request)
         if not isinstance(response, HttpResponse) or not is_cacheable_response(request, response):
             return response
@@ -111,7 +111,7 @@ class PageCacheMiddleware:
         compress_and_add_etag(response, encoding)
         if len(response.content) <= PAGE_BYTES_MAX:
             entry = (request.resolver_match, dict(response.items()), response.content)
-            generation.latest.store(key, entry, size=len(response.content) + ENTRY_OVERHEAD_BYTES)
+            generation.latest.cache_if_current(key, entry, size=len(response.content) + ENTRY_OVERHEAD_BYTES)
         return conditional_response(request, response)
 
 

@@ -46,14 +46,14 @@ def cached_part(make: Callable[Parameters, Result]) -> Callable[Parameters, Resu
             return pickle.loads(pickled)  # noqa: S301 (this process pickled it, and it never left its memory)
         result = make(*args, **kwargs)
         pickled = pickle.dumps(result)
-        generation.latest.store(key, pickled, size=len(pickled) + KEY_BYTES)
+        generation.latest.cache_if_current(key, pickled, size=len(pickled) + KEY_BYTES)
         return result
 
     return wrapper
 
 
 @contextmanager
-def parts_of(current: generation.Value) -> Iterator[None]:
+def use_cached_parts(current: generation.Value) -> Iterator[None]:
     """Use the cached parts of this generation inside the `with` block, which must not change public content."""
     token = _request_generation.set(current)
     try:

@@ -9,7 +9,7 @@ from django.http import HttpRequest, HttpResponse
 from ninja import NinjaAPI
 from ninja.openapi.schema import OpenAPISchema
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.current import identity
 from cluster_portal.page_cache.pages import public_page
 from members.directory.api import MemberFilters
@@ -28,7 +28,7 @@ class PublicAPI(NinjaAPI):
         """
         patterns, app_name, namespace = super().urls
         for pattern in patterns:
-            view = allow_head(required(pattern.callback))
+            view = allow_head(require_not_none(pattern.callback))
             pattern.callback = view
             # This is what `login_not_required` sets for LoginRequiredMiddleware.
             vars(view)["login_required"] = False

@@ -45,12 +45,12 @@ def _language_links(request: HttpRequest) -> list[tuple[str, str, str, bool]]:
     links = []
     for code, _name in settings.LANGUAGES:
         is_current = code == current_language
-        path = full_path if is_current else _path_in(code, request)
+        path = full_path if is_current else _path_in_language(code, request)
         links.append((code, translation.get_language_info(code)["name_local"], path, is_current))
     return links
 
 
-def _path_in(language: str, request: HttpRequest) -> str:
+def _path_in_language(language: str, request: HttpRequest) -> str:
     """Return the path and query string of the requested page in another language."""
     match = request.resolver_match
     # Only a URL without arguments may be cached, because an argument can be a secret.

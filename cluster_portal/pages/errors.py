@@ -39,7 +39,7 @@ def csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:
     has_csrf_cookie = settings.CSRF_COOKIE_NAME in request.COOKIES
     back_to_form = redirect(request.get_full_path())
     if is_same_origin and has_csrf_cookie and request.resolver_match:
-        input_was_stored = unsent.keep(request, request.resolver_match.func, back_to_form)
+        input_was_stored = unsent.store_unsent_input(request, request.resolver_match.func, back_to_form)
         if input_was_stored:
             messages.warning(request, _("The form had expired, so nothing is saved yet."))
             return back_to_form

@@ -10,8 +10,8 @@ from django.utils.translation import gettext, gettext_noop, override
 from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.country.lt.search import is_filler
 from cluster_portal.identity.current import identity
-from members.directory.highlight import Marker
-from members.directory.reasons import Reason, SearchedText, in_both_languages, reasons
+from members.directory.highlight import Highlighter
+from members.directory.reasons import MatchExcerpt, SearchedText, bilingual_searched_texts, build_match_excerpts
 
 
 class FoundPage(NamedTuple):
@@ -20,7 +20,7 @@ class FoundPage(NamedTuple):
     url: str
     title: str
     summary: str
-    reasons: list[Reason]
+    reasons: list[MatchExcerpt]
 
 
 @dataclass(frozen=True)
@@ -35,7 +35,7 @@ class FixedPage:
     texts: tuple[str, ...]
 
     @cached_property
-    def subject(self) -> str:
+    def title_and_keywords(self) -> str:
         """Return the title and the keywords in all languages."""
         parts = []
         for language, _name in settings.LANGUAGES:
@@ -47,7 +47,7 @@ class FixedPage:
         """Return what the cluster has written on the page."""
         cluster = identity()
         label = gettext("In the text")
-        return [text for name in self.texts for text in in_both_languages(label, cluster, name)]
+        return [text for name in self.texts for text in bilingual_searched_texts(label, cluster, name)]
 
 
 PAGES = [
@@ -80,13 +80,13 @@ def find_fixed_pages(words: list[str]) -> list[FoundPage]:
     wanted = [word for word in dict.fromkeys(words) if len(word) > 2 and not is_filler(word)]
     if not wanted:
         return []
-    marker = Marker(wanted)
+    marker = Highlighter(wanted)
     found = []
     for page in PAGES:
         texts = page.searched_texts()
-        in_subject = marker.words_in(page.subject)
+        in_subject = marker.words_in(page.title_and_keywords)
         in_texts = marker.words_in(" ".join(source.text for source in texts))
         if len(in_subject) > len(wanted) / 2 or in_subject | in_texts == set(wanted):
-            excerpts = reasons(marker, in_subject, texts)
+            excerpts = build_match_excerpts(marker, in_subject, texts)
             found.append(FoundPage(cached_reverse(page.url_name), gettext(page.title), gettext(page.summary), excerpts))
     return found

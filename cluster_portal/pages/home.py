@@ -17,9 +17,9 @@ from cluster_portal.base.text.shortening import first_words
 from cluster_portal.identity.current import identity
 from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
-from cluster_portal.pages.key_figures import counted_members, key_figures
-from members.directory.offers_and_needs import commonest
-from members.directory.tags import ShownTag, distinct_names, once_each, shown_tags
+from cluster_portal.pages.key_figures import active_members_to_count, key_figures
+from members.directory.offers_and_needs import tags_by_frequency
+from members.directory.tags import ShownTag, deduplicate_by_name, translate_tags, without_redundant_tags
 from members.models import Member
 from members.models.tags import TagGroup
 from members.permissions import may_read_for_members
@@ -69,35 +69,35 @@ class HomeParts(NamedTuple):
 def home(request: HttpRequest) -> HttpResponse:
     """Show the home page: key figures, what members make, the latest posts, and an invitation to join."""
     context = {
-        "parts": _parts(is_for_member=may_read_for_members(request.user)),
+        "parts": _render_shared_parts(is_for_member=may_read_for_members(request.user)),
         "benefits": lines(identity().benefits)[:BENEFITS_SHOWN],
     }
     return render(request, "pages/home.html", context)
 
 
 @cached_part
-def _parts(*, is_for_member: bool) -> HomeParts:
+def _render_shared_parts(*, is_for_member: bool) -> HomeParts:
     """Render the home page's shared parts. They show members-only posts too if the page `is_for_member`."""
     cluster = identity()
-    members = counted_members()
-    chips = commonest([member.offers for member in members], [member.seeks for member in members])[:CHIPS_SHOWN]
-    foremost = _foremost()
+    members = active_members_to_count()
+    chips = tags_by_frequency([member.offers for member in members], [member.seeks for member in members])[:CHIPS_SHOWN]
+    foremost = _featured_members()
     names = {*chips, *(name for member in foremost for name in member.offers)}
-    tags = {tag.value: tag for tag in shown_tags(names)}
+    tags = {tag.value: tag for tag in translate_tags(names)}
     first_sentence = SENTENCE_END.split(cluster.introduction)[0]
-    groups = _groups(len(members))
+    groups = _tag_groups_with_members(len(members))
     context = {
         "cluster": cluster,
         "lead": first_words(first_sentence, LEAD_WORDS),
-        "offers": distinct_names(_capitalised(tags[name]) for name in chips),
+        "offers": deduplicate_by_name(_capitalise_tag(tags[name]) for name in chips),
         "figures": key_figures(cluster, members),
-        "groups": _largest(groups),
+        "groups": _largest_groups(groups),
         "has_more_groups": len(groups) > GROUPS_SHOWN,
-        "members": _on_the_wall(foremost),
+        "members": _logo_wall_members(foremost),
         "member_count": len(members),
-        "member_tiles": _tiles(foremost, tags),
+        "member_tiles": _member_tiles(foremost, tags),
         "tiles_show_offers": 2 * sum(bool(member.offers) for member in foremost) > len(foremost),
-        "rows": _rows(*_posts(is_for_member=is_for_member)),
+        "rows": _arrange_posts_in_rows(*_events_call_and_news(is_for_member=is_for_member)),
     }
     return HomeParts(
         hero=render_to_string("pages/home/hero.html", context),
@@ -105,7 +105,7 @@ def _parts(*, is_for_member: bool) -> HomeParts:
     )
 
 
-def _foremost() -> list[Member]:
+def _featured_members() -> list[Member]:
     """Return the active members to show. Those with a logo and with offers come first, and among equals the newest."""
     members = Member.objects.public().select_related("municipality").only(*MEMBER_FIELDS, *MEMBER_FLAGS, "sort_key")
     members = members.alias(lacks_logo=Q(logo=""), lacks_offers=Q(offers=[]))
@@ -113,33 +113,33 @@ def _foremost() -> list[Member]:
     return list(members.order_by("lacks_logo", "lacks_offers", newest, "-number")[:MEMBERS_SHOWN])
 
 
-def _on_the_wall(foremost: list[Member]) -> list[Member]:
+def _logo_wall_members(foremost: list[Member]) -> list[Member]:
     """Return the members for the wall of logos. It has a second row only if real logos reach into it."""
     if sum(bool(member.logo) for member in foremost) > LOGOS_IN_A_ROW:
         return foremost
     return foremost[:LOGOS_IN_A_ROW]
 
 
-def _tiles(foremost: list[Member], tags: dict[str, ShownTag]) -> list[MemberTile]:
+def _member_tiles(foremost: list[Member], tags: dict[str, ShownTag]) -> list[MemberTile]:
     """Return a tile for each member, in the directory's order. `tags` has their offers by the Lithuanian names."""
     offer_count = 1
     if len(foremost) <= FEW_TILES:
         offer_count = 2
     tiles = []
     for member in sorted(foremost, key=lambda member: member.sort_key):
-        offers = once_each(tags[name] for name in member.offers)[:offer_count]
+        offers = without_redundant_tags(tags[name] for name in member.offers)[:offer_count]
         if offers:
-            offers[0] = _capitalised(offers[0])
+            offers[0] = _capitalise_tag(offers[0])
         tiles.append(MemberTile(member, offers))
     return tiles
 
 
-def _capitalised(tag: ShownTag) -> ShownTag:
+def _capitalise_tag(tag: ShownTag) -> ShownTag:
     """Return the tag with a capital first letter in the name that is shown."""
     return tag._replace(name=capfirst(tag.name))
 
 
-def _groups(member_count: int) -> list[TagGroup]:
+def _tag_groups_with_members(member_count: int) -> list[TagGroup]:
     """Return the groups that have members, in the vocabulary's order.
 
     Return none if the members are few, or if their offers do not fill a row of groups. Their own tiles then say more.
@@ -152,13 +152,13 @@ def _groups(member_count: int) -> list[TagGroup]:
     return groups
 
 
-def _largest(groups: list[TagGroup]) -> list[TagGroup]:
+def _largest_groups(groups: list[TagGroup]) -> list[TagGroup]:
     """Return the groups with the most members, in the given order."""
     largest = sorted(groups, key=lambda group: -group.member_count)[:GROUPS_SHOWN]
     return [group for group in groups if group in largest]
 
 
-def _posts(*, is_for_member: bool) -> tuple[list[Post], list[Post], list[Post]]:
+def _events_call_and_news(*, is_for_member: bool) -> tuple[list[Post], list[Post], list[Post]]:
     """Return the next events, one open call and the latest plain news that the reader may see, from one query."""
     visible = Post.objects.for_reader(is_for_member=is_for_member)
     plain_news = visible.in_news().filter(is_event=False, is_call=False)
@@ -174,7 +174,7 @@ def _posts(*, is_for_member: bool) -> tuple[list[Post], list[Post], list[Post]]:
     return events, calls, news
 
 
-def _rows(events: list[Post], calls: list[Post], news: list[Post]) -> list[PostRow]:
+def _arrange_posts_in_rows(events: list[Post], calls: list[Post], news: list[Post]) -> list[PostRow]:
     """Return a row of activities, which are events and calls, and a row of news. Too few of either share one row."""
     activities = [*events[: POSTS_IN_A_ROW - len(calls)], *calls]
     title = _("Upcoming events")

@@ -7,11 +7,11 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext, npgettext, pgettext
 
-from cluster_portal.base.money import euros, write_amount
+from cluster_portal.base.money import euros, format_amount
 from cluster_portal.identity.models import Identity
 from members.figures.disclosure import published_totals
 from members.figures.outliers import describe_doubtful_answers
-from members.figures.publishing import totals_once_published
+from members.figures.publishing import preview_published_totals
 from members.models import Member, PublishedTotal
 
 FIGURES_SHOWN = 3
@@ -36,7 +36,7 @@ class CountedMember(NamedTuple):
     seeks: list[str]
 
 
-def counted_members() -> list[CountedMember]:
+def active_members_to_count() -> list[CountedMember]:
     """Return all the active members, in no order."""
     return [CountedMember(*row) for row in Member.objects.public().order_by().values_list(*CountedMember._fields)]
 
@@ -47,21 +47,21 @@ def key_figures(cluster: Identity, members: Sequence[CountedMember]) -> list[Pub
         return []
     totals = {}
     if cluster.totals_year and cluster.is_preview:
-        totals = _totals_if_chosen(cluster.totals_year)
+        totals = _preview_totals_for_year(cluster.totals_year)
     elif cluster.totals_year:
         totals = {total.name: total for total in published_totals(cluster.totals_year)}
     candidates = [
-        PublicFigure(write_amount(len(members)), npgettext("key figure", "member", "members", len(members))),
-        _private_employees(totals.get("employees")) or _public_employees(members),
-        _turnover(totals.get("turnover")),
-        _municipalities(members),
+        PublicFigure(format_amount(len(members)), npgettext("key figure", "member", "members", len(members))),
+        _employees_from_yearly_total(totals.get("employees")) or _employees_from_member_pages(members),
+        _total_turnover_figure(totals.get("turnover")),
+        _municipality_count_figure(members),
     ]
     figures = [figure for figure in candidates if figure]
     # If too few are known, facts about the cluster's beginning fill the row.
-    return [*figures, *_beginning(cluster, members)][:FIGURES_SHOWN]
+    return [*figures, *_founder_count_and_year(cluster, members)][:FIGURES_SHOWN]
 
 
-def describe_totals(year: int) -> str:
+def describe_totals_to_publish(year: int) -> str:
     """Tell the desk which totals leave it if this year is chosen, including those that only the report shows."""
     words = {
         "employees": pgettext("total", "employees"),
@@ -69,8 +69,8 @@ def describe_totals(year: int) -> str:
         "exports": pgettext("total", "exports"),
         "research": pgettext("total", "R&D"),
     }
-    totals = _totals_if_chosen(year)
-    described = [f"{words[name]} {_write_briefly(total.value)}" for name, total in totals.items()]
+    totals = _preview_totals_for_year(year)
+    described = [f"{words[name]} {_format_compact_amount(total.value)}" for name, total in totals.items()]
     if not described:
         return _("no totals to show")
     if "employees" not in totals and "turnover" not in totals:
@@ -81,35 +81,35 @@ def describe_totals(year: int) -> str:
     return ", ".join(described)
 
 
-def _totals_if_chosen(year: int) -> dict[str, PublishedTotal]:
+def _preview_totals_for_year(year: int) -> dict[str, PublishedTotal]:
     """Return the totals by name as they would be after saving this year. Only a change of the year publishes."""
     if Identity.objects.filter(totals_year=year).exists():
         return {total.name: total for total in published_totals(year)}
-    return {total.name: total for total in totals_once_published(year)}
+    return {total.name: total for total in preview_published_totals(year)}
 
 
-def _public_employees(members: Sequence[CountedMember]) -> PublicFigure | None:
+def _employees_from_member_pages(members: Sequence[CountedMember]) -> PublicFigure | None:
     """Return the sum of the employees that the members' own pages state, if at least half of them do."""
     stated = [member.employees for member in members if member.employees is not None]
     count = sum(stated)
     if not count or 2 * len(stated) < len(members):
         return None
-    figure = PublicFigure(write_amount(count), npgettext("key figure", "employee", "employees", count))
+    figure = PublicFigure(format_amount(count), npgettext("key figure", "employee", "employees", count))
     if len(stated) < len(members):
         return figure._replace(given_by=len(stated))
     return figure
 
 
-def _municipalities(members: Sequence[CountedMember]) -> PublicFigure | None:
+def _municipality_count_figure(members: Sequence[CountedMember]) -> PublicFigure | None:
     """Return the number of municipalities in which members are, if there are several and half the members name one."""
     stated = [member.municipality_id for member in members if member.municipality_id]
     count = len(set(stated))
     if count < 2 or 2 * len(stated) < len(members):
         return None
-    return PublicFigure(write_amount(count), npgettext("key figure", "municipality", "municipalities", count))
+    return PublicFigure(format_amount(count), npgettext("key figure", "municipality", "municipalities", count))
 
 
-def _private_employees(total: PublishedTotal | None) -> PublicFigure | None:
+def _employees_from_yearly_total(total: PublishedTotal | None) -> PublicFigure | None:
     """Return the published total of the employees in the yearly figures, if there is one."""
     if total is None:
         return None
@@ -118,10 +118,10 @@ def _private_employees(total: PublishedTotal | None) -> PublicFigure | None:
         "combined workforce of %(count)d members, %(year)s",
         total.answers,
     )
-    return PublicFigure(write_amount(total.value), label % {"count": total.answers, "year": total.year})
+    return PublicFigure(format_amount(total.value), label % {"count": total.answers, "year": total.year})
 
 
-def _turnover(total: PublishedTotal | None) -> PublicFigure | None:
+def _total_turnover_figure(total: PublishedTotal | None) -> PublicFigure | None:
     """Return the published total of the turnovers, if there is one."""
     if total is None:
         return None
@@ -130,23 +130,23 @@ def _turnover(total: PublishedTotal | None) -> PublicFigure | None:
         "combined turnover of %(count)d members, %(year)s",
         total.answers,
     )
-    return PublicFigure(_write_briefly(total.rounded), label % {"count": total.answers, "year": total.year})
+    return PublicFigure(_format_compact_amount(total.rounded), label % {"count": total.answers, "year": total.year})
 
 
-def _write_briefly(amount: int | Decimal) -> str:
+def _format_compact_amount(amount: int | Decimal) -> str:
     """Write a number of people, or a rounded amount in euros such as "€450,000" or "€9.6m"."""
     if isinstance(amount, int):
-        return write_amount(amount)
+        return format_amount(amount)
     if amount < MILLION:
         return euros(amount)
-    millions = write_amount(amount / MILLION)
+    millions = format_amount(amount / MILLION)
     if amount % MILLION:
         # The amount has been written with two decimals, of which the rounding left only the first.
         millions = millions.removesuffix("0")
     return _("€%(millions)sm") % {"millions": millions}
 
 
-def _beginning(cluster: Identity, members: Sequence[CountedMember]) -> list[PublicFigure]:
+def _founder_count_and_year(cluster: Identity, members: Sequence[CountedMember]) -> list[PublicFigure]:
     """Return the number of founders, unless they are all the members, and the year in which the cluster was formed."""
     figures = []
     founders = sum(member.is_founder for member in members)

@@ -8,13 +8,13 @@ from django.http import FileResponse, Http404, HttpRequest, HttpResponseBase, Ht
 from django.views.decorators.http import require_safe
 
 from cluster_portal.base.uploads.light_copies import open_picture
-from cluster_portal.base.uploads.photos import SMALL_ENDING, large_file
+from cluster_portal.base.uploads.photos import SMALL_ENDING, large_file_name
 from cluster_portal.desk.permissions import is_coordinator
 from members.models import Member
-from members.permissions import organisations_of
+from members.permissions import members_editable_by
 from news.models import Post
 from news.permissions import may_open_picture
-from news.pictures import is_shown
+from news.pictures import is_shown_in_posts
 
 # No segment of the path may be empty or begin with a dot. That excludes "..", hidden files and absolute paths.
 PUBLIC_NAME = re.compile(r"(logos|site|photos|news)/(?:(?!\.)[\w.-]+/)*(?!\.)[\w.-]+\.(png|jpg|jpeg|webp)")
@@ -31,16 +31,16 @@ REVALIDATED = {"Cache-Control": "private, no-cache", "ETag": ETAG}
 
 @login_not_required
 @require_safe
-def media(request: HttpRequest, name: str) -> HttpResponseBase:
+def serve_picture(request: HttpRequest, name: str) -> HttpResponseBase:
     """Stream a picture from the storage. Raise Http404 for any other file, or if the visitor may not open it."""
     match = PUBLIC_NAME.fullmatch(name)
     if not match:
         raise Http404
     folder, extension = match.groups()
     if folder == "news":
-        headers = _headers_of_post_picture(request, name)
+        headers = _post_picture_headers_or_404(request, name)
     elif folder == "photos":
-        headers = _headers_of_member_photo(request, name)
+        headers = _member_photo_headers_or_404(request, name)
     else:
         headers = FOR_A_YEAR
     if request.headers.get("If-None-Match") == ETAG:
@@ -54,26 +54,26 @@ def media(request: HttpRequest, name: str) -> HttpResponseBase:
     return response
 
 
-def _headers_of_post_picture(request: HttpRequest, name: str) -> dict[str, str]:
+def _post_picture_headers_or_404(request: HttpRequest, name: str) -> dict[str, str]:
     """Return the caching headers of a post's picture, or raise Http404 if the visitor may not open it.
 
     Browsers keep only the small copies of public posts, of which a list shows a dozen at once.
     """
-    if name.endswith(SMALL_ENDING) and is_shown(name, Post.objects.published()):
+    if name.endswith(SMALL_ENDING) and is_shown_in_posts(name, Post.objects.published()):
         return FOR_A_DAY
     if may_open_picture(request.user, name):
         return REVALIDATED
     raise Http404
 
 
-def _headers_of_member_photo(request: HttpRequest, name: str) -> dict[str, str]:
+def _member_photo_headers_or_404(request: HttpRequest, name: str) -> dict[str, str]:
     """Return the caching headers of a member's photograph, or raise Http404 if the visitor may not open it.
 
     It is public while its member is active. Otherwise only the member's editors and the desk's staff may open it.
     """
-    large = large_file(name)
+    large = large_file_name(name)
     if Member.objects.public().filter(photos__file=large).exists():
         return FOR_A_DAY
-    if is_coordinator(request.user) or organisations_of(request.user).filter(photos__file=large).exists():
+    if is_coordinator(request.user) or members_editable_by(request.user).filter(photos__file=large).exists():
         return REVALIDATED
     raise Http404

@@ -16,7 +16,7 @@ from applications.models import Application
 from cluster_portal.page_cache.parts import cached_part
 from members.permissions import Roles
 from news.models import Post
-from news.pages.links import LINK_FIELDS, PageLinks, links_from
+from news.pages.links import LINK_FIELDS, PageLinks, build_page_links
 
 
 class MenuState(NamedTuple):
@@ -64,7 +64,7 @@ def menus_for(request: HttpRequest, roles: Roles, post_list: str) -> Menus:
         view_name=view_name,
         namespace=namespace,
         post_list=post_list,
-        page_links=links_from(pages, request.path, is_for_member=roles.may_read_for_members),
+        page_links=build_page_links(pages, request.path, is_for_member=roles.may_read_for_members),
         has_events=any(roles.may_read_for_members or not event["members_only"] for event in events),
         is_logged_in=roles.user.is_authenticated,
         has_start_page=roles.has_start_page,

@@ -34,7 +34,7 @@ def open_data(request: HttpRequest) -> HttpResponse:
         "description": _("Who the cluster’s members are, what they offer and what they look for."),
         "url": settings.SITE_URL + reverse("open-data"),
         "license": licence.url,
-        "creator": schema_org.cluster(),
+        "creator": schema_org.cluster_json_ld(),
         "distribution": [{"@type": "DataDownload", "encodingFormat": kind, "contentUrl": url} for kind, url in files],
     }
     return render(
@@ -43,7 +43,7 @@ def open_data(request: HttpRequest) -> HttpResponse:
         {
             "licence": licence,
             "api_url": f"{settings.SITE_URL}/api/v1/members",
-            "linked_data": [dataset, schema_org.breadcrumbs((_("Open data"), ""))],
+            "linked_data": [dataset, schema_org.breadcrumbs_json_ld((_("Open data"), ""))],
         },
     )
 
@@ -61,7 +61,7 @@ def iframe_snippet(url: str, title: str, height: int) -> SafeString:
 @login_not_required
 @public_page()
 @require_safe
-def embed(request: HttpRequest) -> HttpResponse:
+def embed_snippets_view(request: HttpRequest) -> HttpResponse:
     """Show the iframe snippets with which another site can embed the wall of members' logos."""
     wall_url = settings.SITE_URL + reverse("embed-wall")
     cluster = {"cluster": identity().genitive}
@@ -76,7 +76,7 @@ def embed(request: HttpRequest) -> HttpResponse:
 @require_safe
 @xframe_options_exempt
 @csp_replace({"frame-ancestors": ["*"]})
-def embed_wall(request: HttpRequest) -> HttpResponse:
+def embedded_logo_wall_view(request: HttpRequest) -> HttpResponse:
     """Show the wall of members' logos, with the founders first and then the newest members.
 
     This is the only page that other sites may put in a frame.

@@ -10,16 +10,16 @@ from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
 from cluster_portal.base.cached_urls import cached_reverse
-from cluster_portal.country.lt.search import query_words, searched
+from cluster_portal.country.lt.search import clean_query_with_warning, query_words
 from cluster_portal.pages.fixed_pages import find_fixed_pages
-from members.directory.cards import cards, for_cards
-from members.directory.highlight import Marker
-from members.directory.partial_matches import partial_cards
-from members.directory.reasons import Reason, in_both_languages, reasons
+from members.directory.cards import build_member_cards, with_card_data
+from members.directory.highlight import Highlighter
+from members.directory.partial_matches import build_partial_match_cards
+from members.directory.reasons import MatchExcerpt, bilingual_searched_texts, build_match_excerpts
 from members.models import Member
 from news.document_list import readable_documents
 from news.models import Post, PostQuerySet
-from news.text import as_html
+from news.text import markdown_to_html
 
 FOUND_SHOWN = 9
 DOCUMENTS_SHOWN = 5
@@ -32,7 +32,7 @@ def search(request: HttpRequest) -> HttpResponse:
 
     The posts are paginated. Only the first few members and documents are shown, because their own pages list them all.
     """
-    q, too_long = searched(request.GET.get("q", ""))
+    q, too_long = clean_query_with_warning(request.GET.get("q", ""))
     typed = query_words(q)
     members = Member.objects.public()
     posts = Post.objects.visible_to(request.user).defer("search_vector")
@@ -46,18 +46,18 @@ def search(request: HttpRequest) -> HttpResponse:
     member_words = typed
     if may_correct:
         member_words = members.corrected(typed)
-    found_members = list(for_cards(members.search_words(member_words), is_search=True)[:FOUND_SHOWN])
+    found_members = list(with_card_data(members.search_words(member_words), is_search=True)[:FOUND_SHOWN])
 
     # The posts are searched as typed first, because spelling correction does not know the words of members-only posts.
     post_words = typed
-    page = _page_of(posts, typed, request.GET.get("page"))
+    page = _page_of_matching_posts(posts, typed, request.GET.get("page"))
     # If the words as typed find members or posts, they are spelt correctly, so no results for a correction are shown.
     if page.paginator.count:
         if member_words != typed:
             found_members = []
     elif may_correct and not (found_members and member_words == typed):
         post_words = posts.corrected(typed)
-        page = _page_of(posts, post_words, request.GET.get("page"))
+        page = _page_of_matching_posts(posts, post_words, request.GET.get("page"))
     found_posts = list(page)
 
     words = member_words if found_members else post_words
@@ -77,14 +77,14 @@ def search(request: HttpRequest) -> HttpResponse:
     elif room:
         others = members.exclude(pk__in=[member.pk for member in found_members])
         has_results = bool(found_members or fixed_pages or found_documents or found_posts)
-        partial = partial_cards(q, others, has_results=has_results)
+        partial = build_partial_match_cards(q, others, has_results=has_results)
     return render(
         request,
         "pages/search.html",
         {
             "q": q,
             "too_long": too_long,
-            "cards": cards(shown_members, words),
+            "cards": build_member_cards(shown_members, words),
             "partial_cards": partial[:room],
             "directory_url": f"{cached_reverse('members:list')}?{urlencode({'q': q}, quote_via=quote)}",
             "has_more": len(partial) >= room,
@@ -92,7 +92,7 @@ def search(request: HttpRequest) -> HttpResponse:
             "has_more_documents": len(found_documents) > DOCUMENTS_SHOWN,
             "fixed_pages": fixed_pages,
             "posts": found_posts,
-            "posts_with_reasons": [(post, _why_found(post, words)) for post in found_posts],
+            "posts_with_reasons": [(post, _matching_excerpts(post, words)) for post in found_posts],
             "has_pages": any(not post.kind.is_news for post in found_posts),
             "page_obj": page,
             "words": words,
@@ -101,18 +101,18 @@ def search(request: HttpRequest) -> HttpResponse:
     )
 
 
-def _page_of(posts: PostQuerySet, words: list[str], number: str | None) -> "Page[Post]":
+def _page_of_matching_posts(posts: PostQuerySet, words: list[str], number: str | None) -> "Page[Post]":
     """Return one page of the posts that have all the words."""
     return Paginator(posts.search_words(words), FOUND_SHOWN).get_page(number)
 
 
-def _why_found(post: Post, words: list[str]) -> list[Reason]:
+def _matching_excerpts(post: Post, words: list[str]) -> list[MatchExcerpt]:
     """Return excerpts with those of the words that the post's title and summary do not show."""
-    marker = Marker(words)
+    marker = Highlighter(words)
     label = _("In the text")
     sources = [
-        *in_both_languages(label, post, "body", as_html),
-        *in_both_languages(label, post, "title"),
-        *in_both_languages(label, post, "summary"),
+        *bilingual_searched_texts(label, post, "body", markdown_to_html),
+        *bilingual_searched_texts(label, post, "title"),
+        *bilingual_searched_texts(label, post, "summary"),
     ]
-    return reasons(marker, marker.words_in(f"{post.title} {post.summary}"), sources)
+    return build_match_excerpts(marker, marker.words_in(f"{post.title} {post.summary}"), sources)

@@ -13,7 +13,7 @@ from django.views.decorators.http import require_safe
 from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.page_cache.pages import public_page
 from members.models import Member
-from news.kinds import flag_fields
+from news.kinds import kind_flag_field_names
 from news.models import Post
 
 FIXED_URL_NAMES = ("home", "about", "how-to-join", "open-data", "embed", "personal-data", "members:list", "news:list")
@@ -30,7 +30,7 @@ class PublicPages(Sitemap):
         items: list[str | Post | Member] = list(FIXED_URL_NAMES)
         if Post.objects.published().events_and_calls().exists():
             items.append("events:list")
-        items.extend(Post.objects.published().only("slug", "updated_at", *flag_fields()))
+        items.extend(Post.objects.published().only("slug", "updated_at", *kind_flag_field_names()))
         items.extend(Member.objects.public().only("slug", "updated_at"))
         return items
 

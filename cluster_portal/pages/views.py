@@ -12,9 +12,9 @@ from django.views.decorators.http import require_safe
 
 from applications.counting import votes_needed
 from applications.models import DecisionRule
-from cluster_portal.base.text.cleaning import ascii_address
+from cluster_portal.base.text.cleaning import punycode_email_address
 from cluster_portal.identity.current import identity
-from cluster_portal.operations.retention import RULES, periods
+from cluster_portal.operations.retention import RULES, retention_days_by_rule
 from cluster_portal.page_cache.pages import public_page
 from members.models import Area, Member
 
@@ -57,12 +57,12 @@ def decision_rule_context(entitled: int) -> dict:
 @login_not_required
 @public_page()
 @require_safe
-def personal_data(request: HttpRequest) -> HttpResponse:
+def privacy_notice_view(request: HttpRequest) -> HttpResponse:
     """Show the privacy notice: which personal data is stored, for how long, and who is responsible for it.
 
     Articles 13 and 14 of the GDPR require this information.
     """
-    days_by_rule = periods()
+    days_by_rule = retention_days_by_rule()
     context = {
         "coordinator": Member.objects.public().filter(is_coordinator=True).first(),
         "keep_days": days_by_rule["email-texts"],
@@ -74,7 +74,7 @@ def personal_data(request: HttpRequest) -> HttpResponse:
 
 
 @login_not_required
-def robots(request: HttpRequest) -> HttpResponse:
+def robots_txt(request: HttpRequest) -> HttpResponse:
     """Serve robots.txt, which excludes the desk and the account pages and points to the sitemap."""
     lines = [
         "User-agent: *",
@@ -94,7 +94,7 @@ SECURITY_DAYS = 180
 
 @login_not_required
 @require_safe
-def security(request: HttpRequest) -> HttpResponse:
+def security_txt(request: HttpRequest) -> HttpResponse:
     """Serve security.txt (RFC 9116), which says where to report vulnerabilities.
 
     The expiry date moves forward once a day, so the file never expires.
@@ -108,7 +108,7 @@ def security(request: HttpRequest) -> HttpResponse:
         email = identity().sender_email
     expires = datetime.combine(datetime.now(UTC) + timedelta(days=SECURITY_DAYS), time(), UTC)
     lines = [
-        f"Contact: mailto:{quote(ascii_address(email), safe='@+')}",
+        f"Contact: mailto:{quote(punycode_email_address(email), safe='@+')}",
         f"Expires: {expires:%Y-%m-%dT%H:%M:%SZ}",
         "Preferred-Languages: lt, en",
         f"Canonical: {settings.SITE_URL}{request.path}",

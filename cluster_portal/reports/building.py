@@ -9,9 +9,9 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.desk.permissions import Account
 from cluster_portal.reports.models import ReportIntroduction
-from cluster_portal.reports.parts import Chapter, KeyFigure, Listing, Report, format_value, with_today
-from cluster_portal.reports.permissions import cluster_existed_in, records_began
-from cluster_portal.reports.tables import READINESS, ReportRow, figures, fill
+from cluster_portal.reports.parts import Chapter, KeyFigure, Listing, Report, fill_in_todays_date, format_value
+from cluster_portal.reports.permissions import cluster_existed_in, portal_setup_date
+from cluster_portal.reports.tables import READINESS, ReportRow, compute_tables, summary_figure_rows
 
 # Each function returns a chapter of the yearly report for a year and a reader, or None if it has nothing to say.
 CHAPTERS: list[Callable[[int, Account], Chapter | None]] = []
@@ -28,7 +28,7 @@ def yearly_report(year: int, reader: Account) -> Report:
                 chapters.append(chapter)
         comparison = FigureComparison(year)
         key_figures = comparison.key_figures()
-        if chapter := comparison.chapter():
+        if chapter := comparison.all_figures_chapter():
             chapters.append(chapter)
 
     status = _("Prepared on %(day)s.")
@@ -36,7 +36,7 @@ def yearly_report(year: int, reader: Account) -> Report:
         status = _("The year is not over: these are the figures as of %(day)s.")
     return Report(
         title=_("The cluster in %(year)s") % {"year": year},
-        status=with_today(status),
+        status=fill_in_todays_date(status),
         chapters=chapters,
         key_figures=key_figures,
         introduction=ReportIntroduction.objects.filter(year=year).exclude(text_lt="", text_en="").first(),
@@ -46,10 +46,10 @@ def yearly_report(year: int, reader: Account) -> Report:
 def readiness_report(year: int, reader: Account) -> Report:
     """Return the report on the cluster's readiness for a quality label, which has a chapter for each table."""
     chapters = []
-    for filled in fill(READINESS, year):
+    for filled in compute_tables(READINESS, year):
         notes = [str(filled.table.hint)] if filled.table.hint else []
-        chapters.append(Chapter(str(filled.table.title), [Listing.of(filled)], notes))
-    return Report(_("Readiness for a label"), with_today(_("Prepared on %(day)s.")), chapters)
+        chapters.append(Chapter(str(filled.table.title), [Listing.from_filled_table(filled)], notes))
+    return Report(_("Readiness for a label"), fill_in_todays_date(_("Prepared on %(day)s.")), chapters)
 
 
 class FigureComparison:
@@ -58,15 +58,15 @@ class FigureComparison:
     def __init__(self, year: int) -> None:
         """Count both years. A zero from before the portal kept records means only that nothing was entered."""
         self.year = year
-        self.began = records_began()
+        self.began = portal_setup_date()
         earlier_rows = []
         if cluster_existed_in(year - 1):
-            earlier_rows = [row for row in figures(year - 1) if row.values[0] is not None]
+            earlier_rows = [row for row in summary_figure_rows(year - 1) if row.values[0] is not None]
         if year - 1 <= self.began.year:
             earlier_rows = [row for row in earlier_rows if row.values[0]]
         # These are the previous year's rows that are on record, by label.
         self.earlier = {row.label: row for row in earlier_rows}
-        self.rows = [row for row in figures(year) if row.values[0] != 0 or self._fell_to_zero(row)]
+        self.rows = [row for row in summary_figure_rows(year) if row.values[0] != 0 or self._fell_to_zero(row)]
 
     def _fell_to_zero(self, row: ReportRow) -> bool:
         """Return whether a row's zero is worth showing, because it is certain and the previous year had more."""
@@ -81,12 +81,12 @@ class FigureComparison:
                 continue
             before = ""
             if earlier := self.earlier.get(row.label):
-                number = f"{format_value(earlier.values[0])} {_out_of(earlier)}".strip()
+                number = f"{format_value(earlier.values[0])} {_format_out_of_total(earlier)}".strip()
                 before = _("In %(year)s: %(number)s") % {"year": self.year - 1, "number": number}
-            key_figures.append(KeyFigure(row.label, format_value(row.values[0]), _out_of(row), before))
+            key_figures.append(KeyFigure(row.label, format_value(row.values[0]), _format_out_of_total(row), before))
         return key_figures[:KEY_FIGURES_SHOWN]
 
-    def chapter(self) -> Chapter | None:
+    def all_figures_chapter(self) -> Chapter | None:
         """Return the table of all figures. It has a column for the previous year if anything is known about that."""
         if not self.rows:
             return None
@@ -112,7 +112,7 @@ class FigureComparison:
         return replace(row, values=[row.values[0], earlier_value])
 
 
-def _out_of(row: ReportRow) -> str:
+def _format_out_of_total(row: ReportRow) -> str:
     """Return words such as "of 20" for a figure that is part of a whole, and otherwise ""."""
     if not row.out_of:
         return ""

@@ -20,7 +20,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.identity.current import identity
 from cluster_portal.reports.glyphs import FONTS, printable
-from cluster_portal.reports.introduction_text import as_blocks
+from cluster_portal.reports.introduction_text import html_to_pdf_blocks
 from cluster_portal.reports.parts import BarChart, ChapterPart, Listing, Report, format_value
 from cluster_portal.reports.tables import ReportRow
 
@@ -36,17 +36,21 @@ FORBIDDEN_IN_SHEET_NAME = r"\/*?:[]"
 EURO_FORMAT = '#,##0.00 "€"'
 
 
-def absolute_url(row: ReportRow) -> str:
+def _absolute_row_url(row: ReportRow) -> str:
     """Return the absolute URL of the admin list of the records that a report row counts, or "" if it has none."""
     if not row.address:
         return ""
     return urljoin(settings.SITE_URL, row.address)
 
 
-def pdf(report: Report) -> bytes:
+def render_report_pdf(report: Report) -> bytes:
     """Render a report as a PDF file. It has no links into the desk, which its readers could not open."""
     chapters = [
-        {"title": chapter.title, "parts": [_part_for_layout(part) for part in chapter.parts], "notes": chapter.notes}
+        {
+            "title": chapter.title,
+            "parts": [_serialise_part_for_typst(part) for part in chapter.parts],
+            "notes": chapter.notes,
+        }
         for chapter in report.chapters
     ]
     words = {
@@ -61,12 +65,12 @@ def pdf(report: Report) -> bytes:
         introduction = {
             "title": _("The year in review"),
             "language": report.introduction.language,
-            "blocks": [asdict(block) for block in as_blocks(report.introduction.html)],
+            "blocks": [asdict(block) for block in html_to_pdf_blocks(report.introduction.html)],
         }
-    return of_cluster("report.typ", words, introduction=introduction)
+    return render_branded_pdf("report.typ", words, introduction=introduction)
 
 
-def _part_for_layout(part: ChapterPart) -> dict[str, object]:
+def _serialise_part_for_typst(part: ChapterPart) -> dict[str, object]:
     """Return a part of a chapter as the plain data that `report.typ` reads."""
     if isinstance(part, Listing):
         rows = [
@@ -80,26 +84,26 @@ def _part_for_layout(part: ChapterPart) -> dict[str, object]:
     return asdict(part)
 
 
-def record(title: str, about: str, hint: str, sections: list[dict[str, Any]]) -> bytes:
+def render_record_pdf(title: str, about: str, hint: str, sections: list[dict[str, Any]]) -> bytes:
     """Render stored data, such as a copy of an application or a person's data, as a PDF file.
 
     `about` and `hint` are texts printed under the title. Each section is `{"title": …, "parts": [part, …]}`. Each part
     is `{"title": …, "rows": [[value, …], …], "left": …}`, where `left` is a note about omitted data. Each value is
     `{"label": …, "text": …, "long": …}`.
     """
-    return of_cluster("record.typ", {"title": title, "about": about, "hint": hint, "sections": sections})
+    return render_branded_pdf("record.typ", {"title": title, "about": about, "hint": hint, "sections": sections})
 
 
-def of_cluster(layout: str, words: dict[str, Any], **others: Any) -> bytes:
+def render_branded_pdf(layout: str, words: dict[str, Any], **others: Any) -> bytes:
     """Render a PDF from the named Typst template, with the cluster's name, logo and colour, in the current language.
 
     `words` contains the texts for the template. `others` is further data for it, such as pictures and URLs.
     """
     words |= {"cluster": identity().name, "language": translation.get_language()}
-    return typeset(LAYOUTS / layout, words, timezone.now(), **others)
+    return compile_typst_pdf(LAYOUTS / layout, words, timezone.now(), **others)
 
 
-def typeset(layout: Path, words: dict[str, Any], moment: datetime, **others: Any) -> bytes:
+def compile_typst_pdf(layout: Path, words: dict[str, Any], moment: datetime, **others: Any) -> bytes:
     """Compile a Typst layout to a PDF with the cluster's logo and colour.
 
     `words` contains the texts, which are reduced to characters that the fonts support. `others` is passed unchanged,
@@ -114,12 +118,12 @@ def typeset(layout: Path, words: dict[str, Any], moment: datetime, **others: Any
         pdf_standards=["a-2a", "ua-1"],
         ignore_system_fonts=True,
         font_paths=fonts(),
-        sys_inputs={"data": json.dumps({**printable(words), **look(), **others})},
+        sys_inputs={"data": json.dumps({**printable(words), **pdf_branding(), **others})},
         timestamp=int(moment.timestamp()),
     )
 
 
-def look() -> dict[str, str]:
+def pdf_branding() -> dict[str, str]:
     """Return the cluster's branding for PDF templates: its logo's SVG as `mark`, and its main colour as `primary`."""
     cluster = identity()
     return {"mark": cluster.mark_file(), "primary": cluster.primary_colour}
@@ -134,7 +138,7 @@ def fonts() -> typst.Fonts:
     return typst.Fonts(include_system_fonts=False, font_paths=[FONTS])
 
 
-def workbook(tables: list[Listing]) -> bytes:
+def render_workbook(tables: list[Listing]) -> bytes:
     """Render a report as an Excel file with one sheet per table.
 
     A row's label links to the admin list of the records that the row counts, if there is one.
@@ -148,17 +152,17 @@ def workbook(tables: list[Listing]) -> bytes:
     for number, table in enumerate(tables, 1):
         title = "".join(letter for letter in table.title if letter not in FORBIDDEN_IN_SHEET_NAME)
         sheet = book.create_sheet(f"{number}. {title}"[:SHEET_NAME_LENGTH])
-        sheet.append(text_cells(sheet, [table.subject, *table.columns]))
+        sheet.append(formula_safe_cells(sheet, [table.subject, *table.columns]))
         for cell in sheet[1]:
             cell.font = Font(bold=True)
         for row in table.rows:
             values = [value if isinstance(value, int | Decimal) else format_value(value) for value in row.values]
-            sheet.append(text_cells(sheet, [row.label, *values]))
+            sheet.append(formula_safe_cells(sheet, [row.label, *values]))
             for cell in sheet[sheet.max_row]:
                 if isinstance(cell.value, Decimal):
                     cell.number_format = EURO_FORMAT
             if row.address:
-                sheet.cell(row=sheet.max_row, column=1).hyperlink = absolute_url(row)
+                sheet.cell(row=sheet.max_row, column=1).hyperlink = _absolute_row_url(row)
         sheet.column_dimensions["A"].width = 48
         for column in range(2, len(table.columns) + 2):
             sheet.column_dimensions[get_column_letter(column)].width = 18
@@ -171,7 +175,7 @@ def workbook(tables: list[Listing]) -> bytes:
     return file.getvalue()
 
 
-def text_cells(sheet: "Worksheet | WriteOnlyWorksheet", values: list[Any]) -> "list[Cell]":
+def formula_safe_cells(sheet: "Worksheet | WriteOnlyWorksheet", values: list[Any]) -> "list[Cell]":
     """Return the values as spreadsheet cells whose strings never become formulas, even after a user edits them."""
     from openpyxl.cell import WriteOnlyCell
 

@@ -41,11 +41,11 @@ def printable(value: Any) -> Any:
     if isinstance(value, list):
         return [printable(inner) for inner in value]
     if isinstance(value, str):
-        return settable(value)
+        return prepare_for_typst(value)
     return value
 
 
-def settable(text: str) -> str:
+def prepare_for_typst(text: str) -> str:
     """Return the text in a form that Typst can typeset, keeping its line breaks.
 
     Invisible characters (control and format characters, including direction marks) are removed. Characters that the
@@ -60,12 +60,12 @@ def replace_unsupported(text: str) -> str:
     lines = []
     for line in unicodedata.normalize("NFC", text).splitlines():
         line = BLANKS.sub(" ", line).strip()
-        lines.append("".join(shown(character) for character in line))
+        lines.append("".join(character_or_fallback(character) for character in line))
     return "\n".join(lines)
 
 
 @lru_cache(maxsize=1000)
-def shown(character: str) -> str:
+def character_or_fallback(character: str) -> str:
     """Return what a PDF shows for a character: itself, "□" if no font has it, or "" if it is invisible."""
     # Both signs are typed for a diameter, and the font has only the letter that looks like them.
     if character in "⌀∅":

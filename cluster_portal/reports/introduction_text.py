@@ -8,12 +8,12 @@ import nh3
 from bs4 import Tag
 from markdown_it.rules_core import StateCore
 
-from cluster_portal.base.forms.editor import FormattedField, Profile
+from cluster_portal.base.forms.editor import EditorProfile, FormattedField
 from cluster_portal.base.text import rendering
 from cluster_portal.base.text.cleaning import clean_text
 from cluster_portal.base.text.converting import FullConverter, SimpleConverter
 from cluster_portal.base.text.numbers import literal_signs_rule
-from cluster_portal.reports.glyphs import settable
+from cluster_portal.reports.glyphs import prepare_for_typst
 
 TAGS = SimpleConverter.tags | {"strong", "em"}
 # The converter writes these tags where Markdown cannot express the formatting.
@@ -27,16 +27,16 @@ class EmphasisConverter(FullConverter):
 
     tags = TAGS
 
-    def accepts(self, url: str) -> bool:
+    def is_allowed_link_url(self, url: str) -> bool:
         """Accept only complete URLs, because a PDF is read outside the portal."""
-        return SimpleConverter.accepts(self, url)
+        return SimpleConverter.is_allowed_link_url(self, url)
 
-    def link(self, element: Tag, words: str, url: str) -> str:
+    def format_link(self, element: Tag, words: str, url: str) -> str:
         """Return the Markdown of a link. This format has no pictures that it could be mistaken for."""
         return f"[{words}]({url})"
 
 
-def other_tags_as_text(state: StateCore) -> None:
+def _escape_unsupported_tags(state: StateCore) -> None:
     """Show typed HTML as it was typed, except the tags that the converter writes. This is a markdown-it core rule."""
     for block in state.tokens:
         for token in block.children or []:
@@ -47,7 +47,7 @@ def other_tags_as_text(state: StateCore) -> None:
 MARKDOWN = rendering.Plain().enable(["emphasis", "escape", "entity", "html_inline"])
 MARKDOWN.options["html"] = True
 MARKDOWN.inline.ruler.before("emphasis", "literal_signs", literal_signs_rule)
-MARKDOWN.core.ruler.push("other_tags", other_tags_as_text)
+MARKDOWN.core.ruler.push("other_tags", _escape_unsupported_tags)
 MARKDOWN.core.ruler.push("addresses", rendering.autolink_rule)
 
 
@@ -57,7 +57,7 @@ def as_html(text: str) -> str:
     return nh3.clean(html, tags=set(TAGS))
 
 
-WITH_EMPHASIS = Profile(("bold", "italic", "bullets", "numbers", "link", "undo"), as_html, EmphasisConverter)
+WITH_EMPHASIS = EditorProfile(("bold", "italic", "bullets", "numbers", "link", "undo"), as_html, EmphasisConverter)
 
 
 class IntroductionField(FormattedField):
@@ -86,7 +86,7 @@ class TextBlock:
     start: int = 1
 
 
-def as_blocks(html: str) -> list[TextBlock]:
+def html_to_pdf_blocks(html: str) -> list[TextBlock]:
     """Return the result of `as_html` as plain data, from which the PDF's layout builds the same structure."""
     reader = _BlockReader()
     reader.feed(html)
@@ -116,7 +116,7 @@ class _BlockReader(HTMLParser):
             if len(url) <= URL_LENGTH_MAX:
                 self.url = url
         elif tag == "br":
-            self.add(TextRun("\n"))
+            self.add_text_run(TextRun("\n"))
         elif tag == "li":
             item: list[TextBlock] = []
             self.containers[-1][-1].items.append(item)
@@ -138,12 +138,14 @@ class _BlockReader(HTMLParser):
 
     def handle_data(self, data: str) -> None:
         """Add words in the present formatting."""
-        # `settable` would strip the spaces that separate these words from their neighbours.
-        text = " ".join(settable(word) for word in re.split(r"[^\S\xa0]+", data))
+        # `prepare_for_typst` would strip the spaces that separate these words from their neighbours.
+        text = " ".join(prepare_for_typst(word) for word in re.split(r"[^\S\xa0]+", data))
         if text:
-            self.add(TextRun(text, is_bold="strong" in self.emphases, is_italic="em" in self.emphases, url=self.url))
+            self.add_text_run(
+                TextRun(text, is_bold="strong" in self.emphases, is_italic="em" in self.emphases, url=self.url)
+            )
 
-    def add(self, run: TextRun) -> None:
+    def add_text_run(self, run: TextRun) -> None:
         """Add a run to the open paragraph, or start one with it."""
         if self.paragraph is None:
             self.paragraph = TextBlock("p")

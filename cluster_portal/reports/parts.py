@@ -7,9 +7,9 @@ from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.money import euros, write_amount
+from cluster_portal.base.money import euros, format_amount
 from cluster_portal.reports.models import ReportIntroduction
-from cluster_portal.reports.tables import Filled, ReportRow, Value
+from cluster_portal.reports.tables import FilledTable, ReportRow, Value
 
 # The height of a chart's highest bar, in CSS pixels.
 CHART_HEIGHT = 120
@@ -22,11 +22,11 @@ def format_value(value: Value) -> str:
     if isinstance(value, Decimal):
         return euros(value)
     if isinstance(value, int):
-        return write_amount(value)
+        return format_amount(value)
     return value
 
 
-def with_today(sentence: str) -> str:
+def fill_in_todays_date(sentence: str) -> str:
     """Put today's date into a sentence that has the placeholder `day`."""
     return sentence % {"day": date_format(timezone.localdate())}
 
@@ -60,7 +60,7 @@ class Listing:
     kind: str = field(default="table", init=False)
 
     @classmethod
-    def of(cls, filled: Filled) -> "Listing":
+    def from_filled_table(cls, filled: FilledTable) -> "Listing":
         """Return a registered table with its rows."""
         table = filled.table
         return cls(str(table.title), str(table.subject), [str(column) for column in table.columns], filled.rows)

@@ -31,7 +31,7 @@ def cluster_existed_in(year: int) -> bool:
     return formed_on is None or formed_on.year <= year
 
 
-def records_began() -> date:
+def portal_setup_date() -> date:
     """Return the day on which the portal was set up. Of earlier times it knows only what was entered afterwards."""
     history = apps.get_model("identity.IdentityEvent")
     set_up_at = history.objects.aggregate(first=Min("pgh_created_at"))["first"]

@@ -51,7 +51,7 @@ class ReportTable:
 
 
 @dataclass(frozen=True)
-class Filled:
+class FilledTable:
     """A report table together with its computed rows for one year."""
 
     table: ReportTable
@@ -72,7 +72,7 @@ def monthly_email_figures(year: int) -> list[ReportRow]:
 FIGURES: list[Callable[[int], list[ReportRow]]] = []
 
 
-def figures(year: int) -> list[ReportRow]:
+def summary_figure_rows(year: int) -> list[ReportRow]:
     """Return the rows of the yearly report's summary table, "In figures", collected from all the apps."""
     rows = []
     for compute_rows in FIGURES:
@@ -98,7 +98,7 @@ def list_url(model: type[Model], **lookups: object) -> str:
     return f"{changelist_url}?{urlencode(query)}"
 
 
-def listed(records: QuerySet, filters: str = "", **lookups: Any) -> tuple[int, str]:
+def count_with_list_url(records: QuerySet, filters: str = "", **lookups: Any) -> tuple[int, str]:
     """Count the records that match `lookups`, and return (count, URL of the admin list that shows those records).
 
     If `records` is already filtered, pass the equivalent query string, starting with "&", as `filters`. It is appended
@@ -108,7 +108,7 @@ def listed(records: QuerySet, filters: str = "", **lookups: Any) -> tuple[int, s
     return count, list_url(records.model, **lookups) + filters
 
 
-def fill(tables: list[ReportTable], year: int) -> list[Filled]:
+def compute_tables(tables: list[ReportTable], year: int) -> list[FilledTable]:
     """Compute a report's tables for a year, and return each table's definition together with its rows.
 
     Rows of only zeros are left out, and so are tables without rows.
@@ -117,5 +117,5 @@ def fill(tables: list[ReportTable], year: int) -> list[Filled]:
     for table in tables:
         rows = [row for row in table.rows(year) if any(value != 0 for value in row.values)]
         if rows:
-            filled.append(Filled(table, rows))
+            filled.append(FilledTable(table, rows))
     return filled

@@ -25,17 +25,17 @@ from django.utils import translation
 from django.utils.crypto import get_random_string
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.requests.rate_limits import may_write_to
+from cluster_portal.base.requests.rate_limits import count_email_and_check_limits
 from cluster_portal.base.requests.sessions import end_sessions
-from cluster_portal.base.text.cleaning import clean_address
+from cluster_portal.base.text.cleaning import clean_email_address
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from members.accounts import attempts
-from members.accounts.changes import address_changes_before, stop_url
-from members.accounts.log_ins import record, steps
-from members.accounts.one_time_link import came_by_link
+from members.accounts.changes import earlier_undoable_email_changes, undo_change_url
+from members.accounts.log_ins import authentication_methods_used, record_log_in_attempt
+from members.accounts.one_time_link import has_logged_in_by_link
 from members.models import AccountChange, LogIn, User
-from members.people.email_addresses import move_along
-from members.permissions import signed_in
+from members.people.email_addresses import move_data_to_new_address
+from members.permissions import logged_in_user_or_403
 
 # Maps the URL name of a page to the test of whether a user's log-in leads there. The first test that the user passes
 # wins. `contents.py` fills this.
@@ -55,7 +55,7 @@ class AccountAdapter(DefaultAccountAdapter):
         """
         # Emails to a verified owner ignore the limit but are still counted, so that the response time does not reveal
         # whether an account exists.
-        if template_prefix in TO_STRANGERS | TO_OWNERS and not may_write_to(email, self.request):
+        if template_prefix in TO_STRANGERS | TO_OWNERS and not count_email_and_check_limits(email, self.request):
             is_for_verified_owner = template_prefix in TO_OWNERS and EmailAddress.objects.is_verified(email)
             if not is_for_verified_owner:
                 return
@@ -65,7 +65,7 @@ class AccountAdapter(DefaultAccountAdapter):
         else:
             language = translation.get_language()
         links = {
-            name: on_own_site(translate_url(url, language))
+            name: _rebase_on_site_url(translate_url(url, language))
             for name, url in context.items()
             if name.endswith("_url") and url
         }
@@ -95,11 +95,11 @@ class AccountAdapter(DefaultAccountAdapter):
                 user=user, what=template_prefix.rpartition("/")[2], old_address=email or user.email
             )
             end_sessions(user, keep=self.request.session.session_key or "")
-            for undoable in (change, *address_changes_before(change)):
+            for undoable in (change, *earlier_undoable_email_changes(change)):
                 mail_context = {
                     **(context or {}),
                     "user": user,
-                    "stop_url": stop_url(undoable),
+                    "stop_url": undo_change_url(undoable),
                     "stoppable_until": undoable.stoppable_until,
                 }
                 super().send_notification_mail(template_prefix, user, mail_context, undoable.old_address)
@@ -133,38 +133,42 @@ class AccountAdapter(DefaultAccountAdapter):
         if records and time.time() - records[-1]["at"] < app_settings.REAUTHENTICATION_TIMEOUT:
             return False
         if not super().get_reauthentication_methods(user):
-            if came_by_link(self.request, user):
+            if has_logged_in_by_link(self.request, user):
                 return False
             raise ReauthenticationRequired
         return super().is_reauthentication_required(app=app, **kwargs)
 
     def clean_email(self, email: str) -> str:
         """Return the email address in lower case, with its domain normalised to one spelling."""
-        return clean_address(super().clean_email(email)).lower()
+        return clean_email_address(super().clean_email(email)).lower()
 
     def pre_authenticate(self, request: HttpRequest, **credentials: Any) -> None:
         """Count a password attempt, and raise ValidationError if it is over the portal's rate limits.
 
         These limits replace allauth's, with which strangers could lock the owner of an account out.
         """
-        attempts.count_try(request, LogIn.Means.PASSWORD, credentials.get("email", ""))
+        attempts.count_attempt_or_refuse(request, LogIn.Means.PASSWORD, credentials.get("email", ""))
 
     def authenticate(self, request: HttpRequest, **credentials: Any) -> User | None:
         """Return the user if the password is correct, or else None. Success resets their count of password attempts."""
         user = super().authenticate(request, **credentials)
         if user:
-            attempts.forgive(request, user, [LogIn.Means.PASSWORD])
+            attempts.reset_attempt_counters(request, user, [LogIn.Means.PASSWORD])
         return user
 
     def authentication_failed(self, request: HttpRequest, **credentials: Any) -> None:
         """Record in the log-in history that an attempt had a wrong email address or password."""
         address = credentials.get("email", "")
-        record(request, attempts.owner(address), LogIn.Means.PASSWORD, LogIn.Refusal.WRONG, address=address)
+        record_log_in_attempt(
+            request, attempts.find_user_by_email(address), LogIn.Means.PASSWORD, LogIn.Refusal.WRONG, address=address
+        )
 
     def respond_email_verification_sent(self, request: HttpRequest, user: User | None) -> HttpResponseBase:
         """Record that a log-in was refused because the email address is not verified, then respond as allauth does."""
         if user:
-            record(request, user, steps(request, user)[0], LogIn.Refusal.UNCONFIRMED)
+            record_log_in_attempt(
+                request, user, authentication_methods_used(request, user)[0], LogIn.Refusal.UNCONFIRMED
+            )
         return super().respond_email_verification_sent(request, user)
 
     def pre_login(self, request: HttpRequest, user: User, **kwargs: Any) -> HttpResponse | None:
@@ -175,7 +179,7 @@ class AccountAdapter(DefaultAccountAdapter):
         """
         if user.is_active and (settings.DEMO or not user.is_demo):
             return super().pre_login(request, user, **kwargs)
-        record(request, user, steps(request, user)[0], LogIn.Refusal.CLOSED)
+        record_log_in_attempt(request, user, authentication_methods_used(request, user)[0], LogIn.Refusal.CLOSED)
         return super().pre_login(request, user, **kwargs) or self.respond_user_inactive(request, user)
 
     def get_email_verification_redirect_url(self, email_address: EmailAddress) -> str:
@@ -193,12 +197,12 @@ class AccountAdapter(DefaultAccountAdapter):
         It is the first page in PAGE_AFTER_LOG_IN that is for the user, or else LOGIN_REDIRECT_URL.
         """
         for url_name, is_for in PAGE_AFTER_LOG_IN.items():
-            if is_for(signed_in(request)):
+            if is_for(logged_in_user_or_403(request)):
                 return reverse(url_name)
         return reverse(settings.LOGIN_REDIRECT_URL)
 
 
-def on_own_site(url: str) -> str:
+def _rebase_on_site_url(url: str) -> str:
     """Replace the URL's scheme and host with SITE_URL.
 
     allauth takes them from the request, whose host name may not be the one that people use.
@@ -208,8 +212,8 @@ def on_own_site(url: str) -> str:
 
 
 @receiver(email_changed)
-def keep_what_the_address_had(
+def _move_data_on_email_change(
     from_email_address: EmailAddress, to_email_address: EmailAddress, **_context: Any
 ) -> None:
     """Move the user's subscriptions and event registrations to their new email address when it changes."""
-    move_along(from_email_address.email, to_email_address.email)
+    move_data_to_new_address(from_email_address.email, to_email_address.email)

@@ -22,8 +22,8 @@ from django.utils import timezone
 from django.utils.crypto import constant_time_compare, get_random_string, salted_hmac
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.requests.rate_limits import client, count_and_allow, forget
-from members.accounts.log_ins import record
+from cluster_portal.base.requests.rate_limits import client_ip, count_and_check_limit, reset_rate_limit
+from members.accounts.log_ins import record_log_in_attempt
 from members.models import LogIn, User
 
 SECONDS = 15 * 60  # The period of all limits except TRIES_A_MINUTE.
@@ -37,7 +37,7 @@ DEVICE_SECONDS = 180 * 86400  # How long the cookie lasts after the last log-in.
 DEVICE_ACCOUNTS = 5  # How many accounts the cookie remembers.
 
 
-def owner(address: str) -> User | None:
+def find_user_by_email(address: str) -> User | None:
     """Return the user who logs in with this email address, or None.
 
     It takes one query whether or not the account exists, so the response time reveals nothing.
@@ -46,19 +46,19 @@ def owner(address: str) -> User | None:
     return found.user if found else None
 
 
-def count_try(request: HttpRequest, means: str, address: str) -> None:
+def count_attempt_or_refuse(request: HttpRequest, means: str, address: str) -> None:
     """Count an attempt to log in with this email address, and raise ValidationError if it is over a rate limit.
 
     `means` is the log-in method, a value of `LogIn.Means`: a password or an emailed code. A refusal is recorded in the
     account's log-in history, at most once an hour for each IP address.
     """
-    user = owner(address)
+    user = find_user_by_email(address)
     account = str(user.pk) if user else address.lower()
-    if may_try(request, means, account, known_device(request, user)):
+    if _count_attempt_against_limits(request, means, account, _known_device_id(request, user)):
         return
     # Record the refusal only once an hour for each client, or continued attempts would flood the log.
-    if user and count_and_allow("told", f"{user.pk} {client(request)}", amount=1, seconds=3600):
-        record(request, user, means, LogIn.Refusal.TOO_MANY)
+    if user and count_and_check_limit("told", f"{user.pk} {client_ip(request)}", amount=1, seconds=3600):
+        record_log_in_attempt(request, user, means, LogIn.Refusal.TOO_MANY)
     raise ValidationError(
         _(
             "Too many attempts. Wait a quarter of an hour, log in another way, or use a device on which you have logged"
@@ -68,18 +68,18 @@ def count_try(request: HttpRequest, means: str, address: str) -> None:
     )
 
 
-def may_try(request: HttpRequest, means: str, account: str, device: str) -> bool:
+def _count_attempt_against_limits(request: HttpRequest, means: str, account: str, device: str) -> bool:
     """Count a log-in attempt against the rate limits, and return whether it is allowed.
 
     `means` is the log-in method, a value of `LogIn.Means`. `account` is the user's primary key, or the email address if
     there is no account. `device` is the ID of the browser if the user has logged in with it before, or else an empty
     string.
     """
-    source = device or client(request)
+    source = device or client_ip(request)
     pair = f"{account} {source}"
-    if not count_and_allow("tries", source, TRIES_A_MINUTE, seconds=60):
+    if not count_and_check_limit("tries", source, TRIES_A_MINUTE, seconds=60):
         return False
-    if not count_and_allow(means, pair, TRIES, SECONDS):
+    if not count_and_check_limit(means, pair, TRIES, SECONDS):
         return False
     if device:
         return True
@@ -87,27 +87,27 @@ def may_try(request: HttpRequest, means: str, account: str, device: str) -> bool
     refused = LogIn.objects.filter(client=source, at__gt=since).exclude(refusal="")
     if refused[:REFUSED_MAX].count() >= REFUSED_MAX:
         return False
-    if count_and_allow(f"{means}, all", account, TRIES_OF_ALL, SECONDS):
+    if count_and_check_limit(f"{means}, all", account, TRIES_OF_ALL, SECONDS):
         return True
-    return count_and_allow(f"{means}, one", pair, amount=1, seconds=SECONDS)
+    return count_and_check_limit(f"{means}, one", pair, amount=1, seconds=SECONDS)
 
 
 @receiver([user_logged_in, password_reset])
-def forgive(
+def reset_attempt_counters(
     request: HttpRequest, user: User, of: Sequence[str] = (LogIn.Means.PASSWORD, LogIn.Means.CODE), **_context: Any
 ) -> None:
     """Reset the rate limit counters of the user's log-in attempts, after a successful log-in or password reset.
 
     `of` lists the log-in methods whose counters are reset.
     """
-    pair = f"{user.pk} {known_device(request, user) or client(request)}"
+    pair = f"{user.pk} {_known_device_id(request, user) or client_ip(request)}"
     for means in of:
-        forget(means, pair)
-        forget(f"{means}, all", str(user.pk))
-        forget(f"{means}, one", pair)
+        reset_rate_limit(means, pair)
+        reset_rate_limit(f"{means}, all", str(user.pk))
+        reset_rate_limit(f"{means}, one", pair)
 
 
-def known_device(request: HttpRequest, user: User | None) -> str:
+def _known_device_id(request: HttpRequest, user: User | None) -> str:
     """Return the ID from the browser's device cookie if `user` has logged in with this browser before.
 
     Return an empty string if they have not, or if their password has changed since.

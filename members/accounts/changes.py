@@ -23,17 +23,22 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
 
-from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link, only_for
+from cluster_portal.base.requests.emailed_links import (
+    NOT_VALID,
+    OPEN_AGAIN,
+    moves_url_token_to_cookie,
+    refuse_other_user,
+)
 from cluster_portal.base.requests.sessions import end_sessions
 from members.models import AccountChange, User
-from members.people.email_addresses import move_along, people_with
+from members.people.email_addresses import move_data_to_new_address, users_with_address
 
 # A change is recorded just after it is made, so a second factor can be slightly older than the record of its addition.
 RECORDING_DELAY = timedelta(minutes=1)
 signer = signing.Signer(salt="members.people.account_changes")
 
 
-def stop_url(change: AccountChange) -> str:
+def undo_change_url(change: AccountChange) -> str:
     """Return the absolute URL of the signed link that undoes this change of an account's credentials."""
     return settings.SITE_URL + reverse("stop-change", args=[signer.sign_object(change.pk)])
 
@@ -47,7 +52,7 @@ def notify_of_added_address(request: HttpRequest, user: User, email_address: Ema
     get_adapter().send_notification_mail("account/email/email_added", user, {"added_email": email_address.email})
 
 
-def address_changes_before(change: AccountChange) -> QuerySet[AccountChange]:
+def earlier_undoable_email_changes(change: AccountChange) -> QuerySet[AccountChange]:
     """Return the same user's recent changes of email address that can still be undone.
 
     They are used to notify the account's previous email addresses of `change` too. Each previous address occurs once,
@@ -69,7 +74,7 @@ class AddressTaken(Exception):
     """The email address from before the change belongs to another account."""
 
 
-def stop(change: AccountChange) -> None:
+def _undo_account_change(change: AccountChange) -> None:
     """Undo a change of an account's credentials and all later ones, to recover the account from an attacker.
 
     The account gets its old email address back, and loses its password and the second factors that were added since.
@@ -84,7 +89,7 @@ def stop(change: AccountChange) -> None:
         change.refresh_from_db()
         if not change.can_be_stopped:
             return
-        give_back(user, change)
+        _restore_previous_email(user, change)
         factors = Authenticator.objects.filter(user=user)
         factors.filter(created_at__gte=change.changed_at - RECORDING_DELAY).delete()
         if not factors.exclude(type=Authenticator.Type.RECOVERY_CODES).exists():
@@ -97,7 +102,7 @@ def stop(change: AccountChange) -> None:
         get_adapter().send_mail("members/emails/change_stopped", user.email, context)
 
 
-def give_back(user: User, change: AccountChange) -> None:
+def _restore_previous_email(user: User, change: AccountChange) -> None:
     """Make the address from before the change the account's only email address, and remove the password.
 
     All other addresses are deleted, because an attacker may have added one long before. Subscriptions and event
@@ -117,19 +122,19 @@ def give_back(user: User, change: AccountChange) -> None:
     except ProtectedError as error:
         # Other rows, such as an application, already refer to the new account.
         raise AddressTaken from error
-    if people_with(address).exclude(pk=user.pk).exists():
+    if users_with_address(address).exclude(pk=user.pk).exists():
         raise AddressTaken
     EmailAddress.objects.filter(user=user).delete()
     EmailAddress.objects.create(user=user, email=address, verified=True, primary=True)
     if user.email != address:
-        move_along(user.email, address)
+        move_data_to_new_address(user.email, address)
     user.email = address
     user.set_unusable_password()
     user.save(update_fields=["email", "password"])
 
 
-@by_emailed_link
-def stop_change(request: HttpRequest, token: str) -> HttpResponse:
+@moves_url_token_to_cookie
+def undo_change_view(request: HttpRequest, token: str) -> HttpResponse:
     """Show the change of credentials that an emailed "undo" link names, and undo it on POST.
 
     Only a POST undoes it, because email programs open links automatically.
@@ -140,11 +145,11 @@ def stop_change(request: HttpRequest, token: str) -> HttpResponse:
         why = NOT_VALID if token else OPEN_AGAIN
         return render(request, "members/stop_change.html", {"why": why}, status=404)
     # An owner who lost the account may have created a new one with the old address, and be logged in to that.
-    only_for(User.objects.filter(email=change.old_address).first() or change.user, request)
+    refuse_other_user(User.objects.filter(email=change.old_address).first() or change.user, request)
     context = {"change": change}
     if request.method == "POST":
         try:
-            stop(change)
+            _undo_account_change(change)
         except AddressTaken:
             return render(request, "members/stop_change.html", {**context, "is_taken": True}, status=409)
         return redirect(request.path)

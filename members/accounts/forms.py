@@ -14,9 +14,9 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.requests.sessions import ENDS_WITH_BROWSER
-from members.accounts.attempts import count_try
+from members.accounts.attempts import count_attempt_or_refuse
 from members.models import LogIn
-from members.people.email_addresses import release
+from members.people.email_addresses import delete_unverified_address
 
 EMAIL = _("Enter your email address, for example, vardas@example.org.")
 NO_PASSKEY = _("The passkey was not accepted. Try again, or choose another way.")
@@ -36,19 +36,19 @@ class AccountPrompts(Prompts):
         "credential": NO_PASSKEY,
     }
 
-    def prompt_fields(self) -> None:
+    def customise_field_messages(self) -> None:
         """Give the form's fields the portal's error messages, and give password fields a "show" button.
 
         The field that repeats a new password is removed, because the user can check the password by showing it.
         """
         self.fields.pop("password2", None)
-        super().prompt_fields()
+        super().customise_field_messages()
         for field in self.fields.values():
             if isinstance(field.widget, forms.PasswordInput):
                 field.widget.attrs.update({"data-show": _("Show the password"), "data-hide": _("Hide the password")})
 
 
-class ByPasskey(AccountPrompts):
+class PasskeyFormMixin(AccountPrompts):
     """A mixin for forms that authenticate with a passkey."""
 
     def clean_credential(self) -> Authenticator:
@@ -78,7 +78,7 @@ class LoginForm(AccountPrompts, account.LoginForm):
         return super().login(request, redirect_url)
 
 
-class ByEmail(AccountPrompts):
+class EmailRequestFormMixin(AccountPrompts):
     """A mixin for forms that request a log-in code or a password reset link by email."""
 
     cleaned_data: dict[str, Any]
@@ -91,12 +91,12 @@ class ByEmail(AccountPrompts):
         """
         form = cast(account.ResetPasswordForm | account.RequestLoginCodeForm, super())
         address = self.cleaned_data["email"]
-        release(address)
-        count_try(context.request, LogIn.Means.CODE, address)
+        delete_unverified_address(address)
+        count_attempt_or_refuse(context.request, LogIn.Means.CODE, address)
         return form.clean_email()
 
 
-def passkey_name(**options: Any) -> forms.CharField:
+def _passkey_name_field(**options: Any) -> forms.CharField:
     """Return the form field for a passkey's name."""
     help_text = _("So that you can tell your devices apart, for example, “work laptop”.")
     return forms.CharField(label=_("Name of the passkey"), max_length=60, help_text=help_text, **options)
@@ -104,31 +104,33 @@ def passkey_name(**options: Any) -> forms.CharField:
 
 class AddPasskeyForm(AccountPrompts, webauthn.AddWebAuthnForm):
     # The device has already stored the passkey by now, so a missing name must not make the form fail.
-    name = passkey_name(required=False)
+    name = _passkey_name_field(required=False)
     # Every passkey can log in without a password, so allauth's checkbox is removed.
     passwordless = None
 
 
 class EditPasskeyForm(AccountPrompts, webauthn.EditWebAuthnForm):
-    name = passkey_name()
+    name = _passkey_name_field()
 
 
-def with_prompts(form: type[forms.Form], prompts: type[AccountPrompts] = AccountPrompts) -> type[forms.Form]:
+def _subclass_with_error_messages(
+    form: type[forms.Form], prompts: type[AccountPrompts] = AccountPrompts
+) -> type[forms.Form]:
     """Return a subclass of the allauth `form` with the mixin `prompts`, which sets our error messages."""
     return type(form.__name__, (prompts, form), {})
 
 
-AddEmailForm = with_prompts(account.AddEmailForm)
-ChangePasswordForm = with_prompts(account.ChangePasswordForm)
-SetPasswordForm = with_prompts(account.SetPasswordForm)
-ResetPasswordForm = with_prompts(account.ResetPasswordForm, ByEmail)
-ResetPasswordKeyForm = with_prompts(account.ResetPasswordKeyForm)
-RequestLoginCodeForm = with_prompts(account.RequestLoginCodeForm, ByEmail)
-ConfirmLoginCodeForm = with_prompts(account.ConfirmLoginCodeForm)
-ReauthenticateForm = with_prompts(account.ReauthenticateForm)
-AuthenticateForm = with_prompts(mfa.AuthenticateForm)
-ReauthenticateByCodeForm = with_prompts(mfa.ReauthenticateForm)
-ActivateForm = with_prompts(totp.ActivateTOTPForm)
-PasskeyLoginForm = with_prompts(webauthn.LoginWebAuthnForm, ByPasskey)
-AuthenticateByPasskeyForm = with_prompts(webauthn.AuthenticateWebAuthnForm, ByPasskey)
-ReauthenticateByPasskeyForm = with_prompts(webauthn.ReauthenticateWebAuthnForm, ByPasskey)
+AddEmailForm = _subclass_with_error_messages(account.AddEmailForm)
+ChangePasswordForm = _subclass_with_error_messages(account.ChangePasswordForm)
+SetPasswordForm = _subclass_with_error_messages(account.SetPasswordForm)
+ResetPasswordForm = _subclass_with_error_messages(account.ResetPasswordForm, EmailRequestFormMixin)
+ResetPasswordKeyForm = _subclass_with_error_messages(account.ResetPasswordKeyForm)
+RequestLoginCodeForm = _subclass_with_error_messages(account.RequestLoginCodeForm, EmailRequestFormMixin)
+ConfirmLoginCodeForm = _subclass_with_error_messages(account.ConfirmLoginCodeForm)
+ReauthenticateForm = _subclass_with_error_messages(account.ReauthenticateForm)
+AuthenticateForm = _subclass_with_error_messages(mfa.AuthenticateForm)
+ReauthenticateByCodeForm = _subclass_with_error_messages(mfa.ReauthenticateForm)
+ActivateForm = _subclass_with_error_messages(totp.ActivateTOTPForm)
+PasskeyLoginForm = _subclass_with_error_messages(webauthn.LoginWebAuthnForm, PasskeyFormMixin)
+AuthenticateByPasskeyForm = _subclass_with_error_messages(webauthn.AuthenticateWebAuthnForm, PasskeyFormMixin)
+ReauthenticateByPasskeyForm = _subclass_with_error_messages(webauthn.ReauthenticateWebAuthnForm, PasskeyFormMixin)

@@ -54,11 +54,11 @@ class CodeProcess(LoginCodeVerificationProcess):
 
     def finish(self, redirect_url: str | None) -> HttpResponse:
         """Log the user in, after creating an account if the email address has none."""
-        self._user = self.user or account_of(self.state["email"])
+        self._user = self.user or get_or_create_verified_user(self.state["email"])
         return super().finish(redirect_url)
 
 
-def account_of(address: str) -> User:
+def get_or_create_verified_user(address: str) -> User:
     """Create and return an account with this email address, which counts as verified.
 
     If an account with the address exists, for example one created since the code was sent, return that instead.

@@ -10,7 +10,7 @@ from allauth.mfa.signals import authentication_failed
 from django.dispatch import receiver
 from django.http import HttpRequest
 
-from cluster_portal.base.requests.rate_limits import client, hashed
+from cluster_portal.base.requests.rate_limits import client_ip, hash_limit_key
 from members.models import LogIn, User
 
 logger = logging.getLogger(__name__)
@@ -36,7 +36,7 @@ SYSTEMS = {
 }
 
 
-def record(
+def record_log_in_attempt(
     request: HttpRequest, user: User | None, means: str, refusal: str = "", second_factor: str = "", address: str = ""
 ) -> None:
     """Save a `LogIn` row and write a log line for a log-in, or for a refused attempt if `refusal` is given.
@@ -46,9 +46,9 @@ def record(
     """
     log_in = LogIn.objects.create(
         user=user,
-        typed="" if user else hashed("typed address", address.lower()),
-        client=client(request),
-        browser=browser(request.headers.get("User-Agent", "")),
+        typed="" if user else hash_limit_key("typed address", address.lower()),
+        client=client_ip(request),
+        browser=describe_user_agent(request.headers.get("User-Agent", "")),
         means=means,
         second_factor=second_factor,
         refusal=refusal,
@@ -60,7 +60,7 @@ def record(
     logger.info("log-in by %s, %s, from %s: %s", means, whose, log_in.client, refusal or "done")
 
 
-def browser(user_agent: str) -> str:
+def describe_user_agent(user_agent: str) -> str:
     """Return the browser and operating system of a User-Agent header, such as "Firefox, Windows"."""
     found = []
     for names in (BROWSERS, SYSTEMS):
@@ -71,7 +71,7 @@ def browser(user_agent: str) -> str:
     return ", ".join(found)
 
 
-def steps(request: HttpRequest, user: User) -> tuple[str, str]:
+def authentication_methods_used(request: HttpRequest, user: User) -> tuple[str, str]:
     """Return `(log-in method, second factor)` as used so far in this session, such as `("password", "totp")`.
 
     Each is an empty string if that step has not happened.
@@ -92,20 +92,22 @@ def steps(request: HttpRequest, user: User) -> tuple[str, str]:
 
 
 @receiver(user_logged_in)
-def logged_in(request: HttpRequest, user: User, **_context: Any) -> None:
+def _record_successful_log_in(request: HttpRequest, user: User, **_context: Any) -> None:
     """Record a successful log-in."""
-    means, second_factor = steps(request, user)
-    record(request, user, means, second_factor=second_factor)
+    means, second_factor = authentication_methods_used(request, user)
+    record_log_in_attempt(request, user, means, second_factor=second_factor)
 
 
 @receiver(login_code_rejected)
-def code_refused(request: HttpRequest, user: User, **_context: Any) -> None:
+def _record_wrong_code(request: HttpRequest, user: User, **_context: Any) -> None:
     """Record a log-in attempt with a wrong emailed code."""
-    record(request, user, LogIn.Means.CODE, LogIn.Refusal.WRONG)
+    record_log_in_attempt(request, user, LogIn.Means.CODE, LogIn.Refusal.WRONG)
 
 
 @receiver(authentication_failed)
-def second_factor_refused(request: HttpRequest, user: User, authenticator: Authenticator, **_context: Any) -> None:
+def _record_wrong_second_factor(
+    request: HttpRequest, user: User, authenticator: Authenticator, **_context: Any
+) -> None:
     """Record a log-in attempt with a wrong second factor."""
-    means, _second_factor = steps(request, user)
-    record(request, user, means, LogIn.Refusal.WRONG, second_factor=authenticator.type)
+    means, _second_factor = authentication_methods_used(request, user)
+    record_log_in_attempt(request, user, means, LogIn.Refusal.WRONG, second_factor=authenticator.type)

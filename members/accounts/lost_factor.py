@@ -15,22 +15,22 @@ from django.shortcuts import redirect, render
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from cluster_portal.base.requests.emailed_links import OPEN_AGAIN, by_emailed_link, only_for
+from cluster_portal.base.requests.emailed_links import OPEN_AGAIN, moves_url_token_to_cookie, refuse_other_user
 from members.models import User
 
 SALT = "members.people.lost_factor"
 LINK_SECONDS = 72 * 3600
 
 
-def factors_of(person: User) -> list[int]:
+def _authenticator_pks(person: User) -> list[int]:
     """Return the sorted primary keys of the person's authenticators."""
     return sorted(Authenticator.objects.filter(user=person).values_list("pk", flat=True))
 
 
-def obstacles(person: User, asked_by: User) -> list[str]:
+def describe_reset_obstacles(person: User, asked_by: User) -> list[str]:
     """Return the reasons why `asked_by` cannot request a reset of the person's second factor, if any."""
     reasons = []
-    if not factors_of(person):
+    if not _authenticator_pks(person):
         reasons.append(_("This person does not use two-factor authentication."))
     if person == asked_by:
         reasons.append(_("It takes two people: ask another administrator of the portal."))
@@ -39,15 +39,15 @@ def obstacles(person: User, asked_by: User) -> list[str]:
     return reasons
 
 
-def token_for(person: User, asked_by: User) -> str:
+def make_reset_token(person: User, asked_by: User) -> str:
     """Return the signed token for the link that resets the person's second factor at the request of `asked_by`.
 
     The token is valid only while the person's authenticators are unchanged.
     """
-    return signing.dumps([person.pk, asked_by.pk, factors_of(person)], salt=SALT)
+    return signing.dumps([person.pk, asked_by.pk, _authenticator_pks(person)], salt=SALT)
 
 
-def read_token(token: str, users: QuerySet[User]) -> tuple[User, User] | None:
+def _parse_reset_token(token: str, users: QuerySet[User]) -> tuple[User, User] | None:
     """Return the person and the requesting superuser that a reset token names, looked up in `users`.
 
     Return None if the token is forged, expired or used, if either account is inactive, or if the requester is not a
@@ -59,14 +59,14 @@ def read_token(token: str, users: QuerySet[User]) -> tuple[User, User] | None:
         return None
     both = users.filter(pk__in=[person_pk, asked_by_pk], is_active=True).order_by("pk")
     people = {user.pk: user for user in both}
-    if len(people) < 2 or not people[asked_by_pk].is_superuser or factors_of(people[person_pk]) != factors:
+    if len(people) < 2 or not people[asked_by_pk].is_superuser or _authenticator_pks(people[person_pk]) != factors:
         return None
     return people[person_pk], people[asked_by_pk]
 
 
-@by_emailed_link
+@moves_url_token_to_cookie
 @transaction.atomic
-def reset_second_factor(request: HttpRequest, token: str) -> HttpResponse:
+def reset_second_factor_view(request: HttpRequest, token: str) -> HttpResponse:
     """Show the reset request from an emailed link, and delete the user's second factors on POST.
 
     The reset also ends the user's other sessions and notifies them by email. Only a POST resets anything, because email
@@ -75,9 +75,9 @@ def reset_second_factor(request: HttpRequest, token: str) -> HttpResponse:
     users = User.objects.all()
     if request.method == "POST":
         users = users.select_for_update()
-    people = read_token(token, users)
+    people = _parse_reset_token(token, users)
     if people:
-        only_for(people[0], request)
+        refuse_other_user(people[0], request)
     if people and request.method == "POST":
         person, asked_by = people
         Authenticator.objects.filter(user=person).delete()

@@ -21,7 +21,7 @@ from django.urls import reverse
 from django.utils import translation
 from django.utils.crypto import get_random_string
 
-from cluster_portal.base.requests.emailed_links import by_emailed_link
+from cluster_portal.base.requests.emailed_links import moves_url_token_to_cookie
 from cluster_portal.desk.permissions import is_coordinator
 from members.models import LogIn, User
 
@@ -56,13 +56,13 @@ class OneTimeToken(PasswordResetTokenGenerator):
 tokens = OneTimeToken()
 
 
-def new_link(person: User) -> str:
+def issue_log_in_url(person: User) -> str:
     """Return a new one-time log-in URL for the person. Their previous link stops working."""
     with translation.override(person.language):
         return settings.SITE_URL + reverse("one-time-link", args=[f"{person.pk}:{tokens.make_token(person)}"])
 
 
-def person_of(token: str, people: QuerySet[User]) -> User | None:
+def _find_user_by_token(token: str, people: QuerySet[User]) -> User | None:
     """Return the user among `people` whom the token logs in, or None. Only staff can log in this way."""
     pk, _colon, user_token = token.partition(":")
     if not pk.isdecimal():
@@ -73,15 +73,15 @@ def person_of(token: str, people: QuerySet[User]) -> User | None:
     return None
 
 
-def came_by_link(request: HttpRequest, person: User) -> bool:
+def has_logged_in_by_link(request: HttpRequest, person: User) -> bool:
     """Return whether the person's session began with a one-time link within the last 24 hours."""
     steps = get_authentication_records(request, person)
     return bool(steps) and steps[0]["method"] == LogIn.Means.LINK and time.time() - steps[0]["at"] < SECONDS
 
 
-@by_emailed_link
+@moves_url_token_to_cookie
 @transaction.atomic
-def one_time_link(request: HttpRequest, token: str) -> HttpResponse:
+def one_time_log_in_view(request: HttpRequest, token: str) -> HttpResponse:
     """Show the page of a one-time log-in link. On POST, log out the current user and log in the link's user.
 
     Only a POST logs in, because programs that pass the link on open it automatically.
@@ -89,7 +89,7 @@ def one_time_link(request: HttpRequest, token: str) -> HttpResponse:
     users = User.objects.all()
     if request.method == "POST":
         users = users.select_for_update()
-    person = person_of(token, users)
+    person = _find_user_by_token(token, users)
     if person and request.method == "POST":
         # Another user may be logged in with this browser.
         logout(request)

@@ -8,11 +8,11 @@ from django.contrib.auth.password_validation import CommonPasswordValidator
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.text.cleaning import bare
+from cluster_portal.base.text.cleaning import fold_case_and_accents
 from cluster_portal.identity.current import identity
 from members.models import Member, User
 
-# A password that contains words from `cluster_words` needs at least this many other letters.
+# A password that contains words from `_words_in_cluster_names` needs at least this many other letters.
 OTHER_LETTERS_MIN = 4
 
 
@@ -28,7 +28,7 @@ class GuessableValidator(CommonPasswordValidator):
         Those are the names of the cluster, its founders and the site. Case, diacritics and surrounding digits or
         punctuation make no difference.
         """
-        normalised = bare(password)
+        normalised = fold_case_and_accents(password)
         trimmed = re.sub(r"^[\W\d_]+|[\W\d_]+$", "", normalised)
         if normalised in self.passwords or trimmed in self.passwords:
             raise ValidationError(
@@ -39,7 +39,7 @@ class GuessableValidator(CommonPasswordValidator):
                 code="password_too_common",
             )
         letters = re.sub(r"[\W\d_]", "", normalised)
-        longest_first = sorted(cluster_words(), key=len, reverse=True)
+        longest_first = sorted(_words_in_cluster_names(), key=len, reverse=True)
         other_letters = re.sub("|".join(longest_first), "", letters)
         if other_letters != letters and len(other_letters) < OTHER_LETTERS_MIN:
             raise ValidationError(
@@ -55,10 +55,10 @@ class GuessableValidator(CommonPasswordValidator):
         return _("Several words that have nothing to do with each other, nor with the cluster, are a good password.")
 
 
-def cluster_words() -> set[str]:
+def _words_in_cluster_names() -> set[str]:
     """Return the normalised words in the names of the cluster and its founders, and in the site's host name."""
     cluster = identity()
     names = [getattr(cluster, field.name) for field in cluster._meta.fields if "name" in field.name]
     names += Member.objects.filter(is_founder=True).values_list("name", flat=True)
     names.append(urlsplit(settings.SITE_URL).hostname or "")
-    return set(re.findall("[a-z]{3,}", bare(" ".join(names))))
+    return set(re.findall("[a-z]{3,}", fold_case_and_accents(" ".join(names))))

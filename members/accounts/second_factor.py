@@ -23,7 +23,7 @@ from django.views.decorators.http import require_POST
 
 from cluster_portal.identity.current import identity
 from members.models import User
-from members.permissions import signed_in
+from members.permissions import logged_in_user_or_403
 
 # Recovery codes do not count as a factor. They only substitute for one of these.
 FACTORS = [Authenticator.Type.TOTP, Authenticator.Type.WEBAUTHN]
@@ -38,11 +38,11 @@ class SecondFactorAdapter(DefaultMFAAdapter):
 
     def encrypt(self, text: str) -> str:
         """Encrypt an authenticator's secret for the database, with the first of ENCRYPTION_KEYS."""
-        return cipher().encrypt(text.encode()).decode()
+        return _authenticator_secret_cipher().encrypt(text.encode()).decode()
 
     def decrypt(self, encrypted_text: str) -> str:
         """Decrypt an authenticator's stored secret, with whichever of ENCRYPTION_KEYS fits."""
-        return cipher().decrypt(encrypted_text).decode()
+        return _authenticator_secret_cipher().decrypt(encrypted_text).decode()
 
     def get_totp_issuer(self) -> str:
         """Return the cluster's short name, under which authenticator apps list the account."""
@@ -65,7 +65,7 @@ class SecondFactorAdapter(DefaultMFAAdapter):
         return _("Passkey %(number)d") % {"number": number}
 
 
-def cipher() -> MultiFernet:
+def _authenticator_secret_cipher() -> MultiFernet:
     """Return the cipher for authenticator secrets.
 
     The first of ENCRYPTION_KEYS encrypts, and all of them can decrypt. Keys are hashed, so any text can be a key.
@@ -75,7 +75,9 @@ def cipher() -> MultiFernet:
 
 
 @receiver(authenticator_added)
-def count_setup_as_proof(request: HttpRequest, user: User, authenticator: Authenticator, **_context: Any) -> None:
+def _mark_session_verified_on_setup(
+    request: HttpRequest, user: User, authenticator: Authenticator, **_context: Any
+) -> None:
     """Count setting up a second factor as using it, so that the user is not asked for it again in this session."""
     if authenticator.type in FACTORS:
         record_authentication(request, user, "mfa", id=authenticator.pk, type=authenticator.type)
@@ -86,13 +88,13 @@ def has_second_factor(user: User) -> bool:
     return Authenticator.objects.filter(user=user, type__in=FACTORS).exists()
 
 
-def before_the_desk(request: HttpRequest) -> HttpResponse | None:
+def require_second_factor_for_desk(request: HttpRequest) -> HttpResponse | None:
     """Enforce two-factor authentication for the desk (the staff's admin site).
 
     Return a redirect, or None if the user may proceed. A user without a second factor is sent to set one up, if the
     cluster requires it. A user who has one but did not use it in this session is logged out and must log in again.
     """
-    user = signed_in(request)
+    user = logged_in_user_or_403(request)
     if not has_second_factor(user):
         if identity().asks_second_factor:
             return redirect("mfa_index")
@@ -103,18 +105,20 @@ def before_the_desk(request: HttpRequest) -> HttpResponse | None:
     return redirect_to_login(request.get_full_path())
 
 
-def is_asked_of_voter(request: HttpRequest) -> bool:
+def should_prompt_voter_to_set_up(request: HttpRequest) -> bool:
     """Return whether the page on which founders vote should ask the user to set up a second factor.
 
     It asks if the cluster's settings call for a second factor, until the user has one or dismisses the notice.
     """
     return (
-        identity().asks_second_factor and PUT_OFF not in request.session and not has_second_factor(signed_in(request))
+        identity().asks_second_factor
+        and PUT_OFF not in request.session
+        and not has_second_factor(logged_in_user_or_403(request))
     )
 
 
 @require_POST
-def put_off(request: HttpRequest) -> HttpResponse:
+def dismiss_setup_prompt_view(request: HttpRequest) -> HttpResponse:
     """Dismiss the "set up a second factor" notice for the rest of the session, and redirect to the `next` URL."""
     request.session[PUT_OFF] = True
     return redirect(get_next_redirect_url(request) or "mfa_index")

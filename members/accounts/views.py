@@ -22,13 +22,13 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.requests.emailed_links import OPEN_AGAIN, by_emailed_link, only_for
+from cluster_portal.base.requests.emailed_links import OPEN_AGAIN, moves_url_token_to_cookie, refuse_other_user
 from cluster_portal.base.requests.sessions import end_sessions
-from members.accounts.log_ins import browser
+from members.accounts.log_ins import describe_user_agent
 from members.contacts.forms import DetailsAndListingForm
 from members.models import User
-from members.permissions import signed_in
-from members.privacy.erasure import open_request
+from members.permissions import logged_in_user_or_403
+from members.privacy.erasure import pending_erasure_request
 
 LOG_INS_A_PAGE = 25
 
@@ -36,7 +36,7 @@ LOG_INS_A_PAGE = 25
 @transaction.atomic
 def my_details(request: HttpRequest) -> HttpResponse:
     """Let the user edit their own details. allauth's pages change the email address and password."""
-    user = signed_in(request)
+    user = logged_in_user_or_403(request)
     if request.method == "POST":
         user = get_object_or_404(User.objects.select_for_update(), pk=user.pk, is_active=True)
     form = DetailsAndListingForm(request.POST if request.method == "POST" else None, instance=user)
@@ -47,15 +47,15 @@ def my_details(request: HttpRequest) -> HttpResponse:
     factors = Counter(Authenticator.objects.filter(user=user).values_list("type", flat=True))
     context = {
         "form": form,
-        "asked": open_request(user),
+        "asked": pending_erasure_request(user),
         "passkeys": factors[Authenticator.Type.WEBAUTHN],
         "has_app": Authenticator.Type.TOTP in factors,
-        "sessions": len(sessions_of(user)),
+        "sessions": len(_active_sessions_of(user)),
     }
     return render(request, "members/my_details.html", context)
 
 
-def sessions_of(user: User) -> list[UserSession]:
+def _active_sessions_of(user: User) -> list[UserSession]:
     """Return the user's unexpired sessions, newest first.
 
     This avoids allauth's `purge_and_list`, which would end the sessions that were signed with a previous SECRET_KEY.
@@ -74,7 +74,7 @@ class ConfirmAddressView(ConfirmEmailView):
     def get_object(self, queryset: QuerySet | None = None) -> EmailConfirmationHMAC:
         """Return the email confirmation that the link names. Raise ForAnother if a different user is logged in."""
         confirmation = super().get_object(queryset)
-        only_for(confirmation.email_address.user, self.request)
+        refuse_other_user(confirmation.email_address.user, self.request)
         return confirmation
 
     def post(self, *args: Any, **kwargs: Any) -> HttpResponse:
@@ -93,22 +93,22 @@ class ConfirmAddressView(ConfirmEmailView):
         return {**super().get_context_data(**kwargs), "open_again": "" if self.kwargs["key"] else OPEN_AGAIN}
 
 
-@by_emailed_link
-def confirm_address(request: HttpRequest, token: str) -> HttpResponseBase:
+@moves_url_token_to_cookie
+def confirm_email_view(request: HttpRequest, token: str) -> HttpResponseBase:
     """Show the email verification page for the token of an emailed link."""
     return ConfirmAddressView.as_view()(request, key=token)
 
 
-def log_ins(request: HttpRequest) -> HttpResponse:
+def sessions_and_log_ins_view(request: HttpRequest) -> HttpResponse:
     """List the user's sessions and past log-ins. On POST, end all their other sessions."""
-    user = signed_in(request)
+    user = logged_in_user_or_403(request)
     if request.method == "POST":
         end_sessions(user, keep=request.session.session_key or "")
         messages.success(request, _("You are logged out everywhere else."))
         return redirect("log-ins")
-    sessions = sessions_of(user)
+    sessions = _active_sessions_of(user)
     for session in sessions:
-        session.browser = browser(session.user_agent)
+        session.browser = describe_user_agent(session.user_agent)
     page = Paginator(user.log_ins.all(), LOG_INS_A_PAGE).get_page(request.GET.get("page"))
     is_elsewhere = not all(session.is_current() for session in sessions)
     context = {"sessions": sessions, "is_elsewhere": is_elsewhere, "page_obj": page}

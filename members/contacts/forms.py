@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.page_cache.parts import cached_part
-from members.contacts.listing import ContactEntry, may_be_listed, own_entry
+from members.contacts.listing import ContactEntry, may_be_listed, preview_own_entry
 from members.models import User
 from members.people.forms import DetailsForm
 
@@ -39,10 +39,10 @@ class ListMeForm(Prompts, forms.ModelForm):
     @cached_property
     def entry(self) -> ContactEntry:
         """Return the entry that members would see."""
-        return own_entry(self.instance)
+        return preview_own_entry(self.instance)
 
     @property
-    def invitation_to_add(self) -> str:
+    def add_missing_details_label(self) -> str:
         """Return the text that unfolds the fields. It names what is missing."""
         if "first_name" in self.fields or "last_name" in self.fields:
             return gettext("Add your name")
@@ -57,7 +57,7 @@ class ListMeForm(Prompts, forms.ModelForm):
         """Render the fields. They are empty until the form is posted, because it asks only for what is missing."""
         if self.is_bound:
             return as_crispy_form(self)
-        return _empty_fields(tuple(self.fields))
+        return _render_blank_fields(tuple(self.fields))
 
     def save(self, commit: bool = True) -> User:
         """List the person, save the details that they added, and return them. `commit` is ignored."""
@@ -67,7 +67,7 @@ class ListMeForm(Prompts, forms.ModelForm):
 
 
 @cached_part
-def _empty_fields(names: tuple[str, ...]) -> SafeString:
+def _render_blank_fields(names: tuple[str, ...]) -> SafeString:
     """Render these fields of a `ListMeForm` that belongs to nobody."""
     form = ListMeForm()
     form.fields = {name: form.fields[name] for name in names}

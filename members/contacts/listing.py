@@ -9,7 +9,7 @@ from django.db.models.functions import Collate, Concat
 from django.db.models.lookups import Contains
 from django.utils.translation import ngettext
 
-from cluster_portal.country.lt.search import bare, query_words, root
+from cluster_portal.country.lt.search import normalised_text_expression, query_words, verb_noun_root
 from cluster_portal.country.lt.sorting import sort_key, sort_key_expression
 from members.models import Member, Representative, User
 from members.people.represented import members_of_address
@@ -76,17 +76,19 @@ def search_people(query: str) -> QuerySet[User]:
     if not words:
         return people.none()
     for word in words:
-        at_member = _current_roles().filter(_has_word(F("member__search_name"), word))
-        matches = _has_word(bare("first_name", "last_name", "job_title"), word) | Q(pk__in=at_member.values("user"))
+        at_member = _current_roles().filter(_word_starts_with_q(F("member__search_name"), word))
+        matches = _word_starts_with_q(normalised_text_expression("first_name", "last_name", "job_title"), word) | Q(
+            pk__in=at_member.values("user")
+        )
         # Job titles have a feminine and a masculine form, so „direktorius“ must also find „direktorė“.
-        word_root = root(word)
+        word_root = verb_noun_root(word)
         if len(word_root) >= _SHORTEST_ROOT:
-            matches |= _has_word(bare("job_title"), word_root)
+            matches |= _word_starts_with_q(normalised_text_expression("job_title"), word_root)
         people = people.filter(matches)
     return people
 
 
-def entries_of(people: Iterable[User]) -> list[ContactEntry]:
+def build_contact_entries(people: Iterable[User]) -> list[ContactEntry]:
     """Return an entry for each person. One query finds the members of all of them."""
     people = list(people)
     roles = (
@@ -104,7 +106,7 @@ def entries_of(people: Iterable[User]) -> list[ContactEntry]:
     return [ContactEntry(person, members[person.pk]) for person in people]
 
 
-def own_entry(user: User) -> ContactEntry:
+def preview_own_entry(user: User) -> ContactEntry:
     """Return the entry that the user would have if they agreed. It has no members if they cannot be listed."""
     represented = members_of_address(user.email)
     return ContactEntry(user, [member for member in represented.active if member.pk in represented.with_role])
@@ -126,8 +128,8 @@ def _listed_roles() -> QuerySet[Representative]:
     return _current_roles().filter(user__in_contacts=True)
 
 
-def _has_word(text: F | Func, beginning: str) -> Q:
-    """Return a query condition: a word of `text` begins with `beginning`. `bare` must have normalised `text`."""
+def _word_starts_with_q(text: F | Func, beginning: str) -> Q:
+    """Return a query condition: a word of `text`, a `normalised_text_expression`, begins with `beginning`."""
     words = Concat(Value(" "), text, output_field=TextField())
-    wanted = Concat(Value(" "), bare(Value(beginning)), output_field=TextField())
+    wanted = Concat(Value(" "), normalised_text_expression(Value(beginning)), output_field=TextField())
     return Q(Contains(words, wanted))

@@ -8,26 +8,26 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.utils.translation import gettext as _
 
 from members.contacts.forms import ListMeForm
-from members.contacts.listing import may_be_listed, own_entry
+from members.contacts.listing import may_be_listed, preview_own_entry
 from members.models import User
-from members.permissions import has_member_access, members_only_refusal, signed_in
+from members.permissions import has_member_access, logged_in_user_or_403, render_members_only_403
 
 
-def question_for(user: User) -> ListMeForm | None:
+def opt_in_form_if_unanswered(user: User) -> ListMeForm | None:
     """Return the form for `members/contacts/question.html`, or None if the user has answered or cannot be listed."""
-    if user.in_contacts is not None or not own_entry(user).members:
+    if user.in_contacts is not None or not preview_own_entry(user).members:
         return None
     return ListMeForm(instance=user)
 
 
 @transaction.atomic
-def answer_question(request: HttpRequest) -> HttpResponse:
+def answer_opt_in_view(request: HttpRequest) -> HttpResponse:
     """Save the user's answer and return to the start page. If an added detail is invalid, ask again on its own page."""
-    user = signed_in(request)
+    user = logged_in_user_or_403(request)
     if request.method == "POST":
         user = get_object_or_404(User.objects.select_for_update(), pk=user.pk, is_active=True)
     if not has_member_access(user):
-        return members_only_refusal(request)
+        return render_members_only_403(request)
     if not may_be_listed(user):
         raise PermissionDenied
     answer = request.POST.get("answer")

@@ -8,8 +8,8 @@ from typing import NamedTuple
 from django.core.files.base import ContentFile
 from PIL import Image
 
-from cluster_portal.base.uploads.photos import QUALITY, SMALL_SIDE, PhotoFiles, new_photo_name, small_copy
-from cluster_portal.base.uploads.reencoding import drawn, encoded
+from cluster_portal.base.uploads.photos import QUALITY, SMALL_SIDE, PhotoFiles, new_photo_name, small_copy_name
+from cluster_portal.base.uploads.reencoding import encode_picture, render_svg_as_png
 
 FOLDER = Path(__file__).parent
 # Larger files, or a higher effort of the WebP encoder (0 to 6), would delay the start of the demo by seconds.
@@ -25,24 +25,24 @@ class _Rendering(NamedTuple):
     size: tuple[int, int]
 
 
-def drawing_files(name: str) -> PhotoFiles:
+def drawing_as_photo_files(name: str) -> PhotoFiles:
     """Return the drawing as new files like those of an uploaded photograph.
 
     The drawings are our own, so they need not go through the slow subprocess that confines uploads.
     """
-    rendering = _render(name)
+    rendering = _render_svg_to_webp(name)
     file_name = new_photo_name(*rendering.size)
     large = ContentFile(rendering.large, name=file_name)
-    return PhotoFiles(large, ContentFile(rendering.small, name=small_copy(file_name)))
+    return PhotoFiles(large, ContentFile(rendering.small, name=small_copy_name(file_name)))
 
 
 @cache
-def _render(name: str) -> _Rendering:
+def _render_svg_to_webp(name: str) -> _Rendering:
     """Render the SVG file with this name."""
-    png = drawn((FOLDER / f"{name}.svg").read_bytes(), SIDE)
+    png = render_svg_as_png((FOLDER / f"{name}.svg").read_bytes(), SIDE)
     picture = Image.open(BytesIO(png)).convert("RGB")
     size = picture.size
-    large = encoded(picture, "WEBP", quality=QUALITY, method=EFFORT)
+    large = encode_picture(picture, "WEBP", quality=QUALITY, method=EFFORT)
     picture.thumbnail((SMALL_SIDE, SMALL_SIDE))
-    small = encoded(picture, "WEBP", quality=QUALITY, method=EFFORT)
+    small = encode_picture(picture, "WEBP", quality=QUALITY, method=EFFORT)
     return _Rendering(large, small, size)

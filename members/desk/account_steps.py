@@ -51,11 +51,11 @@ class ErasePerson(Step[User]):
         """
         if self.is_valid():
             return []
-        return erasure.obstacles(self.record)
+        return erasure.describe_erasure_obstacles(self.record)
 
     def preview(self) -> Preview:
         """Describe what erasing the person's data will do, for the confirmation page."""
-        return Preview(erasure.effects(self.record))
+        return Preview(erasure.describe_erasure_effects(self.record))
 
     def take(self, by: User) -> str:
         """Erase the person's data and return the success message.
@@ -64,7 +64,7 @@ class ErasePerson(Step[User]):
         """
         try:
             erasure.anonymise(self.record, by)
-        except erasure.StillNeeded as refusal:
+        except erasure.ErasureBlocked as refusal:
             self.message_level = messages.ERROR
             return str(refusal)
         return gettext("The personal data have been erased.")
@@ -76,7 +76,7 @@ class ErasePerson(Step[User]):
         """
         if self.erasure_request is None:
             return {}
-        return {"also": [erasure.asked_for(self.erasure_request)]}
+        return {"also": [erasure.describe_request_and_deadline(self.erasure_request)]}
 
 
 class SuperuserStep(Step[User]):
@@ -97,7 +97,7 @@ class ResetSecondFactor(SuperuserStep):
 
     def obstacles(self) -> list[str]:
         """Return the reasons why this superuser cannot reset the person's second factor."""
-        return lost_factor.obstacles(self.record, self.asked_by)
+        return lost_factor.describe_reset_obstacles(self.record, self.asked_by)
 
     def preview(self) -> Preview:
         """Describe, for the confirmation page, the emailed link and what is removed once the person uses it."""
@@ -116,8 +116,8 @@ class ResetSecondFactor(SuperuserStep):
     def take(self, by: User) -> str:
         """Email the person a link that resets their two-factor authentication, and return the success message."""
         person = self.record
-        token = lost_factor.token_for(person, by)
-        emails.reset_second_factor(person, by, reverse("reset-second-factor", args=[token]))
+        token = lost_factor.make_reset_token(person, by)
+        emails.email_second_factor_reset_link(person, by, reverse("reset-second-factor", args=[token]))
         return gettext("We have emailed %(address)s a link.") % {"address": person.email}
 
 

@@ -21,21 +21,25 @@ from members.desk.entering import EntryForm
 from members.desk.member_list import MemberList
 from members.desk.mistakes import EnteredByMistake
 from members.desk.overview import member_overview
-from members.desk.record_changes import ChangeAnswer
+from members.desk.record_changes import DecideRecordChange
 from members.desk.renaming import Rename
-from members.desk.representatives import RepresentativeInline, show_consequences
+from members.desk.representatives import RepresentativeInline, show_access_loss_warnings
 from members.desk.steps import STEPS
 from members.fees.permissions import sees_fees
 from members.models import Member, MemberInvitation, Representative
 from members.organisation.forms import MemberForm
-from members.organisation.logo import scale_logo
-from members.organisation.photo_forms import GalleryForm, scale_photos
-from members.people.access import contact_replaced, public_email_replaced
+from members.organisation.logo import resize_uploaded_logo
+from members.organisation.photo_forms import GalleryForm, resize_uploaded_photos
+from members.people.access import clean_up_replaced_contact, recall_emails_to_old_public_address
 from members.people.access_list import everybody_with_access, losses_on_removal
-from members.people.contact_persons import invite_contacts, outdated, unrepresented
-from members.people.invitation_views import revoke
-from members.people.own_access import reporting_own_access
-from members.permissions import signed_in
+from members.people.contact_persons import (
+    invitations_to_former_contacts,
+    invite_contacts,
+    uninvited_members_without_owner,
+)
+from members.people.invitation_views import revoke_or_resend_invitation
+from members.people.own_access import alerting_on_self_granted_access
+from members.permissions import logged_in_user_or_403
 
 MERGE_CANDIDATES_SHOWN = 20
 
@@ -128,7 +132,7 @@ class MemberAdmin(MemberList, CertificateSteps):
         else:
             form = EntryForm()
         if form.is_valid() and form.check_for_duplicates():
-            member = form.enter(signed_in(request))
+            member = form.create_member_and_invite(logged_in_user_or_403(request))
             messages.success(request, gettext("Entered: %(member)s.") % {"member": member})
             if sees_fees(request.user) and member.fees.exists():
                 messages.info(request, gettext("Its first fees are proposed. Check them before you send the notice."))
@@ -160,23 +164,25 @@ class MemberAdmin(MemberList, CertificateSteps):
         """Add the URLs for invitations, and for actions on a member such as renaming it."""
         wrap = self.admin_site.admin_view
         return [
-            path("invite/", wrap(self.invite_view), name="members_member_invite"),
-            path("invitation/<int:pk>/revoke/", wrap(self.revoke_invitation_view), name="members_member_revoke"),
-            path("<int:pk>/end/", wrap(partial(self.membership_view, kind="end")), name="members_member_end"),
-            path("<int:pk>/step/<slug:kind>/", wrap(self.membership_view), name="members_member_step"),
+            path("invite/", wrap(self.invite_contact_persons_view), name="members_member_invite"),
+            path(
+                "invitation/<int:pk>/revoke/", wrap(self.revoke_or_resend_invitation_view), name="members_member_revoke"
+            ),
+            path("<int:pk>/end/", wrap(partial(self.change_membership_view, kind="end")), name="members_member_end"),
+            path("<int:pk>/step/<slug:kind>/", wrap(self.change_membership_view), name="members_member_step"),
             path(
                 "<int:pk>/record-change/",
-                wrap(partial(self.step_view, step=ChangeAnswer)),
+                wrap(partial(self.step_view, step=DecideRecordChange)),
                 name="members_member_record_change",
             ),
             path("<int:pk>/rename/", wrap(partial(self.step_view, step=Rename)), name="members_member_rename"),
             path("<int:pk>/photos/", wrap(self.photos_view), name="members_member_photos"),
             path("<int:pk>/merge/", wrap(self.merge_view), name="members_member_merge"),
-            path("<int:pk>/mistake/", wrap(self.mistake_view), name="members_member_mistake"),
+            path("<int:pk>/mistake/", wrap(self.remove_mistaken_member_view), name="members_member_mistake"),
             *super().get_urls(),
         ]
 
-    def invite_view(self, request: HttpRequest) -> HttpResponse:
+    def invite_contact_persons_view(self, request: HttpRequest) -> HttpResponse:
         """On POST, email invitations to the contact persons of members that have no main representative.
 
         The POST parameter `member` limits this to one member. Then redirect to that member's page or to the member
@@ -184,20 +190,20 @@ class MemberAdmin(MemberList, CertificateSteps):
         """
         member_pk = parse_pk(Member, request.POST.get("member", ""))
         if request.method == "POST":
-            members = unrepresented()
+            members = uninvited_members_without_owner()
             if member_pk:
                 members = members.filter(pk=member_pk)
-            count = invite_contacts(members, signed_in(request))
+            count = invite_contacts(members, logged_in_user_or_403(request))
             message = ngettext("%(count)d invitation is being sent.", "%(count)d invitations are being sent.", count)
             messages.success(request, message % {"count": count})
         if member_pk:
             return redirect("admin:members_member_overview", member_pk)
         return redirect("admin:members_member_changelist")
 
-    def revoke_invitation_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+    def revoke_or_resend_invitation_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Revoke the invitation, or resend it if the POST has `again`, and redirect to its member's page."""
         invitation = get_object_or_404(MemberInvitation, pk=pk)
-        revoke(request, invitation)
+        revoke_or_resend_invitation(request, invitation)
         return redirect("admin:members_member_overview", invitation.organisation_id)
 
     def change_view(
@@ -219,7 +225,7 @@ class MemberAdmin(MemberList, CertificateSteps):
             messages.warning(request, message % {"old": member})
             return redirect("admin:members_member_change", member.merged_into.pk)
         if request.method == "POST" and member.status == Member.Status.MISTAKE:
-            response = self.removed_meanwhile(request)
+            response = self.render_deleted_record_page(request)
             if response:
                 return response
 
@@ -228,16 +234,16 @@ class MemberAdmin(MemberList, CertificateSteps):
 
     def changeform_view(self, request: HttpRequest, *arguments: Any, **options: Any) -> HttpResponse:
         """Resize an uploaded logo before any lock is taken, then show or process the member's form."""
-        scale_logo(request)
+        resize_uploaded_logo(request)
         return super().changeform_view(request, *arguments, **options)
 
     def save_model(self, request: HttpRequest, obj: Member, form: forms.ModelForm, change: bool) -> None:
         """Save the member. If the contact's email address changed, revoke the invitations sent to the old one."""
-        with reporting_own_access(signed_in(request)):
+        with alerting_on_self_granted_access(logged_in_user_or_403(request)):
             super().save_model(request, obj, form, change)
         if "contact_email" in form.changed_data:
-            for invitation in outdated({obj.pk: form.initial["contact_email"]}):
-                revoke(request, invitation)
+            for invitation in invitations_to_former_contacts({obj.pk: form.initial["contact_email"]}):
+                revoke_or_resend_invitation(request, invitation)
 
     def save_related(self, request: HttpRequest, form: Any, formsets: Any, change: bool) -> None:
         """Save the representatives' roles, and end the old contact person's access if the contact email changed.
@@ -247,17 +253,19 @@ class MemberAdmin(MemberList, CertificateSteps):
         """
         super().save_related(request, form, formsets, change)
         for formset in formsets:
-            show_consequences(request, formset.consequences)
+            show_access_loss_warnings(request, formset.consequences)
         if "contact_email" in form.changed_data:
-            consequences = contact_replaced(form.instance, form.initial["contact_email"], form.initial["contact_name"])
-            show_consequences(request, consequences)
+            consequences = clean_up_replaced_contact(
+                form.instance, form.initial["contact_email"], form.initial["contact_name"]
+            )
+            show_access_loss_warnings(request, consequences)
         if "email" in form.changed_data:
-            public_email_replaced(form.instance, form.initial["email"])
+            recall_emails_to_old_public_address(form.instance, form.initial["email"])
 
     def photos_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Show or save the form of the member's photographs, which its representatives use too."""
         if request.method == "POST":
-            scale_photos(request)
+            resize_uploaded_photos(request)
             self.lock(str(pk))
         member = self.get_editable_or_404(request, pk)
         form = GalleryForm(submitted_data(request), request.FILES or None, member=member)
@@ -270,13 +278,13 @@ class MemberAdmin(MemberList, CertificateSteps):
             request, "admin/members/member/photos.html", _("Photographs"), record=member, form=form, back=back
         )
 
-    def membership_view(self, request: HttpRequest, pk: int, kind: str) -> HttpResponse:
+    def change_membership_view(self, request: HttpRequest, pk: int, kind: str) -> HttpResponse:
         """Confirm (GET) or perform (POST) the change of membership that `kind` names, such as "suspend" or "end"."""
         if kind not in STEPS:
             raise Http404
         return self.step_view(request, pk, STEPS[kind])
 
-    def mistake_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+    def remove_mistaken_member_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Confirm (GET) or perform (POST) the removal of a member that was entered by mistake.
 
         If the member is already removed, redirect to its page.
@@ -302,7 +310,9 @@ class MemberAdmin(MemberList, CertificateSteps):
             other = Member.objects.unmerged().exclude(pk=pk).filter(pk=other_pk).first()
         if other is None:
             return self._show_merge_candidates(request, member)
-        only_reverse_is_possible = merging.obstacles(member, other) and not merging.obstacles(other, member)
+        only_reverse_is_possible = merging.describe_merge_obstacles(
+            member, other
+        ) and not merging.describe_merge_obstacles(other, member)
         if only_reverse_is_possible and request.method != "POST":
             return redirect(f"{reverse('admin:members_member_merge', args=[other.pk])}?other={pk}")
         return self.step_view(request, pk, merging.Merge)

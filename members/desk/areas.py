@@ -14,8 +14,8 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm
-from cluster_portal.base.numbering import number_after_the_last
-from cluster_portal.base.required import required
+from cluster_portal.base.numbering import peek_next_number
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.slugs import free_slug
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.permissions import DeskArea, works_on
@@ -50,8 +50,8 @@ class RemoveArea(Step[Area]):
             if not isinstance(relation, models.ManyToManyRel):
                 continue
             if self.is_bound:
-                lock_table(required(relation.through))
-            count = getattr(self.record, required(relation.get_accessor_name())).count()
+                lock_table(require_not_none(relation.through))
+            count = getattr(self.record, require_not_none(relation.get_accessor_name())).count()
             if count:
                 uses.append(f"{relation.related_model._meta.verbose_name_plural}: {count}")
         if not uses:
@@ -120,7 +120,7 @@ class AreaAdmin(DeskAdmin):
         """Save the area of activity. A new one gets a slug from its Lithuanian name, and is placed last."""
         if not change:
             obj.slug = free_slug(Area, obj.name_lt, Area.SLUG)
-            obj.position = number_after_the_last(Area, "position")
+            obj.position = peek_next_number(Area, "position")
         super().save_model(request, obj, form, change)
 
     def delete_view(

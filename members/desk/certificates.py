@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.database import lock_table
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.steps import Preview, Step
-from members.certificates import issue, revoke
+from members.certificates import issue_certificate, revoke_certificate
 from members.models import Certificate, Member, User
 
 
@@ -44,7 +44,7 @@ class IssueCertificate(Step[Member]):
 
     def take(self, by: User) -> str:
         """Issue a certificate, revoking the member's current one, and return a message with a download link."""
-        certificate = issue(self.record, by)
+        certificate = issue_certificate(self.record, by)
         message = gettext("Certificate no. %(number)s is issued.") % {"number": certificate}
         download_url = reverse("certificate-pdf", args=[certificate.token])
         return format_html('{} <a href="{}">{}</a>', message, download_url, gettext("Download PDF"))
@@ -81,7 +81,7 @@ class RevokeCertificate(Step[Member]):
 
     def take(self, by: User) -> str:
         """Revoke the certificate and return the success message, or a warning if it was already revoked."""
-        if not revoke(self.certificate, by):
+        if not revoke_certificate(self.certificate, by):
             self.message_level = messages.WARNING
             return gettext("The certificate was revoked already.")
         return gettext("Certificate no. %(number)s is revoked.") % {"number": self.certificate}

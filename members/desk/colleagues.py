@@ -1,6 +1,6 @@
 """The desk page that lists the staff, their work areas and their last days.
 
-A lead (see `is_lead`) can invite colleagues there and end their desk access.
+A lead (see `is_lead_coordinator`) can invite colleagues there and end their desk access.
 """
 
 from datetime import date
@@ -18,13 +18,13 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.text.cleaning import clean_address
-from cluster_portal.desk.permissions import DeskArea, is_lead, staff
+from cluster_portal.base.text.cleaning import clean_email_address
+from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator, staff_with_access
 from cluster_portal.desk.site import CoordinatorSite
 from members import emails
 from members.models import FeeSettings, Representative, User
-from members.people.email_addresses import people_with
-from members.permissions import signed_in
+from members.people.email_addresses import users_with_address
+from members.permissions import logged_in_user_or_403
 
 
 class DeskColleagueForm(Prompts, forms.Form):
@@ -71,8 +71,8 @@ class DeskColleagueForm(Prompts, forms.Form):
         A closed account, a superuser's account and the submitting user's own account are refused. If the email address
         has an account, that account is locked and stored in `self.person`.
         """
-        address = clean_address(self.cleaned_data["email"]).lower()
-        self.person = people_with(address).select_for_update().first()
+        address = clean_email_address(self.cleaned_data["email"]).lower()
+        self.person = users_with_address(address).select_for_update().first()
         if self.person and not self.person.is_active:
             raise ValidationError(_("The account with this address is closed: open it first, on the person’s page."))
         if self.person and not may_change_access(self.by, self.person):
@@ -116,28 +116,28 @@ class DeskColleagueForm(Prompts, forms.Form):
         person.save(update_fields=["is_staff", "desk_areas", "desk_until"])
         if not self.person:
             EmailAddress.objects.create(user=person, email=person.email, primary=True)
-        emails.colleague(person, self.by)
+        emails.email_new_staff_and_colleagues(person, self.by)
         return person
 
 
 def may_change_access(by: User, person: User) -> bool:
     """Return whether the user `by` may change this person's staff access.
 
-    Nobody may change their own access or a superuser's. The caller must also check `is_lead(by)`, which says whether
-    `by` may manage staff at all.
+    Nobody may change their own access or a superuser's. The caller must also check `is_lead_coordinator(by)`, which
+    says whether `by` may manage staff at all.
     """
     return not person.is_superuser and person != by
 
 
-def urls(site: CoordinatorSite) -> list[URLPattern]:
+def staff_page_urls(site: CoordinatorSite) -> list[URLPattern]:
     """Return a list with one URL pattern, for the admin page that lists, invites and removes staff."""
 
     def page(request: HttpRequest) -> HttpResponse:
         """List the staff, and let a lead coordinator invite a colleague or end a colleague's staff access."""
-        by = signed_in(request)
+        by = logged_in_user_or_403(request)
         form = DeskColleagueForm(by)
         if request.method == "POST":
-            if not is_lead(by):
+            if not is_lead_coordinator(by):
                 raise PermissionDenied
             # All code that changes permissions locks the table of roles before any account, to avoid deadlocks.
             lock_table(Representative)
@@ -148,14 +148,14 @@ def urls(site: CoordinatorSite) -> list[URLPattern]:
                 person = form.save()
                 messages.success(request, _("Invited to the desk: %(person)s.") % {"person": person})
                 return redirect("admin:colleagues")
-        people = [(person, is_lead(by) and may_change_access(by, person)) for person in staff()]
+        people = [(person, is_lead_coordinator(by) and may_change_access(by, person)) for person in staff_with_access()]
         return site.show(
             request,
             "admin/members/colleagues.html",
             _("Colleagues"),
             status=422 if form.errors else None,
             people=people,
-            form=form if is_lead(by) else None,
+            form=form if is_lead_coordinator(by) else None,
         )
 
     return [path("colleagues/", site.admin_view(page), name="colleagues")]

@@ -25,21 +25,21 @@ class Contact:
         return self.name or next(iter(self.emails), "")
 
     @property
-    def is_closed(self) -> bool:
+    def has_closed_account(self) -> bool:
         """Return whether the person has an account that is closed."""
         return self.account is not None and not self.account.is_active
 
     @property
-    def position(self) -> str:
+    def job_title_and_roles(self) -> str:
         """Return the person's job title and roles as one line, which also says if their account is closed."""
         parts = list(self.roles)
         if self.account and self.account.job_title:
             parts.insert(0, self.account.job_title)
-        if self.is_closed:
+        if self.has_closed_account:
             parts.append(_("account closed"))
         return " · ".join(parts)
 
-    def add(self, phone: PhoneNumber | str, email: str) -> None:
+    def add_phone_and_email(self, phone: PhoneNumber | str, email: str) -> None:
         """Add a phone number and an email address, unless they are empty or listed already."""
         if isinstance(phone, PhoneNumber) and phone not in self.phones:
             self.phones.append(phone)
@@ -47,7 +47,7 @@ class Contact:
             self.emails.append(email.lower())
 
 
-def people_prefetch() -> Prefetch:
+def representatives_prefetch() -> Prefetch:
     """Return the lookup that prefetches members' representatives with their accounts, in one query."""
     return Prefetch("representatives", Representative.objects.select_related("user"))
 
@@ -55,7 +55,7 @@ def people_prefetch() -> Prefetch:
 def contacts_of(member: Member) -> list[Contact]:
     """Return each of the member's people once: the contact person first, then by role, and closed accounts last.
 
-    The caller should prefetch `people_prefetch()`.
+    The caller should prefetch `representatives_prefetch()`.
     """
     contacts = _representatives_of(member)
     if not (member.contact_name or member.contact_email or member.contact_phone):
@@ -63,7 +63,7 @@ def contacts_of(member: Member) -> list[Contact]:
     first = _contact_person_among(contacts, member) or Contact(name="")
     first.name = first.name or member.contact_name
     first.roles.insert(0, _("contact person"))
-    first.add(member.contact_phone, member.contact_email)
+    first.add_phone_and_email(member.contact_phone, member.contact_email)
     return [first, *(contact for contact in contacts if contact is not first)]
 
 
@@ -78,7 +78,7 @@ def _representatives_of(member: Member) -> list[Contact]:
     for role in sorted(member.representatives.all(), key=rank):
         contact = contacts.setdefault(role.user, Contact(name=role.user.get_full_name(), account=role.user))
         contact.roles.append(role.get_role_display())
-        contact.add(role.user.phone, role.user.address)
+        contact.add_phone_and_email(role.user.phone, role.user.address)
     return list(contacts.values())
 
 
@@ -91,6 +91,10 @@ def _contact_person_among(contacts: list[Contact], member: Member) -> Contact | 
         if member.contact_email.lower() in contact.emails:
             return contact
     for contact in contacts:
-        if contact.name and not contact.is_closed and contact.name.casefold() == member.contact_name.casefold():
+        if (
+            contact.name
+            and not contact.has_closed_account
+            and contact.name.casefold() == member.contact_name.casefold()
+        ):
             return contact
     return None

@@ -7,7 +7,7 @@ from django.db.models import Q, QuerySet
 from django.db.models.lookups import In
 from django.utils.translation import gettext as _
 
-from cluster_portal.country.lt.search import domain, domain_of
+from cluster_portal.country.lt.search import domain_expression, domain_of_url_or_email
 from members.models import Organisation
 
 Record = TypeVar("Record", bound=Organisation)
@@ -53,7 +53,7 @@ SHARED_DOMAINS = frozenset(
 )
 
 
-def resembling(
+def find_possible_duplicates(
     records: QuerySet[Record], organisation: Organisation, besides: Q | None = None
 ) -> list[tuple[Record, list[str]]]:
     """Return the `records` (members or applications) that may be duplicates of `organisation`.
@@ -61,12 +61,14 @@ def resembling(
     The result has at most MAX_RESULTS (record, reasons) pairs, best match first. The reasons are translated phrases
     such as "the same VAT code". Records that match the condition `besides` are returned even without a reason.
     """
-    condition = _may_resemble(organisation, records.model)
+    condition = _possible_duplicate_q(organisation, records.model)
     if besides:
         condition |= besides
     likeness = TrigramSimilarity("key_name", organisation.key_name)
     candidates = records.annotate(likeness=likeness).filter(condition).order_by("-likeness", "-pk")
-    matches: list[tuple[Record, list[str]]] = [(record, similarities(organisation, record)) for record in candidates]
+    matches: list[tuple[Record, list[str]]] = [
+        (record, _describe_similarities(organisation, record)) for record in candidates
+    ]
 
     def rank(match: tuple[Record, list[str]]) -> tuple[bool, int]:
         """Return a sort key that puts records with the same company code first, then those with the most reasons."""
@@ -76,8 +78,8 @@ def resembling(
     return sorted(matches, key=rank)[:MAX_RESULTS]
 
 
-def _may_resemble(organisation: Organisation, model: type[Organisation]) -> Q:
-    """Return a query condition for the records in which `similarities` finds a reason, so change the two together.
+def _possible_duplicate_q(organisation: Organisation, model: type[Organisation]) -> Q:
+    """Return a filter for the records in which `_describe_similarities` finds a reason. Change the two together.
 
     It needs the annotation `likeness`.
     """
@@ -86,23 +88,23 @@ def _may_resemble(organisation: Organisation, model: type[Organisation]) -> Q:
     if organisation.key_name.strip():
         condition |= Q(key_name=organisation.key_name)
     if organisation.company_code:
-        condition |= Q(company_code__in=[organisation.company_code, *near_codes(organisation.company_code)])
+        condition |= Q(company_code__in=[organisation.company_code, *codes_one_typo_away(organisation.company_code)])
     if organisation.vat_code:
         condition |= Q(vat_code=organisation.vat_code)
-    if domains := domains_of(organisation):
+    if domains := _website_and_email_domains(organisation):
         for name in FIELDS_WITH_DOMAIN:
             if hasattr(model, name):
-                condition |= Q(In(domain_of(name), sorted(domains)))
+                condition |= Q(In(domain_expression(name), sorted(domains)))
     return condition
 
 
-def domains_of(organisation: Organisation) -> set[str]:
+def _website_and_email_domains(organisation: Organisation) -> set[str]:
     """Return the domains of the organisation's website and email addresses, except widely shared ones."""
-    domains = {domain(getattr(organisation, name, "")) for name in FIELDS_WITH_DOMAIN}
+    domains = {domain_of_url_or_email(getattr(organisation, name, "")) for name in FIELDS_WITH_DOMAIN}
     return domains - SHARED_DOMAINS - {""}
 
 
-def near_codes(code: str) -> set[str]:
+def codes_one_typo_away(code: str) -> set[str]:
     """Return all codes that differ from this one by one typo: a wrong digit, or two adjacent digits swapped."""
     codes = set()
     for index in range(len(code)):
@@ -113,7 +115,7 @@ def near_codes(code: str) -> set[str]:
     return codes - {code}
 
 
-def similarities(one: Organisation, other: Organisation) -> list[str]:
+def _describe_similarities(one: Organisation, other: Organisation) -> list[str]:
     """Return translated phrases that say how two organisations resemble each other, such as "the same name".
 
     Names that are similar but not equal are only noticed if `other` has the annotation `likeness`, the trigram
@@ -122,7 +124,7 @@ def similarities(one: Organisation, other: Organisation) -> list[str]:
     reasons = []
     if one.company_code and one.company_code == other.company_code:
         reasons.append(_("the same company code"))
-    elif other.company_code in near_codes(one.company_code):
+    elif other.company_code in codes_one_typo_away(one.company_code):
         differing_digits = sum(a != b for a, b in zip(one.company_code, other.company_code, strict=True))
         if differing_digits == 1:
             message = _("the company code differs in one digit: %(one)s / %(other)s")
@@ -138,10 +140,10 @@ def similarities(one: Organisation, other: Organisation) -> list[str]:
     elif getattr(other, "likeness", 0) >= SIMILAR_NAME_THRESHOLD:
         reasons.append(_("a similar name"))
 
-    common_domains = domains_of(one) & domains_of(other)
+    common_domains = _website_and_email_domains(one) & _website_and_email_domains(other)
     if common_domains:
-        website_domain = domain(one.website)
-        if website_domain in common_domains and website_domain == domain(other.website):
+        website_domain = domain_of_url_or_email(one.website)
+        if website_domain in common_domains and website_domain == domain_of_url_or_email(other.website):
             reasons.append(_("the same website: %(domain)s") % {"domain": website_domain})
         else:
             reasons.append(_("the same domain in an address: %(domain)s") % {"domain": min(common_domains)})

@@ -10,13 +10,13 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.numbering import number_after_the_last
-from cluster_portal.country.lt.search import key_words
-from members.desk.duplicates import resembling
+from cluster_portal.base.numbering import peek_next_number
+from cluster_portal.country.lt.search import normalised_name_words
+from members.desk.duplicates import find_possible_duplicates
 from members.fees.joining import FirstFees
 from members.models import Member, MembershipStep, User
 from members.people.contact_persons import invite_contacts
-from members.people.own_access import reporting_own_access
+from members.people.own_access import alerting_on_self_granted_access
 
 
 class EntryForm(Prompts, forms.ModelForm):
@@ -59,8 +59,8 @@ class EntryForm(Prompts, forms.ModelForm):
         those inputs confirm that the organisation is none of them, and the check passes. The form must be valid.
         """
         organisation: Member = self.instance
-        organisation.key_name = " ".join(key_words([organisation.name])[organisation.name])
-        matches = resembling(Member.objects.unmerged(), organisation)
+        organisation.key_name = " ".join(normalised_name_words([organisation.name])[organisation.name])
+        matches = find_possible_duplicates(Member.objects.unmerged(), organisation)
         already_shown = cast(QueryDict, self.data).getlist("alike")
         if all(str(member.pk) in already_shown for member, _reasons in matches):
             return True
@@ -77,7 +77,7 @@ class EntryForm(Prompts, forms.ModelForm):
         self.add_error(None, format_html("{}{}", question, links))
         return False
 
-    def enter(self, by: User) -> Member:
+    def create_member_and_invite(self, by: User) -> Member:
         """Create and return the member, record the decision that admitted it, and invite its contact person.
 
         A member that has joined recently also gets its first fees, as proposals.
@@ -85,9 +85,9 @@ class EntryForm(Prompts, forms.ModelForm):
         member: Member = self.save(commit=False)
         decided_on = self.cleaned_data["decided_on"]
         member.joined_on = member.joined_on or decided_on
-        member.number = number_after_the_last(Member)
+        member.number = peek_next_number(Member)
         member.slug = Member.free_slug(member.name)
-        with reporting_own_access(by):
+        with alerting_on_self_granted_access(by):
             member.save()
         MembershipStep.objects.create(
             member=member, kind=MembershipStep.Kind.ADMIT, day=decided_on, reason=self.cleaned_data["decision"], by=by

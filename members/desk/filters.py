@@ -12,11 +12,11 @@ from django.utils.html import escape
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.filters import TextFilter
-from members.desk.involvement import inactive
+from members.desk.involvement import without_recent_activity
 from members.directory.query import TITLES
 from members.models import Member, Representative, Tag
 from members.models.member import LACKS, MemberQuerySet
-from members.people.contact_persons import unrepresented
+from members.people.contact_persons import uninvited_members_without_owner
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -54,7 +54,7 @@ class LackingFilter(admin.SimpleListFilter):
         """Filter to the members that lack the chosen thing, such as a logo or a main representative."""
         value = self.value()
         if value == "owner":
-            return queryset.filter(pk__in=unrepresented().values("pk"))
+            return queryset.filter(pk__in=uninvited_members_without_owner().values("pk"))
         if value in LACKS:
             return cast(MemberQuerySet, queryset).lacking(value)
         return queryset
@@ -73,7 +73,7 @@ class InactiveFilter(admin.SimpleListFilter):
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
         """Filter to the inactive members if that is chosen."""
         if self.value() == "none":
-            return inactive(queryset)
+            return without_recent_activity(queryset)
         return queryset
 
 

@@ -66,7 +66,7 @@ def entries_by_activity(member: Member, filled: set[str]) -> dict[Activity, list
     return {activity: activity.entries(member) if activity.relation in filled else [] for activity in ACTIVITIES}
 
 
-def figures_of(member: Member, by_activity: dict[Activity, list[Entry]]) -> list[Figure]:
+def activity_figures(member: Member, by_activity: dict[Activity, list[Entry]]) -> list[Figure]:
     """Return the member's figure for each activity, or an empty list if all of them would say nothing."""
     since = timezone.now() - PERIOD
     figures = []
@@ -84,7 +84,7 @@ def figures_of(member: Member, by_activity: dict[Activity, list[Entry]]) -> list
     return figures
 
 
-def activity_entries(by_activity: dict[Activity, list[Entry]], reader: Account) -> list[Entry]:
+def activity_timeline_entries(by_activity: dict[Activity, list[Entry]], reader: Account) -> list[Entry]:
     """Return the timeline's entries of all activities. Those outside the reader's areas have no links and no names."""
     entries = []
     for activity, own_entries in by_activity.items():
@@ -95,7 +95,7 @@ def activity_entries(by_activity: dict[Activity, list[Entry]], reader: Account) 
     return entries
 
 
-def last_activity() -> Func:
+def last_activity_time_expression() -> Func:
     """Return a query expression for the time of a member's latest activity, which is NULL if it has had none."""
     latest = [
         Subquery(activity.signs().filter(member=OuterRef("pk")).order_by("-at").values("at")[:1])
@@ -105,7 +105,7 @@ def last_activity() -> Func:
     return Func(*latest, function="GREATEST", output_field=DateTimeField())
 
 
-def took_part_in(year: int) -> Q:
+def took_part_in_year_q(year: int) -> Q:
     """Return the condition that a member did something in at least one activity in the year."""
     condition = Q(pk__in=[])
     for activity in ACTIVITIES:
@@ -114,7 +114,7 @@ def took_part_in(year: int) -> Q:
     return condition
 
 
-def inactive(members: QuerySet[Member]) -> QuerySet[Member]:
+def without_recent_activity(members: QuerySet[Member]) -> QuerySet[Member]:
     """Filter to the active members that joined before `PERIOD` began and have shown no activity since.
 
     If the joining date is unknown, the date on which the record was created is used.

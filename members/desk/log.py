@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.history import KNOWN
-from cluster_portal.desk.log.trails import Trail, Words, edited, history_of
+from cluster_portal.desk.log.trails import Trail, Words, describe_history_row, history_table_trail
 from members.models import (
     AccessRequest,
     Area,
@@ -43,7 +43,7 @@ if TYPE_CHECKING:
 Describer = Callable[[Any, Any], Words]
 
 
-def with_message(message: "StrOrPromise", **placeholders: Callable[[Any], object]) -> Describer:
+def _make_message_describer(message: "StrOrPromise", **placeholders: Callable[[Any], object]) -> Describer:
     """Return a function that turns a database row into audit log text by filling in `message`.
 
     Each keyword argument is a function that computes the placeholder of that name from the row.
@@ -57,7 +57,7 @@ def with_message(message: "StrOrPromise", **placeholders: Callable[[Any], object
     return describe
 
 
-def action_trail(
+def _define_action_trail(
     action: str, table: type[Model], about: dict[type[Model], str], describe: Describer, only: Q | None = None
 ) -> Trail:
     """Return a `Trail`, the definition of how the audit log shows one action on the rows of `table`.
@@ -95,7 +95,7 @@ def describe_role_change(row: RepresentativeEvent, before: RepresentativeEvent |
         return _("No longer represented by %(person)s (%(role)s)") % values, []
     if row.pgh_label == "insert":
         return _("Represented by %(person)s (%(role)s)") % values, []
-    _sentence, changes = edited(row, before)
+    _sentence, changes = describe_history_row(row, before)
     return str(row.user), changes
 
 
@@ -122,7 +122,7 @@ def describe_decided_change(change: RecordChange, before: None) -> Words:
     return _join_non_empty(" – ", f"{change}: {change.get_outcome_display()}", change.answer), []
 
 
-def describe_transfer(transfer: Transfer, before: None) -> Words:
+def _describe_import_or_download(transfer: Transfer, before: None) -> Words:
     """Return (audit log sentence, []) for an import or download, giving its kind, number of rows and details."""
     summary = f"{capfirst(transfer.get_what_display())}, {transfer.rows}"
     return _join_non_empty(": ", summary, transfer.details), []
@@ -132,7 +132,9 @@ def _join_non_empty(separator: str, *parts: str) -> str:
     return separator.join(part for part in parts if part)
 
 
-def trails_of(invitations: type[Invitation], requests: type[AccessRequest], organisation: type[Model]) -> list[Trail]:
+def invitation_and_request_trails(
+    invitations: type[Invitation], requests: type[AccessRequest], organisation: type[Model]
+) -> list[Trail]:
     """Define the audit log entries for the invitations and access requests of a model such as `Member`.
 
     The entries say who was invited or asked for access, and what the answer was. The resulting roles are logged
@@ -142,85 +144,91 @@ def trails_of(invitations: type[Invitation], requests: type[AccessRequest], orga
 
     def invitation_text(message: "StrOrPromise") -> Describer:
         """Return a function that fills in the message with an invitation's recipient and role."""
-        return with_message(message, who=str, role=lambda invitation: invitation.get_role_display())
+        return _make_message_describer(message, who=str, role=lambda invitation: invitation.get_role_display())
 
     def request_text(message: "StrOrPromise") -> Describer:
         """Return a function that fills in the message with an access request's person and role."""
-        return with_message(
+        return _make_message_describer(
             message, who=lambda request: request.person, role=lambda request: request.get_role_display()
         )
 
     return [
-        action_trail("invited", invitations, about, invitation_text(_("Invited: %(who)s (%(role)s)"))),
-        action_trail("accepted", invitations, about, invitation_text(_("Invitation accepted: %(who)s (%(role)s)"))),
-        action_trail("revoked", invitations, about, invitation_text(_("Invitation revoked: %(who)s (%(role)s)"))),
+        _define_action_trail("invited", invitations, about, invitation_text(_("Invited: %(who)s (%(role)s)"))),
+        _define_action_trail(
+            "accepted", invitations, about, invitation_text(_("Invitation accepted: %(who)s (%(role)s)"))
+        ),
+        _define_action_trail(
+            "revoked", invitations, about, invitation_text(_("Invitation revoked: %(who)s (%(role)s)"))
+        ),
         Trail(requests, about, request_text(_("Access asked for by %(who)s")), at="asked_at", by="person"),
-        action_trail(
+        _define_action_trail(
             "answered", requests, about, request_text(_("Access given to %(who)s (%(role)s)")), only=~Q(role="")
         ),
-        action_trail("answered", requests, about, request_text(_("Access declined to %(who)s")), only=Q(role="")),
+        _define_action_trail(
+            "answered", requests, about, request_text(_("Access declined to %(who)s")), only=Q(role="")
+        ),
     ]
 
 
 ABOUT_MEMBER: dict[type[Model], str] = {Member: "member"}
 TRAILS = [
-    history_of(Member),
+    history_table_trail(Member),
     Trail(MemberAreaEvent, {Member: "member", Area: "area"}, describe_area_change),
     Trail(MemberPhotoEvent, ABOUT_MEMBER, describe_photo_change),
     Trail(MembershipStep, ABOUT_MEMBER, describe_membership_step, at="made_at", by="by"),
-    action_trail(
+    _define_action_trail(
         action="asked",
         table=RecordChange,
         about=ABOUT_MEMBER,
-        describe=with_message(_("Its representatives ask to change: %(fields)s"), fields=str),
+        describe=_make_message_describer(_("Its representatives ask to change: %(fields)s"), fields=str),
     ),
-    action_trail(action="decided", table=RecordChange, about=ABOUT_MEMBER, describe=describe_decided_change),
-    action_trail(
+    _define_action_trail(action="decided", table=RecordChange, about=ABOUT_MEMBER, describe=describe_decided_change),
+    _define_action_trail(
         action="asked",
         table=Departure,
         about=ABOUT_MEMBER,
-        describe=with_message(_("Announced that it leaves: %(about)s"), about=str),
+        describe=_make_message_describer(_("Announced that it leaves: %(about)s"), about=str),
     ),
-    action_trail(
+    _define_action_trail(
         action="confirmed",
         table=Departure,
         about=ABOUT_MEMBER,
-        describe=with_message(
+        describe=_make_message_describer(
             _("Confirmed that it leaves from %(day)s: %(reason)s"),
             day=lambda departure: short_date(departure.confirmed_day),
             reason=lambda departure: departure.confirmed_reason,
         ),
     ),
-    action_trail(
+    _define_action_trail(
         action="decided",
         table=Departure,
         about=ABOUT_MEMBER,
-        describe=with_message(_("It stays: the notice was withdrawn.")),
+        describe=_make_message_describer(_("It stays: the notice was withdrawn.")),
         only=Q(outcome="taken-back"),
     ),
-    action_trail(
+    _define_action_trail(
         action="confirmed",
         table=YearlyConfirmation,
         about=ABOUT_MEMBER,
-        describe=with_message(_("The data were confirmed for the year.")),
+        describe=_make_message_describer(_("The data were confirmed for the year.")),
     ),
     Trail(RepresentativeEvent, {Member: "member", User: "user"}, describe_role_change),
-    action_trail(
+    _define_action_trail(
         action="issued",
         table=Certificate,
         about=ABOUT_MEMBER,
-        describe=with_message(_("Certificate no. %(number)s is issued."), number=str),
+        describe=_make_message_describer(_("Certificate no. %(number)s is issued."), number=str),
     ),
-    action_trail(
+    _define_action_trail(
         action="revoked",
         table=Certificate,
         about=ABOUT_MEMBER,
-        describe=with_message(_("Certificate no. %(number)s is revoked."), number=str),
+        describe=_make_message_describer(_("Certificate no. %(number)s is revoked."), number=str),
     ),
-    Trail(Transfer, {Transfer: "pk"}, describe_transfer, at="at", by="person", has_page=False),
-    history_of(User),
+    Trail(Transfer, {Transfer: "pk"}, _describe_import_or_download, at="at", by="person", has_page=False),
+    history_table_trail(User),
     Trail(LogIn, {User: "user"}, describe_log_in, at="at", by="user", only=Q(user__desk_areas__len__gt=0)),
-    history_of(Area),
-    history_of(Tag, only=~Q(pgh_label=KNOWN) & ~BY_LOADING),
-    *trails_of(MemberInvitation, MemberAccessRequest, Member),
+    history_table_trail(Area),
+    history_table_trail(Tag, only=~Q(pgh_label=KNOWN) & ~BY_LOADING),
+    *invitation_and_request_trails(MemberInvitation, MemberAccessRequest, Member),
 ]

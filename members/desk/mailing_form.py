@@ -14,12 +14,12 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.forms.editor import EditorField
 from cluster_portal.base.text.rendering import as_text
-from cluster_portal.base.uploads.attachments import CheckedFile, size_limit
+from cluster_portal.base.uploads.attachments import CheckedFile, format_size_limit
 from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField
 from cluster_portal.mail.files import delete_unused_files
 from cluster_portal.mail.kinds import EmailKind
 from cluster_portal.mail.models import MailFile
-from cluster_portal.mail.words import faults
+from cluster_portal.mail.words import wording_errors
 from members.addressees import addressees_of
 from members.models import Mailing, Representative
 
@@ -77,11 +77,11 @@ class MailingForm(EditForm):
         self.attached: list[MailFile] = []
         if files_of:
             self.attached = list(files_of.files.all())
-            choices = [(file.pk, _file_label(files_of, file)) for file in self.attached]
+            choices = [(file.pk, _render_remove_file_label(files_of, file)) for file in self.attached]
             cast(RemovedFilesField, self.fields["removed_files"]).choices = choices
         if not self.attached:
             del self.fields["removed_files"]
-        limit = {"size": size_limit()}
+        limit = {"size": format_size_limit()}
         new_files = self.fields["new_files"]
         new_files.help_text = gettext("PDF, documents, workbooks, slides or pictures, up to %(size)s in all.") % limit
         new_files.widget.attrs |= {
@@ -101,11 +101,11 @@ class MailingForm(EditForm):
                 self.add_error(f"{missing}_{language}", _("The email needs both a subject and a text."))
             # A wording may link only to https URLs. `as_text` spells out every link that the editor accepts, so that
             # http and mailto links pass too.
-            for fault in faults(WITHOUT_PLACEHOLDERS, subject, as_text(text)):
+            for fault in wording_errors(WITHOUT_PLACEHOLDERS, subject, as_text(text)):
                 self.add_error(f"text_{language}", fault)
         if not cleaned.get("text_lt") and not cleaned.get("text_en") and not self.errors:
             self.add_error("text_lt", _("Write the text in at least one language."))
-        self.check_files(cleaned.get("new_files", []))
+        self.validate_attachment_limits(cleaned.get("new_files", []))
         return cleaned
 
     def remaining_files(self) -> list[MailFile]:
@@ -117,7 +117,7 @@ class MailingForm(EditForm):
         uploaded = {(upload.name, upload.content.size) for upload in self.cleaned_data.get("new_files", [])}
         return [file for file in self.attached if file.pk not in removed and (file.name, file.size) not in uploaded]
 
-    def check_files(self, new: list[CheckedFile]) -> None:
+    def validate_attachment_limits(self, new: list[CheckedFile]) -> None:
         """Add an error if the email would have too many files after this edit, or if they are too large together."""
         sizes = [file.size for file in self.remaining_files()] + [file.content.size for file in new]
         if len(sizes) > settings.ATTACHMENTS_MAX:
@@ -128,7 +128,7 @@ class MailingForm(EditForm):
                 "The files take %(total)s, and an email can carry %(size)s in all. Leave one out, or add it to a post"
                 " and link to that."
             )
-            self.add_error("new_files", message % {"total": filesizeformat(sum(sizes)), "size": size_limit()})
+            self.add_error("new_files", message % {"total": filesizeformat(sum(sizes)), "size": format_size_limit()})
 
     def save_files(self) -> None:
         """Attach the uploaded files to the saved mailing, and remove the ticked ones."""
@@ -141,7 +141,7 @@ class MailingForm(EditForm):
         delete_unused_files()
 
 
-def _file_label(mailing: Mailing, file: MailFile) -> str:
+def _render_remove_file_label(mailing: Mailing, file: MailFile) -> str:
     """Return the HTML label of the checkbox that removes an attached file: a link to it, and its size."""
     url = reverse("admin:members_mailing_file", args=[mailing.pk, file.pk])
     size = filesizeformat(file.size)

@@ -40,7 +40,7 @@ def mailing_rows(mailings: Sequence[Mailing]) -> list[EmailRow]:
     """Return a row for each mailing, using a fixed number of queries."""
     prefetch_related_objects(mailings, "files")
     counts = _delivery_counts(mailings)
-    sole_members = _sole_members(mailings)
+    sole_members = _single_recipient_member_names(mailings)
     return [
         EmailRow(
             title=str(mailing),
@@ -67,7 +67,7 @@ def _delivery_counts(mailings: Sequence[Mailing]) -> dict[str, dict[str, int]]:
     return counts
 
 
-def _sole_members(mailings: Sequence[Mailing]) -> dict[int, str]:
+def _single_recipient_member_names(mailings: Sequence[Mailing]) -> dict[int, str]:
     """Return the member's name for each mailing that goes to a single one, by the mailing's primary key."""
     listed = Mailing.objects.filter(pk__in=[mailing.pk for mailing in mailings])
     sole = listed.annotate(member_count=Count("members"), name=Min("members__name")).filter(member_count=1)

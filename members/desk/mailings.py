@@ -16,19 +16,26 @@ from django.utils.translation import gettext, gettext_noop, ngettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
-from cluster_portal.desk.filters import filter_of
+from cluster_portal.desk.filters import canonical_query_string
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.mail.files import delete_unused_files
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.mail.views import file_response, framed
-from cluster_portal.operations.retention import periods
+from cluster_portal.mail.views import file_response, iframe_response
+from cluster_portal.operations.retention import retention_days_by_rule
 from members.addressees import ADDRESSEES, addressees_of
 from members.desk.mailing_form import MailingForm
 from members.desk.mailing_rows import mailing_rows
-from members.mailings import MailingRefused, letters_to, obstacle, seen, send, send_test
+from members.mailings import (
+    MailingRefused,
+    describe_send_obstacle,
+    preview_checksum,
+    render_emails_for,
+    send_mailing,
+    send_test,
+)
 from members.models import Mailing, Member
 from members.models.mailings import TO_MEMBERS
-from members.permissions import signed_in
+from members.permissions import logged_in_user_or_403
 
 MEMBERS_SHOWN = 20
 
@@ -103,8 +110,10 @@ class MailingAdmin(DeskAdmin):
         wrap = self.admin_site.admin_view
         return [
             path("<int:pk>/send/", wrap(self.send_view), name="members_mailing_send"),
-            path("<int:pk>/letter/<slug:language>/", wrap(self.letter_view), name="members_mailing_letter"),
-            path("<int:pk>/file/<int:file>/", wrap(self.file_view), name="members_mailing_file"),
+            path(
+                "<int:pk>/letter/<slug:language>/", wrap(self.email_preview_frame_view), name="members_mailing_letter"
+            ),
+            path("<int:pk>/file/<int:file>/", wrap(self.attachment_view), name="members_mailing_file"),
             *super().get_urls(),
         ]
 
@@ -114,7 +123,7 @@ class MailingAdmin(DeskAdmin):
             addressees_of(mailing).lock()
         super().lock(object_id)
 
-    def requested_mailing(self, request: HttpRequest, pk: int | str) -> Mailing:
+    def get_and_lock_mailing_or_404(self, request: HttpRequest, pk: int | str) -> Mailing:
         """Return the email, locked if the request is a POST. Raise Http404 or PermissionDenied if it is not at hand."""
         if request.method == "POST":
             self.lock(str(pk))
@@ -145,7 +154,9 @@ class MailingAdmin(DeskAdmin):
         """Show or save the form for a new email to members."""
         if not self.has_add_permission(request):
             raise PermissionDenied
-        return self.write(request, Mailing(author=signed_in(request)), self.members_for_new_mailing(request))
+        return self.show_or_save_draft(
+            request, Mailing(author=logged_in_user_or_403(request)), self.members_for_new_mailing(request)
+        )
 
     def members_for_new_mailing(self, request: HttpRequest) -> QuerySet[Member]:
         """Return the members that a new email goes to: the one in `?member=`, or those that the list's filters select.
@@ -154,7 +165,7 @@ class MailingAdmin(DeskAdmin):
         """
         if "member" in request.GET:
             return Member.objects.filter(pk=parse_pk(Member, request.GET["member"]))
-        if not filter_of(request.GET):
+        if not canonical_query_string(request.GET):
             return Member.objects.public()
         try:
             changelist = self.admin_site.get_model_admin(Member).get_changelist_instance(request)
@@ -174,20 +185,20 @@ class MailingAdmin(DeskAdmin):
         posted texts are shown for copying.
         """
         try:
-            mailing = self.requested_mailing(request, object_id)
+            mailing = self.get_and_lock_mailing_or_404(request, object_id)
         except (Http404, PermissionDenied):
-            if response := self.removed_meanwhile(request):
+            if response := self.render_deleted_record_page(request):
                 return response
             raise
         if not mailing.sent_at:
-            return self.write(request, mailing, mailing.members.all(), files_of=mailing)
+            return self.show_or_save_draft(request, mailing, mailing.members.all(), files_of=mailing)
         if not request.POST:
             return redirect(mailing)
         messages.warning(request, gettext("The email was sent while you were writing. Your text is a new draft."))
-        draft = Mailing(author=signed_in(request), about=mailing.about, groups=mailing.groups)
-        return self.write(request, draft, mailing.members.all(), files_of=mailing)
+        draft = Mailing(author=logged_in_user_or_403(request), about=mailing.about, groups=mailing.groups)
+        return self.show_or_save_draft(request, draft, mailing.members.all(), files_of=mailing)
 
-    def write(
+    def show_or_save_draft(
         self,
         request: HttpRequest,
         mailing: Mailing,
@@ -218,7 +229,7 @@ class MailingAdmin(DeskAdmin):
             form=form,
             mailing=mailing,
             warning=warning,
-            **_place(request, mailing),
+            **_navigation_context(request, mailing),
             members=members[:MEMBERS_SHOWN],
             member_count=members.count(),
             readers=None if mailing.is_to_members else addressees.readers(),
@@ -234,11 +245,11 @@ class MailingAdmin(DeskAdmin):
         mailing = self.get_object(request, object_id)
         if mailing is None:
             raise PermissionDenied
-        response = super().delete_view(request, object_id, _place(request, mailing))
+        response = super().delete_view(request, object_id, _navigation_context(request, mailing))
         if not request.POST:
             return response
         delete_unused_files()
-        return redirect(addressees_of(mailing).seen_by(signed_in(request)).back_link.url)
+        return redirect(addressees_of(mailing).seen_by(logged_in_user_or_403(request)).back_link.url)
 
     # Previewing and sending
 
@@ -247,27 +258,31 @@ class MailingAdmin(DeskAdmin):
 
         A POST sends either a test to the current user or the email itself.
         """
-        mailing = self.requested_mailing(request, pk)
+        mailing = self.get_and_lock_mailing_or_404(request, pk)
         if not mailing.languages and not mailing.sent_at:
             return redirect("admin:members_mailing_change", pk)
         if "test" in request.POST:
-            person = signed_in(request)
+            person = logged_in_user_or_403(request)
             send_test(mailing, person)
             messages.success(request, gettext("A test is on its way to %(address)s.") % {"address": person.email})
             return redirect(mailing)
         if request.method == "POST":
             try:
-                count = send(mailing, signed_in(request), request.POST.get("send", ""))
+                count = send_mailing(mailing, logged_in_user_or_403(request), request.POST.get("send", ""))
             except MailingRefused as refusal:
                 messages.error(request, str(refusal))
             else:
-                self.report_sent(request, mailing, count)
+                self.log_and_flash_sent(request, mailing, count)
             return redirect(mailing)
         if mailing.sent_at:
-            return self.show_mailing(request, "admin/members/mailing/sent.html", mailing, _outcome(mailing))
-        return self.show_mailing(request, "admin/members/mailing/preview.html", mailing, _preview(mailing))
+            return self.show_mailing(
+                request, "admin/members/mailing/sent.html", mailing, _delivery_status_context(mailing)
+            )
+        return self.show_mailing(
+            request, "admin/members/mailing/preview.html", mailing, _draft_preview_context(mailing)
+        )
 
-    def report_sent(self, request: HttpRequest, mailing: Mailing, count: int) -> None:
+    def log_and_flash_sent(self, request: HttpRequest, mailing: Mailing, count: int) -> None:
         """Log that the email was sent, and tell the user how many people get it."""
         self.log_done(request, addressees_of(mailing).record, gettext_noop("An email was sent."))
         message = ngettext("%(count)d email is on its way.", "%(count)d emails are on their way.", count)
@@ -279,43 +294,49 @@ class MailingAdmin(DeskAdmin):
         """Render the page of a draft or a sent email, with what its header needs."""
         [row] = mailing_rows([mailing])
         return self.show(
-            request, template, str(mailing), mailing=mailing, row=row, **_place(request, mailing), **context
+            request,
+            template,
+            str(mailing),
+            mailing=mailing,
+            row=row,
+            **_navigation_context(request, mailing),
+            **context,
         )
 
-    def letter_view(self, request: HttpRequest, pk: int, language: str) -> HttpResponseBase:
+    def email_preview_frame_view(self, request: HttpRequest, pk: int, language: str) -> HttpResponseBase:
         """Render the email in one language, for the iframe on the preview page."""
-        mailing = self.requested_mailing(request, pk)
+        mailing = self.get_and_lock_mailing_or_404(request, pk)
         if not mailing.languages:
             raise Http404
-        for letter in letters_to(mailing, addressees_of(mailing).readers().recipients):
+        for letter in render_emails_for(mailing, addressees_of(mailing).readers().recipients):
             if letter.language == language:
-                return framed(request, letter.html)
+                return iframe_response(request, letter.html)
         raise Http404
 
-    def file_view(self, request: HttpRequest, pk: int, file: int) -> HttpResponseBase:
+    def attachment_view(self, request: HttpRequest, pk: int, file: int) -> HttpResponseBase:
         """Serve one of the email's files."""
-        return file_response(request, self.requested_mailing(request, pk).files.all(), file)
+        return file_response(request, self.get_and_lock_mailing_or_404(request, pk).files.all(), file)
 
 
-def _place(request: HttpRequest, mailing: Mailing) -> dict[str, object]:
+def _navigation_context(request: HttpRequest, mailing: Mailing) -> dict[str, object]:
     """Return the template context that places the mailing's pages at the desk: their section and their way back."""
-    addressees = addressees_of(mailing).seen_by(signed_in(request))
+    addressees = addressees_of(mailing).seen_by(logged_in_user_or_403(request))
     return {"section": addressees.section, "back_link": addressees.back_link}
 
 
-def _preview(mailing: Mailing) -> dict[str, object]:
+def _draft_preview_context(mailing: Mailing) -> dict[str, object]:
     """Return the template context for a draft: the rendered emails, who gets them and who is left out."""
     readers = addressees_of(mailing).readers()
-    letters = letters_to(mailing, readers.recipients)
+    letters = render_emails_for(mailing, readers.recipients)
     return {
         "readers": readers,
-        "obstacle": obstacle(mailing, readers.recipients),
+        "obstacle": describe_send_obstacle(mailing, readers.recipients),
         "letters": sorted(letters, key=lambda letter: -len(letter.recipients)),
-        "seen": seen(mailing, letters),
+        "seen": preview_checksum(mailing, letters),
     }
 
 
-def _outcome(mailing: Mailing) -> dict[str, object]:
+def _delivery_status_context(mailing: Mailing) -> dict[str, object]:
     """Return the template context for a sent email: whom it missed, and its outgoing emails by status."""
     status = OutgoingMail.Status
     order = [status.FAILED, status.UNCERTAIN, status.QUEUED, status.SENDING, status.SENT, status.DISCARDED]
@@ -325,5 +346,5 @@ def _outcome(mailing: Mailing) -> dict[str, object]:
         "outcome": [(one, theirs) for one, theirs in by_status if theirs],
         "troubled": [str(mail.pk) for mail in mails if mail.status in (status.FAILED, status.UNCERTAIN)],
         "missed_members": mailing.missed_members.all(),
-        "keep_days": periods()["email-texts"],
+        "keep_days": retention_days_by_rule()["email-texts"],
     }

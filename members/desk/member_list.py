@@ -18,13 +18,13 @@ from django.utils.decorators import method_decorator
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.concurrency import refused_while_busy
+from cluster_portal.base.concurrency import respond_503_when_busy
 from cluster_portal.base.dates import short_date
-from cluster_portal.country.lt.search import array, query_words, searched
+from cluster_portal.country.lt.search import clean_query_with_warning, query_words, text_array_expression
 from cluster_portal.desk.admin import submitted_data
 from cluster_portal.desk.models import SavedFilter
 from cluster_portal.desk.overviews import AdminWithOverview, OverviewChangeList
-from members.desk.contacts import contacts_of, people_prefetch
+from members.desk.contacts import contacts_of, representatives_prefetch
 from members.desk.filters import (
     AreaFilter,
     InactiveFilter,
@@ -36,16 +36,16 @@ from members.desk.filters import (
     OffersFilter,
     SeeksFilter,
 )
-from members.desk.involvement import last_activity
-from members.directory.highlight import former_name
+from members.desk.involvement import last_activity_time_expression
+from members.directory.highlight import matching_former_name
 from members.export_limit import EXPORTS
 from members.fees.desk.register import UnpaidFilter, balance_cells
 from members.fees.permissions import may_open_fees
-from members.import_export.downloads import DownloadForm, chosen_filters
-from members.mailings import new_mailing
+from members.import_export.downloads import DownloadForm, describe_active_filters
+from members.mailings import create_draft_mailing
 from members.models import Member, Transfer
-from members.people.contact_persons import to_invite, unrepresented
-from members.permissions import signed_in
+from members.people.contact_persons import bulk_invitation_context, uninvited_members_without_owner
+from members.permissions import logged_in_user_or_403
 
 
 class MemberChangeList(OverviewChangeList):
@@ -54,10 +54,10 @@ class MemberChangeList(OverviewChangeList):
     def get_results(self, request: HttpRequest) -> None:
         """Select the page's members, together with what the columns show."""
         super().get_results(request)
-        self.result_list = self.result_list.prefetch_related(people_prefetch())
+        self.result_list = self.result_list.prefetch_related(representatives_prefetch())
         # In the list's own query, the database would also work this out for every row of the earlier pages.
         on_page = Member.with_mistakes.filter(pk__in=[member.pk for member in self.result_list])
-        moments = dict(on_page.order_by().values_list("pk", last_activity()))
+        moments = dict(on_page.order_by().values_list("pk", last_activity_time_expression()))
         for member in self.result_list:
             member.last_activity = moments.get(member.pk)
         if may_open_fees(request):
@@ -122,13 +122,13 @@ class MemberList(AdminWithOverview[Member]):
     def get_queryset(self, request: HttpRequest) -> models.QuerySet[Member]:
         """Return the members, leaving out those entered by mistake unless the list is filtered by that status.
 
-        Only a list that is sorted by a column can need `last_activity`, which is slow to build.
+        Only a list that is sorted by a column can need `last_activity_time_expression`, which is slow to build.
         """
         members = super().get_queryset(request)
         if request.GET.get("status__exact") == Member.Status.MISTAKE:
             members = Member.with_mistakes.all()
         if ORDER_VAR in request.GET:
-            members = members.alias(last_activity=last_activity())
+            members = members.alias(last_activity=last_activity_time_expression())
         return members
 
     def lookups(self, request: HttpRequest) -> set[str]:
@@ -138,18 +138,20 @@ class MemberList(AdminWithOverview[Member]):
     @admin.action(description=_("Write to their representatives …"))
     def write(self, request: HttpRequest, members: models.QuerySet) -> HttpResponse:
         """Create a draft email to the representatives of the selected members and redirect to it."""
-        return redirect("admin:members_mailing_change", new_mailing(members, signed_in(request)).pk)
+        return redirect(
+            "admin:members_mailing_change", create_draft_mailing(members, logged_in_user_or_403(request)).pk
+        )
 
     @admin.display(description=_("name"), ordering="name")
     def called(self, member: Member) -> SafeString:
         """Return the member's name, with its former name if the search matched that, and any unusual status."""
-        former = former_name(member, getattr(member, "words", []))
+        former = matching_former_name(member, getattr(member, "words", []))
         return render_to_string("admin/members/member/name_cell.html", {"member": member, "former": former})
 
     @admin.display(description=_("contact person"))
     def contact(self, member: Member) -> SafeString:
         """Return the name and phone number of the member's first contact, skipping people whose account is closed."""
-        contacts = [contact for contact in contacts_of(member) if not contact.is_closed]
+        contacts = [contact for contact in contacts_of(member) if not contact.has_closed_account]
         return render_to_string("admin/members/member/contact_cell.html", {"contacts": contacts})
 
     @admin.display(description=_("last activity"), ordering=F("last_activity").asc(nulls_first=True))
@@ -180,13 +182,13 @@ class MemberList(AdminWithOverview[Member]):
         """
         if request.GET.get("status__exact") != Member.Status.MERGED:
             queryset = queryset.exclude(status=Member.Status.MERGED)
-        text, _too_long = searched(search_term)
+        text, _too_long = clean_query_with_warning(search_term)
         if not text:
             return queryset, False
         words = query_words(text)
         if not words:
             return queryset.none(), False
-        queryset = queryset.annotate(words=array(words))
+        queryset = queryset.annotate(words=text_array_expression(words))
         full_text_matches = Member.with_mistakes.search_words(words).order_by().values("pk")
         substring_matches = Member.with_mistakes.sought(text).order_by().values("pk")
         found = queryset.filter(Q(pk__in=substring_matches) | Q(pk__in=full_text_matches))
@@ -203,11 +205,11 @@ class MemberList(AdminWithOverview[Member]):
         """
         context = {}
         # Usually nobody is left to invite, and asking only that is much quicker than building the two queries.
-        if request.GET.get("lacks") == "owner" or unrepresented().exclude(contact_email="").exists():
-            context = to_invite()
+        if request.GET.get("lacks") == "owner" or uninvited_members_without_owner().exclude(contact_email="").exists():
+            context = bulk_invitation_context()
         return super().changelist_view(request, {**context, **(extra_context or {})})
 
-    @method_decorator(refused_while_busy)
+    @method_decorator(respond_503_when_busy)
     def export(self, request: HttpRequest) -> HttpResponseBase:
         """Show the download options, and on POST return the listed members or their representatives as a file.
 
@@ -220,18 +222,18 @@ class MemberList(AdminWithOverview[Member]):
         except IncorrectLookupParameters:
             return redirect("admin:members_member_changelist")
         members = changelist.get_queryset(request)
-        filters = chosen_filters(changelist)
+        filters = describe_active_filters(changelist)
         form = DownloadForm(submitted_data(request))
         if form.is_valid():
-            with EXPORTS.slot():
-                content, filename, row_count = form.make(members)
+            with EXPORTS.occupy_slot():
+                content, filename, row_count = form.build_file(members)
             Transfer.objects.create(
-                person=signed_in(request),
+                person=logged_in_user_or_403(request),
                 what=form.cleaned_data["what"],
                 file=filename,
                 rows=row_count,
                 # Staff who do not see fees read this log too.
-                details=chosen_filters(changelist, leave_out=UnpaidFilter),
+                details=describe_active_filters(changelist, leave_out=UnpaidFilter),
             )
             return FileResponse(BytesIO(content), as_attachment=True, filename=filename)
         back = f"{reverse('admin:members_member_changelist')}?{request.GET.urlencode()}"

@@ -20,15 +20,15 @@ from django.utils.translation import gettext_lazy, ngettext
 from pghistory.models import Event
 
 from cluster_portal.base.dates import short_date
-from cluster_portal.base.forms.changes import in_words, own_field, values
-from cluster_portal.base.forms.editing import digests
+from cluster_portal.base.forms.changes import format_field_value, get_forward_field, snapshot_field_values
+from cluster_portal.base.forms.editing import hash_field_values
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.steps import Preview, StepRefused
-from members.certificates import revoke
+from members.certificates import revoke_certificate
 from members.directory.export import PRIVATE_COLUMNS
 from members.fees import notices, register_corrections
 from members.fees.desk.membership import TouchesFees
-from members.fees.mail.access import redirect_emails
+from members.fees.mail.access import redirect_unsent_emails
 from members.models import (
     Certificate,
     Departure,
@@ -43,9 +43,9 @@ from members.models import (
     User,
     YearlyConfirmation,
 )
-from members.organisation.forms import TAGS_MAX, refuse_joining_too_late
-from members.people.access import contact_replaced
-from members.people.own_access import reporting_own_access
+from members.organisation.forms import TAGS_MAX, validate_joining_date
+from members.people.access import clean_up_replaced_contact
+from members.people.own_access import alerting_on_self_granted_access
 
 FIELDS = (
     "name",
@@ -83,7 +83,7 @@ OBSTACLES: list[Callable[[Member, Member], str]] = []
 PREPARATIONS: list[Callable[[Member, Member], None]] = []
 
 
-def obstacles(kept: Member, other: Member) -> list[str]:
+def describe_merge_obstacles(kept: Member, other: Member) -> list[str]:
     """Return the reasons why `other` cannot be merged into `kept` now. The list is empty if it can."""
     names = {"name": other}
     found = []
@@ -129,7 +129,7 @@ def related_rows(relation: ForeignObjectRel, member: Member) -> models.QuerySet:
     return relation.related_model._base_manager.filter(**{relation.field.name: member})
 
 
-def _surplus_photos(kept: Member, other: Member) -> list[MemberPhoto]:
+def _photos_over_limit(kept: Member, other: Member) -> list[MemberPhoto]:
     """Return the last photographs of `other`, for which there is no room after those of `kept`."""
     both = [*kept.photos.all(), *other.photos.all()]
     return both[MemberPhoto.PER_MEMBER :]
@@ -147,7 +147,7 @@ def describe_moved_rows(kept: Member, other: Member) -> list[str]:
         name = str(capfirst(relation.related_model._meta.verbose_name_plural))
         counts[name] = related_rows(relation, other).count()
         if relation.related_model is MemberPhoto:
-            counts[name] -= len(_surplus_photos(kept, other))
+            counts[name] -= len(_photos_over_limit(kept, other))
     return [f"{name}: {count}" for name, count in counts.items() if count]
 
 
@@ -184,7 +184,10 @@ class Merge(TouchesFees):
         It has a choice of values for each field in which the two members differ.
         """
         self.other = Member.objects.get(pk=initial["other"])
-        self.stored = {"kept": values(record, FIELDS), "other": values(self.other, FIELDS)}
+        self.stored = {
+            "kept": snapshot_field_values(record, FIELDS),
+            "other": snapshot_field_values(self.other, FIELDS),
+        }
         super().__init__(*args, record=record)
         # Maps each field name to the value that each of its choices stands for.
         self.options: dict[str, dict[str, Any]] = {}
@@ -196,11 +199,11 @@ class Merge(TouchesFees):
 
     def _add_choice_field(self, name: str) -> None:
         """Add the radio buttons that choose between the two records' values of one model field."""
-        field = own_field(Member, name)
+        field = get_forward_field(Member, name)
         kept_value = self.stored["kept"][name]
         other_value = self.stored["other"][name]
         options = {"kept": kept_value, "other": other_value}
-        choices = [(choice, in_words(field, value) or "–") for choice, value in options.items()]
+        choices = [(choice, format_field_value(field, value) or "–") for choice, value in options.items()]
         default = "kept" if self._kept_has_value(name) else "other"
         if name in LIST_FIELDS:
             both = list(kept_value) + [value for value in other_value if value not in kept_value]
@@ -209,7 +212,7 @@ class Merge(TouchesFees):
             elif both != kept_value and len(both) <= TAGS_MAX:
                 default = "both"
                 options["both"] = both
-                choices.append(("both", _("Both: %(values)s") % {"values": in_words(field, both)}))
+                choices.append(("both", _("Both: %(values)s") % {"values": format_field_value(field, both)}))
         self.options[name] = options
         self.fields[name] = forms.ChoiceField(
             label=capfirst(field.verbose_name),
@@ -232,7 +235,7 @@ class Merge(TouchesFees):
     def state(self) -> str:
         """Return a checksum of both members' values and photographs, by which a concurrent edit is noticed."""
         photos = [photo.pk for member in (self.record, self.other) for photo in member.photos.all()]
-        return json.dumps(digests({**self.stored, "photos": photos}))
+        return json.dumps(hash_field_values({**self.stored, "photos": photos}))
 
     def clean_joined_on(self) -> str:
         """Refuse choosing the duplicate's joining date if it is later than an event of the remaining membership.
@@ -241,7 +244,7 @@ class Merge(TouchesFees):
         """
         choice: str = self.cleaned_data["joined_on"]
         if choice == "other":
-            refuse_joining_too_late(self.other.joined_on, self.record, self.record.joined_on)
+            validate_joining_date(self.other.joined_on, self.record, self.record.joined_on)
         return choice
 
     def chosen_values(self) -> dict[str, Any]:
@@ -253,7 +256,7 @@ class Merge(TouchesFees):
 
     def _refuse_if_blocked(self) -> None:
         """Raise StepRefused if the two records cannot be merged now."""
-        reasons = obstacles(self.record, self.other)
+        reasons = describe_merge_obstacles(self.record, self.other)
         if reasons:
             raise StepRefused(" ".join(reasons))
 
@@ -278,7 +281,7 @@ class Merge(TouchesFees):
                     " guests."
                 )
             )
-        if surplus := len(_surplus_photos(kept, other)):
+        if surplus := len(_photos_over_limit(kept, other)):
             message = ngettext(
                 "A page has room for %(limit)d photographs, so %(count)d photograph of “%(name)s”, the last in its"
                 " order, will be deleted.",
@@ -301,40 +304,41 @@ class Merge(TouchesFees):
         possible.
         """
         self._refuse_if_blocked()
-        consequences = merge(self.record, self.other, self.chosen_values(), by)
+        consequences = merge_members(self.record, self.other, self.chosen_values(), by)
         return " ".join([str(self.done), *consequences])
 
 
-def merge(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> list[str]:
+def merge_members(kept: Member, other: Member, chosen: dict[str, Any], by: User) -> list[str]:
     """Merge the duplicate member `other` into `kept` in one transaction.
 
     `kept` gets the `chosen` field values and the related rows of `other`, except those that conflict with its own.
     `other` stays in the database with the status "merged". Return sentences that say what happened to a contact person
     who was replaced.
 
-    The caller must lock the tables of members and roles before loading the two records, and check `obstacles`.
+    The caller must lock the tables of members and roles before loading the two records, and check
+    `describe_merge_obstacles`.
     """
     previous_contacts = [(member.contact_email, member.contact_name) for member in (kept, other)]
-    with transaction.atomic(), reporting_own_access(by):
+    with transaction.atomic(), alerting_on_self_granted_access(by):
         now = timezone.now()
         _mark_as_merged(kept, other, now, gives_up_logo="logo" in chosen)
         _remove_conflicting_rows(kept, other, by, now)
-        _line_up_photos(kept, other)
+        _append_photos_delete_surplus(kept, other)
         register_corrections.merge_fees(kept, other)
         _move_related_rows(kept, other)
 
         areas = chosen.pop("areas", None)
         for name, value in chosen.items():
-            setattr(kept, own_field(kept, name).attname, value)
+            setattr(kept, get_forward_field(kept, name).attname, value)
         kept.save()
         if areas is not None:
             kept.areas.set(areas)
-        notices.renew_unsent(kept, by)
-        redirect_emails(kept)
+        notices.replace_outdated_unsent_emails(kept, by)
+        redirect_unsent_emails(kept)
 
         consequences = []
         for email, name in previous_contacts:
-            consequences += contact_replaced(kept, email, name)
+            consequences += clean_up_replaced_contact(kept, email, name)
         return consequences
 
 
@@ -376,14 +380,14 @@ def _remove_conflicting_rows(kept: Member, other: Member, by: User, now: datetim
 
     YearlyConfirmation.objects.open().filter(member=other).delete()
     for certificate in certificates_to_revoke(kept, other):
-        revoke(certificate, by)
+        revoke_certificate(certificate, by)
     for prepare in PREPARATIONS:
         prepare(kept, other)
 
 
-def _line_up_photos(kept: Member, other: Member) -> None:
+def _append_photos_delete_surplus(kept: Member, other: Member) -> None:
     """Before a merge, place the photographs of `other` after those of `kept`, and delete those that have no room."""
-    for photo in _surplus_photos(kept, other):
+    for photo in _photos_over_limit(kept, other):
         photo.delete()
     for position, photo in enumerate([*kept.photos.all(), *other.photos.all()]):
         MemberPhoto.objects.filter(pk=photo.pk).update(position=position)

@@ -13,12 +13,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.desk.steps import Preview
-from members.certificates import revoke as revoke_certificate
+from members.certificates import revoke_certificate
 from members.fees import register_corrections
 from members.fees.desk.membership import TouchesFees
 from members.models import Departure, Member, MembershipStep, RecordChange, User
 from members.people import access
-from members.people.invitations import revoke as revoke_invitation
+from members.people.invitations import revoke_invitation
 
 # Other apps add functions to these lists in `contents.py`. Each function receives the member.
 # An obstacle returns the reason why the member cannot be removed as a mistake, or an empty string.
@@ -53,7 +53,7 @@ class EnteredByMistake(TouchesFees):
             reason = obstacle(member)
             if reason:
                 return reason
-        return register_corrections.why_no_mistake(member)
+        return register_corrections.why_payments_block_removal(member)
 
     def preview(self) -> Preview:
         """Describe the effects of removing the wrongly entered member, for the confirmation page."""
@@ -74,7 +74,7 @@ class EnteredByMistake(TouchesFees):
             sentences.append(_("Its photographs are deleted."))
         for certificate in member.certificates.filter(revoked_at=None):
             sentences.append(_("Certificate no. %(number)s will be revoked.") % {"number": certificate.number})
-        sentences += access.preview(access.loss_of_membership(member, leaves=True))
+        sentences += access.describe_access_loss(access.access_loss_for_membership(member, leaves=True))
         for effects in EFFECTS:
             sentences += effects(member)
         if self.shows_fees:
@@ -97,10 +97,10 @@ class EnteredByMistake(TouchesFees):
         _close_open_requests(member, by)
         for certificate in member.certificates.filter(revoked_at=None):
             revoke_certificate(certificate, by)
-        access.shut_out(access.loss_of_membership(member, leaves=True))
+        access.apply_access_loss(access.access_loss_for_membership(member, leaves=True))
         member.representatives.all().delete()
         member.photos.all().delete()
-        register_corrections.waive_all(member)
+        register_corrections.waive_all_member_fees(member)
         _mark_as_mistake(member)
         for detach in DETACHERS:
             detach(member)

@@ -5,15 +5,15 @@ from django.db.models import Exists, Field, Model, OuterRef, Q, prefetch_related
 from django.http import HttpRequest, HttpResponse
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.database import keys_referring_to
+from cluster_portal.base.database import foreign_keys_referring_to
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.log.lines import LogLine
-from cluster_portal.desk.log.reading import lines_about, logged_keys_to
-from cluster_portal.desk.timeline import Entry, Timeline, entry_for, number_asked_for
-from members.desk.contacts import contacts_of, people_prefetch
-from members.desk.duplicates import resembling
-from members.desk.involvement import ACTIVITIES, activity_entries, entries_by_activity, figures_of
-from members.desk.steps import legal_steps
+from cluster_portal.desk.log.reading import lines_about, log_foreign_keys_to
+from cluster_portal.desk.timeline import Entry, Timeline, entry_from_log_line, requested_entry_count
+from members.desk.contacts import contacts_of, representatives_prefetch
+from members.desk.duplicates import find_possible_duplicates
+from members.desk.involvement import ACTIVITIES, activity_figures, activity_timeline_entries, entries_by_activity
+from members.desk.steps import available_membership_steps
 from members.fees.desk import log
 from members.fees.desk.register import FeesCard, fees_card
 from members.fees.permissions import may_open_fees
@@ -28,9 +28,9 @@ from members.models import (
     MemberRole,
     RecordChange,
 )
-from members.people.access_list import remarks_on_access
-from members.people.contact_persons import unrepresented, with_contact
-from members.people.invitations import refusal
+from members.people.access_list import describe_access_discrepancies
+from members.people.contact_persons import uninvited_members_without_owner, with_invitable_contact
+from members.people.invitations import describe_why_invalid
 
 EMAILS = "emails"
 # Most members have no rows in most of these relations, so the overview loads only those that have any.
@@ -51,10 +51,10 @@ FEE_RELATIONS: dict[str, type[Model]] = {"fees": Fee, "billing_history": Billing
 
 def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Member) -> HttpResponse:
     """Show the member's overview. That of a merged or mistaken record offers no actions."""
-    prefetch_related_objects([member], people_prefetch())
-    relations = _optional_relations(with_fees=may_open_fees(request))
-    keys = {*relations.values(), *logged_keys_to(Member)}
-    unused_keys = keys - keys_referring_to(member, keys)
+    prefetch_related_objects([member], representatives_prefetch())
+    relations = _relations_skipped_if_empty(with_fees=may_open_fees(request))
+    keys = {*relations.values(), *log_foreign_keys_to(Member)}
+    unused_keys = keys - foreign_keys_referring_to(member, keys)
     filled = {name for name, key in relations.items() if key not in unused_keys}
     card = None
     if "fees" in filled:
@@ -62,8 +62,8 @@ def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Membe
     lines = lines_about(
         member,
         also_for=log.LOGGED_FOR if filled.intersection(FEE_RELATIONS) else (),
-        at_least=_lines_needed(request),
-        loaded=_loaded_records(member, card),
+        at_least=_timeline_log_line_limit(request),
+        loaded=_preloaded_records_for_log(member, card),
         unused_keys=unused_keys,
     )
     by_activity = entries_by_activity(member, filled)
@@ -73,23 +73,23 @@ def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Membe
         "filled": filled,
         "contacts": contacts_of(member),
         "addresses": [*addresses, member.contact_email, member.email],
-        "figures": figures_of(member, by_activity),
+        "figures": activity_figures(member, by_activity),
         "fees_card": card,
-        "timeline": _timeline(request, member, filled, activity_entries(by_activity, request.user), lines),
+        "timeline": _timeline(request, member, filled, activity_timeline_entries(by_activity, request.user), lines),
     }
     if member_admin.has_change_permission(request, member):
         context |= {
             "may_change": True,
-            "steps": dict(legal_steps(member)),
+            "steps": dict(available_membership_steps(member)),
             "duplicates": _likely_duplicates(member),
             "may_invite_contact": _may_invite_contact(member),
-            "access_remarks": remarks_on_access(member),
-            **_open_requests(member, filled),
+            "access_remarks": describe_access_discrepancies(member),
+            **_open_requests_context(member, filled),
         }
     return member_admin.show(request, "admin/members/member/overview.html", member.name, **context)
 
 
-def _optional_relations(with_fees: bool) -> dict[str, Field]:
+def _relations_skipped_if_empty(with_fees: bool) -> dict[str, Field]:
     """Return the foreign keys of the relations that the overview reads only if they have rows, by name."""
     names = OPTIONAL_RELATIONS + [activity.relation for activity in ACTIVITIES]
     relations = {name: getattr(Member, name).field for name in names}
@@ -99,7 +99,7 @@ def _optional_relations(with_fees: bool) -> dict[str, Field]:
     return relations
 
 
-def _open_requests(member: Member, filled: set[str]) -> dict[str, object]:
+def _open_requests_context(member: Member, filled: set[str]) -> dict[str, object]:
     """Return the template context for the requests and invitations that wait for an answer."""
     context: dict[str, object] = {}
     if "recordchanges" in filled:
@@ -120,7 +120,7 @@ def _may_invite_contact(member: Member) -> bool:
     # These usual cases need no query, which is slow to build.
     if not member.contact_email or any(owner.is_active for owner in owners):
         return False
-    return with_contact(unrepresented()).filter(pk=member.pk).exists()
+    return with_invitable_contact(uninvited_members_without_owner()).filter(pk=member.pk).exists()
 
 
 def _timeline(
@@ -130,22 +130,22 @@ def _timeline(
     topics = {activity.name: activity.title for activity in ACTIVITIES if activity.name == request.GET.get("show")}
     if filled.intersection(FEE_RELATIONS):
         topics[log.TOPIC] = _("Fees")
-    entries = [entry_for(line) for line in lines if line.record.model is Member] + activities
+    entries = [entry_from_log_line(line) for line in lines if line.record.model is Member] + activities
     if filled & {"mailings", "merged"}:
-        entries += _email_entries(member)
-    entries += log.member_entries(lines)
+        entries += _mailing_timeline_entries(member)
+    entries += log.member_timeline_entries(lines)
     return Timeline(request, member, entries, {EMAILS: _("Emails"), **topics})
 
 
-def _lines_needed(request: HttpRequest) -> int | None:
+def _timeline_log_line_limit(request: HttpRequest) -> int | None:
     """Return how many of the log's newest lines the timeline needs, or None if its filter must look through all."""
     if request.GET.get("show") == log.TOPIC:
         return None
     # One more than is shown tells whether there are earlier ones.
-    return number_asked_for(request) + 1
+    return requested_entry_count(request) + 1
 
 
-def _loaded_records(member: Member, card: FeesCard | None) -> list[Model]:
+def _preloaded_records_for_log(member: Member, card: FeesCard | None) -> list[Model]:
     """Return the records that the log may name, and that other parts of the overview read anyway."""
     records: list[Model] = [member, *(role.user for role in member.representatives.all())]
     if member.municipality:
@@ -155,7 +155,7 @@ def _loaded_records(member: Member, card: FeesCard | None) -> list[Model]:
     return records
 
 
-def _email_entries(member: Member) -> list[Entry]:
+def _mailing_timeline_entries(member: Member) -> list[Entry]:
     """Return an entry for each email that staff sent to the member, or to a record that was merged into it."""
     records = Member.with_mistakes.filter(Q(pk=member.pk) | Q(merged_into=member))
     missed = Mailing.missed_members.through.objects.filter(mailing=OuterRef("mailing"), member=OuterRef("member"))
@@ -193,10 +193,10 @@ def _likely_duplicates(member: Member) -> list[tuple[Member, list[str]]]:
     # There is hardly ever one, and the query that compares them is slow.
     if not others.exists():
         return []
-    return resembling(others, member)
+    return find_possible_duplicates(others, member)
 
 
 def _unanswered_invitations(member: Member) -> list[tuple[MemberInvitation, bool]]:
     """Return the invitations that were neither accepted nor revoked, each with whether it can still be accepted."""
     invitations = member.memberinvitations.filter(accepted_at=None, revoked_at=None).select_related("invited_by")
-    return [(invitation, not refusal(invitation)) for invitation in invitations.order_by("invited_at")]
+    return [(invitation, not describe_why_invalid(invitation)) for invitation in invitations.order_by("invited_at")]

@@ -17,9 +17,9 @@ from django.utils.html import format_html
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.concurrency import refused_while_busy
+from cluster_portal.base.concurrency import respond_503_when_busy
 from cluster_portal.base.database import lock_table
-from cluster_portal.country.lt.search import query_words, searched
+from cluster_portal.country.lt.search import clean_query_with_warning, query_words
 from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
 from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.permissions import DeskArea, works_on
@@ -29,18 +29,18 @@ from members import emails
 from members.contacts.listing import is_listed
 from members.desk.account_steps import ErasePerson, GrantSuperuser, ResetSecondFactor, RevokeSuperuser
 from members.desk.filters import LastLogInFilter, MemberFilter, RoleFilter
-from members.desk.representatives import RepresentativeInline, show_consequences
+from members.desk.representatives import RepresentativeInline, show_access_loss_warnings
 from members.models import Member, Representative, User
-from members.people.access import Loss, account_closed, stop_emails
-from members.people.email_addresses import may_be_corrected
+from members.people.access import AccessLoss, clean_up_closed_account, stop_emails
+from members.people.email_addresses import may_staff_correct_address
 from members.people.forms import PersonForm
-from members.people.own_access import reporting_own_access
-from members.permissions import signed_in
-from members.privacy.download import data_of
-from members.privacy.erasure import obstacles, open_request
+from members.people.own_access import alerting_on_self_granted_access
+from members.permissions import logged_in_user_or_403
+from members.privacy.download import personal_data_zip_response
+from members.privacy.erasure import describe_erasure_obstacles, pending_erasure_request
 
 
-def inviting_member(request: HttpRequest) -> Member | None:
+def _member_from_query_string(request: HttpRequest) -> Member | None:
     """Return the member from whose overview a new person is being invited (the query parameter `member`), or None."""
     pk = parse_pk(Member, request.GET.get("member", ""))
     if pk is None:
@@ -57,7 +57,7 @@ class RoleInline(RepresentativeInline):
 
     def get_extra(self, request: HttpRequest, obj: User | None = None, **kwargs: Any) -> int:
         """Offer a row for the role if the person is being invited to a member."""
-        return 1 if inviting_member(request) else 0
+        return 1 if _member_from_query_string(request) else 0
 
 
 @admin.register(User)
@@ -133,7 +133,7 @@ class UserAdmin(DeskAdmin):
         self, request: HttpRequest, queryset: QuerySet[User], search_term: str
     ) -> tuple[QuerySet[User], bool]:
         """Search by any part of a name (ignoring diacritics), of an email address or of a phone number."""
-        text, _too_long = searched(search_term)
+        text, _too_long = clean_query_with_warning(search_term)
         if not text:
             return queryset, False
         if not query_words(text):
@@ -176,7 +176,7 @@ class UserAdmin(DeskAdmin):
         if obj is None:
             return []
         fields = ["date_joined", "last_login", "desk_work"]
-        if not may_be_corrected(obj):
+        if not may_staff_correct_address(obj):
             fields.append("email")
         if obj.pk == request.user.pk or (obj.is_staff and not request.user.is_superuser):
             fields.append("is_active")
@@ -187,7 +187,7 @@ class UserAdmin(DeskAdmin):
     ) -> HttpResponse:
         """Show or save the form for a new person. It leads back to the member that they are invited to, if any."""
         context = dict(extra_context or {})
-        if member := inviting_member(request):
+        if member := _member_from_query_string(request):
             context["back_link"] = Link(member.name, Subject(Member, member.pk).url)
             context["title"] = gettext("Invite a representative")
             context["is_invitation"] = True
@@ -196,7 +196,7 @@ class UserAdmin(DeskAdmin):
     def get_formset_kwargs(self, request: HttpRequest, obj: User, inline: Any, prefix: str) -> dict[str, Any]:
         """Prefill the role of a person who is being invited to a member."""
         arguments = super().get_formset_kwargs(request, obj, inline, prefix)
-        member = inviting_member(request)
+        member = _member_from_query_string(request)
         # A submitted row that equals its initial values would count as empty, and would not be saved.
         if member and request.method == "GET":
             role = Representative.Role.EDITOR if member.owners().exists() else Representative.Role.OWNER
@@ -205,7 +205,7 @@ class UserAdmin(DeskAdmin):
 
     def response_post_save_add(self, request: HttpRequest, obj: User) -> HttpResponseRedirect:
         """Redirect to the member that the person was invited to, or else to the list of people."""
-        if member := inviting_member(request):
+        if member := _member_from_query_string(request):
             return HttpResponseRedirect(Subject(Member, member.pk).url)
         return super().response_post_save_add(request, obj)
 
@@ -219,15 +219,15 @@ class UserAdmin(DeskAdmin):
         if "email" in form.changed_data:
             # The new address may be another person's, who has not agreed to be listed in the contacts.
             obj.in_contacts = None
-        with reporting_own_access(signed_in(request)):
+        with alerting_on_self_granted_access(logged_in_user_or_403(request)):
             super().save_model(request, obj, form, change)
         if "email" in form.changed_data:
             EmailAddress.objects.filter(user=obj).delete()
             EmailAddress.objects.create(user=obj, email=obj.email, primary=True)
             # The mistyped address may be a stranger's.
             for member in Member.objects.filter(pk__in=obj.representations.values("member")):
-                stop_emails(Loss(member, {form.initial["email"].lower()}))
-            emails.account_made(obj)
+                stop_emails(AccessLoss(member, {form.initial["email"].lower()}))
+            emails.email_account_created(obj)
             message = gettext("An email that explains how to log in is on its way to %(address)s.")
             messages.success(request, message % {"address": obj.email})
 
@@ -240,9 +240,9 @@ class UserAdmin(DeskAdmin):
         """
         super().save_related(request, form, formsets, change)
         for formset in formsets:
-            show_consequences(request, formset.consequences)
+            show_access_loss_warnings(request, formset.consequences)
         if not form.instance.is_active:
-            show_consequences(request, account_closed(form.instance, signed_in(request)))
+            show_access_loss_warnings(request, clean_up_closed_account(form.instance, logged_in_user_or_403(request)))
             form.instance.representations.filter(role=Representative.Role.VOTER).delete()
 
     def change_view(
@@ -268,18 +268,34 @@ class UserAdmin(DeskAdmin):
         """Add the URLs for actions on an account, such as downloading its data, erasing it or making it a superuser."""
         wrap = self.admin_site.admin_view
         return [
-            path("address/<int:pk>/", wrap(self.address_view), name="members_user_address"),
-            path("<int:pk>/data/", wrap(refused_while_busy(self.data_view)), name="members_user_data"),
-            path("<int:pk>/anonymise/", wrap(self.anonymise_view), name="members_user_anonymise"),
-            path("<int:pk>/reset-second-factor/", wrap(self.reset_view), name="members_user_reset_second_factor"),
-            path("<int:pk>/superuser/", wrap(self.superuser_view), {"gives": True}, name="members_user_superuser"),
+            path("address/<int:pk>/", wrap(self.redirect_to_fix_bad_email_view), name="members_user_address"),
             path(
-                "<int:pk>/no-superuser/", wrap(self.superuser_view), {"gives": False}, name="members_user_no_superuser"
+                "<int:pk>/data/",
+                wrap(respond_503_when_busy(self.download_personal_data_view)),
+                name="members_user_data",
+            ),
+            path("<int:pk>/anonymise/", wrap(self.anonymise_view), name="members_user_anonymise"),
+            path(
+                "<int:pk>/reset-second-factor/",
+                wrap(self.reset_second_factor_view),
+                name="members_user_reset_second_factor",
+            ),
+            path(
+                "<int:pk>/superuser/",
+                wrap(self.grant_or_revoke_superuser_view),
+                {"gives": True},
+                name="members_user_superuser",
+            ),
+            path(
+                "<int:pk>/no-superuser/",
+                wrap(self.grant_or_revoke_superuser_view),
+                {"gives": False},
+                name="members_user_no_superuser",
             ),
             *super().get_urls(),
         ]
 
-    def address_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+    def redirect_to_fix_bad_email_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Redirect from an undeliverable email address (a `BadAddress`) to the page where it can be changed.
 
         That is the page of the person or member that has it, or else the desk's search.
@@ -287,7 +303,7 @@ class UserAdmin(DeskAdmin):
         address = get_object_or_404(BadAddress, pk=pk).address
         person = User.objects.filter(email__iexact=address).first()
         if person:
-            if not may_be_corrected(person):
+            if not may_staff_correct_address(person):
                 message = gettext(
                     "Only the person changes the address, in their own account. If they can no longer log in, add a"
                     " person with the new address and give them the roles."
@@ -300,7 +316,7 @@ class UserAdmin(DeskAdmin):
             return redirect(f"{reverse('admin:members_member_change', args=[member.pk])}#id_{field}")
         return redirect(f"{reverse('admin:search')}?{urlencode({'q': address})}")
 
-    def data_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+    def download_personal_data_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Download all the data stored about a person who has asked the coordinator for it, and log the download.
 
         The file contains data from every desk area, so the user must work on all of them.
@@ -309,7 +325,7 @@ class UserAdmin(DeskAdmin):
             raise PermissionDenied
         person = self.get_editable_or_404(request, pk)
         with translation.override(person.language):
-            file = data_of(person)
+            file = personal_data_zip_response(person)
         self.log_done(request, person, gettext_noop("Downloaded what the portal keeps of the person."))
         return file
 
@@ -317,22 +333,22 @@ class UserAdmin(DeskAdmin):
         """Confirm (GET) or perform (POST) erasing a person's data. If they are already erased, say so and redirect."""
         account = self.get_object(request, str(pk))
         if account and account.is_erased:
-            messages.info(request, " ".join(obstacles(account)))
+            messages.info(request, " ".join(describe_erasure_obstacles(account)))
             return redirect("admin:members_user_change", pk)
         person = self.get_editable_or_404(request, pk)
-        erasure_request = open_request(person, lock=request.method == "POST")
+        erasure_request = pending_erasure_request(person, lock=request.method == "POST")
         step = ErasePerson(submitted_data(request), record=person, erasure_request=erasure_request)
         return self.run_step(request, step)
 
-    def reset_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+    def reset_second_factor_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Let a superuser email a person the link that resets their lost second factor."""
         if not request.user.is_superuser:
             raise PermissionDenied
         person = self.get_editable_or_404(request, pk)
-        step = ResetSecondFactor(submitted_data(request), record=person, asked_by=signed_in(request))
+        step = ResetSecondFactor(submitted_data(request), record=person, asked_by=logged_in_user_or_403(request))
         return self.run_step(request, step)
 
-    def superuser_view(self, request: HttpRequest, pk: int, gives: bool) -> HttpResponse:
+    def grant_or_revoke_superuser_view(self, request: HttpRequest, pk: int, gives: bool) -> HttpResponse:
         """Let a superuser grant superuser status to another person or, if `gives` is false, revoke it."""
         if not request.user.is_superuser:
             raise PermissionDenied
@@ -340,4 +356,6 @@ class UserAdmin(DeskAdmin):
             self.lock(str(pk))
         person = self.get_editable_or_404(request, pk)
         step_class = GrantSuperuser if gives else RevokeSuperuser
-        return self.run_step(request, step_class(submitted_data(request), record=person, asked_by=signed_in(request)))
+        return self.run_step(
+            request, step_class(submitted_data(request), record=person, asked_by=logged_in_user_or_403(request))
+        )

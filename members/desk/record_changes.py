@@ -7,18 +7,18 @@ from django.core.exceptions import ValidationError
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.forms.changes import Change, changes, own_field, values
-from cluster_portal.base.required import required
+from cluster_portal.base.forms.changes import Change, diff_field_values, get_forward_field, snapshot_field_values
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.steps import Preview, Step
 from members import emails
-from members.desk.renaming import add_old_name_link, refuse_taken_name, set_slug_from_name
+from members.desk.renaming import append_old_name_search_link, set_slug_from_name, validate_name_unique
 from members.models import Member, RecordChange, User
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 
-class ChangeAnswer(Step):
+class DecideRecordChange(Step):
     """The step that answers a requested change. One button accepts it and the other refuses it."""
 
     title = _("A change that the member asks for")
@@ -54,8 +54,8 @@ class ChangeAnswer(Step):
     @property
     def differences(self) -> list[Change]:
         """Return the differences between the member's current values and the requested ones."""
-        change = required(self.change)
-        return changes(Member, values(self.record, change.asked), change.after)
+        change = require_not_none(self.change)
+        return diff_field_values(Member, snapshot_field_values(self.record, change.asked), change.after)
 
     def clean_answer(self) -> str:
         """Require a reply to the member's representatives if their requested change is refused."""
@@ -71,7 +71,7 @@ class ChangeAnswer(Step):
         """
         cleaned = super().clean()
         if self.change and self.accepts and not self.errors:
-            self.changed_member = member_with_change(self.change)
+            self.changed_member = _member_copy_with_change_applied(self.change)
         return cleaned
 
     def preview(self) -> Preview:
@@ -90,7 +90,7 @@ class ChangeAnswer(Step):
         Accepting saves the new values. Either way, the answer is emailed to the requester and the member's main
         representatives.
         """
-        change = required(self.change)
+        change = require_not_none(self.change)
         if self.accepts:
             self.changed_member.save()
             # The logo's file belongs to the member from here on. Unlike `save()`, `update()` does not delete it.
@@ -101,14 +101,14 @@ class ChangeAnswer(Step):
         change.answer = self.cleaned_data["answer"]
         change.decide(outcome, by)
         change.save()
-        emails.record_change_decided(change)
+        emails.email_record_change_decided(change)
         if not self.accepts:
             return _("The change has been refused.")
         message = gettext("The member’s record has been changed.")
-        return add_old_name_link(message, self.record.name, self.changed_member)
+        return append_old_name_search_link(message, self.record.name, self.changed_member)
 
 
-def member_with_change(change: RecordChange) -> Member:
+def _member_copy_with_change_applied(change: RecordChange) -> Member:
     """Return a fresh instance of the member with the requested values applied but not saved.
 
     A new name also gives it a new slug. Raise ValidationError if a value is invalid, or if another member has the name
@@ -116,7 +116,7 @@ def member_with_change(change: RecordChange) -> Member:
     """
     member = Member.objects.get(pk=change.member_id)
     for name, value in change.after.items():
-        setattr(member, own_field(member, name).attname, value)
+        setattr(member, get_forward_field(member, name).attname, value)
     unchanged_fields = {field.name for field in member._meta.fields} - change.after.keys()
     member.clean_fields(exclude=unchanged_fields)
     same_code = Member.objects.exclude(pk=member.pk).exclude(company_code="").filter(company_code=member.company_code)
@@ -124,6 +124,6 @@ def member_with_change(change: RecordChange) -> Member:
     if other:
         raise ValidationError(gettext("%(name)s has this company code.") % {"name": other})
     if "name" in change.after:
-        refuse_taken_name(member.name, member)
+        validate_name_unique(member.name, member)
         set_slug_from_name(member)
     return member

@@ -9,8 +9,8 @@ from django.utils.html import format_html
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.forms.changes import values
-from cluster_portal.base.forms.editing import digests
+from cluster_portal.base.forms.changes import snapshot_field_values
+from cluster_portal.base.forms.editing import hash_field_values
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.rows import Group, Source, search
 from cluster_portal.desk.steps import Preview, Step
@@ -35,23 +35,23 @@ class Rename(Step):
 
     def __init__(self, *args: Any, record: Member, **kwargs: Any) -> None:
         """Create the form for renaming the member `record`, prefilled with its current name and legal name."""
-        self.current_names = values(record, ["name", "legal_name"])
+        self.current_names = snapshot_field_values(record, ["name", "legal_name"])
         super().__init__(*args, record=record, **kwargs)
         self.initial.update(self.current_names)
 
     def state(self) -> str:
         """Return a checksum of the member's name and legal name, compared on submit to notice a concurrent rename."""
-        return json.dumps(digests(self.current_names))
+        return json.dumps(hash_field_values(self.current_names))
 
     @property
-    def named(self) -> list[Group]:
+    def records_with_name_in_title(self) -> list[Group]:
         """Return the records whose title contains the member's current name, grouped by kind, such as news posts."""
         return search(self.current_names["name"], TITLED)
 
     def clean_name(self) -> str:
         """Validate the new name as the model does, and refuse a name that another member has."""
         name: str = Member._meta.get_field("name").clean(self.cleaned_data["name"], self.record)
-        refuse_taken_name(name, self.record)
+        validate_name_unique(name, self.record)
         return name
 
     def preview(self) -> Preview:
@@ -75,10 +75,10 @@ class Rename(Step):
             set_slug_from_name(member)
         member.save()
         message = gettext("The member is called “%(name)s” now.") % {"name": member}
-        return add_old_name_link(message, old_name, member)
+        return append_old_name_search_link(message, old_name, member)
 
 
-def add_old_name_link(message: str, old_name: str, member: Member) -> str:
+def append_old_name_search_link(message: str, old_name: str, member: Member) -> str:
     """Return the success `message` of a rename, adding a search link if some titles still contain `old_name`.
 
     The titles are those of records such as news posts.
@@ -90,7 +90,7 @@ def add_old_name_link(message: str, old_name: str, member: Member) -> str:
     return format_html("{} {}", message, hint)
 
 
-def refuse_taken_name(name: str, member: Member) -> None:
+def validate_name_unique(name: str, member: Member) -> None:
     """Raise ValidationError if another member has this name, ignoring case and diacritics."""
     other = Member.objects.called(name).exclude(pk=member.pk).first()
     if other:

@@ -20,8 +20,8 @@ from cluster_portal.identity.current import identity
 from cluster_portal.operations.monthly_email import Counted
 from cluster_portal.reports.parts import BarChart, Chapter, ChapterPart, ChartPoint, Prose
 from cluster_portal.reports.permissions import years_until
-from cluster_portal.reports.tables import ReportRow, ReportTable, list_url, listed
-from members.desk.involvement import took_part_in
+from cluster_portal.reports.tables import ReportRow, ReportTable, count_with_list_url, list_url
+from members.desk.involvement import took_part_in_year_q
 from members.models import Member, ReceivedMessage, User
 
 if TYPE_CHECKING:
@@ -37,7 +37,7 @@ MIN_KINDS_OF_MEMBERS = 2
 MIN_STAFF = 1
 
 
-def who_joined(year: int) -> list[ReportRow]:
+def joined_member_rows(year: int) -> list[ReportRow]:
     """Return a row for each member that joined in the year, in order of date."""
     members = Member.objects.joined(date(year, 1, 1), date(year, 12, 31)).only("name", "joined_on")
     return _member_rows((member, _joining_date(member, year)) for member in members.prefetch_related("steps"))
@@ -54,7 +54,7 @@ def _joining_date(member: Member, year: int) -> date:
     return max((day for day in later if Member.objects.on(day).contains(member)), default=first)
 
 
-def who_left(year: int) -> list[ReportRow]:
+def _departed_member_rows(year: int) -> list[ReportRow]:
     """Return a row for each member that left in the year, in order of date."""
     members = Member.objects.left(date(year, 1, 1), date(year, 12, 31)).only("name")
     members = members.annotate(left_on=F("steps__day"))
@@ -70,22 +70,22 @@ def _member_rows(members_and_dates: Iterable[tuple[Member, date]]) -> list[Repor
     return rows
 
 
-def _last_day(year: int) -> date:
+def _year_end_or_today(year: int) -> date:
     """Return the day on which a year's members are counted: 31 December, or today if the year is not over."""
     return min(date(year, 12, 31), timezone.localdate())
 
 
-def _turnout(year: int) -> tuple[list[int], int]:
+def _participating_members_and_total(year: int) -> tuple[list[int], int]:
     """Return the primary keys of the year's members that took part in something, and the number of all its members."""
-    members = Member.objects.on(_last_day(year)).order_by().annotate(took_part=took_part_in(year))
+    members = Member.objects.on(_year_end_or_today(year)).order_by().annotate(took_part=took_part_in_year_q(year))
     took_part_by_pk = dict(members.values_list("pk", "took_part"))
     return [pk for pk, took_part in took_part_by_pk.items() if took_part], len(took_part_by_pk)
 
 
 def figures(year: int) -> list[ReportRow]:
     """Return the report's rows that count the members, and those of them that took part in something."""
-    active, count = _turnout(year)
-    rows = [ReportRow(_("Members"), [count], f"{reverse(MEMBER_LIST)}?on={_last_day(year)}", is_key=True)]
+    active, count = _participating_members_and_total(year)
+    rows = [ReportRow(_("Members"), [count], f"{reverse(MEMBER_LIST)}?on={_year_end_or_today(year)}", is_key=True)]
     # If not one member took part, then attendance and answers were not recorded in that year.
     if active:
         label = _("Members that took part in something")
@@ -93,7 +93,7 @@ def figures(year: int) -> list[ReportRow]:
     return rows
 
 
-def message_figures(year: int) -> list[ReportRow]:
+def message_count_rows(year: int) -> list[ReportRow]:
     """Return the report's row that counts the messages which were sent to members through the portal."""
     messages = ReceivedMessage.objects.filter(day__year=year, member__in=Member.objects.all())
     return [ReportRow(_("Messages through the portal"), [messages.count()])]
@@ -103,7 +103,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     """Return the chapter that charts the members over the years, and says who joined, left and took part."""
     parts: list[ChapterPart] = []
     notes = []
-    active, count = _turnout(year)
+    active, count = _participating_members_and_total(year)
     if active:
         sentence = ngettext(
             "%(active)s of %(count)s member (%(percent)s%%) took part in something: came to an event, answered a"
@@ -116,15 +116,15 @@ def chapter(year: int, reader: Account) -> Chapter | None:
         parts.append(Prose(sentence % {"active": len(active), "count": count, "percent": percent}))
     if chart := _growth_chart(year):
         parts.append(chart)
-        if undated := Member.objects.on(_last_day(year)).filter(joined_on=None).values("pk").count():
+        if undated := Member.objects.on(_year_end_or_today(year)).filter(joined_on=None).values("pk").count():
             note = _("Members whose joining date is unknown (%(count)s) count from the day they were entered.")
             notes.append(note % {"count": undated})
     named = {
-        _("Joined the cluster"): [row.label for row in who_joined(year)],
-        _("Left the cluster"): [row.label for row in who_left(year)],
+        _("Joined the cluster"): [row.label for row in joined_member_rows(year)],
+        _("Left the cluster"): [row.label for row in _departed_member_rows(year)],
     }
     if count <= ALL_NAMED_UP_TO:
-        named[_("All members")] = [member.name for member in Member.objects.on(_last_day(year))]
+        named[_("All members")] = [member.name for member in Member.objects.on(_year_end_or_today(year))]
     for title, names in named.items():
         if names:
             parts.append(Prose(", ".join(names), title=f"{title} ({len(names)})"))
@@ -136,7 +136,8 @@ def chapter(year: int, reader: Account) -> Chapter | None:
 def _growth_chart(last_year: int) -> BarChart | None:
     """Return the chart of the members at the end of each year since the first that had any, if that makes two years."""
     counts = {
-        str(year): Count("pk", filter=Q(pk__in=Member.objects.on(_last_day(year)))) for year in years_until(last_year)
+        str(year): Count("pk", filter=Q(pk__in=Member.objects.on(_year_end_or_today(year))))
+        for year in years_until(last_year)
     }
     points: list[ChartPoint] = []
     for year, count in Member.objects.aggregate(**counts).items():
@@ -147,14 +148,14 @@ def _growth_chart(last_year: int) -> BarChart | None:
     return BarChart(_("Members over the years"), _("Year"), _("Members"), points)
 
 
-def platform_criteria(year: int) -> list[ReportRow]:
+def _eu_platform_criteria_rows(year: int) -> list[ReportRow]:
     """Return rows that compare the cluster with the criteria of the European Cluster Collaboration Platform.
 
     The rows describe the cluster as it is today, whatever the year.
     """
-    member_count, members_url = listed(Member.objects.all(), status__exact="active")
-    english_count, english_url = listed(Member.objects.all(), status__exact="active", summary_en__gt="")
-    staff_count, staff_url = listed(User.objects.all(), is_active__exact=1, is_staff__exact=1)
+    member_count, members_url = count_with_list_url(Member.objects.all(), status__exact="active")
+    english_count, english_url = count_with_list_url(Member.objects.all(), status__exact="active", summary_en__gt="")
+    staff_count, staff_url = count_with_list_url(User.objects.all(), is_active__exact=1, is_staff__exact=1)
     kind_count = Member.objects.public().order_by().values("kind").distinct().count()
     has_description = _("yes") if identity().introduction_en else None
     return [
@@ -180,7 +181,7 @@ def _criterion_row(label: str, *, actual: int | str | None, target: int | str, u
     return ReportRow(label, [actual or None, str(target)], url)
 
 
-def _counted_members(
+def _define_member_count(
     title: "StrOrPromise", members_between: Callable[[date, date], QuerySet[Member]], list_query: str
 ) -> Counted:
     """Define a count of members that appears in both the monthly email and the yearly report.
@@ -202,8 +203,10 @@ def _counted_members(
 
 # Counts for both the monthly email and the yearly report.
 COUNTED = [
-    _counted_members(gettext_lazy("Members admitted"), Member.objects.joined, "joined_on__year={year}"),
-    _counted_members(gettext_lazy("Members that left"), Member.objects.left, "steps__kind=end&steps__day__year={year}"),
+    _define_member_count(gettext_lazy("Members admitted"), Member.objects.joined, "joined_on__year={year}"),
+    _define_member_count(
+        gettext_lazy("Members that left"), Member.objects.left, "steps__kind=end&steps__day__year={year}"
+    ),
 ]
 
 # Tables of the yearly report's workbook.
@@ -212,14 +215,14 @@ YEAR = [
         name="joined",
         title=gettext_lazy("Joined the cluster"),
         columns=[gettext_lazy("Day")],
-        rows=who_joined,
+        rows=joined_member_rows,
         subject=gettext_lazy("Member"),
     ),
     ReportTable(
         name="left",
         title=gettext_lazy("Left the cluster"),
         columns=[gettext_lazy("Day")],
-        rows=who_left,
+        rows=_departed_member_rows,
         subject=gettext_lazy("Member"),
     ),
 ]
@@ -230,6 +233,6 @@ READINESS = [
         name="platform",
         title=gettext_lazy("European Cluster Collaboration Platform"),
         columns=[gettext_lazy("Now"), gettext_lazy("Asked for")],
-        rows=platform_criteria,
+        rows=_eu_platform_criteria_rows,
     ),
 ]

@@ -10,12 +10,12 @@ from django.utils.formats import date_format
 from django.utils.timezone import localtime
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.text.cleaning import single_marks
+from cluster_portal.base.text.cleaning import collapse_doubled_quotes
 from cluster_portal.desk.admin import StaffOnly
 from cluster_portal.desk.permissions import DeskArea, works_on
 from members.models import Representative
 from members.people.forms import RepresentativeForm, RepresentativeFormSet
-from members.permissions import signed_in
+from members.permissions import logged_in_user_or_403
 
 
 @admin.display(description=_("may vote from"), ordering="votes_from")
@@ -27,13 +27,13 @@ def may_vote_from(representative: Representative) -> str:
     return date_format(localtime(until), "DATETIME_FORMAT")
 
 
-def show_consequences(request: HttpRequest, sentences: list[str]) -> None:
+def show_access_loss_warnings(request: HttpRequest, sentences: list[str]) -> None:
     """Show each sentence as a warning message. The sentences say what happened to people who lost access.
 
     An admin edit page has no preview, so the user learns this only after saving.
     """
     for sentence in sentences:
-        messages.warning(request, single_marks(sentence))
+        messages.warning(request, collapse_doubled_quotes(sentence))
 
 
 class RepresentativeInline(StaffOnly, admin.TabularInline):
@@ -60,7 +60,7 @@ class RepresentativeInline(StaffOnly, admin.TabularInline):
     ) -> type[BaseInlineFormSet]:
         """Return the formset class, with `by` set to the logged-in user who is changing the roles."""
         formset = cast(type[RepresentativeFormSet], super().get_formset(request, obj, **kwargs))
-        formset.by = signed_in(request)
+        formset.by = logged_in_user_or_403(request)
         return formset
 
     def has_delete_permission(self, request: HttpRequest, obj: models.Model | None = None) -> bool:

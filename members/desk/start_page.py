@@ -12,16 +12,16 @@ from django.utils.translation import gettext, ngettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_in_words
-from cluster_portal.country.lt.search import bare
+from cluster_portal.country.lt.search import normalised_text_expression
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.desk.rows import Row, Source, Urgency, facts
+from cluster_portal.desk.rows import Row, Source, Urgency, join_with_dots
 from cluster_portal.desk.start_page import FigureSource, Item, NewEntry
 from cluster_portal.mail.models import BadAddress
 from members.accounts.second_factor import FACTORS
 from members.models import Member, MemberAccessRequest, User, YearlyConfirmation
-from members.people.contact_persons import unrepresented
-from members.vocabulary.english import untranslated
+from members.people.contact_persons import uninvited_members_without_owner
+from members.vocabulary.english import untranslated_tags
 
 MEMBER_PAGE = "admin:members_member_overview"
 MEMBER_FORM = "admin:members_member_change"
@@ -54,7 +54,7 @@ def leaving_members(condition: Q) -> QuerySet[Member]:
     return Member.objects.filter(condition, departures__outcome="waiting")
 
 
-def _describe_erasure(row: Row) -> str:
+def _describe_erasure_deadline(row: Row) -> str:
     """Say by which day the law requires the data to be erased."""
     day = day_in_words(date.fromisoformat(row.details["due_on"]))
     return gettext("At the person’s request: the law allows until %(day)s") % {"day": day}
@@ -90,7 +90,7 @@ WAITING = [
         label="email",
         moment="erasure_requests__asked_at",
         row_title=_("Erase the data of %(name)s"),
-        describe=_describe_erasure,
+        describe=_describe_erasure_deadline,
         details={"due_on": "erasure_requests__due_on"},
         icon="eraser",
         urgency=Urgency.DECISION,
@@ -168,7 +168,7 @@ WAITING = [
         page=MEMBER_PAGE,
         moment="edited_at",
         row_title=_("Check what %(name)s changed"),
-        describe=lambda row: facts(_("Changed by its representatives"), row.age),
+        describe=lambda row: join_with_dots(_("Changed by its representatives"), row.age),
         icon="history",
         urgency=Urgency.HOUSEKEEPING,
         button=pgettext_lazy("to do", "Review"),
@@ -176,7 +176,7 @@ WAITING = [
     Source(
         name="members-without-owner",
         title=_("Invite the members’ main representatives"),
-        records=lambda person: unrepresented(),
+        records=lambda person: uninvited_members_without_owner(),
         only_if=lambda: Member.objects.public().lacking("owner"),
         page=MEMBER_PAGE,
         row_title=_("Invite a main representative for %(name)s"),
@@ -213,7 +213,7 @@ WAITING = [
     Source(
         name="tags-without-english",
         title=_("Translate the members’ offers and needs"),
-        records=lambda person: untranslated(),
+        records=lambda person: untranslated_tags(),
         page="admin:members_tag_change",
         label="name_lt",
         moment="since",
@@ -228,7 +228,7 @@ WAITING = [
 ]
 
 
-def active_members() -> Figure | None:
+def _active_member_count_figure() -> Figure | None:
     """Count the active members, and those among them that joined this year."""
     this_year = Q(joined_on__year=timezone.localdate().year)
     members = Member.objects.public().aggregate(count=Count("pk"), new=Count("pk", filter=this_year))
@@ -241,7 +241,7 @@ def active_members() -> Figure | None:
     return Figure(label=gettext("Members"), number=members["count"], url=url, line=line)
 
 
-FIGURES = [FigureSource(active_members, DeskArea.MEMBERS)]
+FIGURES = [FigureSource(_active_member_count_figure, DeskArea.MEMBERS)]
 NEW = [
     NewEntry(
         title=pgettext_lazy("something new", "Email"),
@@ -294,7 +294,7 @@ def search_members(text: str) -> QuerySet:
     Each result is annotated with `shown`, the name to display. The member's former names are appended to it if the
     search matched only a former name.
     """
-    bare_text = bare(Value(text))
+    bare_text = normalised_text_expression(Value(text))
     matches_former_name = Q(former__contains=bare_text) & ~Q(search_name__contains=bare_text) & ~Q(company_code=text)
     former_names = Replace("former_names", Value("\n"), Value(", "), output_field=CharField())
     formerly = Value(_("formerly"), CharField())
@@ -310,7 +310,7 @@ SEARCHED = [
         records=search_members,
         page=MEMBER_PAGE,
         label="shown",
-        describe=lambda row: facts(Member.Status(row.details["status"]).label, row.details["contact"]),
+        describe=lambda row: join_with_dots(Member.Status(row.details["status"]).label, row.details["contact"]),
         details={"status": "status", "contact": "contact_name"},
         icon="building-2",
     ),
@@ -321,7 +321,7 @@ SEARCHED = [
         page="admin:members_user_change",
         label="email",
         moment="date_joined",
-        describe=lambda row: facts(row.details["name"].strip(), row.details["job"]),
+        describe=lambda row: join_with_dots(row.details["name"].strip(), row.details["job"]),
         details={
             "name": Concat("first_name", Value(" "), "last_name", output_field=CharField()),
             "job": "job_title",

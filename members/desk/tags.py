@@ -16,7 +16,7 @@ from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.permissions import DeskArea
 from members.models import Member, Tag
 from members.organisation.forms import TagsField
-from members.vocabulary.english import uses_outer_tag
+from members.vocabulary.english import member_uses_outer_tag_q
 
 if TYPE_CHECKING:
     from django_stubs_ext import WithAnnotations
@@ -88,7 +88,7 @@ class UsedFilter(admin.SimpleListFilter):
     def queryset(self, request: HttpRequest, queryset: models.QuerySet) -> models.QuerySet:
         """Keep the tags that an active member offers or seeks, if the filter is set."""
         if self.value() == "yes":
-            return queryset.filter(models.Exists(Member.objects.public().filter(uses_outer_tag())))
+            return queryset.filter(models.Exists(Member.objects.public().filter(member_uses_outer_tag_q())))
         return queryset
 
 
@@ -128,7 +128,7 @@ class TagAdmin(DeskAdmin):
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet:
         """Annotate each tag with `number`, the count of members that offer or look for it."""
-        members = Member.objects.unmerged().order_by().filter(uses_outer_tag())
+        members = Member.objects.unmerged().order_by().filter(member_uses_outer_tag_q())
         # Grouping by a constant makes the subquery return one row with the total.
         count = members.annotate(group=models.Value(1)).values("group").annotate(total=models.Count("pk"))
         return super().get_queryset(request).annotate(number=models.Subquery(count.values("total")))

@@ -21,9 +21,9 @@ from ninja import Field, Query, Router, Schema
 from ninja.errors import HttpError
 
 from cluster_portal.base.text.cleaning import clean_line
-from members.directory.export import dialled, with_parts
+from members.directory.export import format_phone_compact, with_municipality_and_areas
 from members.directory.query import PAGE_SIZE, DirectoryQuery
-from members.directory.tags import distinct_names, shown_tags
+from members.directory.tags import deduplicate_by_name, translate_tags
 from members.models import Member, MemberPhoto
 
 router = Router(tags=["members"])
@@ -104,7 +104,7 @@ class MemberFilters(Schema):
 
 
 @contextmanager
-def answer_language(request: HttpRequest, response: HttpResponse, lang: str | None) -> Iterator[None]:
+def use_response_language(request: HttpRequest, response: HttpResponse, lang: str | None) -> Iterator[None]:
     """Activate a language for the `with` block, and set the response's Content-Language and Vary headers.
 
     The language is `lang` if that is given. Otherwise it is detected from the request, such as from Accept-Language.
@@ -116,7 +116,7 @@ def answer_language(request: HttpRequest, response: HttpResponse, lang: str | No
         yield
 
 
-def page_of(request: HttpRequest, rows: QuerySet, size: int, number: int, params: QueryDict) -> dict[str, Any]:
+def paginate_results(request: HttpRequest, rows: QuerySet, size: int, number: int, params: QueryDict) -> dict[str, Any]:
     """Return page `number` of `rows` as a dictionary with `count`, `next`, `previous` and `results`.
 
     A page has `size` rows, and a page past the end is empty. `next` and `previous` are absolute URLs with the query
@@ -141,26 +141,26 @@ def page_of(request: HttpRequest, rows: QuerySet, size: int, number: int, params
     return page
 
 
-def as_list(members: Iterable[Member], schema: type[MemberOut] = MemberOut) -> list[dict[str, Any]]:
+def _serialise_members(members: Iterable[Member], schema: type[MemberOut] = MemberOut) -> list[dict[str, Any]]:
     """Serialise the members as dictionaries with the fields of `schema`, in the active language."""
     members = list(members)
-    tags = shown_tags({tag for member in members for tag in (*member.offers, *member.seeks)})
+    tags = translate_tags({tag for member in members for tag in (*member.offers, *member.seeks)})
     shown = {tag.value: tag for tag in tags}
     results = []
     for member in members:
         computed = {
             "former_names": member.former_names.splitlines(),
-            "offers": [tag.name for tag in distinct_names(shown[name] for name in member.offers)],
-            "seeks": [tag.name for tag in distinct_names(shown[name] for name in member.seeks)],
+            "offers": [tag.name for tag in deduplicate_by_name(shown[name] for name in member.offers)],
+            "seeks": [tag.name for tag in deduplicate_by_name(shown[name] for name in member.seeks)],
             "municipality": member.municipality and member.municipality.name,
             "municipality_code": member.municipality_id,
             "areas": [area.slug for area in member.areas.all()],
             "logo": settings.SITE_URL + member.logo_url if member.logo else None,
             "url": settings.SITE_URL + member.get_absolute_url(),
-            "phone": dialled(member.phone),
+            "phone": format_phone_compact(member.phone),
         }
         if schema is MemberDetailOut:
-            computed["photos"] = [_as_photo(photo) for photo in member.photos.all()]
+            computed["photos"] = [_serialise_photo(photo) for photo in member.photos.all()]
         result = {}
         for name in schema.model_fields:
             if name in computed:
@@ -171,15 +171,15 @@ def as_list(members: Iterable[Member], schema: type[MemberOut] = MemberOut) -> l
     return results
 
 
-def _as_photo(photo: MemberPhoto) -> PhotoOut:
+def _serialise_photo(photo: MemberPhoto) -> PhotoOut:
     """Serialise a member's photograph in the active language."""
     width, height = photo.size
     return PhotoOut(url=settings.SITE_URL + photo.url, width=width, height=height, alt=photo.alt)
 
 
-def json_file(members: QuerySet[Member]) -> bytes:
+def render_members_json(members: QuerySet[Member]) -> bytes:
     """Return the members as a JSON document: `{"count": number, "results": [the fields of MemberOut]}`."""
-    results = as_list(with_parts(members))
+    results = _serialise_members(with_municipality_and_areas(members))
     return json.dumps({"count": len(results), "results": results}, cls=DjangoJSONEncoder).encode()
 
 
@@ -191,12 +191,14 @@ def members(request: HttpRequest, response: HttpResponse, filters: Query[MemberF
 
     A page past the end is empty. A filter value that the directory does not know is answered with status 422.
     """
-    with answer_language(request, response, filters.lang):
+    with use_response_language(request, response, filters.lang):
         wanted = DirectoryQuery(**{**filters.dict(exclude={"page", "lang"}), "sort": filters.sort or ""})
         if wanted.errors:
             raise HttpError(422, " ".join(wanted.errors))
-        page = page_of(request, with_parts(wanted.members), PAGE_SIZE, filters.page, request.GET)
-        return {**page, "results": as_list(page["results"])}
+        page = paginate_results(
+            request, with_municipality_and_areas(wanted.members), PAGE_SIZE, filters.page, request.GET
+        )
+        return {**page, "results": _serialise_members(page["results"])}
 
 
 @router.get(
@@ -212,5 +214,5 @@ def member(
         # A former slug redirects to the current one, as it does for the member's page.
         present = get_object_or_404(public, addresses=clean_line(slug)).slug
         return redirect(request.get_full_path().replace(f"/{slug}", f"/{present}", 1), permanent=True)
-    with answer_language(request, response, lang):
-        return as_list([found], MemberDetailOut)[0]
+    with use_response_language(request, response, lang):
+        return _serialise_members([found], MemberDetailOut)[0]

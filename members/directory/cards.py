@@ -13,14 +13,14 @@ from django.utils.html import conditional_escape, format_html
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import get_language, gettext
 
-from cluster_portal.base.text.bilingual import field_order
-from cluster_portal.base.text.cleaning import bare, bare_words
+from cluster_portal.base.text.bilingual import fields_current_language_first
+from cluster_portal.base.text.cleaning import fold_case_and_accents, unaccented_lower_words
 from cluster_portal.base.text.rendering import as_html
 from cluster_portal.base.text.typed_lists import listed
-from members.directory.descriptions import Mention, mentions, quote_mentions
-from members.directory.highlight import WORD, Marker, former_name
-from members.directory.reasons import Reason, SearchedText, in_both_languages, reasons
-from members.directory.tags import EnglishNames, english_names, once_each, shown_tags
+from members.directory.descriptions import Mention, excerpts_from_mentions, find_term_mentions
+from members.directory.highlight import WORD, Highlighter, matching_former_name
+from members.directory.reasons import MatchExcerpt, SearchedText, bilingual_searched_texts, build_match_excerpts
+from members.directory.tags import EnglishNames, english_names, translate_tags, without_redundant_tags
 from members.models import Area, Member, Tag
 
 OFFERS_SHOWN = 4
@@ -71,18 +71,18 @@ class Card:
     more_offers: int  # The number of offers for which the card has no room.
     seeks: SafeString
     certificates: list[SafeString]
-    reasons: list[Reason]
+    reasons: list[MatchExcerpt]
     lacking: Collection[str] = ()  # What a partial match lacks of the search.
 
 
-class Chosen(NamedTuple):
+class ChosenTags(NamedTuple):
     """The names of the offers and the needs that the directory's filters ask for."""
 
     offers: Collection[str] = ()
     seeks: Collection[str] = ()
 
 
-def for_cards(members: QuerySet[Member], *, is_search: bool) -> QuerySet[Member]:
+def with_card_data(members: QuerySet[Member], *, is_search: bool) -> QuerySet[Member]:
     """Return the queryset set to load what the cards need, which after a search includes the texts that it read."""
     if is_search:
         return members.select_related("municipality__county").only(*SHOWN_FIELDS, *HIDDEN_FIELDS)
@@ -90,27 +90,27 @@ def for_cards(members: QuerySet[Member], *, is_search: bool) -> QuerySet[Member]
 
 
 def members_for_cards(keys: Iterable[int], *, is_search: bool) -> list[Member]:
-    """Return the active members with these primary keys, in the same order, loaded through `for_cards`."""
+    """Return the active members with these primary keys, in the same order, loaded through `with_card_data`."""
     keys = list(keys)
-    members = for_cards(Member.objects.public(), is_search=is_search).order_by().in_bulk(keys)
+    members = with_card_data(Member.objects.public(), is_search=is_search).order_by().in_bulk(keys)
     return [members[key] for key in keys if key in members]
 
 
-def cards(members: Iterable[Member], words: list[str], chosen: Chosen | None = None) -> list[Card]:
+def build_member_cards(members: Iterable[Member], words: list[str], chosen: ChosenTags | None = None) -> list[Card]:
     """Return a card for each member, which shows where it has the search's `words`. There may be no words.
 
-    Load the members through `for_cards`. The offers that the search found or that were `chosen` come first. A member's
-    needs are shown only if they were found or chosen.
+    Load the members through `with_card_data`. The offers that the search found or that were `chosen` come first. A
+    member's needs are shown only if they were found or chosen.
     """
     members = list(members)
-    maker = CardMaker(members, Marker(words), chosen or Chosen())
-    return [maker.card(member) for member in members]
+    maker = CardMaker(members, Highlighter(words), chosen or ChosenTags())
+    return [maker.build_card(member) for member in members]
 
 
 class CardMaker:
     """Makes the cards of one page. Each of its few queries serves them all."""
 
-    def __init__(self, members: list[Member], marker: Marker, chosen: Chosen) -> None:
+    def __init__(self, members: list[Member], marker: Highlighter, chosen: ChosenTags) -> None:
         """Load the names of the members' tags, and find out which words of the search lead to each tag."""
         self.members = members
         self.marker = marker
@@ -121,110 +121,117 @@ class CardMaker:
         # A search matches the English names, and English pages show them.
         if names and (marker.words or get_language() != settings.LANGUAGE_CODE):
             self.english = english_names()
-        self.shown = {tag.value: tag for tag in shown_tags(names, self.english)}
+        self.shown = {tag.value: tag for tag in translate_tags(names, self.english)}
         # For each tag, these are the words of the search that find it as a need, which only its own names do.
         self.need_words = {name: marker.words_in(self.shown[name].name) for name in names}
         # A tag that shows all the words needs no explanation.
         unexplained = [name for name in names if self.need_words[name] != set(marker.words)]
         self.findings = Tag.found_by(marker.words, unexplained)
         # Two letters also find the beginning of an offer in the other language, which the vocabulary does not tell.
-        begun = Marker(word for word in marker.words if len(word) == 2)
+        begun = Highlighter(word for word in marker.words if len(word) == 2)
         for name in names:
-            self.need_words[name] |= begun.words_in(f"{name} {self._english_name(name)}")
+            self.need_words[name] |= begun.words_in(f"{name} {self._english_tag_name(name)}")
         # As an offer, it is also found by the words of all that it covers.
         self.offer_words = {name: set(words) for name, words in self.need_words.items()}
         for name, findings in self.findings.items():
             self.need_words[name] |= {finding.word for finding in findings if finding.is_own_name}
             self.offer_words[name] |= {finding.word for finding in findings}
 
-    def card(self, member: Member) -> Card:
+    def build_card(self, member: Member) -> Card:
         """Return the member's card, with excerpts for the words that it would not show otherwise."""
         mark = self.marker.mark
-        former = former_name(member, self.marker.words)
+        former = matching_former_name(member, self.marker.words)
         place = ""
         if member.municipality:
             place = member.municipality.name
-        found_offers, found_needs = self._found_tags(member)
+        found_offers, found_needs = self._matching_offers_and_needs(member)
         offers = sorted(member.offers, key=lambda name: (name not in found_offers, name not in self.chosen.offers))
-        all_offers = self._once_each(offers)
+        all_offers = self._deduplicate_tag_names(offers)
         offers = all_offers[: max(OFFERS_SHOWN, len(found_offers))]
-        needs = self._once_each(name for name in member.seeks if name in found_needs or name in self.chosen.seeks)
+        needs = self._deduplicate_tag_names(
+            name for name in member.seeks if name in found_needs or name in self.chosen.seeks
+        )
 
         excerpts = []
         if self.marker.words:
-            shown = self._words_outside_tags(member) | self.marker.words_in(f"{former} {place}")
+            shown = self._search_words_outside_tags(member) | self.marker.words_in(f"{former} {place}")
             shown.update(*found_offers.values(), *found_needs.values())
-            excerpts = reasons(self.marker, shown, self._hidden_texts(member))
+            excerpts = build_match_excerpts(self.marker, shown, self._searched_texts_not_on_card(member))
             shown.update(*(excerpt.words for excerpt in excerpts))
             if unexplained := set(self.marker.words) - shown:
-                excerpts += quote_mentions(self._mentions[member.pk], unexplained)
+                excerpts += excerpts_from_mentions(self._term_mentions_by_member[member.pk], unexplained)
         return Card(
             member=member,
-            name=self._mark_compound(member.name, self._words_for_whole_name(member)),
+            name=self._highlight_words_or_whole_text(member.name, self._match_initials_or_joined_name(member)),
             former_name=mark(former),
             summary=mark(member.summary),
             place=mark(place),
             is_unmarked_example=member.is_example and self.example not in member.name,
-            offers=_listed(self._tag_html(name, found_offers.get(name)) for name in offers),
+            offers=_join_html(self._tag_html(name, found_offers.get(name)) for name in offers),
             more_offers=len(all_offers) - len(offers),
-            seeks=_listed(self._tag_html(name, found_needs.get(name)) for name in needs),
+            seeks=_join_html(self._tag_html(name, found_needs.get(name)) for name in needs),
             certificates=[
-                self._mark_compound(name, self._words_for_certificate(name)) for name in member.certifications
+                self._highlight_words_or_whole_text(name, self._search_words_in_certificate(name))
+                for name in member.certifications
             ],
             reasons=excerpts,
         )
 
-    def words_of_supplier(self, member: Member) -> set[str]:
+    def search_words_in_supplier_fields(self, member: Member) -> set[str]:
         """Return those words of the search that the member's name, offers, certificates or summary have."""
-        return self._words_outside_tags(member).union(*(self.offer_words[name] for name in member.offers))
+        return self._search_words_outside_tags(member).union(*(self.offer_words[name] for name in member.offers))
 
-    def words_in_description(self, member: Member) -> set[str]:
+    def search_words_in_description(self, member: Member) -> set[str]:
         """Return those words of the search that the member's descriptions have, or that find a term in them."""
         words = self.marker.words_in(f"{member.description_lt} {member.description_en}")
-        return words.union(*(mention.words for mention in self._mentions[member.pk]))
+        return words.union(*(mention.words for mention in self._term_mentions_by_member[member.pk]))
 
-    def _once_each(self, names: Iterable[str]) -> list[str]:
+    def _deduplicate_tag_names(self, names: Iterable[str]) -> list[str]:
         """Return the names of tags without those that the page would show like an earlier one."""
-        return [tag.value for tag in once_each(self.shown[name] for name in names)]
+        return [tag.value for tag in without_redundant_tags(self.shown[name] for name in names)]
 
-    def _english_name(self, name: str) -> str:
+    def _english_tag_name(self, name: str) -> str:
         """Return the English name of a tag, which may be empty."""
         name_en, _terms = self.english.get(name, ("", ""))
         return name_en
 
-    def _words_outside_tags(self, member: Member) -> set[str]:
+    def _search_words_outside_tags(self, member: Member) -> set[str]:
         """Return those words of the search that the member's name, certificates or summary have."""
-        words = self.marker.words_in(f"{member.name} {member.summary}") | self._words_for_whole_name(member)
-        return words.union(*map(self._words_for_certificate, member.certifications))
+        words = self.marker.words_in(f"{member.name} {member.summary}") | self._match_initials_or_joined_name(member)
+        return words.union(*map(self._search_words_in_certificate, member.certifications))
 
-    def _words_for_whole_name(self, member: Member) -> set[str]:
+    def _match_initials_or_joined_name(self, member: Member) -> set[str]:
         """Return those words of the search that are the initials of the member's name, or its words written as one."""
         if not self.marker.words or self.marker.by_roots:
             return set()
-        parts = bare_words(member.name)
+        parts = unaccented_lower_words(member.name)
         initials = "".join(part[0] for part in parts)
         glued = "".join(parts)
-        return {word for word in self.marker.words if bare(word) == initials or glued.startswith(bare(word))}
+        return {
+            word
+            for word in self.marker.words
+            if fold_case_and_accents(word) == initials or glued.startswith(fold_case_and_accents(word))
+        }
 
-    def _words_for_certificate(self, name: str) -> set[str]:
+    def _search_words_in_certificate(self, name: str) -> set[str]:
         """Return those words of the search that the certificate's name has, with or without a space before digits."""
         if not self.marker.words:
             return set()
         return self.marker.words_in(f"{BEFORE_DIGITS.sub('', name)} {BEFORE_DIGITS.sub(' ', name)}")
 
-    def _mark_compound(self, text: str, words: set[str]) -> SafeString:
+    def _highlight_words_or_whole_text(self, text: str, words: set[str]) -> SafeString:
         """Mark the matching words of a text that these words found, or all of it if some of them are not its words."""
         if words - self.marker.words_in(text):
             return format_html("<mark>{}</mark>", text)
         return self.marker.mark(text)
 
-    def _found_tags(self, member: Member) -> tuple[_WordsByTag, _WordsByTag]:
+    def _matching_offers_and_needs(self, member: Member) -> tuple[_WordsByTag, _WordsByTag]:
         """Return the offers and the needs by which the search found the member.
 
         An offer and a need that share words compete: the one with more of them counts, and in a tie the offer does.
         """
-        offers = _best({name: self.offer_words[name] for name in member.offers})
-        needs = _best({name: self.need_words[name] for name in member.seeks})
+        offers = _best_matching_tags({name: self.offer_words[name] for name in member.offers})
+        needs = _best_matching_tags({name: self.need_words[name] for name in member.seeks})
         needs = {name: words for name, words in needs.items() if not any(words <= other for other in offers.values())}
         offers = {name: words for name, words in offers.items() if not any(words < other for other in needs.values())}
         return offers, needs
@@ -237,56 +244,56 @@ class CardMaker:
         tag = self.shown[name]
         if not words:
             return tag.html
-        marked = tag._replace(name=self._mark_compound(tag.name, words))
+        marked = tag._replace(name=self._highlight_words_or_whole_text(tag.name, words))
         lacking = words - self.marker.words_in(tag.name)
         if not lacking:
             return marked.html
-        _own_field, other_field = field_order("name")
+        _own_field, other_field = fields_current_language_first("name")
         other_name = name
         if other_field == "name_en":
-            other_name = self._english_name(name)
+            other_name = self._english_tag_name(name)
         if self.marker.words_in(other_name) & lacking:
             note = format_html('<span lang="{}">{}</span>', other_field.removeprefix("name_"), other_name)
             return marked._replace(note=note).html
-        terms = [term for term in self._unseen_terms(name, lacking) if term not in tag.note]
+        terms = [term for term in self._matched_terms_not_in_tag_name(name, lacking) if term not in tag.note]
         if tag.note:
             terms.insert(0, tag.note)
         return marked._replace(note=", ".join(dict.fromkeys(terms))).html
 
-    def _unseen_terms(self, name: str, words: set[str]) -> list[str]:
+    def _matched_terms_not_in_tag_name(self, name: str, words: set[str]) -> list[str]:
         """Return the names of the terms through which these words found a tag, unless the tag's name shows them."""
         terms = []
         for finding in self.findings.get(name, []):
             if finding.word not in words or finding.is_own_name or not finding.term:
                 continue
             parts = WORD.findall(finding.term)
-            if Marker(parts).words_in(self.shown[name].name) != set(parts):
+            if Highlighter(parts).words_in(self.shown[name].name) != set(parts):
                 terms.append(finding.term)
         return terms
 
-    def _hidden_texts(self, member: Member) -> Iterator[SearchedText]:
+    def _searched_texts_not_on_card(self, member: Member) -> Iterator[SearchedText]:
         """Yield the texts that the search reads (`member_lay_out` in SQL) and a card hides, the clearest first."""
         yield SearchedText(gettext("Legal name"), member.legal_name)
         yield SearchedText(gettext("Company code"), member.company_code)
         yield SearchedText(gettext("VAT code"), member.vat_code)
         if member.municipality:
-            yield from in_both_languages(gettext("Municipality"), member.municipality, "name")
-            yield from in_both_languages(gettext("County"), member.municipality.county, "name")
-        yield from in_both_languages(gettext("Description"), member, "description", as_html)
-        yield from in_both_languages(gettext("Description"), member, "summary")
-        for field in field_order("name"):
-            for area in self._areas[member.pk]:
+            yield from bilingual_searched_texts(gettext("Municipality"), member.municipality, "name")
+            yield from bilingual_searched_texts(gettext("County"), member.municipality.county, "name")
+        yield from bilingual_searched_texts(gettext("Description"), member, "description", as_html)
+        yield from bilingual_searched_texts(gettext("Description"), member, "summary")
+        for field in fields_current_language_first("name"):
+            for area in self._areas_by_member[member.pk]:
                 language = field.removeprefix("name_")
                 yield SearchedText(gettext("Interests in the cluster"), getattr(area, field), language)
         yield SearchedText(gettext("Website"), member.website)
 
     @cached_property
-    def _mentions(self) -> dict[int, list[Mention]]:
+    def _term_mentions_by_member(self) -> dict[int, list[Mention]]:
         """Return the terms that the search finds in the descriptions of the page's members. Few searches need this."""
-        return mentions(self.members, self.marker.words)
+        return find_term_mentions(self.members, self.marker.words)
 
     @cached_property
-    def _areas(self) -> dict[int, list[Area]]:
+    def _areas_by_member(self) -> dict[int, list[Area]]:
         """Return the areas of the page's members by their primary keys. Few searches need this query."""
         areas = defaultdict(list)
         links = Member.areas.through.objects.filter(member__in=self.members).select_related("area").order_by("area")
@@ -295,7 +302,7 @@ class CardMaker:
         return areas
 
 
-def _best(tags: _WordsByTag) -> _WordsByTag:
+def _best_matching_tags(tags: _WordsByTag) -> _WordsByTag:
     """Return the tags that the most words of the search find, and any that add a word which those lack."""
     most = max(map(len, tags.values()), default=0)
     if not most:
@@ -305,6 +312,6 @@ def _best(tags: _WordsByTag) -> _WordsByTag:
     return best | {name: words for name, words in tags.items() if words - explained}
 
 
-def _listed(items: Iterable[SafeString]) -> SafeString:
+def _join_html(items: Iterable[SafeString]) -> SafeString:
     """Return pieces of HTML as one line."""
     return mark_safe(listed(map(conditional_escape, items)))

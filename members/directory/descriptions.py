@@ -9,7 +9,7 @@ from django.utils.translation import get_language, gettext
 
 from cluster_portal.base.text import plain, rendering
 from cluster_portal.base.text.shortening import first_words
-from members.directory.reasons import Reason
+from members.directory.reasons import MatchExcerpt
 from members.models import Member
 
 WORDS_QUOTED = 25
@@ -23,7 +23,7 @@ class Mention(NamedTuple):
     words: list[str]
 
 
-def mentions(members: list[Member], words: list[str]) -> dict[int, list[Mention]]:
+def find_term_mentions(members: list[Member], words: list[str]) -> dict[int, list[Mention]]:
     """Return the mentions that any of the words find, by each member's primary key. The best come first."""
     # The steps are materialised, so that the words of a term are worked out once, and only if they may match.
     query = """
@@ -53,7 +53,7 @@ def mentions(members: list[Member], words: list[str]) -> dict[int, list[Mention]
     return found
 
 
-def quote_mentions(found: list[Mention], words: set[str]) -> list[Reason]:
+def excerpts_from_mentions(found: list[Mention], words: set[str]) -> list[MatchExcerpt]:
     """Quote as many of a member's mentions as it takes to explain these words of the search."""
     terms_by_clause = defaultdict(list)
     for mention in found:
@@ -63,6 +63,6 @@ def quote_mentions(found: list[Mention], words: set[str]) -> list[Reason]:
     quotes = []
     for clause, terms in terms_by_clause.items():
         label = gettext("Description")
-        text = first_words(plain.as_lines(rendering.as_html(clause)), WORDS_QUOTED)
-        quotes.append(Reason(f"{label} ({', '.join(sorted(terms))})", escape(text), "lt"))
+        text = first_words(plain.html_to_text_lines(rendering.as_html(clause)), WORDS_QUOTED)
+        quotes.append(MatchExcerpt(f"{label} ({', '.join(sorted(terms))})", escape(text), "lt"))
     return quotes

@@ -46,7 +46,7 @@ FORMULA = re.compile(rf"(?!{PHONE})'*[=+\-@＝＋－＠\t\r]")
 BETWEEN_DIGITS = re.compile(r"(?<=[0-9])[ .-]+(?=[0-9])")
 
 
-def csv_file(rows: Iterable[Iterable[Any]]) -> bytes:
+def render_csv(rows: Iterable[Iterable[Any]]) -> bytes:
     """Return the rows as a CSV file for Excel: separated by semicolons, in UTF-8 with a byte order mark.
 
     A cell that a spreadsheet would treat as a formula gets a leading apostrophe.
@@ -54,11 +54,11 @@ def csv_file(rows: Iterable[Iterable[Any]]) -> bytes:
     file = StringIO(newline="")
     writer = csv.writer(file, delimiter=";")
     for row in rows:
-        writer.writerow([guarded(cell) for cell in row])
+        writer.writerow([_escape_formula(cell) for cell in row])
     return file.getvalue().encode("utf-8-sig")
 
 
-def with_parts(members: QuerySet[Member]) -> QuerySet[Member]:
+def with_municipality_and_areas(members: QuerySet[Member]) -> QuerySet[Member]:
     """Return the queryset set to load each member's municipality and areas of activity, which exports need."""
     return members.select_related("municipality").prefetch_related("areas")
 
@@ -66,11 +66,11 @@ def with_parts(members: QuerySet[Member]) -> QuerySet[Member]:
 def member_rows(members: QuerySet[Member]) -> Iterator[list[str]]:
     """Yield the rows of a CSV or Excel export as lists of strings: the header, then one for each member."""
     yield list(CSV_COLUMNS)
-    for member in with_parts(members):
+    for member in with_municipality_and_areas(members):
         computed = {
             "municipality": member.municipality and member.municipality.name_lt,
             "areas": "|".join(area.slug for area in member.areas.all()),
-            "phone": dialled(member.phone),
+            "phone": format_phone_compact(member.phone),
             "offers": join_phrases(member.offers, "|"),
             "seeks": join_phrases(member.seeks, "|"),
         }
@@ -84,19 +84,19 @@ def member_rows(members: QuerySet[Member]) -> Iterator[list[str]]:
         yield row
 
 
-def dialled(phone: PhoneNumber | str | None) -> str:
+def format_phone_compact(phone: PhoneNumber | str | None) -> str:
     """Format a phone number without separators between its digits: "+37034312345 ext. 12"."""
     return BETWEEN_DIGITS.sub("", str(phone or ""))
 
 
-def guarded(value: Any) -> Any:
+def _escape_formula(value: Any) -> Any:
     """Prevent CSV injection: put an apostrophe before a text that a spreadsheet would treat as a formula."""
     if isinstance(value, str) and FORMULA.match(value):
         return f"'{value}"
     return value
 
 
-def unguarded(text: str) -> str:
+def unescape_formula(text: str) -> str:
     """Undo the CSV injection escaping: remove a leading apostrophe from a text that looks like a formula."""
     if text.startswith("'") and FORMULA.match(text):
         return text[1:]

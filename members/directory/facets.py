@@ -5,7 +5,7 @@ from typing import NamedTuple
 from django.contrib.postgres.aggregates import ArrayAgg
 from django.db.models import Q
 
-from cluster_portal.base.text.bilingual import field_order
+from cluster_portal.base.text.bilingual import fields_current_language_first
 from cluster_portal.page_cache.parts import cached_part
 from members.models import Area, County, Member, Municipality, TagGroup
 
@@ -44,8 +44,8 @@ def groups_by_slug() -> dict[str, TagGroup]:
 
 
 @cached_part
-def stored_labels(name: str) -> dict[str, str]:
+def choice_labels_from_database(name: str) -> dict[str, str]:
     """Return `{value: label}` for the choices of the parameter `name`, which is a key of IN_DATABASE."""
     model, key = IN_DATABASE[name]
-    rows = model.objects.order_by().values_list(key, *field_order("name"))
+    rows = model.objects.order_by().values_list(key, *fields_current_language_first("name"))
     return {value: label or other_language for value, label, other_language in rows}

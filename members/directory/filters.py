@@ -12,7 +12,7 @@ from django.utils.safestring import SafeString, mark_safe
 from cluster_portal.country.lt.sorting import sort_key
 from members.directory.facets import Facets
 from members.directory.query import TITLES, DirectoryQuery
-from members.directory.tags import ShownTag, shown_tags, told_apart
+from members.directory.tags import ShownTag, disambiguate_tag_names, translate_tags
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -34,28 +34,29 @@ class Filter(NamedTuple):
     chosen: list[str]
     counts: Counter[str]  # The number of members that each value finds.
 
-    def first(self) -> SafeString:
+    def render_visible_checkboxes(self) -> SafeString:
         """Return the HTML checkboxes of the filter's first CHOICES_OPEN choices, which are shown without unfolding."""
-        return self.checkboxes(self.choices[:CHOICES_OPEN])
+        return self.render_checkboxes(self.choices[:CHOICES_OPEN])
 
-    def more(self) -> SafeString:
+    def render_collapsed_checkboxes(self) -> SafeString:
         """Return the checkboxes that are folded away under "More choices"."""
-        return self.checkboxes(self.choices[CHOICES_OPEN:])
+        return self.render_checkboxes(self.choices[CHOICES_OPEN:])
 
-    def is_more_chosen(self) -> bool:
+    def has_ticked_collapsed_choice(self) -> bool:
         """Return whether a ticked checkbox is among those that are folded away under "More choices"."""
         return any(choice.value in self.chosen for choice in self.choices[CHOICES_OPEN:])
 
-    def checkboxes(self, choices: list[ShownTag]) -> SafeString:
+    def render_checkboxes(self, choices: list[ShownTag]) -> SafeString:
         """Return the escaped HTML of a checkbox for each of `choices`, ticked if its value is chosen."""
         boxes = [
-            checkbox(self.name, choice, choice.value in self.chosen, self.counts[choice.value]) for choice in choices
+            _render_checkbox(self.name, choice, choice.value in self.chosen, self.counts[choice.value])
+            for choice in choices
         ]
         return mark_safe("".join(boxes))
 
 
 @lru_cache(maxsize=2048)
-def checkbox(name: str, choice: ShownTag, is_checked: bool, count: int) -> SafeString:
+def _render_checkbox(name: str, choice: ShownTag, is_checked: bool, count: int) -> SafeString:
     """Return the HTML of the checkbox for one choice of the filter `name`, which finds `count` members.
 
     A page has about a hundred checkboxes. Rendering them on every request, with a template or with `format_html`, would
@@ -76,13 +77,13 @@ def checkbox(name: str, choice: ShownTag, is_checked: bool, count: int) -> SafeS
     )
 
 
-def filters(wanted: DirectoryQuery) -> list[Filter]:
+def build_filter_panel(wanted: DirectoryQuery) -> list[Filter]:
     """Return the filters to show beside the directory for the query `wanted`, with their choices.
 
     The most common choices come first. A filter with fewer than two choices is left out unless it is in use. A value
     that is already chosen is always listed, even if the other filters leave no member with it.
     """
-    counts_by_filter = members_by_choice(wanted)
+    counts_by_filter = count_members_by_choice(wanted)
     shown = []
     for name in FILTERS:
         counts = counts_by_filter[name]
@@ -97,7 +98,7 @@ def filters(wanted: DirectoryQuery) -> list[Filter]:
     return shown
 
 
-def members_by_choice(wanted: DirectoryQuery) -> dict[str, Counter[str]]:
+def count_members_by_choice(wanted: DirectoryQuery) -> dict[str, Counter[str]]:
     """Return facet counts for the directory, as `{filter name: {value: number of members}}`.
 
     Each filter's counts apply the search and the other filters of `wanted`, but not that filter itself. Members without
@@ -108,11 +109,11 @@ def members_by_choice(wanted: DirectoryQuery) -> dict[str, Counter[str]]:
         own_condition = name
         if name == "municipality":
             own_condition = "place"
-        members = wanted.facets_of_found(ignoring=own_condition)
+        members = wanted.facets_of_matching_members(ignoring=own_condition)
         if name == "group":
-            counts[name] = members_by_group(wanted, [member.offers for member in members])
+            counts[name] = count_members_by_group(wanted, [member.offers for member in members])
         else:
-            counts[name] = count_values(name, members)
+            counts[name] = _count_members_by_value(name, members)
     # Within a group, only its own offers narrow the list down.
     if wanted.group:
         listed = wanted.offers_in_groups.union(wanted.offers)
@@ -120,7 +121,7 @@ def members_by_choice(wanted: DirectoryQuery) -> dict[str, Counter[str]]:
     return counts
 
 
-def members_by_group(wanted: DirectoryQuery, offered: list[list[str]]) -> Counter[str]:
+def count_members_by_group(wanted: DirectoryQuery, offered: list[list[str]]) -> Counter[str]:
     """Count the members in each group, by its slug. `offered` has each member's offers. Empty groups are left out."""
     members_offering: dict[str, list[int]] = defaultdict(list)
     for position, offers in enumerate(offered):
@@ -133,7 +134,7 @@ def members_by_group(wanted: DirectoryQuery, offered: list[list[str]]) -> Counte
     return counts
 
 
-def count_values(name: str, members: list[Facets]) -> Counter[str]:
+def _count_members_by_value(name: str, members: list[Facets]) -> Counter[str]:
     """Count how many members have each value of the directory filter `name`, such as "kind" or "offers"."""
     if name == "role":
         return Counter("founder" if member.is_founder else "member" for member in members)
@@ -148,6 +149,6 @@ def labelled_values(wanted: DirectoryQuery, name: str, values: list[str]) -> lis
     if not values:
         return []
     if name in ("offers", "seeks"):
-        return told_apart(shown_tags(values, wanted.translated_tags))
-    labels = wanted.labels(name)
+        return disambiguate_tag_names(translate_tags(values, wanted.english_tag_names))
+    labels = wanted.choice_labels(name)
     return [ShownTag(value=value, name=str(labels[value])) for value in values]

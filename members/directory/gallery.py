@@ -47,14 +47,14 @@ class PhotoRow(NamedTuple):
         return "28rem"
 
 
-def gallery(photos: Iterable[MemberPhoto]) -> list[PhotoRow]:
+def arrange_photos_in_rows(photos: Iterable[MemberPhoto]) -> list[PhotoRow]:
     """Arrange the photographs in rows. The member's first photograph stays first.
 
     A panorama would be a thin strip beside other photographs, so each has a row to itself.
     """
     frames = [PhotoFrame(photo, number, _shape_of(photo)) for number, photo in enumerate(photos, start=1)]
     panoramas = [PhotoRow([frame]) for frame in frames if frame.shape == "panorama"]
-    others = _rows([frame for frame in frames if frame.shape != "panorama"])
+    others = _split_into_rows([frame for frame in frames if frame.shape != "panorama"])
     if frames and frames[0].shape == "panorama":
         return panoramas + others
     return others + panoramas
@@ -66,14 +66,14 @@ def _shape_of(photo: MemberPhoto) -> str:
     return next(name for name, lowest_ratio in SHAPES if width / height >= lowest_ratio)
 
 
-def _rows(frames: list[PhotoFrame]) -> list[PhotoRow]:
+def _split_into_rows(frames: list[PhotoFrame]) -> list[PhotoRow]:
     """Divide the frames into a first row, which gives the first photograph room, and rows of three and two."""
     if not frames:
         return []
     rows = [_first_row(frames)]
     rest = frames[len(rows[0].frames) :]
     while rest:
-        length = _row_length(len(rest))
+        length = _photo_count_for_next_row(len(rest))
         rows.append(PhotoRow(rest[:length]))
         rest = rest[length:]
     return rows
@@ -81,7 +81,7 @@ def _rows(frames: list[PhotoFrame]) -> list[PhotoRow]:
 
 def _first_row(frames: list[PhotoFrame]) -> PhotoRow:
     """Return the row with which the frames begin."""
-    length = _row_length(len(frames))
+    length = _photo_count_for_next_row(len(frames))
     shapes = [frame.shape for frame in frames[:length]]
     if shapes in MOSAICS:
         return PhotoRow(frames[:length], is_mosaic=True)
@@ -93,7 +93,7 @@ def _first_row(frames: list[PhotoFrame]) -> PhotoRow:
     return PhotoRow(frames[:2])
 
 
-def _row_length(frames_left: int) -> int:
+def _photo_count_for_next_row(frames_left: int) -> int:
     """Return the most frames that the next row takes, so that none is left over alone."""
     if frames_left == 4:
         return 2

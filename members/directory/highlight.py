@@ -9,9 +9,9 @@ from django.utils.html import conditional_escape
 from django.utils.safestring import SafeString, mark_safe
 
 from cluster_portal.base.text import cleaning as texts
-from cluster_portal.base.text.plain import on_one_line
-from cluster_portal.base.text.shortening import whole_words
-from cluster_portal.country.lt.search import SHORTEST_ROOT, shared_root
+from cluster_portal.base.text.plain import join_into_one_line
+from cluster_portal.base.text.shortening import split_at_cut_points
+from cluster_portal.country.lt.search import SHORTEST_ROOT, near_match_root
 from members.models import Member
 
 WORD = re.compile(r"[^\W_]+")
@@ -25,10 +25,10 @@ STEMMERS = {language: snowballstemmer.stemmer(language) for language in ("lithua
 # An excerpt has so many words before and after the first word that was searched for.
 WORDS_BEFORE = 5
 WORDS_AFTER = 10
-_bare = lru_cache(maxsize=4096)(texts.bare)
+_bare = lru_cache(maxsize=4096)(texts.fold_case_and_accents)
 
 
-class Marker:
+class Highlighter:
     """The words of one search, which it finds and marks in texts.
 
     A word of a text matches a word of the search if it is one of its forms, or begins with it. For near matches, pass
@@ -53,7 +53,7 @@ class Marker:
             for word in WORD.findall(text):
                 # Most words are ruled out by their first letters, as in `_matches`.
                 if _bare(word)[:2] in self._beginnings:
-                    found |= self._matched_by(word)
+                    found |= self._search_words_matching(word)
         return found
 
     def mark(self, text: str) -> SafeString:
@@ -63,7 +63,7 @@ class Marker:
         parts = []
         end = 0
         for found in WORD.finditer(text):
-            if self._matched_by(found[0]):
+            if self._search_words_matching(found[0]):
                 parts += [conditional_escape(text[end : found.start()]), f"<mark>{found[0]}</mark>"]
                 end = found.end()
         parts.append(conditional_escape(text[end:]))
@@ -71,7 +71,7 @@ class Marker:
 
     def excerpt(self, text: str) -> str:
         """Return a few words around the first match in the text, with "…" where the text goes on."""
-        words = whole_words(on_one_line(text))
+        words = split_at_cut_points(join_into_one_line(text))
         first = next((position for position, word in enumerate(words) if self.words_in(word)), 0)
         start = max(first - WORDS_BEFORE, 0)
         end = first + 1 + WORDS_AFTER
@@ -82,7 +82,7 @@ class Marker:
             excerpt += "…"
         return excerpt
 
-    def _matched_by(self, word: str) -> set[str]:
+    def _search_words_matching(self, word: str) -> set[str]:
         """Return those words of the search that this word of a text matches."""
         if word not in self._matched:
             self._matched[word] = {typed for typed in self.words if self._matches(word, typed)}
@@ -107,7 +107,7 @@ class Marker:
         if _stems(word) & _stems(typed):
             return True
         if self.by_roots:
-            return shared_root(word) == shared_root(typed)
+            return near_match_root(word) == near_match_root(typed)
         return plain.startswith(plain_typed)
 
 
@@ -124,17 +124,17 @@ def _stems(word: str) -> frozenset[str]:
     return frozenset({plain, stem, ADJECTIVE.sub("", stem), lithuanian.stemWord(plain), english.stemWord(plain)})
 
 
-def former_name(member: Member, wanted: list[str]) -> str:
+def matching_former_name(member: Member, wanted: list[str]) -> str:
     """Return the former name by which a search found the member, or an empty string.
 
     It is the first former name that matches a search term which the current names do not match.
     """
     if not member.former_names:
         return ""
-    lacking = Marker(set(wanted) - Marker(wanted).words_in(f"{member.name} {member.legal_name}"))
+    lacking = Highlighter(set(wanted) - Highlighter(wanted).words_in(f"{member.name} {member.legal_name}"))
     return next((name for name in member.former_names.splitlines() if lacking.words_in(name)), "")
 
 
 def highlight(text: str, wanted: list[str] | None) -> SafeString:
     """Return `text` as escaped HTML, with the words that match the search terms `wanted` in <mark> elements."""
-    return Marker(wanted or []).mark(text)
+    return Highlighter(wanted or []).mark(text)

@@ -17,17 +17,17 @@ from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
 from members.contacts.listing import listed_people_of
 from members.directory import schema_org
-from members.directory.gallery import gallery
-from members.directory.partners import Partner, partners_of
+from members.directory.gallery import arrange_photos_in_rows
+from members.directory.partners import Partner, find_potential_partners
 from members.directory.social_image import SIZE
-from members.directory.tags import ShownTag, once_each
+from members.directory.tags import ShownTag, without_redundant_tags
 from members.models import Member, MemberPhoto
 from members.permissions import may_read_for_members, roles_of
 
 PARTNERS_SHOWN = 12
 
 
-class ExchangeSection(NamedTuple):
+class OffersOrNeedsSection(NamedTuple):
     """The page's section about either the member's offers or its needs, with the matching partners."""
 
     tags: list[ShownTag]
@@ -58,19 +58,19 @@ FACTS: dict[str, Callable[[Member, bool], Any]] = {}
 @login_not_required
 @require_safe
 @public_page()
-def detail(request: HttpRequest, slug: str) -> HttpResponse:
+def member_detail(request: HttpRequest, slug: str) -> HttpResponse:
     """Show a member's public page.
 
     A former slug redirects to the current one. If the member is not active, a short notice is shown with status 410.
     """
     try:
-        profile = _public_profile(slug, is_for_member=may_read_for_members(request.user))
+        profile = _public_profile_by_slug(slug, is_for_member=may_read_for_members(request.user))
     except Member.DoesNotExist:
-        return _moved_or_gone(request, slug)
-    return _page(request, profile, "members/detail.html")
+        return _redirect_old_slug_or_gone(request, slug)
+    return _render_member_page(request, profile, "members/detail.html")
 
 
-def _moved_or_gone(request: HttpRequest, slug: str) -> HttpResponse:
+def _redirect_old_slug_or_gone(request: HttpRequest, slug: str) -> HttpResponse:
     """Answer a request for a slug that no active member has at present."""
     # The lookup by `addresses` matches every slug that a member has ever had.
     member = Member.objects.filter(addresses=slug).first()
@@ -84,13 +84,13 @@ def _moved_or_gone(request: HttpRequest, slug: str) -> HttpResponse:
     return render(request, "members/gone.html", status=410)
 
 
-def preview(request: HttpRequest, slug: str, template: str = "members/preview.html") -> HttpResponse:
+def render_uncached_preview(request: HttpRequest, slug: str, template: str = "members/preview.html") -> HttpResponse:
     """Render a member's page without the page cache, so that it shows the caller's uncommitted changes."""
-    profile = _profile(Member.objects.get(slug=slug), is_for_member=may_read_for_members(request.user))
-    return _page(request, profile, template)
+    profile = _build_profile(Member.objects.get(slug=slug), is_for_member=may_read_for_members(request.user))
+    return _render_member_page(request, profile, template)
 
 
-def _page(request: HttpRequest, profile: MemberProfile, template: str) -> HttpResponse:
+def _render_member_page(request: HttpRequest, profile: MemberProfile, template: str) -> HttpResponse:
     """Render the member's page. Users who may edit the member also get a link to do so.
 
     Users with access on behalf of any member also see this member's listed people.
@@ -103,7 +103,7 @@ def _page(request: HttpRequest, profile: MemberProfile, template: str) -> HttpRe
         "profile": profile,
         "is_own": is_own,
         "can_write": member.takes_messages and not is_own,
-        "website_name": _website_name(member.website),
+        "website_name": _shorten_url_for_display(member.website),
         "shared_picture": profile.shared_picture,
     }
     # The page cache neither stores nor serves the page of a logged-in user, so strangers never get these.
@@ -114,15 +114,15 @@ def _page(request: HttpRequest, profile: MemberProfile, template: str) -> HttpRe
 
 
 @cached_part
-def _public_profile(slug: str, *, is_for_member: bool) -> MemberProfile:
+def _public_profile_by_slug(slug: str, *, is_for_member: bool) -> MemberProfile:
     """Return the profile of the active member with this slug, or raise `Member.DoesNotExist`."""
     member = Member.objects.public().select_related("municipality").get(slug=slug)
-    return _profile(member, is_for_member=is_for_member)
+    return _build_profile(member, is_for_member=is_for_member)
 
 
-def _profile(member: Member, *, is_for_member: bool) -> MemberProfile:
+def _build_profile(member: Member, *, is_for_member: bool) -> MemberProfile:
     """Read and render the member's profile. It lists members-only posts too if it `is_for_member`."""
-    offers, needs = sides(member)
+    offers, needs = _offers_and_needs_sections(member)
     photos = list(member.photos.all())
     context = {
         "member": member,
@@ -131,54 +131,54 @@ def _profile(member: Member, *, is_for_member: bool) -> MemberProfile:
         "offers": offers,
         "needs": needs,
         "sides": [offers, needs],
-        "gallery": gallery(photos),
+        "gallery": arrange_photos_in_rows(photos),
         **{name: get_fact(member, is_for_member) for name, get_fact in FACTS.items()},
     }
     return MemberProfile(
         member=member,
         description=member.summary or member.beginning or member.name,
-        linked_data=linked_data(member, photos),
-        shared_picture=_shared_picture(member, photos),
+        linked_data=_member_json_ld(member, photos),
+        shared_picture=_social_image_url_and_size(member, photos),
         head=render_to_string("members/page/head.html", context),
         details=render_to_string("members/page/details.html", context),
         related=render_to_string("members/page/related.html", context),
     )
 
 
-def _website_name(url: str) -> str:
+def _shorten_url_for_display(url: str) -> str:
     """Return a website's address as people say it: "alfa.lt" for "https://www.alfa.lt/"."""
     return url.partition("://")[2].removeprefix("www.").removesuffix("/") or url
 
 
-def _shared_picture(member: Member, photos: list[MemberPhoto]) -> tuple[str, int, int]:
+def _social_image_url_and_size(member: Member, photos: list[MemberPhoto]) -> tuple[str, int, int]:
     """Return the URL path, width and height of the sharing preview: the first photograph, or else a drawn card."""
     if photos:
         return (photos[0].url, *photos[0].size)
     return (cached_reverse("members:picture", member.slug), *SIZE)
 
 
-def sides(member: Member) -> list[ExchangeSection]:
+def _offers_and_needs_sections(member: Member) -> list[OffersOrNeedsSection]:
     """Return the "Offers" and "Looking for" sections of the member's public page.
 
     Each lists the member's products or services (tags) and its possible partners: other members who seek what it
     offers, or offer what it seeks. The partners that share the most tags with it come first.
     """
-    customers, suppliers, tags = partners_of(member, PARTNERS_SHOWN)
+    customers, suppliers, tags = find_potential_partners(member, PARTNERS_SHOWN)
     return [
-        ExchangeSection(
-            tags=once_each(tags[name] for name in member.offers),
+        OffersOrNeedsSection(
+            tags=without_redundant_tags(tags[name] for name in member.offers),
             why=_("looks for:"),
             partners=customers,
         ),
-        ExchangeSection(
-            tags=once_each(tags[name] for name in member.seeks),
+        OffersOrNeedsSection(
+            tags=without_redundant_tags(tags[name] for name in member.seeks),
             why=_("offers:"),
             partners=suppliers,
         ),
     ]
 
 
-def linked_data(member: Member, photos: list[MemberPhoto]) -> list[dict]:
+def _member_json_ld(member: Member, photos: list[MemberPhoto]) -> list[dict]:
     """Return two schema.org (JSON-LD) objects for the member's page: its Organization and the BreadcrumbList.
 
     Email addresses and the contact person are left out.
@@ -203,7 +203,7 @@ def linked_data(member: Member, photos: list[MemberPhoto]) -> list[dict]:
             "addressLocality": str(member.municipality or ""),
             "addressCountry": "LT",
         },
-        "memberOf": schema_org.cluster(),
+        "memberOf": schema_org.cluster_json_ld(),
     }
-    crumbs = schema_org.breadcrumbs((_("Members"), cached_reverse("members:list")), (member.name, ""))
+    crumbs = schema_org.breadcrumbs_json_ld((_("Members"), cached_reverse("members:list")), (member.name, ""))
     return [{name: value for name, value in organisation.items() if value}, crumbs]

@@ -25,19 +25,19 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.forms.unsent import keeps_typed
+from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.base.requests.middleware import LogInMiddleware
-from cluster_portal.base.requests.rate_limits import DAY, client, count_and_allow, hashed
+from cluster_portal.base.requests.rate_limits import DAY, client_ip, count_and_check_limit, hash_limit_key
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.text.typed_lists import listed
-from cluster_portal.country.lt.search import searched
+from cluster_portal.country.lt.search import clean_query_with_warning
 from cluster_portal.mail.models import BadAddress
 from cluster_portal.mail.outbox import Recipient, deliverable_recipients
 from members import emails
-from members.directory.tags import distinct_names, shown_tags
+from members.directory.tags import deduplicate_by_name, translate_tags
 from members.models import Member, ReceivedMessage, Representative, User
-from members.people.represented import listed_address
-from members.permissions import acting_for
+from members.people.represented import listed_access_address
+from members.permissions import members_user_acts_for
 
 # The daily number of messages from one author. Someone who is looking for a partner writes to several members.
 BY_PERSON = 10
@@ -110,7 +110,7 @@ class MessageForm(Prompts, forms.Form):
         return clean_line(self.cleaned_data["name"])
 
     @property
-    def only_writer(self) -> Member | None:
+    def sole_represented_member(self) -> Member | None:
         """Return the member on whose behalf the author writes if they represent exactly one, or else None."""
         return self.writers[0] if len(self.writers) == 1 else None
 
@@ -122,7 +122,7 @@ class MessageForm(Prompts, forms.Form):
         data = self.cleaned_data
         return User(email=data["email"].lower(), first_name=data["name"], language=get_language())
 
-    def ask_code(self) -> None:
+    def add_confirmation_code_field(self) -> None:
         """Add the field in which an anonymous author enters the emailed confirmation code, and set `asks_code`."""
         self.asks_code = True
         self.fields["code"] = forms.CharField(
@@ -131,8 +131,8 @@ class MessageForm(Prompts, forms.Form):
 
 
 @login_not_required
-@keeps_typed
-def write(request: HttpRequest, slug: str) -> HttpResponse:
+@preserves_unsent_input
+def write_to_member_view(request: HttpRequest, slug: str) -> HttpResponse:
     """Show the form for writing to a member, and email the message on POST.
 
     Anyone may write. An anonymous author must first confirm their email address with an emailed code.
@@ -142,36 +142,38 @@ def write(request: HttpRequest, slug: str) -> HttpResponse:
         raise Http404
     # The hidden field `person` shows that the form was opened by a logged-in user, whose session has since ended.
     if request.POST.get("person") and not request.user.is_authenticated:
-        return LogInMiddleware(cast(Callable[..., HttpResponse], write)).handle_no_permission(request, write)
+        return LogInMiddleware(cast(Callable[..., HttpResponse], write_to_member_view)).handle_no_permission(
+            request, write_to_member_view
+        )
 
     person = request.user if request.user.is_authenticated else None
-    typed_before = unsent.typed(request)
+    typed_before = unsent.recover_unsent_input(request)
     writers = []
     if person:
-        writers = list(acting_for(person).filter(status=Member.Status.ACTIVE).exclude(pk=member.pk))
+        writers = list(members_user_acts_for(person).filter(status=Member.Status.ACTIVE).exclude(pk=member.pk))
         # Do not show a logged-in user the draft of an anonymous visitor.
         if typed_before and not typed_before.get("person"):
             typed_before = None
     is_post = request.method == "POST"
     form = MessageForm(
         request.POST if is_post else typed_before,
-        initial={"subject": subject_about(member, request.GET)},
+        initial={"subject": _suggest_subject(member, request.GET)},
         person=person,
         writers=writers,
     )
-    refusal = obstacle(member)
-    is_ready = is_post and not refusal and form.is_valid() and is_confirmed(request, form)
-    if is_ready and send(request, member, form):
+    refusal = _describe_why_unreachable(member)
+    is_ready = is_post and not refusal and form.is_valid() and _send_or_check_author_code(request, form)
+    if is_ready and _send_message_to_member(request, member, form):
         message = _("The message has been sent, with a copy to %(address)s. Replies will go to this address.")
         messages.success(request, message % {"address": form.author.email})
         return redirect(member)
     if form.asks_code and not form.errors:
         # Store the draft and ask for the code on a GET page, so that the Back button returns to it from the email.
         code_page = redirect(request.get_full_path())
-        if unsent.keep(request, write, code_page):
+        if unsent.store_unsent_input(request, write_to_member_view, code_page):
             return code_page
-    if typed_before and not person and form.is_valid() and cache.get(code_key(form)):
-        form.ask_code()
+    if typed_before and not person and form.is_valid() and cache.get(_confirmation_code_cache_key(form)):
+        form.add_confirmation_code_field()
 
     context = {
         "form": form,
@@ -189,7 +191,7 @@ def write(request: HttpRequest, slug: str) -> HttpResponse:
     return render(request, "members/write.html", context, status=status)
 
 
-def is_confirmed(request: HttpRequest, form: MessageForm) -> bool:
+def _send_or_check_author_code(request: HttpRequest, form: MessageForm) -> bool:
     """Return whether the author of the valid form has proved that the email address is theirs.
 
     This is always true for a logged-in user. For anyone else it emails a code if necessary, adds the code field to the
@@ -198,53 +200,53 @@ def is_confirmed(request: HttpRequest, form: MessageForm) -> bool:
     if form.person:
         return True
     address = form.author.email
-    key = code_key(form)
+    key = _confirmation_code_cache_key(form)
     code = cache.get(key)
     is_asked_again = "resend" in form.data
     if code is None or is_asked_again:
-        if not may_send_code(request, address):
+        if not _count_code_against_limits(request, address):
             form.add_error(None, TOO_MANY)
             return False
         # A repeated email has the same code, so it does not matter which one arrives first.
         code = code or get_adapter().generate_login_code()
         cache.set(key, code, CODE_SECONDS)
         with transaction.atomic():
-            emails.message_code(address, code)
-    form.ask_code()
+            emails.email_code_to_message_author(address, code)
+    form.add_confirmation_code_field()
     if is_asked_again or "code" not in form.data:
         return False
     entered = form.data["code"].strip()
     if not entered:
         form.add_error("code", _("Enter the code."))
-    elif not count_and_allow("tries of a code", key, TRIES, CODE_SECONDS):
+    elif not count_and_check_limit("tries of a code", key, TRIES, CODE_SECONDS):
         form.add_error("code", _("Too many wrong codes. Your text is kept here: try again in an hour."))
     elif not compare_user_code(actual=entered, expected=code):
         form.add_error("code", _("This is not the code that we sent. Enter the code from the latest email."))
     return not form.errors
 
 
-def may_send_code(request: HttpRequest, address: str) -> bool:
+def _count_code_against_limits(request: HttpRequest, address: str) -> bool:
     """Count an emailed confirmation code against the rate limits, and return whether it may be sent.
 
     There is a daily limit for the email `address` and another for the client's IP address.
     """
-    if not count_and_allow("codes", address, BY_PERSON, DAY):
+    if not count_and_check_limit("codes", address, BY_PERSON, DAY):
         return False
-    return count_and_allow("codes of client", client(request), BY_NEWCOMERS_OF_CLIENT, DAY)
+    return count_and_check_limit("codes of client", client_ip(request), BY_NEWCOMERS_OF_CLIENT, DAY)
 
 
-def code_key(form: MessageForm) -> str:
+def _confirmation_code_cache_key(form: MessageForm) -> str:
     """Return the cache key of the code that confirms the email address of this valid message form's author."""
-    return hashed("code of a message", f"{form.author.email}\n{form.cleaned_data['occasion']}")
+    return hash_limit_key("code of a message", f"{form.author.email}\n{form.cleaned_data['occasion']}")
 
 
-def subject_about(member: Member, asked: QueryDict) -> str:
+def _suggest_subject(member: Member, asked: QueryDict) -> str:
     """Return a suggested subject for a message to the member, or an empty string.
 
     It is built from the URL's query parameters, `asked`. `q` is a directory search that found nobody. `offers` and
     `seeks` name the member's products or needs that the author is interested in.
     """
-    words, _too_long = searched(asked.get("q", ""))
+    words, _too_long = clean_query_with_warning(asked.get("q", ""))
     if words:
         return _("We are looking for: %(words)s") % {"words": words}
     for side, subject in (
@@ -253,7 +255,7 @@ def subject_about(member: Member, asked: QueryDict) -> str:
     ):
         tags = [tag for tag in getattr(member, side) if tag in asked.getlist(side)][:TAGS_NAMED]
         if tags:
-            return subject % {"tags": listed(tag.name for tag in distinct_names(shown_tags(tags)))}
+            return subject % {"tags": listed(tag.name for tag in deduplicate_by_name(translate_tags(tags)))}
     return ""
 
 
@@ -267,18 +269,18 @@ def recipients(member: Member) -> list[Recipient]:
     bad = BadAddress.objects.values("address")
     reachable = User.objects.filter(is_active=True).exclude(email__in=bad).order_by("email")
     editing = member.representatives.filter(role__in=[Representative.Role.OWNER, Representative.Role.EDITOR])
-    editors = emails.to_people(reachable.filter(pk__in=editing.values("user")))
+    editors = emails.users_as_recipients(reachable.filter(pk__in=editing.values("user")))
     if editors:
         return editors
-    address = listed_address(member)
+    address = listed_access_address(member)
     if address and not bad.filter(address=address.lower()).exists():
         listed = deliverable_recipients("", [Recipient(address, settings.LANGUAGE_CODE)])
         if listed:
             return listed
-    return emails.to_people(reachable.filter(pk__in=member.representatives.values("user")))
+    return emails.users_as_recipients(reachable.filter(pk__in=member.representatives.values("user")))
 
 
-def obstacle(member: Member) -> str:
+def _describe_why_unreachable(member: Member) -> str:
     """Return a message that says why the member cannot be written to, or an empty string if it can."""
     if member.status != Member.Status.ACTIVE:
         return _("This organisation has left the cluster, or its membership is suspended.")
@@ -287,7 +289,7 @@ def obstacle(member: Member) -> str:
     return ""
 
 
-def send(request: HttpRequest, member: Member, form: MessageForm) -> bool:
+def _send_message_to_member(request: HttpRequest, member: Member, form: MessageForm) -> bool:
     """Email the valid form's message to the member, with a copy to its author, and return True.
 
     Submitting the same form again sends nothing and still returns True. If a rate limit is reached, add the error to
@@ -301,10 +303,10 @@ def send(request: HttpRequest, member: Member, form: MessageForm) -> bool:
         return True
 
     # The author's limits are checked first, so that refused messages do not use up the member's limit.
-    if not author_may_send(request, author, is_representative=is_representative):
+    if not _count_message_against_limit(request, author, is_representative=is_representative):
         form.add_error(None, TOO_MANY)
         return False
-    if not count_and_allow("messages to a member", f"{member.pk} {is_representative}", TO_MEMBER, DAY):
+    if not count_and_check_limit("messages to a member", f"{member.pk} {is_representative}", TO_MEMBER, DAY):
         message = _(
             "This organisation has received many messages today. Your text is kept here: copy it and try again"
             " tomorrow."
@@ -315,20 +317,22 @@ def send(request: HttpRequest, member: Member, form: MessageForm) -> bool:
     with transaction.atomic():
         _row, created = ReceivedMessage.objects.get_or_create(pk=key, defaults={"member": member})
         if created:
-            sender = data.get("sender") or form.only_writer
-            emails.message(member, recipients(member), author, sender, data["subject"], data["text"], str(key))
+            sender = data.get("sender") or form.sole_represented_member
+            emails.email_message_to_member(
+                member, recipients(member), author, sender, data["subject"], data["text"], str(key)
+            )
     return True
 
 
-def author_may_send(request: HttpRequest, author: User, *, is_representative: bool) -> bool:
+def _count_message_against_limit(request: HttpRequest, author: User, *, is_representative: bool) -> bool:
     """Count a message against the author's daily limit, and return whether it is allowed.
 
     A second limit, for each IP address, applies to authors who represent no member and have either no account or one
     that is less than a week old.
     """
-    if not count_and_allow("messages", author.email, BY_PERSON, DAY):
+    if not count_and_check_limit("messages", author.email, BY_PERSON, DAY):
         return False
     has_old_account = author.pk is not None and author.date_joined <= timezone.now() - NEW
     if is_representative or has_old_account:
         return True
-    return count_and_allow("messages of newcomers", client(request), BY_NEWCOMERS_OF_CLIENT, DAY)
+    return count_and_check_limit("messages of newcomers", client_ip(request), BY_NEWCOMERS_OF_CLIENT, DAY)

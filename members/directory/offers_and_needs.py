@@ -7,9 +7,9 @@ from typing import NamedTuple
 
 from cluster_portal.country.lt.sorting import sort_key
 from cluster_portal.page_cache.parts import cached_part
-from members.directory.partners import Partner, list_url, write_url
+from members.directory.partners import Partner, directory_url_for_tags, message_form_url
 from members.directory.query import DirectoryQuery
-from members.directory.tags import ShownTag, join_html, shown_tags, told_apart
+from members.directory.tags import ShownTag, disambiguate_tag_names, join_html, translate_tags
 from members.models import Member, Tag
 
 SIDES = ("offers", "seeks")
@@ -17,7 +17,7 @@ OFFERS_SHOWN = 8  # The number of most common offers that are shown as search li
 MEMBERS_NAMED = 6  # A cell of the table names so many members, and links to the rest.
 
 
-def commonest(members: Iterable[list[str]], wanted: Iterable[list[str]] = ()) -> list[str]:
+def tags_by_frequency(members: Iterable[list[str]], wanted: Iterable[list[str]] = ()) -> list[str]:
     """Return the distinct tags (names of products and services) in `members`, the most frequent first.
 
     `members` has one list of tags for each member, such as its offers. `wanted` has further lists, such as members'
@@ -30,7 +30,7 @@ def commonest(members: Iterable[list[str]], wanted: Iterable[list[str]] = ()) ->
 
 
 @cached_part
-def has_needs_met(offered: frozenset[str], sought: frozenset[str], at_least: int) -> bool:
+def has_enough_needs_covered(offered: frozenset[str], sought: frozenset[str], at_least: int) -> bool:
     """Return whether the offers of all members cover at least so many of their needs."""
     # The needs that are offered in the same words usually suffice, and they cost no query.
     if len(offered & sought) >= at_least:
@@ -38,7 +38,7 @@ def has_needs_met(offered: frozenset[str], sought: frozenset[str], at_least: int
     return sum(not offered.isdisjoint(offers) for offers in Tag.covering(sought).values()) >= at_least
 
 
-class Side(NamedTuple):
+class MembersCell(NamedTuple):
     """One cell of the table: its first members, the number of the others, and the URL of the list of them all."""
 
     named: list[Partner]
@@ -55,7 +55,7 @@ class Match(NamedTuple):
     covering: dict[str, ShownTag]  # The members' offers that cover the tag, by their Lithuanian names.
 
     @property
-    def pairs(self) -> int:
+    def supplier_customer_pair_count(self) -> int:
         """Return the number of possible supplier and customer pairs for this product or service.
 
         It is the number of members who offer it times the number who seek it.
@@ -63,7 +63,7 @@ class Match(NamedTuple):
         return len(self.offers) * len(self.seeks)
 
     @property
-    def suppliers(self) -> Side:
+    def suppliers(self) -> MembersCell:
         """Return the cell of those who offer it. A member that has it in other words is named with those words."""
         named = []
         for member in self.offers[:MEMBERS_NAMED]:
@@ -71,20 +71,21 @@ class Match(NamedTuple):
             own_words = []
             if self.tag.value not in names:
                 own_words = [self.covering[name] for name in names]
-            named.append(Partner(member, join_html(own_words), write_url(member, "offers", names)))
-        return Side(named, len(self.offers) - len(named), list_url("offers", list(self.covering)))
+            named.append(Partner(member, join_html(own_words), message_form_url(member, "offers", names)))
+        return MembersCell(named, len(self.offers) - len(named), directory_url_for_tags("offers", list(self.covering)))
 
     @property
-    def customers(self) -> Side:
+    def customers(self) -> MembersCell:
         """Return the cell of those who seek it."""
         names = [self.tag.value]
         named = [
-            Partner(member, join_html([]), write_url(member, "seeks", names)) for member in self.seeks[:MEMBERS_NAMED]
+            Partner(member, join_html([]), message_form_url(member, "seeks", names))
+            for member in self.seeks[:MEMBERS_NAMED]
         ]
-        return Side(named, len(self.seeks) - len(named), list_url("seeks", names))
+        return MembersCell(named, len(self.seeks) - len(named), directory_url_for_tags("seeks", names))
 
 
-def matches(wanted: DirectoryQuery) -> list[Match]:
+def match_offers_to_needs(wanted: DirectoryQuery) -> list[Match]:
     """Return a row for each product or service (tag), with the members who offer it and those who seek it.
 
     The row of a need has every member with an offer that covers it. The rows with the most possible pairs of supplier
@@ -100,7 +101,7 @@ def matches(wanted: DirectoryQuery) -> list[Match]:
             offering[name].append(member)
         for name in member.seeks:
             seeking[name].append(member)
-    tags = {tag.value: tag for tag in shown_tags(offering | seeking)}
+    tags = {tag.value: tag for tag in translate_tags(offering | seeking)}
     names = set(tags)
     if wanted.group:
         names &= wanted.offers_in_groups
@@ -114,6 +115,9 @@ def matches(wanted: DirectoryQuery) -> list[Match]:
         offers = [offer for offer in (name, *sorted(covering.get(name, ()))) if offer in offering]
         suppliers = list(dict.fromkeys(member for offer in offers for member in offering[offer]))
         rows.append(Match(tags[name], suppliers, seeking[name], covering={offer: tags[offer] for offer in offers}))
-    titles = told_apart([row.tag for row in rows])
+    titles = disambiguate_tag_names([row.tag for row in rows])
     rows = [row._replace(tag=title) for row, title in zip(rows, titles, strict=True)]
-    return sorted(rows, key=lambda row: (-row.pairs, -len(row.offers) - len(row.seeks), sort_key(row.tag.name)))
+    return sorted(
+        rows,
+        key=lambda row: (-row.supplier_customer_pair_count, -len(row.offers) - len(row.seeks), sort_key(row.tag.name)),
+    )

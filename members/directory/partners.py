@@ -10,8 +10,8 @@ from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
 from cluster_portal.base.cached_urls import cached_reverse
-from cluster_portal.country.lt.search import array
-from members.directory.tags import ShownTag, join_html, shown_tags
+from cluster_portal.country.lt.search import text_array_expression
+from members.directory.tags import ShownTag, join_html, translate_tags
 from members.models import Member, Tag
 
 # What one member has in common with another: each of its offers or needs that fits, with the other's tags that it fits.
@@ -41,20 +41,20 @@ class Partners(NamedTuple):
     tags: dict[str, ShownTag]
 
 
-def partners_of(member: Member, limit: int) -> Partners:
+def find_potential_partners(member: Member, limit: int) -> Partners:
     """Return the members that need what this one offers, and those that supply what it needs.
 
     There are at most `limit` different members in all. Those that have the most in common with it come first.
     """
     covering = Tag.covering(member.seeks, and_covered_by=member.offers)
-    met = list(_needs_met(list(covering), member.offers, covering))
+    met = list(_needs_covered_by_offers(list(covering), member.offers, covering))
     wanted = list({offer for need in member.seeks for offer in covering[need]})
-    fitting = _others([member]).filter(Q(seeks__overlap=met) | Q(offers__overlap=wanted))
-    in_common = _count_among("seeks", met) + _count_among("offers", wanted)
+    fitting = _other_active_members([member]).filter(Q(seeks__overlap=met) | Q(offers__overlap=wanted))
+    in_common = _matching_tag_count_expression("seeks", met) + _matching_tag_count_expression("offers", wanted)
     others = list(fitting.order_by(in_common.desc(), "sort_key", "pk")[:limit])
-    needs = {other: _needs_met(sorted(other.seeks), member.offers, covering) for other in others}
-    offers = {other: _offers_wanted(other.offers, member.seeks, covering) for other in others}
-    tags = _by_name(name for each in (member, *others) for name in (*each.offers, *each.seeks))
+    needs = {other: _needs_covered_by_offers(sorted(other.seeks), member.offers, covering) for other in others}
+    offers = {other: _offers_covering_needs(other.offers, member.seeks, covering) for other in others}
+    tags = _translated_tags_by_name(name for each in (member, *others) for name in (*each.offers, *each.seeks))
     return Partners(
         customers=[_as_partner(other, "seeks", needs[other], tags) for other in others if needs[other]],
         suppliers=[_as_partner(other, "offers", offers[other], tags) for other in others if offers[other]],
@@ -62,7 +62,7 @@ def partners_of(member: Member, limit: int) -> Partners:
     )
 
 
-def demand_for(suppliers: list[Member], limit: int) -> Demand:
+def find_potential_customers(suppliers: list[Member], limit: int) -> Demand:
     """Return up to `limit` other active members that seek something that the suppliers offer.
 
     Those that seek the most come first. Among equals the one that was changed last comes first, as its needs are the
@@ -72,61 +72,61 @@ def demand_for(suppliers: list[Member], limit: int) -> Demand:
     if not offered:
         return Demand([], "")
     covering = Tag.covering([], and_covered_by=offered)
-    met = list(_needs_met(list(covering), offered, covering))
-    fitting = _others(suppliers).filter(seeks__overlap=met)
-    seekers = list(fitting.order_by(_count_among("seeks", met).desc(), "-updated_at", "pk"))
-    needs = {seeker: _needs_met(sorted(seeker.seeks), offered, covering) for seeker in seekers}
+    met = list(_needs_covered_by_offers(list(covering), offered, covering))
+    fitting = _other_active_members(suppliers).filter(seeks__overlap=met)
+    seekers = list(fitting.order_by(_matching_tag_count_expression("seeks", met).desc(), "-updated_at", "pk"))
+    needs = {seeker: _needs_covered_by_offers(sorted(seeker.seeks), offered, covering) for seeker in seekers}
     sought = sorted({need for seeker in seekers for need in needs[seeker]})
-    tags = _by_name([*sought, *offered])
+    tags = _translated_tags_by_name([*sought, *offered])
     partners = [_as_partner(seeker, "seeks", needs[seeker], tags) for seeker in seekers[:limit]]
     more_url = ""
     if len(seekers) > limit:
-        more_url = list_url("seeks", sought)
+        more_url = directory_url_for_tags("seeks", sought)
     return Demand(partners, more_url)
 
 
-def list_url(side: str, names: list[str]) -> str:
+def directory_url_for_tags(side: str, names: list[str]) -> str:
     """Return the URL of the members that have any of these tags among their "offers" or "seeks", as `side` says."""
-    return f"{cached_reverse('members:list')}?{_tags_query(side, names)}"
+    return f"{cached_reverse('members:list')}?{_tags_query_string(side, names)}"
 
 
-def write_url(member: Member, side: str, names: list[str]) -> str:
+def message_form_url(member: Member, side: str, names: list[str]) -> str:
     """Return the URL for writing to the member about these of its "offers" or its "seeks", as `side` says."""
-    return f"{cached_reverse('members:write', member.slug)}?{_tags_query(side, names)}"
+    return f"{cached_reverse('members:write', member.slug)}?{_tags_query_string(side, names)}"
 
 
-def _others(members: list[Member]) -> QuerySet[Member]:
+def _other_active_members(members: list[Member]) -> QuerySet[Member]:
     """Return the other active members, with only the fields that a list of partners needs."""
     others = Member.objects.public().exclude(pk__in=[member.pk for member in members])
     return others.only("name", "slug", "logo", "takes_messages", "offers", "seeks")
 
 
-def _count_among(side: str, names: list[str]) -> Func:
+def _matching_tag_count_expression(side: str, names: list[str]) -> Func:
     """Return an SQL expression for how many of a member's "offers" or "seeks", as `side` says, are among the names."""
     in_both = Func(
         Func(F(side), function="unnest"),
-        Func(array(names), function="unnest"),
+        Func(text_array_expression(names), function="unnest"),
         template="ARRAY(SELECT %(expressions)s)",
         arg_joiner=" INTERSECT SELECT ",
     )
     return Func(in_both, function="cardinality", output_field=IntegerField())
 
 
-def _needs_met(needs: list[str], offers: list[str], covering: dict[str, set[str]]) -> _Fits:
+def _needs_covered_by_offers(needs: list[str], offers: list[str], covering: dict[str, set[str]]) -> _Fits:
     """Return each of the needs that one of the offers covers, with the offers that do."""
     fits = {need: [offer for offer in offers if offer in covering.get(need, ())] for need in needs}
     return {need: fitting for need, fitting in fits.items() if fitting}
 
 
-def _offers_wanted(offers: list[str], needs: list[str], covering: dict[str, set[str]]) -> _Fits:
+def _offers_covering_needs(offers: list[str], needs: list[str], covering: dict[str, set[str]]) -> _Fits:
     """Return each of the offers that covers one of the needs, with the needs that it covers."""
     fits = {offer: [need for need in needs if offer in covering[need]] for offer in offers}
     return {offer: fitting for offer, fitting in fits.items() if fitting}
 
 
-def _by_name(names: Iterable[str]) -> dict[str, ShownTag]:
+def _translated_tags_by_name(names: Iterable[str]) -> dict[str, ShownTag]:
     """Return the tags with these Lithuanian names in the page's language."""
-    return {tag.value: tag for tag in shown_tags(set(names))}
+    return {tag.value: tag for tag in translate_tags(set(names))}
 
 
 def _as_partner(member: Member, side: str, fits: _Fits, tags: dict[str, ShownTag]) -> Partner:
@@ -143,9 +143,9 @@ def _as_partner(member: Member, side: str, fits: _Fits, tags: dict[str, ShownTag
     for names, fitting in by_counterparts.items():
         reasons.append(format_html("{} ({})", join_html(fitting), join_html(tags[name] for name in names)))
     shared_tags = format_html_join("; ", "{}", ([reason] for reason in reasons))
-    return Partner(member, shared_tags, write_url(member, side, list(fits)))
+    return Partner(member, shared_tags, message_form_url(member, side, list(fits)))
 
 
-def _tags_query(side: str, names: list[str]) -> str:
+def _tags_query_string(side: str, names: list[str]) -> str:
     """Return a query string that repeats the parameter `side` for each tag's name."""
     return urlencode({side: names}, doseq=True, quote_via=quote)

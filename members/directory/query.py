@@ -13,8 +13,8 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.country.lt.places import Places
-from cluster_portal.country.lt.search import query_words, searched
-from members.directory.facets import Facets, facets_of_members, groups_by_slug, stored_labels
+from cluster_portal.country.lt.search import clean_query_with_warning, query_words
+from members.directory.facets import Facets, choice_labels_from_database, facets_of_members, groups_by_slug
 from members.directory.tags import EnglishNames, english_names
 from members.models import Kind, Member, Municipality, Tag, TagGroup
 from members.models.organisation import TAG_LENGTH
@@ -70,7 +70,7 @@ class DirectoryQuery:
     LISTS = ("group", "area", "kind", "role", "county", "municipality", "offers", "seeks")
 
     @classmethod
-    def read(cls, params: QueryDict) -> "DirectoryQuery":
+    def from_params(cls, params: QueryDict) -> "DirectoryQuery":
         """Create a directory query (search text, filters, sort order and view) from a URL's query parameters."""
         lists = {name: params.getlist(name) for name in cls.LISTS}
         return cls(q=params.get("q", ""), sort=params.get("sort", ""), view=params.get("view", ""), **lists)
@@ -82,12 +82,12 @@ class DirectoryQuery:
         filters, in the requested order.
         """
         self.errors: list[str] = []
-        # `labels` adds the choices from the database when they are first needed.
+        # `choice_labels` adds the choices from the database when they are first needed.
         self.choices = dict(CHOICES)
         self.clean_parameters()
         self.conditions = self.filter_conditions()
 
-        self.q, too_long = searched(self.q)
+        self.q, too_long = clean_query_with_warning(self.q)
         if too_long:
             self.errors.insert(0, too_long)
         self.typed_words = query_words(self.q)
@@ -112,7 +112,7 @@ class DirectoryQuery:
         A municipality's name becomes its code, and any name of a tag becomes its Lithuanian name. An unknown tag is
         kept and is not an error.
         """
-        typed = {name: distinct_values(getattr(self, name)) for name in self.LISTS}
+        typed = {name: _clean_parameter_values(getattr(self, name)) for name in self.LISTS}
         tags = Tag.meant_by([*typed["offers"], *typed["seeks"]])
         for name, values in typed.items():
             if name in ("offers", "seeks"):
@@ -120,23 +120,23 @@ class DirectoryQuery:
                 canonical = {value: value for value in values}
                 canonical.update({value: tags[value].name_lt for value in values if value in tags})
             elif name == "municipality":
-                canonical = municipality_codes(values)
+                canonical = _resolve_municipality_codes(values)
             else:
-                canonical = {value: value for value in values if value in self.labels(name)}
+                canonical = {value: value for value in values if value in self.choice_labels(name)}
             setattr(self, name, list(dict.fromkeys(canonical.values())))
-            self.report_unknown(name, [value for value in values if value not in canonical])
+            self.add_unknown_value_errors(name, [value for value in values if value not in canonical])
         for name in ("sort", "view"):
             value = getattr(self, name)
             if value not in CHOICES[name]:
                 setattr(self, name, "")
-                self.report_unknown(name, [value[:TAG_LENGTH]])
+                self.add_unknown_value_errors(name, [value[:TAG_LENGTH]])
 
-    def report_unknown(self, name: str, values: list[str]) -> None:
+    def add_unknown_value_errors(self, name: str, values: list[str]) -> None:
         """Add a message to `errors` for each of these unknown values of the parameter `name`."""
         message = _("There is no such value: “%(value)s” (%(name)s).")
         self.errors += [message % {"name": TITLES[name], "value": value} for value in values]
 
-    def labels(self, name: str) -> dict[str, Any]:
+    def choice_labels(self, name: str) -> dict[str, Any]:
         """Return `{value: label}` for the choices of the query parameter `name`, such as "area" or "sort".
 
         `name` must not be "offers" or "seeks", which have no fixed choices.
@@ -144,7 +144,7 @@ class DirectoryQuery:
         if name == "group":
             return {slug: group.name for slug, group in self.groups.items()}
         if name not in self.choices:
-            self.choices[name] = stored_labels(name)
+            self.choices[name] = choice_labels_from_database(name)
         return self.choices[name]
 
     @cached_property
@@ -158,14 +158,14 @@ class DirectoryQuery:
         return facets_of_members()
 
     @cached_property
-    def translated_tags(self) -> EnglishNames:
-        """Return the English names of tags for `shown_tags`. A Lithuanian page needs none."""
+    def english_tag_names(self) -> EnglishNames:
+        """Return the English names of tags for `translate_tags`. A Lithuanian page needs none."""
         if get_language() == settings.LANGUAGE_CODE:
             return {}
         return english_names()
 
     @cached_property
-    def failed_filters(self) -> dict[int, list[str]]:
+    def unmet_filters_by_member(self) -> dict[int, list[str]]:
         """Return the primary key of each member in `found`, in order, with the `conditions` that it does not meet.
 
         The count, the page and the filters' counts all come from this, so the database searches only once.
@@ -176,14 +176,14 @@ class DirectoryQuery:
             failed[key] = [name for name, is_passed in zip(self.conditions, passed, strict=True) if not is_passed]
         return failed
 
-    def member_keys(self, ignoring: str = "") -> list[int]:
+    def matching_member_pks(self, ignoring: str = "") -> list[int]:
         """Return the primary keys of `members`, in order. `ignoring` names one of the `conditions` to leave out."""
-        return [key for key, failed in self.failed_filters.items() if not failed or failed == [ignoring]]
+        return [key for key, failed in self.unmet_filters_by_member.items() if not failed or failed == [ignoring]]
 
-    def facets_of_found(self, ignoring: str = "") -> list[Facets]:
-        """Return the facets of the members that `member_keys` gives."""
+    def facets_of_matching_members(self, ignoring: str = "") -> list[Facets]:
+        """Return the facets of the members that `matching_member_pks` gives."""
         # A member that was admitted a moment ago may be missing from the cached facets.
-        return [self.facets[key] for key in self.member_keys(ignoring) if key in self.facets]
+        return [self.facets[key] for key in self.matching_member_pks(ignoring) if key in self.facets]
 
     @property
     def offers_in_groups(self) -> set[str]:
@@ -227,14 +227,14 @@ class DirectoryQuery:
         return f"?{query}" if query else ""
 
 
-def distinct_values(values: list[str]) -> list[str]:
+def _clean_parameter_values(values: list[str]) -> list[str]:
     """Clean a parameter's values, drop empty and repeated ones, and limit their length and number."""
     cleaned = [clean_line(value)[:TAG_LENGTH] for value in values]
     distinct = dict.fromkeys(value for value in cleaned if value)
     return list(distinct)[:VALUES_MAX]
 
 
-def municipality_codes(values: list[str]) -> dict[str, str]:
+def _resolve_municipality_codes(values: list[str]) -> dict[str, str]:
     """Map each of `values` that is a municipality's code or name to that municipality's code."""
     if not values:
         return {}

@@ -9,7 +9,7 @@ from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.identity.current import identity
 
 
-def cluster() -> dict[str, Any]:
+def cluster_json_ld() -> dict[str, Any]:
     """Return the cluster as a schema.org Organization."""
     ours = identity()
     alternate_name = ""
@@ -29,7 +29,7 @@ def cluster() -> dict[str, Any]:
     return {"@type": "Organization", **{name: value for name, value in facts.items() if value}}
 
 
-def breadcrumbs(*trail: tuple[str, str]) -> dict[str, Any]:
+def breadcrumbs_json_ld(*trail: tuple[str, str]) -> dict[str, Any]:
     """Return a schema.org BreadcrumbList from the home page along `trail`.
 
     Each item of `trail` is a name and a URL path. The last one is the current page, and its path is empty.

@@ -16,7 +16,7 @@ from django.views.decorators.cache import cache_control
 from django.views.decorators.http import require_safe
 from PIL import Image, ImageDraw, ImageFont
 
-from cluster_portal.base.concurrency import ConcurrencyLimit, refused_while_busy
+from cluster_portal.base.concurrency import ConcurrencyLimit, respond_503_when_busy
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.identity.current import identity
 from members.models import Member
@@ -39,9 +39,9 @@ PICTURES = ConcurrencyLimit(at_once=1, waiting=1)
 
 @login_not_required
 @require_safe
-@refused_while_busy
+@respond_503_when_busy
 @cache_control(public=True, max_age=86400)
-def picture(request: HttpRequest, slug: str = "") -> HttpResponse:
+def social_image_view(request: HttpRequest, slug: str = "") -> HttpResponse:
     """Serve the PNG that social media show for a link to this member, or to the cluster if there is no slug.
 
     The image is cached until the member or the cluster's details change, for at most 30 days.
@@ -54,18 +54,18 @@ def picture(request: HttpRequest, slug: str = "") -> HttpResponse:
     key = f"share:{get_language()}:{state}:{identity().updated_at.timestamp()}"
     content = cache.get(key)
     if content is None:
-        with PICTURES.slot():
-            content = share_picture(member)
+        with PICTURES.occupy_slot():
+            content = render_social_image(member)
         cache.set(key, content, timeout=30 * 86400)
     return HttpResponse(content, content_type="image/png")
 
 
-def font(weight: str, size: int) -> ImageFont.FreeTypeFont:
+def load_font(weight: str, size: int) -> ImageFont.FreeTypeFont:
     """Load Source Sans Pro in this weight and size."""
     return ImageFont.truetype(FONTS / f"SourceSansPro-{weight}.ttf", size)
 
 
-def share_picture(member: Member | None) -> bytes:
+def render_social_image(member: Member | None) -> bytes:
     """Draw the preview image for links shared on social media, in the active language, and return it as a PNG.
 
     It shows the member's name, summary and place, or the cluster's headline and description if `member` is None. The
@@ -85,21 +85,21 @@ def share_picture(member: Member | None) -> bytes:
     draw_notched_lines(picture, cluster.primary_colour)
 
     top = MARGIN
-    size = title_size(draw, title)
-    title_font = font("Semibold", size)
-    for line in first_lines(draw, title, title_font):
+    size = _fit_title_font_size(draw, title)
+    title_font = load_font("Semibold", size)
+    for line in wrap_and_truncate(draw, title, title_font):
         draw.text((MARGIN, top), line, fill=INK, font=title_font)
         top += round(size * 1.15)
-    text_font = font("Regular", size=38)
-    for line in first_lines(draw, text, text_font):
+    text_font = load_font("Regular", size=38)
+    for line in wrap_and_truncate(draw, text, text_font):
         draw.text((MARGIN, top + 20), line, fill=MUTED, font=text_font)
         top += 50
 
-    draw.text((MARGIN, HEIGHT - 120), place, fill=MUTED, font=font("Regular", size=30))
-    name_font = font("Semibold", size=32)
-    name_lines = wrapped(draw, cluster.name, name_font)
+    draw.text((MARGIN, HEIGHT - 120), place, fill=MUTED, font=load_font("Regular", size=30))
+    name_font = load_font("Semibold", size=32)
+    name_lines = _wrap_text(draw, cluster.name, name_font)
     if len(name_lines) > 1:
-        name_lines = wrapped(draw, cluster.short, name_font)
+        name_lines = _wrap_text(draw, cluster.short, name_font)
     draw.text((MARGIN, HEIGHT - 78), name_lines[0], fill=cluster.primary_colour, font=name_font)
 
     file = io.BytesIO()
@@ -107,10 +107,10 @@ def share_picture(member: Member | None) -> bytes:
     return file.getvalue()
 
 
-def title_size(draw: ImageDraw.ImageDraw, title: str) -> int:
+def _fit_title_font_size(draw: ImageDraw.ImageDraw, title: str) -> int:
     """Return the largest font size at which the title fits on two lines, or else the smallest size."""
     for size in (88, 72, 60):
-        if len(wrapped(draw, title, font("Semibold", size))) <= 2:
+        if len(_wrap_text(draw, title, load_font("Semibold", size))) <= 2:
             return size
     return 48
 
@@ -131,20 +131,20 @@ def draw_notched_lines(picture: Image.Image, colour: str) -> None:
     picture.paste(colour, (0, LINES_TOP), mask.resize((WIDTH, LINES_HEIGHT), Image.Resampling.BOX))
 
 
-def first_lines(draw: ImageDraw.ImageDraw, text: str, face: ImageFont.FreeTypeFont) -> list[str]:
+def wrap_and_truncate(draw: ImageDraw.ImageDraw, text: str, face: ImageFont.FreeTypeFont) -> list[str]:
     """Wrap the text, and shorten it if it needs more lines than there is room for."""
     for sign, pattern in SHIFTED_SIGNS.items():
         for shifted in pattern.findall(text):
             text = text.replace(shifted, f"{sign}({unicodedata.normalize('NFKC', shifted)})", 1)
-    lines = wrapped(draw, text, face)
+    lines = _wrap_text(draw, text, face)
     length = len(" ".join(lines[:TEXT_LINES_MAX]))
     while len(lines) > TEXT_LINES_MAX:
-        lines = wrapped(draw, shorten(text, length), face)
+        lines = _wrap_text(draw, shorten(text, length), face)
         length -= 1
     return lines
 
 
-def wrapped(draw: ImageDraw.ImageDraw, text: str, face: ImageFont.FreeTypeFont) -> list[str]:
+def _wrap_text(draw: ImageDraw.ImageDraw, text: str, face: ImageFont.FreeTypeFont) -> list[str]:
     """Wrap `text` into lines that fit between the margins. A word that is too long for a line is cut off."""
     lines = [""]
     for word in text.split():

@@ -48,7 +48,7 @@ def english_names() -> EnglishNames:
     return {name_lt: (name_en, terms) for name_lt, name_en, terms in rows}
 
 
-def shown_tags(names: Iterable[str], english: EnglishNames | None = None) -> list[ShownTag]:
+def translate_tags(names: Iterable[str], english: EnglishNames | None = None) -> list[ShownTag]:
     """Translate Lithuanian tag names into the active language, keeping their order.
 
     To save a query, pass `english_names()` as `english`, which knows no aliases. Lithuanian pages need no query.
@@ -70,7 +70,7 @@ def shown_tags(names: Iterable[str], english: EnglishNames | None = None) -> lis
     return tags
 
 
-def distinct_names(tags: Iterable[ShownTag]) -> list[ShownTag]:
+def deduplicate_by_name(tags: Iterable[ShownTag]) -> list[ShownTag]:
     """Return the tags without those that read like an earlier one. Two wordings may share their English name."""
     by_name: dict[str, ShownTag] = {}
     for tag in tags:
@@ -78,16 +78,16 @@ def distinct_names(tags: Iterable[ShownTag]) -> list[ShownTag]:
     return list(by_name.values())
 
 
-def once_each(tags: Iterable[ShownTag]) -> list[ShownTag]:
+def without_redundant_tags(tags: Iterable[ShownTag]) -> list[ShownTag]:
     """Return one member's tags for a list that shows their notes. A tag takes the place of the terms in its note."""
     tags = list(tags)
     # Equipment for some work does not stand for the work.
     noted = [tag for tag in tags if tag.note and not tag.note.startswith("equipment for ")]
     by_term = {term.casefold(): tag for tag in reversed(noted) for term in tag.note.split(", ")}
-    return distinct_names(by_term.get(tag.name.casefold(), tag) for tag in tags)
+    return deduplicate_by_name(by_term.get(tag.name.casefold(), tag) for tag in tags)
 
 
-def told_apart(tags: list[ShownTag]) -> list[ShownTag]:
+def disambiguate_tag_names(tags: list[ShownTag]) -> list[ShownTag]:
     """Add the Lithuanian wording to the tags that read alike, for a list in which each leads to other members."""
     counts = Counter(tag.name.casefold() for tag in tags)
     return [tag._replace(note=tag.value) if counts[tag.name.casefold()] > 1 else tag for tag in tags]
@@ -95,4 +95,4 @@ def told_apart(tags: list[ShownTag]) -> list[ShownTag]:
 
 def join_html(tags: Iterable[ShownTag]) -> SafeString:
     """Return the tags' names, once each, as one line of escaped HTML."""
-    return mark_safe(listed(tag.html for tag in once_each(tags)))
+    return mark_safe(listed(tag.html for tag in without_redundant_tags(tags)))

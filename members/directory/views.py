@@ -16,18 +16,30 @@ from django.utils.translation import ngettext, pgettext
 from django.views.decorators.http import require_safe
 
 from cluster_portal.base.cached_urls import cached_reverse
-from cluster_portal.base.concurrency import refused_while_busy
+from cluster_portal.base.concurrency import respond_503_when_busy
 from cluster_portal.country.lt import outlines
 from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
-from members.directory.api import json_file
-from members.directory.cards import Card, Chosen, cards, members_for_cards
-from members.directory.export import csv_file, member_rows
-from members.directory.filters import FILTERS, filters, labelled_values, members_by_choice, members_by_group
-from members.directory.offers_and_needs import OFFERS_SHOWN, Match, commonest, has_needs_met, matches
-from members.directory.partial_matches import partial_cards
+from members.directory.api import render_members_json
+from members.directory.cards import Card, ChosenTags, build_member_cards, members_for_cards
+from members.directory.export import member_rows, render_csv
+from members.directory.filters import (
+    FILTERS,
+    build_filter_panel,
+    count_members_by_choice,
+    count_members_by_group,
+    labelled_values,
+)
+from members.directory.offers_and_needs import (
+    OFFERS_SHOWN,
+    Match,
+    has_enough_needs_covered,
+    match_offers_to_needs,
+    tags_by_frequency,
+)
+from members.directory.partial_matches import build_partial_match_cards
 from members.directory.query import CHOICES, PAGE_SIZE, DirectoryQuery
-from members.directory.tags import shown_tags, told_apart
+from members.directory.tags import disambiguate_tag_names, translate_tags
 from members.export_limit import EXPORTS
 from members.models import Member, TagGroup
 
@@ -52,31 +64,31 @@ def directory(request: HttpRequest) -> HttpResponse:
     The search, the filters, the view and the page number are all query parameters.
     """
     if request.GET:
-        listing = _listing(request.GET)
+        listing = _render_listing(request.GET)
     else:
-        listing = _opening_listing()
+        listing = _cached_default_listing()
     return render(request, "members/list.html", {"listing": listing})
 
 
 @cached_part
-def _opening_listing() -> SafeString:
+def _cached_default_listing() -> SafeString:
     """Return the listing with which the directory opens. The others are not cached, because there is no end to them."""
-    return _listing(QueryDict())
+    return _render_listing(QueryDict())
 
 
-def _listing(parameters: QueryDict) -> SafeString:
+def _render_listing(parameters: QueryDict) -> SafeString:
     """Render the directory's search form, filters and results, which are the same for every visitor."""
-    wanted = DirectoryQuery.read(parameters)
+    wanted = DirectoryQuery.from_params(parameters)
     offered = [member.offers for member in wanted.facets.values()]
     sought = [member.seeks for member in wanted.facets.values()]
     is_large = len(wanted.facets) > FEW
-    has_matches = has_needs_met(frozenset(chain(*offered)), frozenset(chain(*sought)), MATCHES_NEEDED)
+    has_matches = has_enough_needs_covered(frozenset(chain(*offered)), frozenset(chain(*sought)), MATCHES_NEEDED)
 
     rows: list[Match] | list[int]
     if wanted.view == "matches":
-        rows = matches(wanted)
+        rows = match_offers_to_needs(wanted)
     else:
-        rows = wanted.member_keys()
+        rows = wanted.matching_member_pks()
     page = Paginator(rows, PAGE_SIZE).get_page(parameters.get("page"))
     count = page.paginator.count
 
@@ -88,9 +100,9 @@ def _listing(parameters: QueryDict) -> SafeString:
         shown_cards = _partial_matches(wanted)
         coordinator = Member.objects.public().filter(is_coordinator=True, takes_messages=True).first()
     elif not wanted.view:
-        chosen = Chosen(offers=wanted.offers or wanted.offers_in_groups, seeks=wanted.seeks)
+        chosen = ChosenTags(offers=wanted.offers or wanted.offers_in_groups, seeks=wanted.seeks)
         members = members_for_cards(cast(list[int], list(page)), is_search=bool(wanted.q))
-        shown_cards = cards(members, wanted.words, chosen)
+        shown_cards = build_member_cards(members, wanted.words, chosen)
         if not page.has_next():
             partial = _partial_matches(wanted)
 
@@ -104,64 +116,64 @@ def _listing(parameters: QueryDict) -> SafeString:
         "is_large": is_large,
         "filters": [],
         "sorts": [],
-        "kept": hidden_parameters(wanted, has_filters=is_large),
-        "chips": chips(wanted),
-        "views": view_links(wanted, with_map=is_large, with_matches=has_matches),
+        "kept": _filter_values_without_checkbox(wanted, has_filters=is_large),
+        "chips": _active_filter_chips(wanted),
+        "views": _view_switch_links(wanted, with_map=is_large, with_matches=has_matches),
         "coordinator": coordinator,
         "page_obj": page,
         "parameters": parameters,
         "cards": shown_cards,
         "partial_cards": partial,
         "count": count,
-        "count_in_words": count_in_words(count, wanted.view),
+        "count_in_words": _format_result_count(count, wanted.view),
         "clear_url": cached_reverse("members:list"),
     }
     if is_large:
-        context["filters"] = filters(wanted)
+        context["filters"] = build_filter_panel(wanted)
         context["sorts"] = sort_links(wanted)
     is_browsing = not (wanted.q or wanted.view or wanted.conditions)
     if is_browsing or not count:
-        context["groups"] = groups_with_members(wanted, offered)
+        context["groups"] = _tag_groups_with_member_counts(wanted, offered)
     if wanted.group and count > 1 and not wanted.view and not wanted.offers:
-        context["offers"] = offers_within_groups(wanted)
+        context["offers"] = _top_offer_links_in_groups(wanted)
     elif is_browsing and not context["groups"]:
         # In a cluster whose offers the vocabulary does not know, the offers themselves are the way in.
-        context["offers"] = offer_links(wanted, commonest(offered, sought))
+        context["offers"] = _offer_filter_links(wanted, tags_by_frequency(offered, sought))
     if wanted.view == "map":
         context.update(map_context(wanted))
     return render_to_string("members/listing.html", context)
 
 
-def groups_with_members(wanted: DirectoryQuery, offered: list[list[str]]) -> list[tuple[TagGroup, int]]:
+def _tag_groups_with_member_counts(wanted: DirectoryQuery, offered: list[list[str]]) -> list[tuple[TagGroup, int]]:
     """Return the groups that are not empty, each with its number of members. `offered` has each member's offers."""
-    return [(wanted.groups[slug], count) for slug, count in members_by_group(wanted, offered).items()]
+    return [(wanted.groups[slug], count) for slug, count in count_members_by_group(wanted, offered).items()]
 
 
 def _partial_matches(wanted: DirectoryQuery) -> list[Card]:
     """Return cards for the members that pass the filters, but match only a part of the search."""
     if not wanted.q:
         return []
-    found = wanted.member_keys()
+    found = wanted.matching_member_pks()
     others = Member.objects.public().filter(*wanted.conditions.values()).exclude(pk__in=found)
-    return partial_cards(wanted.q, others, has_results=bool(found))
+    return build_partial_match_cards(wanted.q, others, has_results=bool(found))
 
 
-def offers_within_groups(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
+def _top_offer_links_in_groups(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
     """Return links to the most common offers in the chosen groups, leaving out those that all the members have."""
     in_groups = wanted.offers_in_groups
-    offered = [in_groups.intersection(member.offers) for member in wanted.facets_of_found()]
+    offered = [in_groups.intersection(member.offers) for member in wanted.facets_of_matching_members()]
     of_all = in_groups.intersection(*offered)
-    return offer_links(wanted, commonest(list(offers - of_all) for offers in offered))
+    return _offer_filter_links(wanted, tags_by_frequency(list(offers - of_all) for offers in offered))
 
 
-def offer_links(wanted: DirectoryQuery, names: list[str]) -> list[tuple[SafeString, str]]:
+def _offer_filter_links(wanted: DirectoryQuery, names: list[str]) -> list[tuple[SafeString, str]]:
     """Return a (label, URL) pair for each of the first few offers. The URL narrows the list down to that offer."""
     path = cached_reverse("members:list")
-    tags = told_apart(shown_tags(names[:OFFERS_SHOWN]))
+    tags = disambiguate_tag_names(translate_tags(names[:OFFERS_SHOWN]))
     return [(tag.html, path + wanted.query_string(offers=[tag.value])) for tag in tags]
 
 
-def count_in_words(count: int, view: str) -> str:
+def _format_result_count(count: int, view: str) -> str:
     """Return a translated text such as "5 members", or "5 products and services" if `view` is "matches"."""
     if view == "matches":
         message = ngettext("%(n)s product or service", "%(n)s products and services", count)
@@ -170,7 +182,7 @@ def count_in_words(count: int, view: str) -> str:
     return message % {"n": count}
 
 
-def hidden_parameters(wanted: DirectoryQuery, *, has_filters: bool) -> list[tuple[str, str]]:
+def _filter_values_without_checkbox(wanted: DirectoryQuery, *, has_filters: bool) -> list[tuple[str, str]]:
     """Return the chosen filter values that have no checkbox on the page, as (name, value) pairs.
 
     The search form carries them in hidden inputs, so that a new search does not lose them. If `has_filters` is false,
@@ -184,7 +196,7 @@ def hidden_parameters(wanted: DirectoryQuery, *, has_filters: bool) -> list[tupl
     return parameters
 
 
-def chips(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
+def _active_filter_chips(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
     """Return a (label, URL) pair for each chosen filter value. The URL opens the directory without that value."""
     patterns = {"offers": _("offers: %(tag)s"), "seeks": _("looks for: %(tag)s")}
     result = []
@@ -197,7 +209,7 @@ def chips(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]:
     return result
 
 
-def view_links(wanted: DirectoryQuery, *, with_map: bool, with_matches: bool) -> list[ChoiceLink]:
+def _view_switch_links(wanted: DirectoryQuery, *, with_map: bool, with_matches: bool) -> list[ChoiceLink]:
     """Return the links that switch the directory's view, keeping the search and filters of `wanted`.
 
     The link to the list is always included. `with_map` adds a link to the map, and `with_matches` adds one to the table
@@ -208,7 +220,7 @@ def view_links(wanted: DirectoryQuery, *, with_map: bool, with_matches: bool) ->
         views.append("map")
     if with_matches:
         views.append("matches")
-    return links(wanted, "view", views, current=wanted.view)
+    return _parameter_choice_links(wanted, "view", views, current=wanted.view)
 
 
 def sort_links(wanted: DirectoryQuery) -> list[ChoiceLink]:
@@ -219,10 +231,10 @@ def sort_links(wanted: DirectoryQuery) -> list[ChoiceLink]:
     sorts = ["name", "joined"]
     if wanted.q:
         sorts.insert(0, "")
-    return links(wanted, "sort", sorts, current=wanted.sort or sorts[0])
+    return _parameter_choice_links(wanted, "sort", sorts, current=wanted.sort or sorts[0])
 
 
-def links(wanted: DirectoryQuery, name: str, values: list[str], current: str) -> list[ChoiceLink]:
+def _parameter_choice_links(wanted: DirectoryQuery, name: str, values: list[str], current: str) -> list[ChoiceLink]:
     """Return a directory link for each of `values`, which sets the query parameter `name` to that value.
 
     The links keep the rest of the query `wanted`. The link for the value `current` is marked as current.
@@ -241,7 +253,7 @@ def map_context(wanted: DirectoryQuery) -> dict[str, Any]:
     `map` is the data for drawing it. `placeless` is a note on how many members have no municipality, or an empty
     string.
     """
-    counts = members_by_choice(wanted)["municipality"]
+    counts = count_members_by_choice(wanted)["municipality"]
     placeless = counts.pop("", 0)
     message = ngettext(
         "%(n)s member has not named its municipality and is not on the map.",
@@ -254,23 +266,23 @@ def map_context(wanted: DirectoryQuery) -> dict[str, Any]:
         return cached_reverse("members:list") + wanted.query_string(view="", county=[], municipality=[code])
 
     return {
-        "map": outlines.country(wanted.labels("municipality"), counts, url),
+        "map": outlines.member_map_context(wanted.choice_labels("municipality"), counts, url),
         "placeless": message % {"n": placeless} if placeless else "",
     }
 
 
 @login_not_required
 @require_safe
-@refused_while_busy
-def export(request: HttpRequest, kind: str) -> FileResponse:
+@respond_503_when_busy
+def export_members_view(request: HttpRequest, kind: str) -> FileResponse:
     """Download all members that match the directory's query parameters. `kind` is "csv" or "json"."""
-    members = DirectoryQuery.read(request.GET).members
-    with EXPORTS.slot():
+    members = DirectoryQuery.from_params(request.GET).members
+    with EXPORTS.occupy_slot():
         if kind == "csv":
-            content = csv_file(member_rows(members))
+            content = render_csv(member_rows(members))
             content_type = "text/csv; charset=utf-8"
         else:
-            content = json_file(members)
+            content = render_members_json(members)
             content_type = "application/json"
     return FileResponse(
         BytesIO(content),

@@ -7,14 +7,14 @@ from decimal import Decimal
 from django.db.models import QuerySet
 
 from cluster_portal.base.money import ZERO
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from members.fees import ledger, notices
-from members.fees.collectable import OnLeaving, fees_on_hold, fees_to_ask_for, sent_fees_and_debts
+from members.fees.collectable import OnLeaving, collectable_fees, fees_on_hold, sent_fees_and_debts
 from members.fees.mail.emails import email_remaining_debt
 from members.fees.mail.outdated import fees_of_recalled_debt_email, recall_reminders
 from members.fees.mail.recipients import payer_of
 from members.fees.mail.updating import update_unsent_emails
-from members.fees.yearly_amounts import MONTHS, months_left, share
+from members.fees.yearly_amounts import MONTHS, months_to_charge, prorate_amount
 from members.models import Departure, Fee, FeeSettings, Member, MembershipStep, User
 
 
@@ -23,7 +23,7 @@ def last_day_of_membership(leaves_on: date) -> date:
     return leaves_on - timedelta(days=1)
 
 
-def is_for_later_year(fee: Fee, leaves_on: date) -> bool:
+def is_for_year_after_leaving(fee: Fee, leaves_on: date) -> bool:
     """Return whether this is the yearly fee of a year in which the organisation is no longer a member."""
     return fee.kind == Fee.Reason.YEARLY and fee.year > last_day_of_membership(leaves_on).year
 
@@ -37,20 +37,20 @@ def readmission_undone_by(member_pk: int, leaves_on: date) -> MembershipStep | N
     return None
 
 
-def is_charged_after(fee: Fee, readmission: MembershipStep) -> bool:
+def is_charged_after_readmission(fee: Fee, readmission: MembershipStep) -> bool:
     """Return whether this is an entry fee or a yearly fee of the membership that began with the readmission."""
     return fee.kind != Fee.Reason.DEBT and fee.year >= readmission.day.year and fee.created_at >= readmission.made_at
 
 
-def is_to_be_dropped(fee: Fee) -> bool:
+def is_dropped_by_departure(fee: Fee) -> bool:
     """Return whether a confirmed departure will drop this unpaid fee, whatever its amount is by then."""
     departure = Departure.waiting_of(fee.member)
     if departure is None or departure.confirmed_day is None:
         return False
-    return is_for_later_year(fee, departure.confirmed_day) and fees_on_hold().filter(pk=fee.pk).exists()
+    return is_for_year_after_leaving(fee, departure.confirmed_day) and fees_on_hold().filter(pk=fee.pk).exists()
 
 
-def open_fees(member: Member, leaves_on: date) -> list[Fee]:
+def fees_affected_by_leaving(member: Member, leaves_on: date) -> list[Fee]:
     """Return the member's unpaid fees, and those that its leaving may drop even if they are paid.
 
     A fee of its last year also counts as unpaid if it takes an overpayment to cover it.
@@ -60,7 +60,9 @@ def open_fees(member: Member, leaves_on: date) -> list[Fee]:
     fees = []
     for fee in Fee.objects.filter(member=member, amount__gt=0).select_related("member"):
         uses_overpayment = fee.year == last_year and ledger.paid_without_overpayment(fee) < fee.paid
-        may_be_dropped = is_for_later_year(fee, leaves_on) or (readmission and is_charged_after(fee, readmission))
+        may_be_dropped = is_for_year_after_leaving(fee, leaves_on) or (
+            readmission and is_charged_after_readmission(fee, readmission)
+        )
         if fee.left or uses_overpayment or may_be_dropped:
             fees.append(fee)
     return fees
@@ -73,14 +75,14 @@ def amount_on_leaving(fee: Fee, choice: str, leaves_on: date) -> Decimal:
     an overpayment. No other fee falls below what was paid for it, because statutes differ on refunds.
     """
     if readmission := readmission_undone_by(fee.member_id, leaves_on):
-        if is_charged_after(fee, readmission):
+        if is_charged_after_readmission(fee, readmission):
             return ZERO
         if choice != OnLeaving.WAIVE:
             # The earlier ending has settled this fee.
             return fee.amount
     if choice == OnLeaving.KEEP_ALL:
         return fee.amount
-    if is_for_later_year(fee, leaves_on):
+    if is_for_year_after_leaving(fee, leaves_on):
         return ZERO
     if choice == OnLeaving.KEEP:
         return fee.amount
@@ -88,27 +90,27 @@ def amount_on_leaving(fee: Fee, choice: str, leaves_on: date) -> Decimal:
     if choice == OnLeaving.WAIVE:
         return paid
     last_day = last_day_of_membership(leaves_on)
-    if fee.kind != Fee.Reason.YEARLY or fee.year < last_day.year or _is_cut_already(fee):
+    if fee.kind != Fee.Reason.YEARLY or fee.year < last_day.year or _was_cut_by_earlier_ending(fee):
         return fee.amount
     # The fee of a member that joined during the year is already for fewer months.
-    months_charged = months_left(fee.member.joined_on, fee.year)
+    months_charged = months_to_charge(fee.member.joined_on, fee.year)
     months_after_leaving = MONTHS - last_day.month
     if months_charged <= months_after_leaving or leaves_on == fee.member.joined_on:
         return paid
-    return max(share(fee.amount, months_charged - months_after_leaving, of=months_charged), paid)
+    return max(prorate_amount(fee.amount, months_charged - months_after_leaving, of=months_charged), paid)
 
 
-def _endings_of(member_pk: int) -> QuerySet[MembershipStep]:
+def _membership_endings(member_pk: int) -> QuerySet[MembershipStep]:
     """Return the steps that ended a membership of this member, the latest first."""
     return MembershipStep.objects.filter(member=member_pk, kind=MembershipStep.Kind.END)
 
 
-def _is_cut_already(fee: Fee) -> bool:
+def _was_cut_by_earlier_ending(fee: Fee) -> bool:
     """Return whether the fee has the amount that the end of an earlier membership gave it."""
-    return any(fee in _find_old_amounts(ending) for ending in _endings_of(fee.member_id))
+    return any(fee in _amounts_before_ending(ending) for ending in _membership_endings(fee.member_id))
 
 
-def close_fees(member: Member, fees: Sequence[Fee], choice: str, leaves_on: date, by: User) -> None:
+def adjust_fees_on_leaving(member: Member, fees: Sequence[Fee], choice: str, leaves_on: date, by: User) -> None:
     """Give these open fees their new amounts, and store the old ones with the step that has just ended the membership.
 
     The caller must hold the ledger's lock.
@@ -116,35 +118,35 @@ def close_fees(member: Member, fees: Sequence[Fee], choice: str, leaves_on: date
     # All amounts are worked out first, because one change can move an overpayment to the next fee.
     amounts = {fee: amount_on_leaving(fee, choice, leaves_on) for fee in fees}
     changes = {fee: amount for fee, amount in amounts.items() if amount != fee.amount}
-    ending = _endings_of(member.pk)[0]
+    ending = _membership_endings(member.pk)[0]
     ending.lowered_fees = {str(fee.pk): [str(fee.amount), str(amount)] for fee, amount in changes.items()}
     ending.save(update_fields=["lowered_fees"])
-    _change_amounts(member, changes, by)
+    _change_amounts_and_notify(member, changes, by)
 
 
-def _change_amounts(member: Member, amounts: dict[Fee, Decimal], by: User) -> None:
+def _change_amounts_and_notify(member: Member, amounts: dict[Fee, Decimal], by: User) -> None:
     """Give the fees these amounts, and tell the member about those for which it had a notice."""
     for fee, amount in amounts.items():
         ledger.change_amount(fee, amount)
-    notices.announce_amounts(member, list(amounts), by)
+    notices.notify_of_new_amounts(member, list(amounts), by)
 
 
-def tell_of_remaining_debt(member: Member) -> None:
+def notify_of_remaining_debt(member: Member) -> None:
     """Email a member whose membership has just ended what it still owes, unless new notices have just said all of it.
 
     Fees without a notice count only if staff who see fees have decided about this ending. If it undoes a readmission,
     they count only if the readmission recalled the email about them. The caller must hold the ledger's lock.
     """
-    ending = _endings_of(member.pk)[0]
-    owed = fees_to_ask_for()
+    ending = _membership_endings(member.pk)[0]
+    owed = collectable_fees()
     if readmission_undone_by(member.pk, ending.day):
-        first_ending = MembershipStep.last_standing(member) or ending
+        first_ending = MembershipStep.last_effective_status_change(member) or ending
         untold_pks = fees_of_recalled_debt_email(member.pk, since=first_ending.made_at)
         owed = sent_fees_and_debts() | owed.filter(pk__in=untold_pks)
     elif ending.lowered_fees is None:
         owed = sent_fees_and_debts()
     fees = list(owed.filter(member=member).prefetch_related("notices"))
-    lowered = _find_old_amounts(ending)
+    lowered = _amounts_before_ending(ending)
     if all(fee.notice and fee in lowered for fee in fees):
         return
     if account := FeeSettings.current():
@@ -152,7 +154,7 @@ def tell_of_remaining_debt(member: Member) -> None:
         email_remaining_debt(payer_of(member.pk), fees, account)
 
 
-def _find_old_amounts(ending: MembershipStep) -> dict[Fee, Decimal]:
+def _amounts_before_ending(ending: MembershipStep) -> dict[Fee, Decimal]:
     """Return the fees that this ending has lowered and nobody has changed since, with the amounts that they had."""
     lowered = ending.lowered_fees or {}
     amounts = {}
@@ -166,8 +168,8 @@ def _find_old_amounts(ending: MembershipStep) -> dict[Fee, Decimal]:
 def amounts_to_restore(member: Member, left_on: date) -> dict[Fee, Decimal]:
     """Return the amounts that undoing the ending of this day gives back. A fee that was entered again is left out."""
     amounts = {}
-    ending = _endings_of(member.pk).filter(day=left_on)[0]
-    for fee, amount in _find_old_amounts(ending).items():
+    ending = _membership_endings(member.pk).filter(day=left_on)[0]
+    for fee, amount in _amounts_before_ending(ending).items():
         same = Fee.objects.filter(member=member, year=fee.year, kind=fee.kind, amount__gt=0)
         if fee.kind == Fee.Reason.DEBT:
             # A member can have several debts for one year.
@@ -177,40 +179,40 @@ def amounts_to_restore(member: Member, left_on: date) -> dict[Fee, Decimal]:
     return amounts
 
 
-def restore_fees(member: Member, by: User) -> None:
+def restore_fees_cut_on_leaving(member: Member, by: User) -> None:
     """Undo what the member's last ending did to its fees. The caller must hold the ledger's lock."""
-    ending = _endings_of(member.pk)[0]
-    _change_amounts(member, amounts_to_restore(member, ending.day), by)
+    ending = _membership_endings(member.pk)[0]
+    _change_amounts_and_notify(member, amounts_to_restore(member, ending.day), by)
     ending.lowered_fees = None
     ending.save(update_fields=["lowered_fees"])
 
 
-def forget_that_fee_was_dropped(fee: Fee) -> None:
+def unmark_fee_as_dropped(fee: Fee) -> None:
     """Take a returned member's revived fee out of its endings, so that it is not proposed again once it is waived."""
     for ending in fee.member.steps.filter(lowered_fees__isnull=False):
-        if required(ending.lowered_fees).pop(str(fee.pk), None):
+        if require_not_none(ending.lowered_fees).pop(str(fee.pk), None):
             ending.save(update_fields=["lowered_fees"])
 
 
-def decide_ahead(departure: Departure, fees: Sequence[Fee], choice: str) -> None:
+def store_departure_fee_choice(departure: Departure, fees: Sequence[Fee], choice: str) -> None:
     """Store the choice with a confirmed departure. No amount changes before its day, as it can still be withdrawn."""
     decision = {"choice": choice, "amounts": {str(fee.pk): str(fee.amount) for fee in fees}}
     Departure.objects.filter(pk=departure.pk).update(about_fees=decision)
 
 
-def update_notices(member: Member, by: User | None = None) -> None:
+def update_notices_for_departure(member: Member, by: User | None = None) -> None:
     """Cancel or resume the member's notices after its departure was confirmed, withdrawn or carried out.
 
     A sent fee whose amount changed while it was on hold gets its new notice now. Without `by`, that is issued in the
     name of whoever issued the old one. The caller must hold the ledger's lock.
     """
-    fees = fees_to_ask_for().filter(member=member).prefetch_related("notices")
+    fees = collectable_fees().filter(member=member).prefetch_related("notices")
     if changed := [fee for fee in fees if fee.notice and fee.notice.amount != fee.amount]:
-        notices.announce_amounts(member, changed, by or required(changed[0].notice).issued_by)
+        notices.notify_of_new_amounts(member, changed, by or require_not_none(changed[0].notice).issued_by)
     update_unsent_emails([member.pk], by)
 
 
-def carry_out_decision(departure: Departure, leaves_on: date, by: User | None) -> None:
+def apply_departure_fee_choice(departure: Departure, leaves_on: date, by: User | None) -> None:
     """Apply the choice that was stored with a departure, now that the membership has ended.
 
     The choice holds for all years after the membership. Any other fee that was added or changed since then stays owed,
@@ -219,10 +221,10 @@ def carry_out_decision(departure: Departure, leaves_on: date, by: User | None) -
     decision = departure.about_fees
     if not decision or by is None:
         return
-    fees = open_fees(departure.member, leaves_on)
+    fees = fees_affected_by_leaving(departure.member, leaves_on)
     decided = [
         fee
         for fee in fees
-        if is_for_later_year(fee, leaves_on) or decision["amounts"].get(str(fee.pk)) == str(fee.amount)
+        if is_for_year_after_leaving(fee, leaves_on) or decision["amounts"].get(str(fee.pk)) == str(fee.amount)
     ]
-    close_fees(departure.member, decided, decision["choice"], leaves_on, by)
+    adjust_fees_on_leaving(departure.member, decided, decision["choice"], leaves_on, by)

@@ -10,13 +10,13 @@ from decimal import Decimal
 from django.db.models import F, Q, QuerySet, Sum
 
 from cluster_portal.base.money import ZERO
-from members.fees.collectable import fees_on_hold, is_lowered_by_departure
+from members.fees.collectable import fees_on_hold, lowered_by_departure_filter
 from members.models import Fee, Member, Payment
 from members.models.fees import FeeQuerySet
 
 
 @dataclass(frozen=True)
-class Movement:
+class PaymentLine:
     """Money that the member has paid for a fee. The amount is negative if it went back to the payer."""
 
     day: date
@@ -29,7 +29,7 @@ class MemberAccount:
     """The fees that a member sees and its payments, each with the latest first."""
 
     fees: list[Fee]
-    movements: list[Movement]
+    movements: list[PaymentLine]
     # A confirmed departure will drop or lower these fees, so the member is not asked for them.
     on_hold: set[Fee]
     # This much covers debts that the member does not see here, because they have had no notice.
@@ -58,7 +58,7 @@ class MemberAccount:
         return self.to_pay or -self.overpaid
 
     @property
-    def rows(self) -> list[tuple[Fee, Decimal]]:
+    def fees_with_overpayment_cover(self) -> list[tuple[Fee, Decimal]]:
         """Return each fee with the part of it that an overpayment of another fee covers."""
         rows = []
         for fee in self.fees:
@@ -67,7 +67,7 @@ class MemberAccount:
         return rows
 
     @property
-    def purpose(self) -> str:
+    def payment_purpose(self) -> str:
         """Return what to write as the purpose of one payment for all the unpaid fees."""
         return ", ".join(fee.notice.number if fee.notice else fee.title for fee in self.unpaid)
 
@@ -81,7 +81,7 @@ def fees_shown_to_members() -> FeeQuerySet:
 
 def payable_fees() -> FeeQuerySet:
     """Return the unpaid fees that members see, except those on hold."""
-    return fees_shown_to_members().unpaid().filter(~is_lowered_by_departure())
+    return fees_shown_to_members().unpaid().filter(~lowered_by_departure_filter())
 
 
 def visible_fees(member: Member) -> QuerySet[Fee]:
@@ -89,7 +89,7 @@ def visible_fees(member: Member) -> QuerySet[Fee]:
     return fees_shown_to_members().filter(member=member)
 
 
-def account_of(member: Member) -> MemberAccount:
+def load_member_account(member: Member) -> MemberAccount:
     """Return the member's account. Payments that the desk recorded by mistake or replaced are left out."""
     fees = visible_fees(member).prefetch_related("notices").order_by("-year", "-pk")
     corrections = Q(reversals__cause__in=[Payment.Cause.MISTAKE, Payment.Cause.REPLACED])
@@ -100,7 +100,7 @@ def account_of(member: Member) -> MemberAccount:
         .select_related("fee")
         .order_by("-day", "-pk")
     )
-    movements = [Movement(payment.day, payment.corrected, payment.fee) for payment in payments if payment.corrected]
+    movements = [PaymentLine(payment.day, payment.corrected, payment.fee) for payment in payments if payment.corrected]
     other_debts = Fee.objects.filter(member=member).exclude(pk__in=[fee.pk for fee in fees])
     # Whatever a former member still owes is a debt.
     other_debts = other_debts.filter(Q(kind=Fee.Reason.DEBT) | Q(member__status=Member.Status.FORMER))

@@ -31,7 +31,7 @@ class NetPayment:
 
 
 @dataclass
-class Cover:
+class FeeCoverage:
     """The money that covers one fee."""
 
     paid_for_it: Decimal = ZERO
@@ -44,21 +44,21 @@ class Cover:
 
 
 @dataclass
-class MemberBooks:
+class MemberLedger:
     """One member's fees and payments, each with the oldest first. The dictionaries are keyed by `Fee.pk`."""
 
     fees: dict[int, Fee] = field(default_factory=dict)
     first_notice_at: dict[int, datetime | None] = field(default_factory=dict)
     payments: list[NetPayment] = field(default_factory=list)
 
-    def allocate_payments(self) -> dict[int, Cover]:
+    def allocate_payments(self) -> dict[int, FeeCoverage]:
         """Return what covers each fee, by its primary key."""
-        covers = {pk: Cover() for pk in self.fees}
+        covers = {pk: FeeCoverage() for pk in self.fees}
         for payment in self.payments:
-            self._allocate(payment, covers)
+            self._allocate_payment(payment, covers)
         return covers
 
-    def _allocate(self, payment: NetPayment, covers: dict[int, Cover]) -> None:
+    def _allocate_payment(self, payment: NetPayment, covers: dict[int, FeeCoverage]) -> None:
         """Add one payment to the covers, which hold the earlier payments."""
         own_fee = self.fees[payment.fee_pk]
         own_cover = covers[own_fee.pk]
@@ -71,7 +71,7 @@ class MemberBooks:
         if not rest and not freed:
             return
 
-        intended = self._intended_fees(payment)
+        intended = self._next_fees_to_cover(payment)
         for fee in intended:
             part = min(rest, fee.amount - covers[fee.pk].total)
             covers[fee.pk].paid_for_it += part
@@ -85,7 +85,7 @@ class MemberBooks:
             covers[fee.pk].from_overpayment += part
             overpaid -= part
 
-    def _intended_fees(self, payment: NetPayment) -> list[Fee]:
+    def _next_fees_to_cover(self, payment: NetPayment) -> list[Fee]:
         """Return the fees that the payment pays after its own, in that order. A fee can be listed twice."""
         own_fee = self.fees[payment.fee_pk]
         fees = self.fees.values()
@@ -93,19 +93,19 @@ class MemberBooks:
         successors = [
             fee for fee in fees if not own_fee.amount and (fee.kind, fee.year) == (own_fee.kind, own_fee.year)
         ]
-        sent = [fee for fee in fees if self._was_sent_before(fee, payment)]
+        sent = [fee for fee in fees if self._had_notice_before_payment(fee, payment)]
         debts = [fee for fee in fees if fee.kind == Fee.Reason.DEBT and fee.created_at <= payment.known_since]
         return [*successors, *sent, *debts]
 
-    def _was_sent_before(self, fee: Fee, payment: NetPayment) -> bool:
+    def _had_notice_before_payment(self, fee: Fee, payment: NetPayment) -> bool:
         """Return whether the fee had a notice by the payment's day. One sent after its recording never counts."""
         sent_at = self.first_notice_at[fee.pk]
         return sent_at is not None and sent_at <= payment.recorded_at and timezone.localdate(sent_at) <= payment.day
 
 
-def load_books(member_pks: Collection[int]) -> defaultdict[int, MemberBooks]:
+def load_member_ledgers(member_pks: Collection[int]) -> defaultdict[int, MemberLedger]:
     """Return the books of each of these members by its primary key, in two queries."""
-    books: defaultdict[int, MemberBooks] = defaultdict(MemberBooks)
+    books: defaultdict[int, MemberLedger] = defaultdict(MemberLedger)
     fees = Fee._base_manager.filter(member__in=member_pks).order_by("year", "pk")
     for fee in fees.annotate(first_notice_at=Min("notices__issued_at")):
         books[fee.member_id].fees[fee.pk] = fee

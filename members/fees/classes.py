@@ -35,15 +35,17 @@ class DescribedClass:
         return self.name
 
 
-def described_classes() -> list[DescribedClass]:
+def classes_with_employee_ranges() -> list[DescribedClass]:
     """Return all classes: first those by size, from the smallest, and then those that are chosen by hand."""
-    return _described(list(FeeClass.objects.all()))
+    return _add_employee_ranges(list(FeeClass.objects.all()))
 
 
-def _described(classes: Sequence[FeeClass]) -> list[DescribedClass]:
+def _add_employee_ranges(classes: Sequence[FeeClass]) -> list[DescribedClass]:
     """Give each of all the classes its range of employees, which ends where the next class begins."""
     limits = [fee_class.from_employees for fee_class in classes if fee_class.from_employees is not None]
-    return [DescribedClass(fee_class, _range_in_words(fee_class.from_employees, limits)) for fee_class in classes]
+    return [
+        DescribedClass(fee_class, _describe_employee_range(fee_class.from_employees, limits)) for fee_class in classes
+    ]
 
 
 @dataclass(frozen=True)
@@ -61,10 +63,10 @@ def public_fees() -> PublicFees | None:
     classes = list(FeeClass.objects.annotate(entry_fee=entry_fee).filter(entry_fee__isnull=False))
     if not classes:
         return None
-    return PublicFees(_described(classes), classes[0].entry_fee)
+    return PublicFees(_add_employee_ranges(classes), classes[0].entry_fee)
 
 
-def _range_in_words(first: int | None, limits: Sequence[int]) -> str:
+def _describe_employee_range(first: int | None, limits: Sequence[int]) -> str:
     """Describe the numbers of employees from `first` up to the next of the `limits`."""
     if first is None:
         return ""
@@ -86,7 +88,7 @@ def depends_on_size(classes: Sequence[FeeClass]) -> bool:
     return len(classes) > 1 and any(fee_class.from_employees is not None for fee_class in classes)
 
 
-def class_for(employees: int | None, classes: Sequence[FeeClass]) -> FeeClass | None:
+def class_for_employee_count(employees: int | None, classes: Sequence[FeeClass]) -> FeeClass | None:
     """Return the class of a member with this many employees, or None if the coordinator must choose it.
 
     The only class of a cluster applies to every member, even if its number of employees is unknown.

@@ -19,24 +19,24 @@ class OnLeaving(TextChoices):
     KEEP_ALL = "all"
 
 
-def fees_to_ask_for() -> FeeQuerySet:
+def collectable_fees() -> FeeQuerySet:
     """Return the unpaid fees, except those that a confirmed departure has put on hold."""
-    return Fee.objects.unpaid().filter(~is_lowered_by_departure())
+    return Fee.objects.unpaid().filter(~lowered_by_departure_filter())
 
 
 def fees_on_hold() -> FeeQuerySet:
     """Return the unpaid fees that a confirmed departure will drop, waive or cut on its day."""
-    return Fee.objects.unpaid().filter(is_lowered_by_departure())
+    return Fee.objects.unpaid().filter(lowered_by_departure_filter())
 
 
 def sent_fees_and_debts() -> FeeQuerySet:
     """Return the fees to ask for, except those that are only proposed."""
-    return fees_to_ask_for().filter(Q(due_on__isnull=False) | Q(kind=Fee.Reason.DEBT))
+    return collectable_fees().filter(Q(due_on__isnull=False) | Q(kind=Fee.Reason.DEBT))
 
 
 @cache
-def is_lowered_by_departure() -> Exists:
-    """Return a filter for the fees that `leaving.carry_out_decision` will lower.
+def lowered_by_departure_filter() -> Exists:
+    """Return a filter for the fees that `apply_departure_fee_choice` will lower.
 
     It repeats that function's rules in SQL, so that pages can count fees without loading them. It is cached,
     because it is slow to build and never changes.
@@ -46,14 +46,14 @@ def is_lowered_by_departure() -> Exists:
         "about_fees", Value("amounts"), fee_key, function="jsonb_extract_path_text", output_field=TextField()
     )
     is_unchanged = Q(Exact(seen_amount, Cast(OuterRef("amount"), TextField())))
-    is_dropped = _is_yearly_and_leaves_before(month=1) & ~Q(about_fees__choice=OnLeaving.KEEP_ALL)
-    is_cut = _is_yearly_and_leaves_before(month=12) & Q(about_fees__choice=OnLeaving.MONTHS)
+    is_dropped = _leaves_before_month_filter(month=1) & ~Q(about_fees__choice=OnLeaving.KEEP_ALL)
+    is_cut = _leaves_before_month_filter(month=12) & Q(about_fees__choice=OnLeaving.MONTHS)
     is_waived = Q(about_fees__choice=OnLeaving.WAIVE)
     decided = Departure.objects.waiting().filter(member=OuterRef("member"), about_fees__isnull=False)
     return Exists(decided.filter(is_dropped | (is_unchanged & (is_cut | is_waived))))
 
 
-def _is_yearly_and_leaves_before(month: int) -> Q:
+def _leaves_before_month_filter(month: int) -> Q:
     """Return a condition on departures: the outer fee is yearly, and this month of its year is after the membership."""
     first_day = Func(OuterRef("year"), month, 1, function="make_date", output_field=DateField())
     return Q(Exact(Cast(OuterRef("kind"), TextField()), Value(Fee.Reason.YEARLY)), confirmed_day__lte=first_day)

@@ -11,11 +11,11 @@ from django.utils import timezone
 from stdnum import iban
 
 from cluster_portal.base.money import ZERO
-from cluster_portal.base.numbering import number_after_the_last
-from cluster_portal.base.required import required
+from cluster_portal.base.numbering import peek_next_number
+from cluster_portal.base.required import require_not_none
 from members.fees import ledger
-from members.fees.statements.keys import first_key
-from members.fees.yearly_amounts import proposals_for
+from members.fees.statements.keys import first_occurrence_key
+from members.fees.yearly_amounts import suggest_yearly_fees
 from members.models import BankEntry, Billing, Fee, FeeClass, FeeSettings, Member, Payment, PaymentNotice, User
 
 IBAN = "LT121000011101001000"
@@ -43,7 +43,7 @@ WAIVED = "taikomosios-gamybos-institutas"
 NEWCOMER = "pamario-pramones-parkas"
 
 
-def demo_day() -> date:
+def demo_creation_date() -> date:
     """Return the day on which the demo was created. Its fees and its sample statement are dated from that day."""
     return timezone.localdate(User.objects.filter(is_demo=True).earliest("date_joined").date_joined)
 
@@ -54,14 +54,14 @@ def example_iban(number: int) -> str:
     return f"LT{iban.calc_check_digits(f'LT00{account}')}{account}"
 
 
-def example_fees(members: Mapping[str, Member], coordinator: User) -> None:
+def create_example_fees(members: Mapping[str, Member], coordinator: User) -> None:
     """Switch fees on, and create those of the example `members`, which are given by slug.
 
     A cluster that has set fees already keeps them, and gets no examples.
     """
     if FeeSettings.objects.exists():
         return
-    today = demo_day()
+    today = demo_creation_date()
     account = FeeSettings.objects.create(
         pk=FeeSettings.PRIMARY_KEY,
         payee="Asociacija „Klasteris“ (pavyzdys)",
@@ -77,55 +77,57 @@ def example_fees(members: Mapping[str, Member], coordinator: User) -> None:
     Billing.objects.bulk_create(
         Billing(member=member, email=f"{slug}@example.org") for slug, member in members.items() if slug != DUE
     )
-    books = ExampleBooks(account, coordinator, today)
-    _last_year(books, members)
-    _this_year(books, members)
-    ledger.record(books.payments)
+    books = ExampleLedger(account, coordinator, today)
+    _create_last_years_fees(books, members)
+    _create_this_years_fees(books, members)
+    ledger.record_payments(books.payments)
 
 
-def _last_year(books: "ExampleBooks", members: Mapping[str, Member]) -> None:
+def _create_last_years_fees(books: "ExampleLedger", members: Mapping[str, Member]) -> None:
     """Create last year's fees, which are all settled."""
     year = books.today.year - 1
     earlier = [member for slug, member in members.items() if slug != NEWCOMER]
-    for fee in books.charge([member for member in earlier if required(member.joined_on).year <= year], year):
+    for fee in books.charge_fees(
+        [member for member in earlier if require_not_none(member.joined_on).year <= year], year
+    ):
         if fee.member.slug == WAIVED:
             ledger.change_amount(fee, ZERO)
         else:
-            books.pay(books.notify(fee))
+            books.add_bank_payment(books.issue_notice(fee))
 
 
-def _this_year(books: "ExampleBooks", members: Mapping[str, Member]) -> None:
+def _create_this_years_fees(books: "ExampleLedger", members: Mapping[str, Member]) -> None:
     """Create this year's fees in every state, and a debt from before last year."""
     year = books.today.year
     yearly = {}
-    for fee in books.charge(list(members.values()), year):
+    for fee in books.charge_fees(list(members.values()), year):
         if fee.kind == Fee.Reason.YEARLY:
             yearly[fee.member.slug] = fee
         elif fee.member.slug != NEWCOMER:
-            books.pay(books.notify(fee))
+            books.add_bank_payment(books.issue_notice(fee))
 
     ledger.change_amount(yearly[WAIVED], ZERO)
-    books.pay(books.notify(yearly[PAID]))
-    books.pay(books.notify(yearly[PART_PAID]), yearly[PART_PAID].amount / 2)
-    books.pay(books.notify(yearly[OVERPAID]), yearly[OVERPAID].amount + 50)
+    books.add_bank_payment(books.issue_notice(yearly[PAID]))
+    books.add_bank_payment(books.issue_notice(yearly[PART_PAID]), yearly[PART_PAID].amount / 2)
+    books.add_bank_payment(books.issue_notice(yearly[OVERPAID]), yearly[OVERPAID].amount + 50)
 
-    notice = books.notify(yearly[PAID_AFTER_A_MISTAKE])
-    books.pay_by_mistake(notice)
-    books.pay(notice)
+    notice = books.issue_notice(yearly[PAID_AFTER_A_MISTAKE])
+    books.record_and_undo_payment(notice)
+    books.add_bank_payment(notice)
 
-    books.notify(yearly[PAID_BY_HAND])
-    books.payments.append(books.by_hand(yearly[PAID_BY_HAND], books.days_ago(PAID_BY_HAND_DAYS_AGO)))
+    books.issue_notice(yearly[PAID_BY_HAND])
+    books.payments.append(books.build_manual_payment(yearly[PAID_BY_HAND], books.days_ago(PAID_BY_HAND_DAYS_AGO)))
 
     debt = Fee(member=members[IN_DEBT], year=year - 2, kind=Fee.Reason.DEBT, amount=Decimal(250))
     debt.created_at = yearly[IN_DEBT].created_at
-    ledger.charge([debt])
+    ledger.charge_fees([debt])
     for fee in (debt, yearly[IN_DEBT]):
-        books.notify(fee)
+        books.issue_notice(fee)
         fee.reminded_at = _morning_of(books.days_ago(SAMPLE_DAYS + 1))
         fee.save(update_fields=["reminded_at"])
 
     for slug in (DUE, ALSO_DUE):
-        books.notify(yearly[slug], books.days_ago(SAMPLE_DAYS + 2))
+        books.issue_notice(yearly[slug], books.days_ago(SAMPLE_DAYS + 2))
 
 
 def _morning_of(day: date) -> datetime:
@@ -133,7 +135,7 @@ def _morning_of(day: date) -> datetime:
     return timezone.make_aware(datetime.combine(day, time(10)))
 
 
-class ExampleBooks:
+class ExampleLedger:
     """The coordinator's past work on fees. `payments` collects the payments, so that they are recorded together."""
 
     def __init__(self, account: FeeSettings, coordinator: User, today: date) -> None:
@@ -147,24 +149,24 @@ class ExampleBooks:
         """Return the day that was this many days before the demo was created."""
         return self.today - timedelta(days=days)
 
-    def charge(self, members: list[Member], year: int) -> list[Fee]:
+    def charge_fees(self, members: list[Member], year: int) -> list[Fee]:
         """Charge the proposed yearly fees, and the entry fees of those that joined in the year."""
         # Early in a year, its fees were charged in advance. Otherwise none of them could be overdue yet.
         usual_day = min(date(year, 1, 15), self.days_ago(60))
         fees = []
-        for proposal in proposals_for(members, year):
+        for proposal in suggest_yearly_fees(members, year):
             member = proposal.member
-            joined_on = required(member.joined_on)
+            joined_on = require_not_none(member.joined_on)
             its_fees = [proposal.as_fee(proposal.amount)]
             if joined_on.year == year or member.slug == NEWCOMER:
                 its_fees.append(Fee(member=member, year=year, kind=Fee.Reason.ENTRY, amount=ENTRY_FEE))
             for fee in its_fees:
                 fee.created_at = _morning_of(max(usual_day, joined_on))
             fees += its_fees
-        ledger.charge(fees)
+        ledger.charge_fees(fees)
         return fees
 
-    def notify(self, fee: Fee, day: date | None = None) -> PaymentNotice:
+    def issue_notice(self, fee: Fee, day: date | None = None) -> PaymentNotice:
         """Issue the fee's notice on this day, by default on the one on which the fee was charged."""
         day = day or timezone.localdate(fee.created_at)
         fee.due_on = day + timedelta(days=self.account.days_to_pay)
@@ -172,7 +174,7 @@ class ExampleBooks:
         return PaymentNotice.objects.create(
             fee=fee,
             year=fee.year,
-            sequence=number_after_the_last(PaymentNotice, "sequence", year=fee.year),
+            sequence=peek_next_number(PaymentNotice, "sequence", year=fee.year),
             amount=fee.amount,
             to_pay=fee.amount,
             due_on=fee.due_on,
@@ -184,18 +186,18 @@ class ExampleBooks:
             issued_by=self.coordinator,
         )
 
-    def by_hand(self, fee: Fee, day: date) -> Payment:
+    def build_manual_payment(self, fee: Fee, day: date) -> Payment:
         """Return an unsaved payment of the whole fee."""
         return Payment(fee=fee, amount=fee.amount, day=day, recorded_at=_morning_of(day), recorded_by=self.coordinator)
 
-    def pay(self, notice: PaymentNotice, amount: Decimal | None = None) -> None:
+    def add_bank_payment(self, notice: PaymentNotice, amount: Decimal | None = None) -> None:
         """Add a payment from a bank statement, a week or two after the notice. By default it pays in full."""
         day = timezone.localdate(notice.issued_at) + timedelta(days=7 + notice.sequence)
-        payment = self.by_hand(notice.fee, day)
+        payment = self.build_manual_payment(notice.fee, day)
         payment.amount = amount or notice.to_pay
         payer_iban = example_iban(notice.fee.member_id)
         payment.bank_entry = BankEntry.objects.create(
-            key=first_key(IBAN, notice.number, day, payment.amount, payer_iban, 0),
+            key=first_occurrence_key(IBAN, notice.number, day, payment.amount, payer_iban, 0),
             day=day,
             amount=payment.amount,
             payer_name=notice.member_name,
@@ -204,10 +206,10 @@ class ExampleBooks:
         )
         self.payments.append(payment)
 
-    def pay_by_mistake(self, notice: PaymentNotice) -> None:
+    def record_and_undo_payment(self, notice: PaymentNotice) -> None:
         """Record a payment by hand, and undo it on the next day."""
-        payment = self.by_hand(notice.fee, timezone.localdate(notice.issued_at) + timedelta(days=2))
-        ledger.record([payment])
-        reversal = ledger.reversal_of(payment, Payment.Cause.MISTAKE, day=payment.day, by=self.coordinator)
+        payment = self.build_manual_payment(notice.fee, timezone.localdate(notice.issued_at) + timedelta(days=2))
+        ledger.record_payments([payment])
+        reversal = ledger.build_reversal(payment, Payment.Cause.MISTAKE, day=payment.day, by=self.coordinator)
         reversal.recorded_at = payment.recorded_at + timedelta(days=1)
         self.payments.append(reversal)

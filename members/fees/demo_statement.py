@@ -13,13 +13,17 @@ from members.models import Fee, PaymentNotice, User
 
 def has_sample() -> bool:
     """Return whether this is a demo with example fees. A demo that an earlier release created has none."""
-    return settings.DEMO and User.objects.filter(is_demo=True).exists() and bool(_example_notices(demo.demo_day()))
+    return (
+        settings.DEMO
+        and User.objects.filter(is_demo=True).exists()
+        and bool(_example_notices(demo.demo_creation_date()))
+    )
 
 
 def sample_statement() -> bytes:
     """Return the sample. It does not depend on today or on what has been paid, so its payments count only once."""
-    created = demo.demo_day()
-    entries = sorted([*_of_members(created), *_of_others(created)], key=lambda entry: entry.day)
+    created = demo.demo_creation_date()
+    entries = sorted([*_member_payment_entries(created), *_non_fee_entries(created)], key=lambda entry: entry.day)
     return statement_xml(demo.IBAN, entries, period=(created - timedelta(days=demo.SAMPLE_DAYS), created))
 
 
@@ -36,7 +40,7 @@ def _example_notices(created: date) -> dict[str, list[PaymentNotice]]:
     return notices
 
 
-def _of_members(created: date) -> Iterator[ExampleEntry]:
+def _member_payment_entries(created: date) -> Iterator[ExampleEntry]:
     """Yield the payments of the example members, except those of a member that has been merged or given a new slug."""
     notices = _example_notices(created)
     # Each row has the member, the days before the demo's creation, the share that is paid, and the purpose.
@@ -60,7 +64,7 @@ def _of_members(created: date) -> Iterator[ExampleEntry]:
             )
 
 
-def _of_others(created: date) -> Iterator[ExampleEntry]:
+def _non_fee_entries(created: date) -> Iterator[ExampleEntry]:
     """Yield a credit that is no fee, a wage, and a credit in another currency."""
     rows = (
         (7, "85.00", "EUR", "Pavyzdinė kolegija", "Už seminaro dalyvį"),

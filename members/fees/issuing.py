@@ -9,25 +9,25 @@ from itertools import count
 
 from django.utils import timezone
 
-from cluster_portal.base.numbering import number_after_the_last
-from cluster_portal.base.required import required
-from members.fees.collectable import fees_to_ask_for
+from cluster_portal.base.numbering import peek_next_number
+from cluster_portal.base.required import require_not_none
+from members.fees.collectable import collectable_fees
 from members.fees.mail.emails import email_notices
-from members.fees.mail.outdated import unsent_notices
+from members.fees.mail.outdated import unsent_notice_emails
 from members.fees.mail.recipients import Payer
 from members.models import Fee, FeeSettings, PaymentNotice, User
 
 
 def last_day_to_pay() -> date:
     """Return the last day to pay a notice that is issued today."""
-    return timezone.localdate() + timedelta(days=required(FeeSettings.current()).days_to_pay)
+    return timezone.localdate() + timedelta(days=require_not_none(FeeSettings.current()).days_to_pay)
 
 
 def draft_notices(fees: Sequence[Fee]) -> list[PaymentNotice]:
     """Return an unsaved notice for each fee, with the next numbers of the fee's year. The fees need a `due_on`."""
-    account = required(FeeSettings.current())
+    account = require_not_none(FeeSettings.current())
     years = {fee.year for fee in fees}
-    sequences = {year: count(number_after_the_last(PaymentNotice, "sequence", year=year)) for year in years}
+    sequences = {year: count(peek_next_number(PaymentNotice, "sequence", year=year)) for year in years}
     return [
         PaymentNotice(
             fee=fee,
@@ -35,7 +35,7 @@ def draft_notices(fees: Sequence[Fee]) -> list[PaymentNotice]:
             sequence=next(sequences[fee.year]),
             amount=fee.amount,
             to_pay=fee.left,
-            due_on=required(fee.due_on),
+            due_on=require_not_none(fee.due_on),
             payee=account.payee,
             iban=account.iban,
             member_name=fee.member.legal_name or fee.member.name,
@@ -45,7 +45,7 @@ def draft_notices(fees: Sequence[Fee]) -> list[PaymentNotice]:
     ]
 
 
-def notice_as_of_today(fee: Fee) -> PaymentNotice:
+def current_or_draft_notice(fee: Fee) -> PaymentNotice:
     """Return the notice of an unpaid fee that was sent, or an unsaved replacement if its details are out of date."""
     notice = fee.notice
     [draft] = draft_notices([fee])
@@ -55,9 +55,9 @@ def notice_as_of_today(fee: Fee) -> PaymentNotice:
     return draft
 
 
-def renew_notice(fee_pk: int, by: User) -> PaymentNotice:
+def reissue_notice_if_outdated(fee_pk: int, by: User) -> PaymentNotice:
     """Return the notice of an unpaid fee that was sent, after replacing it if it is out of date."""
-    notice = notice_as_of_today(Fee.objects.select_related("member").get(pk=fee_pk))
+    notice = current_or_draft_notice(Fee.objects.select_related("member").get(pk=fee_pk))
     if notice.pk is None:
         notice.issued_by = by
         notice.save()
@@ -71,12 +71,12 @@ def queue_notices(payer: Payer, notices: list[PaymentNotice], by: User) -> None:
     """
     fee_pks = {notice.fee_id for notice in notices}
     recalled_pks: set[int] = set()
-    for copies, carried_pks in unsent_notices(payer.member.pk):
-        if (carried_pks & fee_pks or _any_out_of_date(carried_pks)) and copies.recall():
+    for copies, carried_pks in unsent_notice_emails(payer.member.pk):
+        if (carried_pks & fee_pks or _is_any_notice_outdated(carried_pks)) and copies.recall():
             recalled_pks |= carried_pks
     if recalled_pks:
-        asked_for = fees_to_ask_for().filter(pk__in=fee_pks | recalled_pks)
-        notices = [renew_notice(fee_pk, by) for fee_pk in asked_for.values_list("pk", flat=True)]
+        asked_for = collectable_fees().filter(pk__in=fee_pks | recalled_pks)
+        notices = [reissue_notice_if_outdated(fee_pk, by) for fee_pk in asked_for.values_list("pk", flat=True)]
         Fee.objects.filter(pk__in=recalled_pks).exclude(pk__in=asked_for).update(is_notice_cancelled=True)
     if resumed_pks := [notice.fee_id for notice in notices if notice.fee.is_notice_cancelled]:
         Fee.objects.filter(pk__in=resumed_pks).update(is_notice_cancelled=False)
@@ -84,7 +84,7 @@ def queue_notices(payer: Payer, notices: list[PaymentNotice], by: User) -> None:
         email_notices(payer, notices)
 
 
-def _any_out_of_date(fee_pks: Collection[int]) -> bool:
+def _is_any_notice_outdated(fee_pks: Collection[int]) -> bool:
     """Return whether the notice of any of these fees is out of date or needless. The fees must have been sent."""
-    fees = fees_to_ask_for().filter(pk__in=fee_pks).select_related("member")
-    return len(fees) < len(fee_pks) or any(notice_as_of_today(fee).pk is None for fee in fees)
+    fees = collectable_fees().filter(pk__in=fee_pks).select_related("member")
+    return len(fees) < len(fee_pks) or any(current_or_draft_notice(fee).pk is None for fee in fees)

@@ -7,7 +7,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.money import euros
 from members.fees import ledger
-from members.fees.yearly_amounts import FeeProposal, proposals_for
+from members.fees.yearly_amounts import SuggestedFee, suggest_yearly_fees
 from members.models import Fee, FeeSettings, Member, MembershipStep
 
 # A member that is entered later than this after joining is an old one, whose entry fee was settled outside the portal.
@@ -28,7 +28,7 @@ class FirstFees:
         """
         self.member = member
         self.entry_fee: Fee | None = None
-        self.fee_proposals: list[FeeProposal] = []
+        self.suggested_fees: list[SuggestedFee] = []
         # A returning member can already have yearly fees for these years. They stay as they are.
         self.existing: list[Fee] = []
         fee_settings = FeeSettings.current()
@@ -50,12 +50,12 @@ class FirstFees:
             if existing := charged.filter(kind=Fee.Reason.YEARLY, year=year).first():
                 self.existing.append(existing)
             else:
-                self.fee_proposals += proposals_for([member], year, stated_size)
+                self.suggested_fees += suggest_yearly_fees([member], year, stated_size)
 
     @property
     def fees(self) -> list[Fee]:
         """Return the unsaved fees."""
-        yearly = [proposal.as_fee(proposal.amount) for proposal in self.fee_proposals]
+        yearly = [proposal.as_fee(proposal.amount) for proposal in self.suggested_fees]
         if self.entry_fee:
             return [self.entry_fee, *yearly]
         return yearly
@@ -66,11 +66,11 @@ class FirstFees:
         proposed = _("Proposed: %(fee)s, %(amount)s.")
         if self.entry_fee:
             sentences.append(proposed % {"fee": self.entry_fee.title, "amount": euros(self.entry_fee.amount)})
-        for proposal in self.fee_proposals:
+        for proposal in self.suggested_fees:
             fee = proposal.as_fee(proposal.amount)
             explained = f"{euros(fee.amount)} ({'; '.join(proposal.reasons)})"
             sentences.append(proposed % {"fee": fee.title, "amount": explained})
-        if any(proposal.is_guess for proposal in self.fee_proposals):
+        if any(proposal.is_guess for proposal in self.suggested_fees):
             sentences.append(_("Its size or class is not known, so check the amount before you send the notice."))
         elif sentences:
             sentences.append(_("No payment notice is sent yet, and you can change the amounts under “Fees”."))
@@ -84,13 +84,13 @@ class FirstFees:
     def charge(self) -> None:
         """Save the fees as proposals that have not been sent. The member must be saved, and the ledger locked."""
         if fees := self.fees:
-            ledger.charge(fees)
+            ledger.charge_fees(fees)
 
 
-def day_of_first_attempt(member: Member) -> date:
+def day_readmission_first_entered(member: Member) -> date:
     """Return the day on which a former member's readmission is first entered: today, unless one has been undone."""
     attempts = member.steps.filter(kind__in=[MembershipStep.Kind.READMIT, MembershipStep.Kind.VOID_READMIT])
-    if ending := MembershipStep.last_standing(member):
+    if ending := MembershipStep.last_effective_status_change(member):
         attempts = attempts.filter(pk__gt=ending.pk).exclude(day=ending.day)
     return timezone.localdate(min([timezone.now(), *attempts.values_list("made_at", flat=True)]))
 

@@ -20,7 +20,7 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.money import ZERO
 from cluster_portal.desk.steps import StepRefused
-from members.fees.allocation import load_books
+from members.fees.allocation import load_member_ledgers
 from members.fees.mail.outdated import recall_reminders
 from members.fees.mail.updating import update_unsent_emails
 from members.models import BankEntry, Fee, Member, Payment, ReplacedPayment, User
@@ -36,7 +36,7 @@ def lock_ledger() -> None:
 
 
 @transaction.atomic
-def charge(fees: Sequence[Fee]) -> None:
+def charge_fees(fees: Sequence[Fee]) -> None:
     """Save new fees, and cover them with what their members have overpaid. The objects get their new `paid`."""
     lock_ledger()
     Fee.objects.bulk_create(fees)
@@ -52,7 +52,7 @@ def charge(fees: Sequence[Fee]) -> None:
 def change_amount(fee: Fee, amount: Decimal) -> None:
     """Change the amount of a fee, without telling the member. Zero waives the fee, and frees what was paid for it.
 
-    The caller sees to the member's notices, usually with `notices.amount_changed`.
+    The caller sees to the member's notices, usually with `notices.notify_of_new_amount`.
 
     Raise StepRefused if this would revive a waived fee while the member has another yearly fee for the same year.
     """
@@ -68,8 +68,8 @@ def change_amount(fee: Fee, amount: Decimal) -> None:
 
 
 @transaction.atomic
-def record(payments: Sequence[Payment], replacements: Sequence[ReplacedPayment] = ()) -> None:
-    """Save new payments, reversals and links to replaced payments. Build a reversal with `reversal_of`.
+def record_payments(payments: Sequence[Payment], replacements: Sequence[ReplacedPayment] = ()) -> None:
+    """Save new payments, reversals and links to replaced payments. Build a reversal with `build_reversal`.
 
     Raise StepRefused, and save nothing, if more would be reversed than was paid, or if more of a bank's entry would be
     assigned than it holds.
@@ -79,8 +79,8 @@ def record(payments: Sequence[Payment], replacements: Sequence[ReplacedPayment] 
     Payment.objects.bulk_create(payment for payment in payments if not payment.cause)
     Payment.objects.bulk_create(payment for payment in payments if payment.cause)
     ReplacedPayment.objects.bulk_create(replacements)
-    _refuse_reversing_too_much({payment.reverses_id for payment in payments if payment.reverses_id})
-    _refuse_assigning_too_much({payment.bank_entry_id for payment in payments if payment.bank_entry_id})
+    _validate_reversal_totals({payment.reverses_id for payment in payments if payment.reverses_id})
+    _validate_bank_entry_totals({payment.bank_entry_id for payment in payments if payment.bank_entry_id})
     fees = Fee._base_manager.filter(pk__in={payment.fee_id for payment in payments})
     member_pks = set(fees.values_list("member", flat=True))
     settle(member_pks)
@@ -88,7 +88,7 @@ def record(payments: Sequence[Payment], replacements: Sequence[ReplacedPayment] 
         update_unsent_emails(member_pks, payments[0].recorded_by)
 
 
-def reversal_of(
+def build_reversal(
     payment: Payment,
     cause: Payment.Cause,
     *,
@@ -110,7 +110,7 @@ def reversal_of(
     )
 
 
-def cancellation_of(refund: Payment, *, by: User) -> Payment:
+def build_refund_cancellation(refund: Payment, *, by: User) -> Payment:
     """Return the unsaved row that cancels a refund or a bank's reversal. It has the same day, so no period shows it."""
     return Payment(
         fee=refund.fee,
@@ -124,14 +124,14 @@ def cancellation_of(refund: Payment, *, by: User) -> Payment:
     )
 
 
-def _refuse_reversing_too_much(payment_pks: Collection[int]) -> None:
+def _validate_reversal_totals(payment_pks: Collection[int]) -> None:
     """Raise StepRefused if the reversals of one of these payments exceed it."""
     for payment in Payment.objects.filter(pk__in=payment_pks).annotate(reversed=Sum("reversals__amount")):
         if payment.amount + payment.reversed < 0:
             raise StepRefused(_("More cannot be undone than was paid. Nothing was changed."))
 
 
-def _refuse_assigning_too_much(entry_pks: Collection[int]) -> None:
+def _validate_bank_entry_totals(entry_pks: Collection[int]) -> None:
     """Raise StepRefused if the payments of one of these entries of bank statements exceed it."""
     for entry in BankEntry.objects.filter(pk__in=entry_pks).annotate(assigned=Sum("payments__amount")):
         if abs(entry.assigned) > abs(entry.amount):
@@ -145,7 +145,7 @@ def settle(member_pks: Collection[int]) -> dict[int, Decimal]:
     """
     covered: dict[int, Decimal] = {}
     changed = []
-    for books in load_books(member_pks).values():
+    for books in load_member_ledgers(member_pks).values():
         covered |= {pk: cover.total for pk, cover in books.allocate_payments().items()}
         for fee in books.fees.values():
             if fee.paid != covered[fee.pk]:
@@ -156,9 +156,9 @@ def settle(member_pks: Collection[int]) -> dict[int, Decimal]:
     return covered
 
 
-def paid_if_changed(fee: Fee, amount: Decimal) -> Decimal:
+def amount_paid_if_fee_changed(fee: Fee, amount: Decimal) -> Decimal:
     """Return how much of the fee would be paid if it had this amount. Nothing is changed."""
-    books = load_books([fee.member_id])[fee.member_id]
+    books = load_member_ledgers([fee.member_id])[fee.member_id]
     books.fees[fee.pk].amount = amount
     return books.allocate_payments()[fee.pk].total
 
@@ -167,7 +167,7 @@ def paid_without_overpayment(fee: Fee) -> Decimal:
     """Return the part of the fee that the member has paid for it, and that therefore stays if the rest is waived."""
     if not fee.paid or not fee.pk:
         return fee.paid
-    return load_books([fee.member_id])[fee.member_id].allocate_payments()[fee.pk].paid_for_it
+    return load_member_ledgers([fee.member_id])[fee.member_id].allocate_payments()[fee.pk].paid_for_it
 
 
 def balances(member_pks: Iterable[int]) -> dict[int, Decimal]:

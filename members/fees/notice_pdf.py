@@ -14,24 +14,28 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.money import euros
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.outbox import AttachedFile
-from cluster_portal.reports.documents import typeset
+from cluster_portal.reports.documents import compile_typst_pdf
 from members.models import PaymentNotice
 
 LAYOUT = Path(settings.BASE_DIR, "templates", "members", "fees", "notice.typ")
 
 
-def pdf_file(notices: Sequence[PaymentNotice], language: str) -> AttachedFile:
+def render_notices_pdf(notices: Sequence[PaymentNotice], language: str) -> AttachedFile:
     """Return a PDF with a page for each of these notices of one member."""
     with translation.override(language):
         cluster = identity()
-        words = {"language": language, "cluster": cluster.name, "pages": [_page(notice) for notice in notices]}
-        content = typeset(LAYOUT, words, notices[-1].issued_at)
+        words = {
+            "language": language,
+            "cluster": cluster.name,
+            "pages": [_notice_page_context(notice) for notice in notices],
+        }
+        content = compile_typst_pdf(LAYOUT, words, notices[-1].issued_at)
     return AttachedFile(f"{notices[0].number}.pdf", content)
 
 
 def pdf_response(request: HttpRequest, notice: PaymentNotice, language: str) -> HttpResponseBase:
     """Return the response that shows a notice's PDF in the browser."""
-    file = pdf_file([notice], language)
+    file = render_notices_pdf([notice], language)
     response = HttpResponse(file.content, content_type="application/pdf")
     response["Content-Disposition"] = f'inline; filename="{file.name}"'
     # Browsers cannot show a PDF under the Content Security Policy, which must still apply to the views' error pages.
@@ -46,7 +50,7 @@ def replacement_note(notice: PaymentNotice) -> str:
     return _("This notice replaces notice %(number)s.") % {"number": earlier[-1].number}
 
 
-def _page(notice: PaymentNotice) -> dict[str, object]:
+def _notice_page_context(notice: PaymentNotice) -> dict[str, object]:
     """Return the texts of one notice, under the keys that the layout uses."""
     member = [notice.member_name]
     if notice.company_code:

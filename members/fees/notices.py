@@ -15,13 +15,13 @@ from cluster_portal.desk.steps import Preview
 from cluster_portal.identity.current import read_once
 from cluster_portal.mail.outbox import Letter, MailPreview
 from members.fees import ledger
-from members.fees.account import account_of
-from members.fees.collectable import fees_on_hold, fees_to_ask_for
-from members.fees.issuing import draft_notices, last_day_to_pay, queue_notices, renew_notice
-from members.fees.mail.emails import email_nothing_left, email_notices
-from members.fees.mail.lookups import emails_about, fee_topic
+from members.fees.account import load_member_account
+from members.fees.collectable import collectable_fees, fees_on_hold
+from members.fees.issuing import draft_notices, last_day_to_pay, queue_notices, reissue_notice_if_outdated
+from members.fees.mail.emails import email_nothing_left_to_pay, email_notices
+from members.fees.mail.lookups import fee_emails_of_members, fee_topic
 from members.fees.mail.outdated import NOTHING_LEFT, notice_known_to_member, recall_reminders
-from members.fees.mail.recipients import Payer, payer_of, payers
+from members.fees.mail.recipients import Payer, payer_of, payers_by_member
 from members.fees.mail.updating import update_unsent_emails
 from members.models import Fee, Member, PaymentNotice, User
 from members.models.fees import FeeQuerySet
@@ -48,17 +48,17 @@ class SentNotices:
             message = ngettext("%(count)s notice is on its way.", "%(count)s notices are on their way.", len(emailed))
             sentences.append(message % {"count": len(emailed)})
         if self.unreached:
-            sentences.append(no_address_message(self.unreached))
+            sentences.append(describe_members_without_email(self.unreached))
         return " ".join(sentences)
 
 
-def no_address_message(members: Sequence[Member]) -> str:
+def describe_members_without_email(members: Sequence[Member]) -> str:
     """Return the sentences that ask the coordinator to pass on the notices of these members."""
     message = _("No email address is known for: %(members)s. Download the notice from the fee’s page.")
-    return message % {"members": some_names(members)}
+    return message % {"members": format_short_member_list(members)}
 
 
-def explain_hold(fee: Fee) -> str:
+def describe_why_fee_on_hold(fee: Fee) -> str:
     """Return why the member is not asked to pay this fee, or "" if the fee is not on hold."""
     if not fees_on_hold().filter(pk=fee.pk).exists():
         return ""
@@ -68,7 +68,7 @@ def explain_hold(fee: Fee) -> str:
     )
 
 
-def some_names(members: Sequence[Member]) -> str:
+def format_short_member_list(members: Sequence[Member]) -> str:
     """Return the members' names for a message. A long list ends with the number of the others."""
     names = ", ".join(str(member) for member in members[:NAMED])
     if len(members) <= NAMED:
@@ -76,23 +76,23 @@ def some_names(members: Sequence[Member]) -> str:
     return _("%(names)s and %(count)s more") % {"names": names, "count": len(members) - NAMED}
 
 
-def to_send(year: int | None = None) -> FeeQuerySet:
+def fees_awaiting_first_notice(year: int | None = None) -> FeeQuerySet:
     """Return the fees that wait for their first notice, in this year or in any."""
     if year is None:
-        return fees_to_ask_for().unsent()
-    return fees_to_ask_for().unsent().filter(year=year)
+        return collectable_fees().unsent()
+    return collectable_fees().unsent().filter(year=year)
 
 
-def to_remind(year: int | None = None) -> FeeQuerySet:
+def overdue_fees_to_remind_of(year: int | None = None) -> FeeQuerySet:
     """Return the overdue fees of all years. With `year`, leave out the members that are only late with later ones."""
-    overdue = fees_to_ask_for().overdue()
+    overdue = collectable_fees().overdue()
     if year is None:
         return overdue
     late_members = overdue.filter(year__lte=year).values("member")
     return overdue.filter(member__in=late_members)
 
 
-def by_member(fees: Iterable[Fee]) -> dict[int, list[Fee]]:
+def group_fees_by_member(fees: Iterable[Fee]) -> dict[int, list[Fee]]:
     """Group the fees by the primary keys of their members, keeping their order."""
     grouped = defaultdict(list)
     for fee in fees:
@@ -107,7 +107,7 @@ def send_notices(fees: Sequence[Fee], by: User) -> SentNotices:
     A member that nobody can be reached for gets its notices too, but no email.
     """
     ledger.lock_ledger()
-    unpaid = _in_order_of_numbers(fees)
+    unpaid = _sendable_fees_in_notice_order(fees)
     unpaid_fees = list(unpaid)
     if not unpaid_fees:
         return SentNotices([], [])
@@ -115,50 +115,52 @@ def send_notices(fees: Sequence[Fee], by: User) -> SentNotices:
     unpaid.update(due_on=due_on)
     for fee in [*unpaid_fees, *(fee for fee in fees if fee in unpaid_fees)]:
         fee.due_on = due_on
-    return _send(_issue(unpaid_fees, by), by)
+    return _email_notices_to_members(_create_notices(unpaid_fees, by), by)
 
 
 @transaction.atomic
-def send_again(fee: Fee, by: User) -> SentNotices:
+def resend_notice(fee: Fee, by: User) -> SentNotices:
     """Email the notice of an unpaid fee again. If it is out of date, a new one with the same last day replaces it."""
     ledger.lock_ledger()
-    return _send([renew_notice(fee.pk, by)], by)
+    return _email_notices_to_members([reissue_notice_if_outdated(fee.pk, by)], by)
 
 
-def amount_changed(fee: Fee, by: User) -> SentNotices:
-    """Tell the member of one fee's new amount, as `announce_amounts` does."""
-    return announce_amounts(fee.member, [fee], by)
+def notify_of_new_amount(fee: Fee, by: User) -> SentNotices:
+    """Tell the member of one fee's new amount, as `notify_of_new_amounts` does."""
+    return notify_of_new_amounts(fee.member, [fee], by)
 
 
 @transaction.atomic
-def announce_amounts(member: Member, fees: Sequence[Fee], by: User) -> SentNotices:
+def notify_of_new_amounts(member: Member, fees: Sequence[Fee], by: User) -> SentNotices:
     """Tell the member of the new amounts of those fees that have had a notice.
 
     For each it gets a new notice, or a short email if nothing is left to pay.
     """
     ledger.lock_ledger()
     with_notice = [fee for fee in Fee.objects.filter(pk__in=[fee.pk for fee in fees]) if fee.notice]
-    emails_about([member.pk]).filter(topic__in=[fee_topic(fee.pk) for fee in with_notice], kind=NOTHING_LEFT).recall()
+    fee_emails_of_members([member.pk]).filter(
+        topic__in=[fee_topic(fee.pk) for fee in with_notice], kind=NOTHING_LEFT
+    ).recall()
     sent = send_notices([fee for fee in fees if fee in with_notice], by)
     # The change may also have moved an overpayment to or from the member's other fees.
     update_unsent_emails([member.pk], by)
     for fee in with_notice:
         if not fee.left:
-            email_nothing_left(payer_of(member.pk), fee, account_of(member).balance)
+            email_nothing_left_to_pay(payer_of(member.pk), fee, load_member_account(member).balance)
     return sent
 
 
-def renew_unsent(member: Member, by: User) -> None:
+def replace_outdated_unsent_emails(member: Member, by: User) -> None:
     """Replace the member's emails that have gone out of date in the outbox, also by its new name or code.
 
     The caller must hold the ledger's lock.
     """
-    if emails_about([member.pk]).exists():
+    if fee_emails_of_members([member.pk]).exists():
         queue_notices(payer_of(member.pk), [], by)
         update_unsent_emails([member.pk], by)
 
 
-def account_changed(by: User) -> None:
+def update_emails_for_new_bank_account(by: User) -> None:
     """Keep the emails that still wait in the outbox from naming the old payee or account.
 
     Reminders are recalled, and the other emails are replaced. The caller must hold the ledger's lock.
@@ -166,16 +168,16 @@ def account_changed(by: User) -> None:
     member_pks = set(Fee.objects.unpaid().values_list("member", flat=True))
     recall_reminders(member_pks)
     with read_once():
-        for payer in payers(member_pks).values():
+        for payer in payers_by_member(member_pks).values():
             queue_notices(payer, [], by)
     update_unsent_emails(member_pks, by)
 
 
-def preview_of_change(fee: Fee, amount: Decimal) -> Preview:
-    """Describe what `amount_changed` will do once the fee has this amount, and name the email's recipients."""
+def preview_amount_change(fee: Fee, amount: Decimal) -> Preview:
+    """Describe what `notify_of_new_amount` will do once the fee has this amount, and name the email's recipients."""
     if fee.notice is None:
         return Preview([_("No notice has been sent for this fee, so the member gets no email.")])
-    left = amount - ledger.paid_if_changed(fee, amount)
+    left = amount - ledger.amount_paid_if_fee_changed(fee, amount)
     recipients = payer_of(fee.member_id).recipients
     values = {"number": fee.notice.number, "amount": euros(left)}
     sentences = []
@@ -189,35 +191,35 @@ def preview_of_change(fee: Fee, amount: Decimal) -> Preview:
     return Preview(sentences, recipients=recipients)
 
 
-def sample_letters(payer: Payer, fees: Sequence[Fee]) -> list[Letter]:
+def preview_new_notice_emails(payer: Payer, fees: Sequence[Fee]) -> list[Letter]:
     """Render the email that one member would get from `send_notices`, without saving anything.
 
     Pass the fees of all members that are sent together, because they decide which numbers this member gets.
     """
     due_on = last_day_to_pay()
-    dated = list(_in_order_of_numbers(fees))
+    dated = list(_sendable_fees_in_notice_order(fees))
     for fee in dated:
         fee.due_on = due_on
     own_drafts = [draft for draft in draft_notices(dated) if draft.fee.member == payer.member]
     if not own_drafts:
         return []
-    return letters_with(payer, own_drafts)
+    return render_notice_emails(payer, own_drafts)
 
 
-def _in_order_of_numbers(fees: Sequence[Fee]) -> FeeQuerySet:
+def _sendable_fees_in_notice_order(fees: Sequence[Fee]) -> FeeQuerySet:
     """Return those of the fees that may get a notice, in the order in which the notices are numbered."""
-    asked_for = fees_to_ask_for().filter(pk__in=[fee.pk for fee in fees])
+    asked_for = collectable_fees().filter(pk__in=[fee.pk for fee in fees])
     return asked_for.select_related("member").order_by("member__number", "year", "pk")
 
 
-def letters_with(payer: Payer, notices: Sequence[PaymentNotice]) -> list[Letter]:
+def render_notice_emails(payer: Payer, notices: Sequence[PaymentNotice]) -> list[Letter]:
     """Render the email with these notices, without queuing it."""
     preview = MailPreview()
     email_notices(payer, notices, put=preview)
     return preview.letters
 
 
-def _issue(fees: Sequence[Fee], by: User) -> list[PaymentNotice]:
+def _create_notices(fees: Sequence[Fee], by: User) -> list[PaymentNotice]:
     """Save a new notice for each fee. The caller must hold the ledger's lock, which keeps the numbers unique."""
     notices = draft_notices(fees)
     for notice in notices:
@@ -227,14 +229,14 @@ def _issue(fees: Sequence[Fee], by: User) -> list[PaymentNotice]:
     return notices
 
 
-def _send(notices: list[PaymentNotice], by: User) -> SentNotices:
+def _email_notices_to_members(notices: list[PaymentNotice], by: User) -> SentNotices:
     """Email each member its notices."""
     by_payer = defaultdict(list)
     for notice in notices:
         by_payer[notice.fee.member_id].append(notice)
     unreached = []
     with read_once():
-        for member_pk, payer in payers(by_payer.keys()).items():
+        for member_pk, payer in payers_by_member(by_payer.keys()).items():
             queue_notices(payer, by_payer[member_pk], by)
             if not payer.recipients:
                 unreached.append(payer.member)

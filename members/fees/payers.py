@@ -8,7 +8,7 @@ from datetime import timedelta
 from django.db.models import Q, QuerySet, Sum, Value
 from django.utils import timezone
 
-from cluster_portal.country.lt.search import bare
+from cluster_portal.country.lt.search import normalised_text_expression
 from members.models import BankEntry, User
 
 ERASED = {"payer_name": "", "payer_iban": "", "purpose": ""}
@@ -25,27 +25,27 @@ def erase_payer_if_unassigned(entry: BankEntry) -> None:
         erase_payers(BankEntry.objects.filter(pk=entry.pk))
 
 
-def with_payers() -> QuerySet[BankEntry]:
+def _entries_with_payer_data() -> QuerySet[BankEntry]:
     """Return the entries that have anything to erase."""
     return BankEntry.objects.exclude(**ERASED)
 
 
-def old_entries(period: timedelta) -> QuerySet[BankEntry]:
+def entries_past_retention(period: timedelta) -> QuerySet[BankEntry]:
     """Return the entries that still name their payers and are older than the retention period."""
-    return with_payers().filter(day__lt=timezone.localdate() - period)
+    return _entries_with_payer_data().filter(day__lt=timezone.localdate() - period)
 
 
-def of_same_payer(entry: BankEntry) -> QuerySet[BankEntry]:
+def entries_of_same_payer(entry: BankEntry) -> QuerySet[BankEntry]:
     """Return the entry and all others with its payer's name or account, unless they have been erased."""
     is_same = Q(pk=entry.pk)
     if entry.payer_name:
         is_same |= Q(payer_name__iexact=entry.payer_name)
     if entry.payer_iban:
         is_same |= Q(payer_iban=entry.payer_iban)
-    return with_payers().filter(is_same)
+    return _entries_with_payer_data().filter(is_same)
 
 
-def paid_in_name_of(user: User) -> QuerySet[BankEntry]:
+def entries_with_users_name(user: User) -> QuerySet[BankEntry]:
     """Return the entries whose payer has the user's full name.
 
     Banks write names in either order, in capitals and often without diacritics. A single name could be anybody's.
@@ -53,5 +53,7 @@ def paid_in_name_of(user: User) -> QuerySet[BankEntry]:
     if not user.first_name or not user.last_name:
         return BankEntry.objects.none()
     first, last = Value(user.first_name), Value(user.last_name)
-    named = BankEntry.objects.exclude(payer_name="").alias(payer=bare("payer_name"))
-    return named.filter(Q(payer=bare(first, last)) | Q(payer=bare(last, first)))
+    named = BankEntry.objects.exclude(payer_name="").alias(payer=normalised_text_expression("payer_name"))
+    return named.filter(
+        Q(payer=normalised_text_expression(first, last)) | Q(payer=normalised_text_expression(last, first))
+    )

@@ -9,33 +9,33 @@ from cluster_portal.operations.retention import Rule
 from members.fees import payers
 from members.fees.account import visible_fees
 from members.fees.ledger import lock_ledger
-from members.fees.mail.access import redirect_emails
+from members.fees.mail.access import redirect_unsent_emails
 from members.models import Billing, FeeSettings, Member, Payment, User
-from members.permissions import owning
-from members.privacy.table_types import RECORD, Excerpt, PersonalDataTable, addressed
+from members.permissions import owner_roles_of
+from members.privacy.table_types import RECORD, DownloadTable, PersonalDataTable, make_user_email_filter
 
 
 @transaction.atomic
-def forget_address(address: str) -> int:
+def erase_billing_email(address: str) -> int:
     """Clear this billing email wherever a member has given it, and return for how many members."""
     lock_ledger()
     members = list(Member.objects.filter(billing__email__iexact=address))
     count = Billing.objects.filter(email__iexact=address).update(email="")
     for member in members:
-        redirect_emails(member)
+        redirect_unsent_emails(member)
     return count
 
 
-def paid_by(user: User) -> Q:
+def _paid_by_user_filter(user: User) -> Q:
     """Return a filter for the bank entries that name the user and paid for a member that the user represents.
 
     Users choose their own names, so a name alone must not open the payments of other members.
     """
-    own_payments = Payment.objects.filter(fee__member__in=owning(user).values("member"))
-    return Q(pk__in=payers.paid_in_name_of(user).values("pk")) & Q(pk__in=own_payments.values("bank_entry"))
+    own_payments = Payment.objects.filter(fee__member__in=owner_roles_of(user).values("member"))
+    return Q(pk__in=payers.entries_with_users_name(user).values("pk")) & Q(pk__in=own_payments.values("bank_entry"))
 
 
-def _payer_effects(user: User) -> list[str]:
+def _describe_payer_erasure(user: User) -> list[str]:
     """Return a sentence for the preview of an erasure, in a cluster that charges fees. It reveals no payment."""
     if not FeeSettings.objects.exists():
         return []
@@ -48,17 +48,17 @@ TABLES = [
         model="members.Billing",
         title=_("Members whose payment notices go to you"),
         fields="member__name email",
-        of=addressed("email"),
-        erase=lambda user: Billing.objects.filter(addressed("email")(user)).update(email=""),
+        of=make_user_email_filter("email"),
+        erase=lambda user: Billing.objects.filter(make_user_email_filter("email")(user)).update(email=""),
     ),
     PersonalDataTable(
         key="bank_payments",
         model="members.BankEntry",
         title=_("Bank payments in your name"),
         fields="day amount payer_name payer_iban purpose",
-        of=paid_by,
-        erase=lambda user: payers.erase_payers(payers.paid_in_name_of(user)),
-        effects=_payer_effects,
+        of=_paid_by_user_filter,
+        erase=lambda user: payers.erase_payers(payers.entries_with_users_name(user)),
+        effects=_describe_payer_erasure,
     ),
     # What staff did is listed without members and amounts, because they may no longer work on fees.
     PersonalDataTable(
@@ -80,28 +80,28 @@ TABLES = [
 ]
 
 OF_MEMBER = [
-    Excerpt(
+    DownloadTable(
         key="billing",
         model="members.Billing",
         title=_("Billing details"),
         fields="email fee_class__name_lt",
         of="member",
     ),
-    Excerpt(
+    DownloadTable(
         key="fees",
         model="members.Fee",
         title=_("Fees"),
         fields="year kind amount due_on invoice_number",
         of=lambda member: Q(pk__in=visible_fees(member).values("pk")),
     ),
-    Excerpt(
+    DownloadTable(
         key="payment_notices",
         model="members.PaymentNotice",
         title=_("Payment notices"),
         fields="year sequence issued_at amount to_pay due_on payee iban",
         of="fee__member",
     ),
-    Excerpt(
+    DownloadTable(
         key="payments",
         model="members.Payment",
         title=_("Payments"),
@@ -119,8 +119,8 @@ RULES = [
         days=1095,
         least=90,
         most=3650,
-        count=lambda period: payers.old_entries(period).count(),
-        erase=lambda period: payers.erase_payers(payers.old_entries(period)),
+        count=lambda period: payers.entries_past_retention(period).count(),
+        erase=lambda period: payers.erase_payers(payers.entries_past_retention(period)),
         applies=lambda: FeeSettings.objects.exists(),
     )
 ]

@@ -11,7 +11,7 @@ from django.db import transaction
 from django.db.models import F, Q, QuerySet, Sum
 
 from cluster_portal.base.money import ZERO
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from members.fees import ledger
 from members.fees.payers import erase_payer_if_unassigned
 from members.fees.statements.questions import reopen_question
@@ -29,23 +29,23 @@ class _CreditPart:
     fee: Fee | None
 
 
-def standing_refunds() -> QuerySet[Payment]:
+def uncancelled_refunds() -> QuerySet[Payment]:
     """Return the refunds and the bank's reversals that have not been cancelled."""
     return Payment.objects.without_cancelled_refunds().filter(cause=Payment.Cause.RETURNED)
 
 
-def _rows_of(refund: Payment) -> list[Payment]:
+def _refund_rows_to_cancel(refund: Payment) -> list[Payment]:
     """Return the rows that are cancelled together. A bank's reversal has one for each payment that it took back."""
     if refund.bank_entry is None:
         return [refund]
-    return list(standing_refunds().filter(bank_entry=refund.bank_entry))
+    return list(uncancelled_refunds().filter(bank_entry=refund.bank_entry))
 
 
-def _credit_parts(refund: Payment) -> list[_CreditPart]:
+def _unrecorded_credit_parts(refund: Payment) -> list[_CreditPart]:
     """Return what credits would also have recorded if this refund of a payment by hand had never been there."""
     parts = []
     rest = -refund.amount
-    for link in required(refund.reverses).replacements.all():
+    for link in require_not_none(refund.reverses).replacements.all():
         if amount := min(rest, link.refunded):
             parts.append(_CreditPart(link, amount, _fee_of_credit(link)))
             rest -= amount
@@ -62,21 +62,21 @@ def _fee_of_credit(link: ReplacedPayment) -> Fee | None:
     return min(fees, key=lambda fee: fee.member_id != by_hand.fee.member_id, default=None)
 
 
-def amounts_restored(refund: Payment) -> dict[Fee, Decimal]:
+def amounts_restored_by_cancelling(refund: Payment) -> dict[Fee, Decimal]:
     """Return what each fee gets back if the refund is cancelled."""
     amounts: dict[Fee, Decimal] = defaultdict(Decimal)
-    for row in _rows_of(refund):
+    for row in _refund_rows_to_cancel(refund):
         amounts[row.fee] -= row.amount
-        for part in _credit_parts(row):
+        for part in _unrecorded_credit_parts(row):
             amounts[row.fee] -= part.amount
             if part.fee:
                 amounts[part.fee] += part.amount
     return {fee: amount for fee, amount in amounts.items() if amount}
 
 
-def reversals_taken_for(refund: Payment) -> list[DismissedEntry]:
+def reversals_dismissed_for_refund(refund: Payment) -> list[DismissedEntry]:
     """Return the bank's reversals that were dismissed because this refund had recorded them, or a part of them."""
-    of_member = standing_refunds().filter(fee__member=refund.fee.member_id, bank_entry=None)
+    of_member = uncancelled_refunds().filter(fee__member=refund.fee.member_id, bank_entry=None)
     amounts = {str(pk): amount for pk, amount in of_member.values_list("pk", "amount")}
     # A dismissal names only the largest of its refunds. If that is less than the reversal, it counted on others too.
     return [
@@ -90,12 +90,12 @@ def reversals_taken_for(refund: Payment) -> list[DismissedEntry]:
 def reversal_cut_short_by(refund: Payment) -> BankEntry | None:
     """Return a later reversal of the same money that was deducted only in part, because this refund had taken some."""
     is_same_money = Q()
-    for row in _rows_of(refund):
-        payment = required(row.reverses)
+    for row in _refund_rows_to_cancel(refund):
+        payment = require_not_none(row.reverses)
         is_same_money |= Q(reverses=payment) | Q(reverses__bank_entry__replacements__payment=payment)
         if payment.bank_entry:
             is_same_money |= Q(reverses__bank_entry=payment.bank_entry)
-    later = standing_refunds().filter(is_same_money, pk__gt=refund.pk)
+    later = uncancelled_refunds().filter(is_same_money, pk__gt=refund.pk)
     entries = BankEntry.objects.filter(pk__in=later.values("bank_entry")).exclude(payments=refund)
     return entries.alias(deducted=Sum("payments__amount")).filter(deducted__gt=F("amount")).first()
 
@@ -106,18 +106,18 @@ def cancel_refund(refund: Payment, *, by: User) -> None:
 
     The bank's entry for it, if there is one, becomes an unanswered question again.
     """
-    cancelled = _rows_of(refund)
-    duplicates = reversals_taken_for(refund)
-    rows = [ledger.cancellation_of(row, by=by) for row in cancelled]
+    cancelled = _refund_rows_to_cancel(refund)
+    duplicates = reversals_dismissed_for_refund(refund)
+    rows = [ledger.build_refund_cancellation(row, by=by) for row in cancelled]
     unrecorded: dict[tuple[BankEntry, Fee], Decimal] = defaultdict(Decimal)
     for row in cancelled:
-        for part in _credit_parts(row):
-            rows.append(_replace_more(part, by))
+        for part in _unrecorded_credit_parts(row):
+            rows.append(_increase_replaced_amount(part, by))
             if part.fee:
                 unrecorded[part.link.bank_entry, part.fee] += part.amount
     for (credit, fee), amount in unrecorded.items():
-        rows += _record_more(credit, fee, amount, by)
-    ledger.record(rows)
+        rows += _build_extra_credit_payments(credit, fee, amount, by)
+    ledger.record_payments(rows)
 
     member_pks = {row.fee.member_id for row in cancelled}
     if entry := refund.bank_entry:
@@ -127,23 +127,23 @@ def cancel_refund(refund: Payment, *, by: User) -> None:
         reopen_question(duplicate, member_pks)
 
 
-def _replace_more(part: _CreditPart, by: User) -> Payment:
+def _increase_replaced_amount(part: _CreditPart, by: User) -> Payment:
     """Update the link, and return the unsaved row by which its credit replaces this much more of the payment."""
     link = part.link
     link.amount += part.amount
     link.refunded -= part.amount
     link.save()
-    return ledger.reversal_of(link.payment, Payment.Cause.REPLACED, day=link.payment.day, by=by, amount=part.amount)
+    return ledger.build_reversal(link.payment, Payment.Cause.REPLACED, day=link.payment.day, by=by, amount=part.amount)
 
 
-def _record_more(credit: BankEntry, fee: Fee, amount: Decimal, by: User) -> list[Payment]:
+def _build_extra_credit_payments(credit: BankEntry, fee: Fee, amount: Decimal, by: User) -> list[Payment]:
     """Return the unsaved rows that record this much more of a credit for a fee.
 
     Its earlier payment is taken into the new one, so that one transfer is shown and undone as one payment.
     """
     untouched = credit.payments.filter(fee=fee, reverses=None, reversals=None)
     rows = [
-        ledger.reversal_of(share, Payment.Cause.REPLACED, day=share.day, by=by, bank_entry=credit)
+        ledger.build_reversal(share, Payment.Cause.REPLACED, day=share.day, by=by, bank_entry=credit)
         for share in untouched
     ]
     total = amount + sum(share.amount for share in untouched)
@@ -158,11 +158,11 @@ def refunded_credits() -> QuerySet[BankEntry]:
 
 
 @transaction.atomic
-def separate_credit(credit: BankEntry, *, by: User) -> None:
+def reopen_refunded_credit(credit: BankEntry, *, by: User) -> None:
     """Undo the answer that made this one of the `refunded_credits`. It becomes an unanswered question again."""
     links = list(credit.replacements.select_related("payment__fee"))
     credit.replacements.all().delete()
-    ledger.record(
+    ledger.record_payments(
         [
             Payment(fee=link.payment.fee, amount=link.amount, day=link.payment.day, recorded_by=by)
             for link in links

@@ -11,7 +11,7 @@ from members.fees.mail.outdated import recall_emails, recall_reminders
 from members.models import Billing, Fee, Member, MembershipStep, Payment
 
 
-def why_no_mistake(member: Member) -> str:
+def why_payments_block_removal(member: Member) -> str:
     """Return why payments prevent removing the member as a mistake, or an empty string. It names no amount.
 
     A payment that was itself undone as a mistake is no obstacle. Money that came and was returned is one, because the
@@ -30,7 +30,7 @@ def describe_waiving(member: Member) -> list[str]:
     return [message % {"fee": fee.title, "amount": euros(fee.amount)} for fee in fees]
 
 
-def waive_all(member: Member) -> None:
+def waive_all_member_fees(member: Member) -> None:
     """Waive the fees of a record that is about to be removed as a mistake, and recall the queued emails about them.
 
     Its billing details are deleted, like its contact person. The caller must hold the ledger's lock.
@@ -42,7 +42,7 @@ def waive_all(member: Member) -> None:
 
 
 @dataclass(frozen=True)
-class DoubleFee:
+class DuplicateFeePair:
     """Two fees for the same thing, one of each of the two records that are merged."""
 
     stays: Fee
@@ -51,46 +51,46 @@ class DoubleFee:
     is_owed_too: bool = False
 
 
-def double_fees(kept: Member, other: Member) -> list[DoubleFee]:
+def _find_duplicate_fees(kept: Member, other: Member) -> list[DuplicateFeePair]:
     """Return the pairs of yearly fees for one year, and of entry fees.
 
     The fee that stays is the one with a payment, or else the one that was sent, or else that of the remaining record.
     """
-    fees_of_kept = {_subject(fee): fee for fee in _chargeable_once(kept)}
+    fees_of_kept = {_duplicate_fee_key(fee): fee for fee in _yearly_and_entry_fees(kept)}
     doubles = []
-    for theirs in _chargeable_once(other):
-        ours = fees_of_kept.pop(_subject(theirs), None)
+    for theirs in _yearly_and_entry_fees(other):
+        ours = fees_of_kept.pop(_duplicate_fee_key(theirs), None)
         if ours is None:
             continue
-        if _left_before(other, kept):
-            doubles.append(DoubleFee(ours, theirs, is_owed_too=True))
-        elif _left_before(kept, other):
-            doubles.append(DoubleFee(theirs, ours, is_owed_too=True))
-        elif _progress(theirs) > _progress(ours):
-            doubles.append(DoubleFee(theirs, ours))
+        if _left_before_other_joined(other, kept):
+            doubles.append(DuplicateFeePair(ours, theirs, is_owed_too=True))
+        elif _left_before_other_joined(kept, other):
+            doubles.append(DuplicateFeePair(theirs, ours, is_owed_too=True))
+        elif _paid_and_sent_flags(theirs) > _paid_and_sent_flags(ours):
+            doubles.append(DuplicateFeePair(theirs, ours))
         else:
-            doubles.append(DoubleFee(ours, theirs))
+            doubles.append(DuplicateFeePair(ours, theirs))
     return doubles
 
 
-def _chargeable_once(member: Member) -> list[Fee]:
+def _yearly_and_entry_fees(member: Member) -> list[Fee]:
     """Return the member's yearly and entry fees that are not waived."""
     return list(Fee.objects.filter(member=member, amount__gt=0).exclude(kind=Fee.Reason.DEBT))
 
 
-def _subject(fee: Fee) -> int | None:
+def _duplicate_fee_key(fee: Fee) -> int | None:
     """Return what two fees have in common if they are for the same thing: the year, or None for an entry fee."""
     if fee.kind == Fee.Reason.ENTRY:
         return None
     return fee.year
 
 
-def _progress(fee: Fee) -> tuple[bool, bool]:
+def _paid_and_sent_flags(fee: Fee) -> tuple[bool, bool]:
     """Return whether something has been paid for the fee, and whether it has been sent."""
     return ledger.paid_without_overpayment(fee) > 0, fee.due_on is not None
 
 
-def _left_before(earlier: Member, later: Member) -> bool:
+def _left_before_other_joined(earlier: Member, later: Member) -> bool:
     """Return whether the membership of one record had ended when that of the other began."""
     ending = earlier.steps.filter(kind=MembershipStep.Kind.END).first()
     if earlier.status != Member.Status.FORMER or ending is None or later.joined_on is None:
@@ -103,7 +103,7 @@ def describe_merge(kept: Member, other: Member) -> list[str]:
     sentences = []
     if Fee.objects.filter(member=other).exists():
         sentences.append(_("Its fees move to the remaining member, with their notices and payments."))
-    for double in double_fees(kept, other):
+    for double in _find_duplicate_fees(kept, other):
         if double.is_owed_too:
             message = _("%(fee)s: %(stays)s stays, and %(other)s from the earlier membership becomes an earlier debt.")
         else:
@@ -122,7 +122,7 @@ def merge_fees(kept: Member, other: Member) -> None:
     A fee that gives way keeps its notices and payments, so that its number still identifies the member and its money
     covers the remaining fees. The caller must hold the ledger's lock.
     """
-    for double in double_fees(kept, other):
+    for double in _find_duplicate_fees(kept, other):
         if double.is_owed_too:
             double.gives_way.kind = Fee.Reason.DEBT
             double.gives_way.save(update_fields=["kind"])

@@ -14,15 +14,15 @@ from django.db.models import F, Min, Sum
 from django.utils import timezone
 
 from cluster_portal.base.money import ZERO
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.current import read_once
 from members.fees.collectable import sent_fees_and_debts
 from members.fees.ledger import lock_ledger
 from members.fees.mail.emails import email_reminder
 from members.fees.mail.outdated import recall_reminders
-from members.fees.mail.recipients import Payer, payers
-from members.fees.notices import by_member, to_remind
-from members.fees.statements.questions import credits_in_question
+from members.fees.mail.recipients import Payer, payers_by_member
+from members.fees.notices import group_fees_by_member, overdue_fees_to_remind_of
+from members.fees.statements.questions import unanswered_credits_by_member
 from members.models import Fee, FeeSettings, UnansweredEntry
 from members.models.fees import FeeQuerySet
 
@@ -60,7 +60,7 @@ class Debtor:
         return bool(self.payer.recipients) and not self.is_reminded_today
 
     @property
-    def is_suggested(self) -> bool:
+    def is_reminder_suggested(self) -> bool:
         """Return whether the member can be reminded, has no credit in question, and was not reminded lately."""
         if self.unanswered:
             return False
@@ -69,9 +69,9 @@ class Debtor:
         return self.can_be_reminded
 
 
-def not_reminded_lately(year: int | None = None) -> FeeQuerySet:
-    """Return the fees of `to_remind`, except those of members that have just had a reminder of an unpaid fee."""
-    return _without_reminded_members(to_remind(year))
+def fees_not_reminded_lately(year: int | None = None) -> FeeQuerySet:
+    """Return `overdue_fees_to_remind_of` without those of members that were just reminded of an unpaid fee."""
+    return _without_reminded_members(overdue_fees_to_remind_of(year))
 
 
 def _without_reminded_members(fees: FeeQuerySet) -> FeeQuerySet:
@@ -94,9 +94,11 @@ def fees_in_reminders(overdue: FeeQuerySet) -> FeeQuerySet:
 
 def debtors(overdue: FeeQuerySet) -> list[Debtor]:
     """Return the members that have these overdue fees, in the order of their names."""
-    fees = by_member(fees_in_reminders(overdue).prefetch_related("notices").order_by("member__sort_key", "year", "pk"))
-    payer_by_member = payers(fees.keys())
-    unanswered = credits_in_question(fees.keys())
+    fees = group_fees_by_member(
+        fees_in_reminders(overdue).prefetch_related("notices").order_by("member__sort_key", "year", "pk")
+    )
+    payer_by_member = payers_by_member(fees.keys())
+    unanswered = unanswered_credits_by_member(fees.keys())
     return [Debtor(payer_by_member[pk], own_fees, unanswered.get(pk, [])) for pk, own_fees in fees.items()]
 
 
@@ -107,8 +109,8 @@ def send_reminders(member_pks: Collection[int]) -> list[Debtor]:
     A member is skipped if it has nothing overdue, has no email address or has been reminded today.
     """
     lock_ledger()
-    account = required(FeeSettings.current())
-    late = debtors(to_remind().filter(member__in=member_pks))
+    account = require_not_none(FeeSettings.current())
+    late = debtors(overdue_fees_to_remind_of().filter(member__in=member_pks))
     reminded = [debtor for debtor in late if debtor.can_be_reminded]
     recall_reminders([debtor.payer.member.pk for debtor in reminded])
     fee_pks = [fee.pk for debtor in reminded for fee in debtor.fees]

@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.money import ZERO, euros
 from cluster_portal.desk.permissions import Account
-from cluster_portal.reports.parts import Chapter, ChapterPart, Listing, Prose, with_today
+from cluster_portal.reports.parts import Chapter, ChapterPart, Listing, Prose, fill_in_todays_date
 from cluster_portal.reports.tables import ReportRow
 from members.fees.permissions import sees_fees
 from members.models import Fee
@@ -33,7 +33,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     parts: list[ChapterPart] = []
     sums = _sums_by_year(year)
     if year in sums:
-        parts.append(_table(sums))
+        parts.append(_yearly_sums_table(sums))
         if unsent := sums[year].unsent:
             sentence = _("Of what is still owed for %(year)s, no notice has been sent yet for %(amount)s.")
             parts.append(Prose(sentence % {"year": year, "amount": euros(unsent)}))
@@ -43,7 +43,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     if not parts:
         return None
     note = _("The sums are as of %(day)s. A payment counts in the year of the fee that it covers.")
-    return Chapter(_("Fees"), parts, [with_today(note)])
+    return Chapter(_("Fees"), parts, [fill_in_todays_date(note)])
 
 
 def _sums_by_year(year: int) -> dict[int, FeeSums]:
@@ -63,7 +63,7 @@ def _sums_by_year(year: int) -> dict[int, FeeSums]:
     return {fee_year: FeeSums(*sums) for fee_year, *sums in rows.values_list("year", *FeeSums._fields)}
 
 
-def _table(sums: dict[int, FeeSums]) -> Listing:
+def _yearly_sums_table(sums: dict[int, FeeSums]) -> Listing:
     """Return the table of sums, with a column for each year."""
     columns = sums.values()
     rows = [ReportRow(_("Charged"), [column.charged for column in columns])]

@@ -7,14 +7,14 @@ from django.db import transaction
 from django.db.models import QuerySet
 
 from cluster_portal.base.money import ZERO
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from members.fees import ledger
 from members.fees.payers import erase_payer_if_unassigned
 from members.fees.statements.credits import YEAR
 from members.models import Fee, Payment, ReplacedPayment, User
 
 
-def replaced_by(payment: Payment) -> list[ReplacedPayment]:
+def manual_payments_replaced_by(payment: Payment) -> list[ReplacedPayment]:
     """Return the payments by hand that this payment's credit has replaced."""
     if payment.bank_entry is None:
         return []
@@ -22,7 +22,7 @@ def replaced_by(payment: Payment) -> list[ReplacedPayment]:
     return list(replaced.select_related("payment__fee__member"))
 
 
-def counterparts_of(payment: Payment) -> QuerySet[Payment]:
+def possible_duplicate_payments(payment: Payment) -> QuerySet[Payment]:
     """Return the payments that may be the same money: those by hand for a credit, and credits for one by hand."""
     others = Payment.objects.filter(reverses=None)
     if payment.bank_entry_id:
@@ -30,9 +30,9 @@ def counterparts_of(payment: Payment) -> QuerySet[Payment]:
     return others.filter(bank_entry__isnull=False, day__range=(payment.day - YEAR, payment.day + YEAR))
 
 
-def possible_doubles(payment: Payment, member_pk: int) -> list[Payment]:
+def active_duplicate_candidates(payment: Payment, member_pk: int) -> list[Payment]:
     """Return the payment's counterparts of this member, except those that were undone or replaced."""
-    others = counterparts_of(payment).filter(fee__member=member_pk).select_related("fee__member")
+    others = possible_duplicate_payments(payment).filter(fee__member=member_pk).select_related("fee__member")
     return [other for other in others.prefetch_related("reversals", "replacements") if amount_received(other)]
 
 
@@ -45,12 +45,12 @@ def amount_received(payment: Payment) -> Decimal:
 
 def amount_of_credit(payment: Payment) -> Decimal:
     """Return what the member has received with this payment's credit, which may be split over several fees."""
-    return sum(map(amount_received, _shares_of_credit(payment)), ZERO)
+    return sum(map(amount_received, _payments_from_same_credit(payment)), ZERO)
 
 
-def _shares_of_credit(payment: Payment) -> QuerySet[Payment]:
+def _payments_from_same_credit(payment: Payment) -> QuerySet[Payment]:
     """Return the member's payments that come from the same credit as this one, which is among them."""
-    return required(payment.bank_entry).payments.filter(fee__member=payment.fee.member_id, reverses=None)
+    return require_not_none(payment.bank_entry).payments.filter(fee__member=payment.fee.member_id, reverses=None)
 
 
 def amount_to_restore(replaced: ReplacedPayment, other_credit: Payment | None) -> Decimal:
@@ -60,7 +60,7 @@ def amount_to_restore(replaced: ReplacedPayment, other_credit: Payment | None) -
     return max(replaced.amount - amount_of_credit(other_credit), ZERO)
 
 
-def excess_by_hand(payment: Payment, amount: Decimal, same_money: Sequence[Payment]) -> Decimal:
+def manual_excess_over_bank(payment: Payment, amount: Decimal, same_money: Sequence[Payment]) -> Decimal:
     """Return how much more was recorded by hand than the bank shows, if this amount of the payment is `same_money`."""
     if not same_money:
         return ZERO
@@ -71,7 +71,7 @@ def excess_by_hand(payment: Payment, amount: Decimal, same_money: Sequence[Payme
 
 
 @transaction.atomic
-def undo_mistake(
+def reverse_or_move_payment(
     payment: Payment,
     amount: Decimal,
     *,
@@ -84,12 +84,12 @@ def undo_mistake(
     """Reverse this amount of a payment as a mistake, and record it for the fee `move_to` if that is given.
 
     `not_replaced` has the payments by hand that the credit should not have replaced. Each is recorded again, unless it
-    is given with the other credit that it really is. `same_money` has those `possible_doubles` at the new fee that are
-    the moved money. With `corrects_amount`, their `excess_by_hand` is reversed too. The caller must hold the ledger's
-    lock.
+    is given with the other credit that it really is. `same_money` has those `active_duplicate_candidates` at the new
+    fee that are the moved money. With `corrects_amount`, their `manual_excess_over_bank` is reversed too. The caller
+    must hold the ledger's lock.
     """
     entry = payment.bank_entry
-    rows = [_mistake(payment, amount, by)]
+    rows = [_build_mistake_reversal(payment, amount, by)]
     for replaced, other_credit in not_replaced.items():
         link = ReplacedPayment.objects.filter(pk=replaced.pk)
         by_hand = replaced.payment
@@ -98,9 +98,9 @@ def undo_mistake(
         if other_credit:
             to_deduct = min(replaced.refunded, max(amount_of_credit(other_credit) - replaced.amount, ZERO))
             refunded = ZERO
-            for share in _shares_of_credit(other_credit):
+            for share in _payments_from_same_credit(other_credit):
                 part = min(to_deduct - refunded, share.remaining)
-                rows.append(_mistake(share, part, by))
+                rows.append(_build_mistake_reversal(share, part, by))
                 refunded += part
             link.update(bank_entry=other_credit.bank_entry, amount=replaced.amount - restored, refunded=refunded)
         else:
@@ -118,27 +118,31 @@ def undo_mistake(
         moved = Payment(fee=move_to, amount=amount, day=payment.day, bank_entry=entry, recorded_by=by)
         rows.append(moved)
         if entry:
-            links = _link_moved_credit(moved, same_money, corrects_amount)
+            links = _build_moved_credit_links(moved, same_money, corrects_amount)
         else:
-            links = _link_moved_payment_by_hand(moved, same_money, corrects_amount)
+            links = _build_moved_manual_payment_links(moved, same_money, corrects_amount)
         moved.amount -= sum(new_link.refunded for new_link in links)
     for new_link in links:
         by_hand = new_link.payment
-        rows.append(ledger.reversal_of(by_hand, Payment.Cause.REPLACED, day=by_hand.day, by=by, amount=new_link.amount))
-    ledger.record([row for row in rows if row.amount], links)
+        rows.append(
+            ledger.build_reversal(by_hand, Payment.Cause.REPLACED, day=by_hand.day, by=by, amount=new_link.amount)
+        )
+    ledger.record_payments([row for row in rows if row.amount], links)
 
     if entry:
         erase_payer_if_unassigned(entry)
 
 
-def _mistake(payment: Payment, amount: Decimal, by: User) -> Payment:
+def _build_mistake_reversal(payment: Payment, amount: Decimal, by: User) -> Payment:
     """Return an unsaved reversal on the payment's own day, so that no period shows money that never came."""
-    return ledger.reversal_of(payment, Payment.Cause.MISTAKE, day=payment.day, by=by, amount=amount)
+    return ledger.build_reversal(payment, Payment.Cause.MISTAKE, day=payment.day, by=by, amount=amount)
 
 
-def _link_moved_credit(moved: Payment, by_hand: Sequence[Payment], corrects_amount: bool) -> list[ReplacedPayment]:
+def _build_moved_credit_links(
+    moved: Payment, by_hand: Sequence[Payment], corrects_amount: bool
+) -> list[ReplacedPayment]:
     """Return the unsaved links by which a moved credit replaces these payments: whole, or else up to its amount."""
-    entry = required(moved.bank_entry)
+    entry = require_not_none(moved.bank_entry)
     links = []
     rest = moved.amount
     for payment in by_hand:
@@ -153,7 +157,7 @@ def _link_moved_credit(moved: Payment, by_hand: Sequence[Payment], corrects_amou
     return links
 
 
-def _link_moved_payment_by_hand(
+def _build_moved_manual_payment_links(
     moved: Payment, credits: Sequence[Payment], corrects_amount: bool
 ) -> list[ReplacedPayment]:
     """Return the unsaved links by which these credits replace a moved payment: whole, or else up to their amounts."""
@@ -161,7 +165,7 @@ def _link_moved_payment_by_hand(
     rest = moved.amount
     for credit in credits:
         if amount := min(rest, amount_received(credit)):
-            links.append(ReplacedPayment(payment=moved, bank_entry=required(credit.bank_entry), amount=amount))
+            links.append(ReplacedPayment(payment=moved, bank_entry=require_not_none(credit.bank_entry), amount=amount))
             rest -= amount
     if corrects_amount:
         links[-1].amount += rest

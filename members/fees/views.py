@@ -9,42 +9,42 @@ from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
 from cluster_portal.desk.admin import submitted_data
-from members.fees.account import account_of
-from members.fees.billing import BillingEmailForm, billing_of
-from members.fees.mail.access import redirect_emails
+from members.fees.account import load_member_account
+from members.fees.billing import BillingEmailForm, billing_details_of
+from members.fees.mail.access import redirect_unsent_emails
 from members.fees.notice_pdf import pdf_response
 from members.models import FeeSettings, Member, PaymentNotice
-from members.organisation.views import for_its_people
+from members.organisation.views import member_editor_required
 from members.organisation.yearly_confirmation import may_act_as_owner
-from members.permissions import is_owner, organisations_of, signed_in
+from members.permissions import is_owner, logged_in_user_or_403, members_editable_by
 
 
-@for_its_people
+@member_editor_required
 def organisation_fees(request: HttpRequest, member: Member) -> HttpResponse:
     """Show a main representative what the member has to pay and has paid, and save its billing email."""
-    if not may_act_as_owner(request, signed_in(request), member):
+    if not may_act_as_owner(request, logged_in_user_or_403(request), member):
         raise PermissionDenied
     fee_settings = FeeSettings.current()
     if fee_settings is None:
         raise Http404
-    form = BillingEmailForm(submitted_data(request), instance=billing_of(member))
+    form = BillingEmailForm(submitted_data(request), instance=billing_details_of(member))
     if form.is_valid():
         email = form.save().email
-        redirect_emails(member)
+        redirect_unsent_emails(member)
         if email:
             messages.success(request, _("Payment notices will go to %(email)s.") % {"email": email})
         else:
             messages.success(request, _("Payment notices will go to the main representatives."))
         return redirect("organisation-fees", member.slug)
-    context = {"member": member, "account": account_of(member), "fee_settings": fee_settings, "form": form}
+    context = {"member": member, "account": load_member_account(member), "fee_settings": fee_settings, "form": form}
     return render(request, "members/fees/own.html", context)
 
 
 @require_safe
-def organisation_notice(request: HttpRequest, slug: str, pk: int) -> HttpResponseBase:
+def organisation_notice_pdf(request: HttpRequest, slug: str, pk: int) -> HttpResponseBase:
     """Serve the PDF of one of the member's notices to a main representative."""
-    member = organisations_of(request.user).filter(addresses=slug).first()
-    if member is None or not is_owner(signed_in(request), member):
+    member = members_editable_by(request.user).filter(addresses=slug).first()
+    if member is None or not is_owner(logged_in_user_or_403(request), member):
         raise PermissionDenied
     notice = get_object_or_404(PaymentNotice.objects.select_related("fee"), fee__member=member, pk=pk)
     return pdf_response(request, notice, get_language())

@@ -12,13 +12,13 @@ from django.utils.translation import ngettext
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.money import CENT, ZERO, EuroField, euros
-from members.fees.classes import class_for, depends_on_size
+from members.fees.classes import class_for_employee_count, depends_on_size
 from members.models import Billing, Departure, Fee, FeeClass, Member, MembershipStep, YearlyFigures
 
 MONTHS = 12
 
 
-def months_left(joined_on: date | None, year: int) -> int:
+def months_to_charge(joined_on: date | None, year: int) -> int:
     """Return the number of months of the year from the month of joining, which counts in full, to December.
 
     A member whose day of joining is unknown is taken to have joined in an earlier year.
@@ -30,13 +30,13 @@ def months_left(joined_on: date | None, year: int) -> int:
     return MONTHS - joined_on.month + 1
 
 
-def share(amount: Decimal, months: int, of: int = MONTHS) -> Decimal:
+def prorate_amount(amount: Decimal, months: int, of: int = MONTHS) -> Decimal:
     """Return the part of an amount that falls on some of its months, rounded to the nearest cent."""
     return (amount * months / of).quantize(CENT, ROUND_HALF_UP)
 
 
 @dataclass(frozen=True)
-class FeeProposal:
+class SuggestedFee:
     """The yearly fee that is proposed for one member, with the facts behind it."""
 
     member: Member
@@ -52,14 +52,14 @@ class FeeProposal:
     leaves_on: date | None
 
     @property
-    def months(self) -> int:
+    def months_charged(self) -> int:
         """Return the number of months that are charged."""
-        return months_left(self.member.joined_on, self.year)
+        return months_to_charge(self.member.joined_on, self.year)
 
     @property
     def amount(self) -> Decimal:
         """Return the class's yearly fee, or its share for a member that joined during the year."""
-        return share(self.fee_class.amount, self.months)
+        return prorate_amount(self.fee_class.amount, self.months_charged)
 
     def as_fee(self, amount: Decimal) -> Fee:
         """Return the unsaved fee with the proposed amount or another one."""
@@ -72,9 +72,9 @@ class FeeProposal:
         if self.employees is not None:
             message = ngettext("%(count)d employee", "%(count)d employees", self.employees)
             reasons.append(message % {"count": self.employees})
-        if self.months < MONTHS:
+        if self.months_charged < MONTHS:
             message = _("joined on %(day)s: %(months)d/12 of %(amount)s")
-            facts = {"day": short_date(self.member.joined_on), "months": self.months}
+            facts = {"day": short_date(self.member.joined_on), "months": self.months_charged}
             reasons.append(message % {**facts, "amount": euros(self.fee_class.amount)})
         if self.last_year:
             reasons.append(_("previous year: %(amount)s") % {"amount": euros(self.last_year)})
@@ -83,7 +83,7 @@ class FeeProposal:
         return reasons
 
     @property
-    def doubts(self) -> list[str]:
+    def amount_warnings(self) -> list[str]:
         """Return the reasons why the coordinator should check the amount."""
         doubts = []
         if self.lacks_size:
@@ -95,19 +95,19 @@ class FeeProposal:
         return doubts
 
 
-def to_propose(year: int) -> QuerySet[Member]:
+def members_without_yearly_fee(year: int) -> QuerySet[Member]:
     """Return the active members that have no yearly fee for the year.
 
     A waived fee counts as one, unless the end of an earlier membership dropped it. Members that joined after the year,
     or whose confirmed departure comes before it, owe nothing and are left out.
     """
     yearly = Fee.objects.filter(member=OuterRef("pk"), year=year, kind=Fee.Reason.YEARLY)
-    has_fee = yearly.exclude(_was_dropped_by_ending(), amount=ZERO)
+    has_fee = yearly.exclude(_dropped_on_leaving_filter(), amount=ZERO)
     is_gone = Departure.objects.waiting().filter(member=OuterRef("pk"), confirmed_day__lte=date(year, 1, 1))
     return Member.objects.public().exclude(joined_on__year__gt=year).filter(~Exists(has_fee), ~Exists(is_gone))
 
 
-def _was_dropped_by_ending() -> Exists:
+def _dropped_on_leaving_filter() -> Exists:
     """Return a filter for the fees whose new amount is zero in the `lowered_fees` of an ending."""
     fee_key = Cast(OuterRef("pk"), TextField())
     text = Func("lowered_fees", fee_key, Value("1"), function="jsonb_extract_path_text", output_field=TextField())
@@ -115,7 +115,7 @@ def _was_dropped_by_ending() -> Exists:
     return Exists(steps.alias(new_amount=Cast(text, EuroField())).filter(new_amount=ZERO))
 
 
-def proposals_for(members: Sequence[Member], year: int, stated_size: int | None = None) -> list[FeeProposal]:
+def suggest_yearly_fees(members: Sequence[Member], year: int, stated_size: int | None = None) -> list[SuggestedFee]:
     """Return a proposal for each of these members, which may be unsaved. Nothing is written.
 
     The class is the one that was chosen for the member, or else the one for its size, or else the first one. The list
@@ -146,9 +146,9 @@ def proposals_for(members: Sequence[Member], year: int, stated_size: int | None 
             employees = stated_size
         elif goes_by_size:
             employees = reported_sizes.get(member.pk, member.employees)
-        fee_class = fee_class or class_for(employees, classes)
+        fee_class = fee_class or class_for_employee_count(employees, classes)
         proposals.append(
-            FeeProposal(
+            SuggestedFee(
                 member=member,
                 year=year,
                 fee_class=fee_class or classes[0],

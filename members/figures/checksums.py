@@ -13,7 +13,7 @@ NOTHING = ""
 LENGTH = 12
 
 
-def checksums_of(year: int, name: str, values: Mapping[int, int | Decimal]) -> dict[str, str]:
+def checksums_by_member(year: int, name: str, values: Mapping[int, int | Decimal]) -> dict[str, str]:
     """Return a checksum of each member's value of one figure, by the member's primary key as a text."""
     key_mark = _digest("key")
     return {

@@ -17,12 +17,12 @@ FEWEST_ANSWERS = 4
 LEAST_COVER = Decimal("0.1")
 
 
-def members_stating_employees() -> QuerySet[Member, int]:
+def members_with_public_headcount() -> QuerySet[Member, int]:
     """Return the primary keys of the members whose page states their employees, or did so until they left."""
     return Member.objects.exclude(employees=None).order_by().values_list("pk", flat=True)
 
 
-def keeping_private(name: str, members: set[int], stating_employees: Collection[int]) -> set[int]:
+def members_keeping_figure_private(name: str, members: set[int], stating_employees: Collection[int]) -> set[int]:
     """Return the `members` that do not show this figure publicly. A reader can subtract the numbers of the others."""
     if name == "employees":
         return members.difference(stating_employees)
@@ -37,36 +37,36 @@ def why_withheld(total: Total, stating_employees: Collection[int]) -> str:
     contributors = {member_pk for member_pk, value in total.values.items() if value}
     if len(contributors) < FEWEST_ANSWERS:
         return _("It needs four answers above zero.")
-    private = keeping_private(total.name, contributors, stating_employees)
+    private = members_keeping_figure_private(total.name, contributors, stating_employees)
     if len(private) < FEWEST_ANSWERS:
         return _("It needs answers from four members that do not state this number on their public page.")
-    if not _hide_the_largest(_largest_first(total, private)):
+    if not _is_largest_value_concealed(_values_largest_first(total, private)):
         return _("One or two members now make up nearly the whole sum, which would give their figures away.")
     return ""
 
 
 def exposes_late_answer(total: Total, previous: PublishedTotal, stating_employees: Collection[int]) -> bool:
     """Return whether the difference from the `previous` total is little more than one or two new private answers."""
-    late = set(total.values) - previous.contributors
-    private = _largest_first(total, keeping_private(total.name, late, stating_employees))
-    if not private or rounded(total.value) == previous.rounded:
+    late = set(total.values) - previous.contributing_member_pks
+    private = _values_largest_first(total, members_keeping_figure_private(total.name, late, stating_employees))
+    if not private or round_to_two_significant_digits(total.value) == previous.rounded:
         return False
     # Corrections of earlier answers hide a late one only by as much as they move the total. So does the
     # rounding of the previous total, which no reader can undo.
     moved_by_others = total.value - sum(total.values[member_pk] for member_pk in late) - previous.rounded
-    return not _hide_the_largest(private, other_cover=abs(moved_by_others))
+    return not _is_largest_value_concealed(private, other_cover=abs(moved_by_others))
 
 
-def _largest_first(total: Total, members: set[int]) -> list[int | Decimal]:
+def _values_largest_first(total: Total, members: set[int]) -> list[int | Decimal]:
     return sorted((total.values[member_pk] for member_pk in members), reverse=True)
 
 
-def _hide_the_largest(values: list[int | Decimal], other_cover: int | Decimal = 0) -> bool:
+def _is_largest_value_concealed(values: list[int | Decimal], other_cover: int | Decimal = 0) -> bool:
     """Apply the rule of `LEAST_COVER` to values that are sorted from the largest."""
     return sum(values[2:]) + other_cover >= values[0] * LEAST_COVER
 
 
-def rounded(value: int | Decimal) -> Decimal:
+def round_to_two_significant_digits(value: int | Decimal) -> Decimal:
     """Round a total to two significant digits."""
     exact = Decimal(value)
     return round(exact, 1 - exact.adjusted()).quantize(Decimal("0.01"))
@@ -74,20 +74,21 @@ def rounded(value: int | Decimal) -> Decimal:
 
 def published_totals(year: int) -> list[PublishedTotal]:
     """Return the year's totals that are shown outside the desk, with one query that reads no answer."""
-    return _safe_to_show(PublishedTotal.objects.filter(year=year, is_withdrawn=False))
+    return _totals_safe_to_show(PublishedTotal.objects.filter(year=year, is_withdrawn=False))
 
 
 def withdrawn_totals(year: int) -> list[PublishedTotal]:
     """Return the year's withdrawn totals that could be shown again, which excludes those confirmed to be mistakes."""
-    return _safe_to_show(PublishedTotal.objects.filter(year=year, is_withdrawn=True, is_correction=False))
+    return _totals_safe_to_show(PublishedTotal.objects.filter(year=year, is_withdrawn=True, is_correction=False))
 
 
-def _safe_to_show(stored: QuerySet[PublishedTotal]) -> list[PublishedTotal]:
+def _totals_safe_to_show(stored: QuerySet[PublishedTotal]) -> list[PublishedTotal]:
     """Leave a total out while too many of its members state their own numbers on a page that is public now."""
-    stating_now = members_stating_employees().filter(status=Member.Status.ACTIVE)
+    stating_now = members_with_public_headcount().filter(status=Member.Status.ACTIVE)
     shown: list[PublishedTotal] = [
         total
         for total in stored.annotate(stating_employees=ArraySubquery(stating_now))
-        if len(keeping_private(total.name, total.contributors, total.stating_employees)) >= FEWEST_ANSWERS
+        if len(members_keeping_figure_private(total.name, total.contributing_member_pks, total.stating_employees))
+        >= FEWEST_ANSWERS
     ]
     return sorted(shown, key=lambda total: YearlyFigures.FIELDS.index(total.name))

@@ -11,11 +11,11 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from cluster_portal.base.forms.editing import SeenField
+from cluster_portal.base.forms.editing import ShownStateField
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.money import AmountField, read_amount, write_amount
+from cluster_portal.base.money import AmountField, format_amount, parse_amount
 from members.figures.outliers import describe_tenfold_change
-from members.figures.totals import write_figure
+from members.figures.totals import format_figure
 from members.models import YearlyFigures
 from members.models.figures import Figure
 
@@ -36,14 +36,14 @@ class EmployeesField(forms.Field):
     def prepare_value(self, value: object) -> object:
         """Write a stored number as the user would type it. What the user has typed stays as it is."""
         if isinstance(value, int):
-            return write_amount(value)
+            return format_amount(value)
         return value
 
     def to_python(self, value: object) -> int | None:
         """Return the typed number, or None for an empty field."""
         if value is None or not str(value).strip():
             return None
-        number = read_amount(str(value))
+        number = parse_amount(str(value))
         if number is None or number > MOST_EMPLOYEES or number % 1:
             raise ValidationError(self.error_messages["invalid"], "invalid")
         return int(number)
@@ -80,9 +80,9 @@ class FiguresForm(Prompts, forms.Form):
     exports = _amount_field(gettext_lazy("Exports, €"))
     research = _amount_field(gettext_lazy("R&D spending, €"))
     # These are the stored figures at the time when the page was opened.
-    seen = SeenField(required=False)
+    seen = ShownStateField(required=False)
     # These are the keys of the doubts that the user has already been asked about, separated by spaces.
-    questioned = SeenField(required=False)
+    questioned = ShownStateField(required=False)
 
     def __init__(self, data: Mapping[str, object] | None, figures: YearlyFigures, prefix: str | None = None) -> None:
         """Create the form for `figures`, which need not have been stored yet."""
@@ -93,9 +93,9 @@ class FiguresForm(Prompts, forms.Form):
         self.changed_meanwhile: list[str] = []
         self.entered: dict[str, object] = {}
         if self.is_bound:
-            self._lay_edits_over_stored()
+            self._merge_edits_with_stored()
 
-    def _lay_edits_over_stored(self) -> None:
+    def _merge_edits_with_stored(self) -> None:
         """Replace the submitted data with the figures that are stored now, and the user's edits on top of them."""
         seen = self["seen"].data or self.initial["seen"]
         shown = dict(zip(YearlyFigures.FIELDS, seen.split(SEPARATOR), strict=False))
@@ -129,17 +129,17 @@ class FiguresForm(Prompts, forms.Form):
     def clean(self) -> None:
         """Refuse once a figure that would replace an unseen one, or that looks like a slip."""
         # An error removes its figure from the cleaned data, so all doubts are collected first.
-        doubts = [*self._tenfold_changes(), *self._exports_above_turnover()]
+        doubts = [*self._check_tenfold_changes(), *self._check_exports_above_turnover()]
         for name in self.changes:
             if name in self.changed_meanwhile:
-                self.add_error(name, self._about_newer_figure(name))
+                self.add_error(name, self._describe_edit_conflict(name))
         questioned = self.cleaned_data.get("questioned", "").split()
         for doubt in doubts:
             if doubt.key not in questioned:
                 self.add_error(doubt.name, doubt.question)
         self.entered[self.add_prefix("questioned")] = " ".join(doubt.key for doubt in doubts)
 
-    def _exports_above_turnover(self) -> list[FigureDoubt]:
+    def _check_exports_above_turnover(self) -> list[FigureDoubt]:
         """Return a doubt if an edit leaves the exports higher than the turnover."""
         turnover = self.cleaned_data.get("turnover")
         exports = self.cleaned_data.get("exports")
@@ -149,7 +149,7 @@ class FiguresForm(Prompts, forms.Form):
         question = _("Exports are higher than turnover. Correct them, or save again to keep them.")
         return [FigureDoubt("exports", fingerprint(turnover, exports), question)]
 
-    def _tenfold_changes(self) -> list[FigureDoubt]:
+    def _check_tenfold_changes(self) -> list[FigureDoubt]:
         """Return a doubt for each edit that is far from the member's latest earlier figure, unless that was zero."""
         if not self.changes or not self.figures.member_id:
             return []
@@ -161,13 +161,13 @@ class FiguresForm(Prompts, forms.Form):
                 doubts.append(FigureDoubt(name, f"{name}={fingerprint(value)}", f"{comparison} {advice}"))
         return doubts
 
-    def _about_newer_figure(self, name: str) -> str:
+    def _describe_edit_conflict(self, name: str) -> str:
         """Return the error that says what somebody else has saved in the field."""
         stored = self.stored[name]
         if stored is None:
             return _("Somebody has just cleared this figure. Save again to enter yours.")
         message = _("Somebody has just saved %(figure)s here. Type that to keep it, or save again to replace it.")
-        return message % {"figure": write_figure(stored)}
+        return message % {"figure": format_figure(stored)}
 
     def save_answer(self) -> None:
         """Store the valid form as the member's own answer, which counts even if it gives no figure."""

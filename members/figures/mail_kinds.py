@@ -2,23 +2,25 @@
 
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.mail.placeholders import main_link, text_placeholder
+from cluster_portal.mail.placeholders import main_link_placeholder, text_placeholder
 from members.figures.views import answer_url
-from members.mail_kinds import MEMBER, TO_MEMBERS, kind
+from members.mail_kinds import MEMBER, TO_MEMBERS, define_email_kind
 
 PLACEHOLDERS = (
     MEMBER,
     text_placeholder("year", _("the year of the figures"), "2026", "year"),
-    main_link(_("link: the form for the figures"), lambda context: answer_url(context["member"], context["year"])),
+    main_link_placeholder(
+        _("link: the form for the figures"), lambda context: answer_url(context["member"], context["year"])
+    ),
 )
 KINDS = [
-    kind(
+    define_email_kind(
         "members/emails/figures_asked",
         _("To a member’s main representative: a request for yearly figures"),
         *PLACEHOLDERS,
         reason=TO_MEMBERS,
     ),
-    kind(
+    define_email_kind(
         "members/emails/figures_reminder",
         _("To a member’s main representative: a reminder of the yearly figures"),
         *PLACEHOLDERS,

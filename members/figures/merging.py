@@ -3,11 +3,11 @@
 from members.models import Member, PublishedTotal, YearlyFigures
 
 
-def keep_one_row_a_year(kept: Member, other: Member) -> None:
+def merge_figures_of_shared_years(kept: Member, other: Member) -> None:
     """Combine the figures of each year that both members have. Where both know a figure, that of `kept` stays."""
     others = {figures.year: figures for figures in other.yearly_figures.all()}
     for figures in kept.yearly_figures.filter(year__in=others):
-        _combine(figures, others[figures.year])
+        _merge_and_delete_duplicate(figures, others[figures.year])
 
 
 def move_published_answers(kept: Member, other: Member) -> None:
@@ -18,7 +18,7 @@ def move_published_answers(kept: Member, other: Member) -> None:
         total.save(update_fields=["checksums"])
 
 
-def _combine(preferred: YearlyFigures, duplicate: YearlyFigures) -> None:
+def _merge_and_delete_duplicate(preferred: YearlyFigures, duplicate: YearlyFigures) -> None:
     """Put all known figures into one of the two rows, and delete the other."""
     known = duplicate.known | preferred.known
     answered_at = preferred.answered_at or duplicate.answered_at

@@ -6,7 +6,7 @@ from decimal import Decimal
 
 from django.utils.translation import gettext as _
 
-from members.figures.totals import label_of, write_figure
+from members.figures.totals import figure_label, format_figure
 from members.figures.years import figures_by_member
 from members.models import YearlyFigures
 
@@ -29,7 +29,7 @@ def describe_tenfold_change(name: str, value: int | Decimal, earlier_years: Iter
         message = _("This is at least ten times less than in %(year)s (%(figure)s).")
     else:
         return ""
-    return message % {"year": earlier.year, "figure": write_figure(before)}
+    return message % {"year": earlier.year, "figure": format_figure(before)}
 
 
 def describe_doubtful_answers(year: int) -> list[str]:
@@ -41,5 +41,5 @@ def describe_doubtful_answers(year: int) -> list[str]:
     for figures in figures_by_member(year):
         for name, value in figures.known.items():
             if comparison := describe_tenfold_change(name, value, earlier_years[figures.member_id]):
-                lines.append(f"{figures.member.name} – {label_of(name)}: {write_figure(value)}. {comparison}")
+                lines.append(f"{figures.member.name} – {figure_label(name)}: {format_figure(value)}. {comparison}")
     return lines

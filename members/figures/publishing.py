@@ -12,8 +12,8 @@ from django.utils import timezone
 from cluster_portal.base.database import lock_table
 from cluster_portal.identity.models import Identity
 from members.figures import disclosure
-from members.figures.checksums import changed_members, checksums_of
-from members.figures.totals import Total, totals
+from members.figures.checksums import changed_members, checksums_by_member
+from members.figures.totals import Total, calculate_totals
 from members.models import Member, PublishedTotal, YearlyFigures
 
 
@@ -33,7 +33,7 @@ class TotalReview:
     exposes_late_answer: bool
 
     @property
-    def is_ready(self) -> bool:
+    def is_ready_to_publish(self) -> bool:
         """Return whether publishing stores the draft, without anybody calling it a correction."""
         if self.draft is None:
             return False
@@ -44,40 +44,47 @@ class TotalReview:
     @property
     def is_correctable(self) -> bool:
         """Return whether only a correction can bring what is shown into line with the answers."""
-        return self.is_outdated and not self.is_ready and bool(self.shown or self.draft)
+        return self.is_outdated and not self.is_ready_to_publish and bool(self.shown or self.draft)
 
     @property
-    def restorable(self) -> PublishedTotal | None:
+    def restorable_total(self) -> PublishedTotal | None:
         """Return the withdrawn total if answers have changed since, but no new total is ready to replace it."""
-        return self.withdrawn if self.is_outdated and not self.is_ready else None
+        return self.withdrawn if self.is_outdated and not self.is_ready_to_publish else None
 
     @property
     def can_change(self) -> bool:
         """Return whether the step that publishes can do anything about this total."""
-        return self.is_ready or self.is_correctable or self.restorable is not None
+        return self.is_ready_to_publish or self.is_correctable or self.restorable_total is not None
 
 
 def review_totals(year: int) -> list[TotalReview]:
     """Return a review of each of the year's figures that has an answer or is shown outside the desk."""
-    current = {total.name: total for total in totals(year)}
+    current = {total.name: total for total in calculate_totals(year)}
     stored = {total.name: total for total in PublishedTotal.objects.filter(year=year)}
     shown = {total.name: total for total in disclosure.published_totals(year)}
     withdrawn = {total.name: total for total in disclosure.withdrawn_totals(year)}
-    stating_employees = set(disclosure.members_stating_employees())
+    stating_employees = set(disclosure.members_with_public_headcount())
     reviews = []
     for name in YearlyFigures.FIELDS:
         if name not in current and name not in shown:
             continue
         total = current.get(name, Total(name, {}))
-        checksums = checksums_of(year, name, total.values)
+        checksums = checksums_by_member(year, name, total.values)
         why_withheld = disclosure.why_withheld(total, stating_employees)
         draft = None
         if not why_withheld:
-            draft = PublishedTotal(year=year, name=name, rounded=disclosure.rounded(total.value), checksums=checksums)
+            draft = PublishedTotal(
+                year=year,
+                name=name,
+                rounded=disclosure.round_to_two_significant_digits(total.value),
+                checksums=checksums,
+            )
         # A withdrawn total counts too, because somebody may have noted it.
         previous = stored.get(name)
         checksums_before = previous.checksums if previous else checksums
-        changed = disclosure.keeping_private(name, changed_members(checksums_before, checksums), stating_employees)
+        changed = disclosure.members_keeping_figure_private(
+            name, changed_members(checksums_before, checksums), stating_employees
+        )
         reviews.append(
             TotalReview(
                 total,
@@ -94,19 +101,19 @@ def review_totals(year: int) -> list[TotalReview]:
     return reviews
 
 
-def totals_once_published(year: int) -> list[PublishedTotal]:
+def preview_published_totals(year: int) -> list[PublishedTotal]:
     """Return what would be shown after publishing the year now. This is for previews at the desk only."""
-    outcomes = [review.draft if review.is_ready else review.shown for review in review_totals(year)]
+    outcomes = [review.draft if review.is_ready_to_publish else review.shown for review in review_totals(year)]
     return [total for total in outcomes if total]
 
 
 def years_awaiting_publication(years: Collection[int]) -> list[int]:
     """Return the `years` with a total that may leave the desk but has never been published."""
     published = set(PublishedTotal.objects.filter(year__in=years).values_list("year", "name"))
-    stating_employees = disclosure.members_stating_employees()
+    stating_employees = disclosure.members_with_public_headcount()
     awaiting = []
     for year in years:
-        unpublished = [total for total in totals(year) if (year, total.name) not in published]
+        unpublished = [total for total in calculate_totals(year) if (year, total.name) not in published]
         if any(not disclosure.why_withheld(total, set(stating_employees)) for total in unpublished):
             awaiting.append(year)
     return awaiting
@@ -132,7 +139,7 @@ def publish_totals(year: int, corrected: Collection[str] = (), restored: Collect
     for review in review_totals(year):
         name = review.total.name
         is_correction = review.is_correctable and name in corrected
-        if review.draft and (review.is_ready or is_correction):
+        if review.draft and (review.is_ready_to_publish or is_correction):
             snapshot = {
                 "rounded": review.draft.rounded,
                 "checksums": review.draft.checksums,
@@ -143,7 +150,7 @@ def publish_totals(year: int, corrected: Collection[str] = (), restored: Collect
             PublishedTotal.objects.update_or_create(year=year, name=name, defaults=snapshot)
         elif is_correction:
             PublishedTotal.objects.filter(year=year, name=name).update(is_withdrawn=True, is_correction=True)
-        elif review.restorable and name in restored:
+        elif review.restorable_total and name in restored:
             PublishedTotal.objects.filter(year=year, name=name).update(is_withdrawn=False)
 
 

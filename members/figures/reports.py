@@ -6,7 +6,7 @@ from cluster_portal.desk.permissions import Account
 from cluster_portal.reports.parts import Chapter, ChapterPart, Listing, Prose
 from cluster_portal.reports.tables import ReportRow, Value
 from members.figures.disclosure import published_totals
-from members.figures.totals import label_of
+from members.figures.totals import figure_label
 from members.models import PublishedTotal
 
 
@@ -33,7 +33,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
         columns.append(str(shown_year - 1))
     rows = []
     for total in totals:
-        rows += _rows(total, earlier.get(total.name), has_two_years=bool(compared))
+        rows += _total_and_answer_count_rows(total, earlier.get(total.name), has_two_years=bool(compared))
     title = _("Members’ figures in total")
     parts.append(Listing(title, _("Indicator"), columns, rows))
 
@@ -44,7 +44,9 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     return Chapter(title, parts, [note])
 
 
-def _rows(total: PublishedTotal, earlier: PublishedTotal | None, *, has_two_years: bool) -> list[ReportRow]:
+def _total_and_answer_count_rows(
+    total: PublishedTotal, earlier: PublishedTotal | None, *, has_two_years: bool
+) -> list[ReportRow]:
     """Return the row of a total, and the row below it that says how many members answered."""
     values: list[Value] = [total.value]
     answers: list[Value] = [total.answers]
@@ -54,4 +56,4 @@ def _rows(total: PublishedTotal, earlier: PublishedTotal | None, *, has_two_year
     elif has_two_years:
         values.append(None)
         answers.append("")
-    return [ReportRow(label_of(total.name), values), ReportRow(_("members that answered"), answers, is_detail=True)]
+    return [ReportRow(figure_label(total.name), values), ReportRow(_("members that answered"), answers, is_detail=True)]

@@ -5,8 +5,8 @@ from decimal import Decimal
 
 from django.utils.text import capfirst
 
-from cluster_portal.base.forms.changes import own_field
-from cluster_portal.base.money import euros, write_amount
+from cluster_portal.base.forms.changes import get_forward_field
+from cluster_portal.base.money import euros, format_amount
 from members.figures.years import figures_of_year
 from members.models import YearlyFigures
 
@@ -34,22 +34,22 @@ class Total:
     @property
     def label(self) -> str:
         """Return the figure's name in the current language."""
-        return label_of(self.name)
+        return figure_label(self.name)
 
 
-def label_of(name: str) -> str:
+def figure_label(name: str) -> str:
     """Return the label of the figure with this field name."""
-    return str(capfirst(own_field(YearlyFigures, name).verbose_name))
+    return str(capfirst(get_forward_field(YearlyFigures, name).verbose_name))
 
 
-def write_figure(value: int | Decimal) -> str:
+def format_figure(value: int | Decimal) -> str:
     """Return an amount with its currency, or a number of people with its thousands separated."""
     if isinstance(value, Decimal):
         return euros(value)
-    return write_amount(value)
+    return format_amount(value)
 
 
-def totals(year: int) -> list[Total]:
+def calculate_totals(year: int) -> list[Total]:
     """Return the total of each figure that at least one of the year's members gave."""
     answers = {figures.member_id: figures.known for figures in figures_of_year(year)}
     found = []

@@ -9,14 +9,14 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.forms import unsent
-from cluster_portal.base.forms.unsent import keeps_typed
+from cluster_portal.base.forms.unsent import preserves_unsent_input
 from members.figures.forms import FiguresForm
-from members.figures.totals import write_figure
-from members.figures.years import foremost_figures
+from members.figures.totals import format_figure
+from members.figures.years import open_request_or_latest_figures
 from members.models import Member, YearlyFigures
-from members.organisation.views import for_its_people
+from members.organisation.views import member_editor_required
 from members.organisation.yearly_confirmation import may_act_as_owner
-from members.permissions import signed_in
+from members.permissions import logged_in_user_or_403
 
 HINTS = {
     "employees": gettext_lazy("The average number in the year."),
@@ -31,20 +31,20 @@ def answer_url(member: Member, year: int) -> str:
     return f"{reverse('organisation-figures', args=[member.slug])}?year={year}"
 
 
-@keeps_typed
-@for_its_people
+@preserves_unsent_input
+@member_editor_required
 def organisation_figures(request: HttpRequest, member: Member) -> HttpResponse:
     """Show or save the member's figures for the year in the query parameter `year`, or else for the foremost one.
 
     The page exists only for the years that the desk has asked about or has entered figures for.
     """
-    if not may_act_as_owner(request, signed_in(request), member):
+    if not may_act_as_owner(request, logged_in_user_or_403(request), member):
         raise PermissionDenied
-    foremost = foremost_figures(member)
+    foremost = open_request_or_latest_figures(member)
     if foremost is None:
         raise Http404
     by_year = {str(figures.year): figures for figures in member.yearly_figures.order_by("-year")}
-    typed_before = unsent.typed(request)
+    typed_before = unsent.recover_unsent_input(request)
     submitted = typed_before or request.POST or None
     year = request.GET.get("year") or str(foremost.year)
     if submitted:
@@ -74,6 +74,6 @@ def _add_hints(form: FiguresForm, previous: YearlyFigures | None) -> None:
     for name, hint in HINTS.items():
         text = str(hint)
         if previous and name in previous.known:
-            values = {"year": previous.year, "figure": write_figure(previous.known[name])}
+            values = {"year": previous.year, "figure": format_figure(previous.known[name])}
             text += " " + _("In %(year)s: %(figure)s.") % values
         form[name].help_text = text

@@ -11,7 +11,7 @@ from cluster_portal.reports.permissions import selectable_years
 from members.models import Member, PublishedTotal, YearlyFigures
 
 
-def members_of(year: int) -> QuerySet[Member]:
+def members_at_year_end(year: int) -> QuerySet[Member]:
     """Return those who were members on the year's last day, or are members today if the year is not over.
 
     A current member whose joining date is unknown belongs to every year. Otherwise a cluster that has just imported its
@@ -26,7 +26,7 @@ def members_of(year: int) -> QuerySet[Member]:
 
 def figures_of_year(year: int) -> QuerySet[YearlyFigures]:
     """Return the stored figures and open requests of the year's members."""
-    return YearlyFigures.objects.filter(year=year, member__in=members_of(year))
+    return YearlyFigures.objects.filter(year=year, member__in=members_at_year_end(year))
 
 
 def figures_by_member(year: int) -> list[YearlyFigures]:
@@ -36,14 +36,14 @@ def figures_by_member(year: int) -> list[YearlyFigures]:
     """
     stored = {figures.member_id: figures for figures in YearlyFigures.objects.filter(year=year)}
     rows = []
-    for member in members_of(year).only("name", "slug", "status"):
+    for member in members_at_year_end(year).only("name", "slug", "status"):
         figures = stored.get(member.pk) or YearlyFigures(year=year)
         figures.member = member
         rows.append(figures)
     return rows
 
 
-def foremost_figures(member: Member) -> YearlyFigures | None:
+def open_request_or_latest_figures(member: Member) -> YearlyFigures | None:
     """Return the figures that the member's own pages lead to: its latest request if that is open, or else its latest.
 
     Figures that the desk has typed for a later year must not hide the request. For many members, prefetch
@@ -56,11 +56,11 @@ def foremost_figures(member: Member) -> YearlyFigures | None:
     return next(iter(rows), None)
 
 
-def usual_year() -> int:
+def default_year() -> int:
     """Return last year, whose accounts are closed, unless the cluster is younger or has asked for this year's."""
     this_year = timezone.localdate().year
     last_year = this_year - 1
-    if last_year not in selectable_years() or not members_of(last_year).exists():
+    if last_year not in selectable_years() or not members_at_year_end(last_year).exists():
         return this_year
     if YearlyFigures.objects.filter(year=this_year).exclude(asked_at=None).exists():
         return this_year
@@ -75,11 +75,11 @@ def offered_years() -> list[int]:
     return sorted({*selectable_years(), *PublishedTotal.objects.values_list("year", flat=True)}, reverse=True)
 
 
-def chosen_year(request: HttpRequest) -> int:
+def chosen_year_or_404(request: HttpRequest) -> int:
     """Return the year in the query parameter `year`, or else the usual one. Raise Http404 for one not on offer."""
     text = request.GET.get("year")
     if not text:
-        return usual_year()
+        return default_year()
     if text not in [str(year) for year in offered_years()]:
         raise Http404
     return int(text)

@@ -6,8 +6,8 @@ from functools import cache
 from django.conf import settings
 from django.utils.translation import override
 
-from cluster_portal.base.forms.changes import own_field
-from cluster_portal.base.text.cleaning import bare_words
+from cluster_portal.base.forms.changes import get_forward_field
+from cluster_portal.base.text.cleaning import unaccented_lower_words
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
 from members.import_export.downloads import PORTAL_COLUMNS
 from members.import_export.rows import TEXT_LENGTH_MAX
@@ -53,8 +53,8 @@ STANDARD_WORDS = {
     "no": "nr",
     "m": "",
 }
-# Common titles for each member field, separated by commas and normalised like the result of `title_key`. The portal's
-# own field names and labels are recognised as well. The last entry lists columns that are ignored.
+# Common titles for each member field, separated by commas and normalised like the result of `normalise_title`. The
+# portal's own field names and labels are recognised as well. The last entry lists columns that are ignored.
 TITLES = {
     "name": (
         "organizacija, organizacijos pavadinimas, imones pavadinimas, imone, imones, klasterio nariai, nariu sarasas,"
@@ -115,10 +115,10 @@ TITLES = {
 }
 
 
-def title_key(title: str) -> str:
+def normalise_title(title: str) -> str:
     """Normalise a column title for comparison. For example, "Įm. kodas" becomes "imones kodas"."""
     words = []
-    for word in bare_words(title.replace("#", "nr")):
+    for word in unaccented_lower_words(title.replace("#", "nr")):
         standard_word = STANDARD_WORDS.get(word, word)
         if standard_word and not word.isdigit():
             words.append(standard_word)
@@ -126,24 +126,24 @@ def title_key(title: str) -> str:
 
 
 @cache
-def known_titles() -> dict[str, str]:
+def _fields_by_known_title() -> dict[str, str]:
     """Map each known normalised title to its member field, or to an empty string if that column is not imported."""
-    titles = {title_key(column): column for column in COLUMNS}
+    titles = {normalise_title(column): column for column in COLUMNS}
     for column, common_titles in TITLES.items():
         for title in common_titles.split(", "):
             titles[title] = column
     for language, _name in settings.LANGUAGES:
         with override(language):
             for column in COLUMNS:
-                titles[_label_key(column)] = column
+                titles[_normalised_field_label(column)] = column
             for column in PORTAL_COLUMNS:
-                titles[_label_key(column)] = ""
+                titles[_normalised_field_label(column)] = ""
     return titles
 
 
-def _label_key(column: str) -> str:
+def _normalised_field_label(column: str) -> str:
     """Return the normalised verbose name of a member field in the active language."""
-    return title_key(str(own_field(Member, column).verbose_name))
+    return normalise_title(str(get_forward_field(Member, column).verbose_name))
 
 
 def column_for_title(title: str) -> str | None:
@@ -154,7 +154,7 @@ def column_for_title(title: str) -> str | None:
     # Only the exact field name counts here: "email" is the public field, but "Email" could be anybody's.
     if title in COLUMNS:
         return title
-    titles = known_titles()
+    titles = _fields_by_known_title()
     if len(title) > TEXT_LENGTH_MAX:
         return None
 
@@ -165,7 +165,7 @@ def column_for_title(title: str) -> str | None:
     for variant in variants:
         if not variant:
             continue
-        key = title_key(variant)
+        key = normalise_title(variant)
         if key in titles:
             return titles[key]
         key_without_nr = key.removesuffix(" nr").removeprefix("nr ")
@@ -180,7 +180,7 @@ def column_for_title(title: str) -> str | None:
     return None
 
 
-def recognised(titles: list[str]) -> list[str | None]:
+def match_titles_to_fields(titles: list[str]) -> list[str | None]:
     """Return the name of the member field that each column title of an imported file stands for.
 
     The entry is "" for a known column that is not imported. It is None if the title is unknown, or if an earlier column

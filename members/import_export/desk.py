@@ -18,19 +18,19 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.forms.changes import Change, own_field
+from cluster_portal.base.forms.changes import Change, get_forward_field
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import StaffReads
 from cluster_portal.desk.permissions import DeskArea
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
-from members.import_export.column_titles import recognised
+from members.import_export.column_titles import match_titles_to_fields
 from members.import_export.importing import Importer, RowEffect
 from members.import_export.reading import TOO_LONG, MemberTable, read_table
 from members.models import Member, Tag, Transfer, Upload
-from members.people.contact_persons import outdated, to_invite
-from members.people.invitations import revoke
-from members.people.own_access import reporting_own_access
-from members.permissions import signed_in
+from members.people.contact_persons import bulk_invitation_context, invitations_to_former_contacts
+from members.people.invitations import revoke_invitation
+from members.people.own_access import alerting_on_self_granted_access
+from members.permissions import logged_in_user_or_403
 
 BYTES_MAX = 10 * 1024 * 1024
 # The most rows that can be imported within one request. The command `import_members` accepts more.
@@ -67,7 +67,7 @@ class UploadForm(Prompts, forms.Form):
         return upload
 
 
-class MatchingForm(Prompts, forms.Form):
+class ColumnMatchingForm(Prompts, forms.Form):
     """The form that matches each column of the file to a member field. Unmatched columns are not imported."""
 
     def __init__(self, upload: Upload, *args: Any) -> None:
@@ -131,7 +131,7 @@ class TransferAdmin(StaffReads):
 
     def import_view(self, request: HttpRequest) -> HttpResponse:
         """Show the member import page, or handle a POST that uploads, maps, imports or discards the file."""
-        uploads = Upload.objects.filter(person=signed_in(request))
+        uploads = Upload.objects.filter(person=logged_in_user_or_403(request))
         if request.method != "POST":
             return self.render_stage(request, uploads.first())
 
@@ -158,15 +158,15 @@ class TransferAdmin(StaffReads):
         if previous is None:
             # There is no row to lock yet, and a double click may be creating one right now.
             lock_table(Upload)
-            if Upload.objects.filter(person=signed_in(request)).exists():
+            if Upload.objects.filter(person=logged_in_user_or_403(request)).exists():
                 return redirect("admin:members_transfer_import")
 
         table = form.table
         matched_titles, columns = request.session.get(MATCHING_SESSION_KEY, ([], []))
         if matched_titles != table.titles:
-            columns = recognised(table.titles)
+            columns = match_titles_to_fields(table.titles)
         upload = Upload(
-            person=signed_in(request),
+            person=logged_in_user_or_403(request),
             name=form.cleaned_data["file"].name[:200],
             encoding=table.encoding,
             titles=table.titles,
@@ -176,19 +176,19 @@ class TransferAdmin(StaffReads):
             outcome={"unread": table.unread, "failed_cells": table.failed_cells},
         )
         if "name" in columns and None not in columns:
-            check(upload)
+            dry_run_and_store_outcome(upload)
         else:
             upload.save()
         return redirect("admin:members_transfer_import")
 
     def match_columns(self, request: HttpRequest, upload: Upload) -> HttpResponse:
         """Save which member field the user chose for each column, and work out what the import would change."""
-        form = MatchingForm(upload, request.POST)
+        form = ColumnMatchingForm(upload, request.POST)
         if not form.is_valid():
             return self.render_stage(request, upload, form)
         upload.columns = form.columns
         request.session[MATCHING_SESSION_KEY] = (upload.titles, upload.columns)
-        check(upload)
+        dry_run_and_store_outcome(upload)
         return redirect("admin:members_transfer_import")
 
     def confirm_import(self, request: HttpRequest, upload: Upload) -> None:
@@ -199,7 +199,7 @@ class TransferAdmin(StaffReads):
         page_is_current = request.POST.get("import") == upload.changed_at.isoformat()
         imported = False
         if page_is_current and can_import(upload):
-            imported = write(upload)
+            imported = import_upload(upload)
         if not imported:
             messages.warning(request, gettext("These details have changed since you looked. Review the changes again."))
 
@@ -219,7 +219,7 @@ class TransferAdmin(StaffReads):
         else:
             is_matching = upload.state != Upload.State.IMPORTED
         if form is None:
-            form = MatchingForm(upload) if is_matching else UploadForm()
+            form = ColumnMatchingForm(upload) if is_matching else UploadForm()
         context = upload_context(upload)
         return self.show(request, template, title, upload=upload, form=form, is_matching=is_matching, **context)
 
@@ -239,7 +239,7 @@ def upload_context(upload: Upload) -> dict[str, Any]:
         "seen": upload.changed_at.isoformat(),
         "left_out": [title for title, column in columns if title and not column],
         "private": [title or column_label(column) for title, column in columns if column in PRIVATE_COLUMNS],
-        **to_invite(),
+        **bulk_invitation_context(),
         "nameless": tags_without_english,
     }
 
@@ -249,7 +249,7 @@ def can_import(upload: Upload) -> bool:
     return upload.state == Upload.State.CHECKED and bool(upload.outcome.get("changes"))
 
 
-def check(upload: Upload) -> Importer:
+def dry_run_and_store_outcome(upload: Upload) -> Importer:
     """Work out what importing the uploaded member list would change, and return the `Importer` that can save it.
 
     No member is changed. The result is saved in `upload.outcome` for review, with its texts in the active language, and
@@ -268,7 +268,9 @@ def check(upload: Upload) -> Importer:
     changes = []
     for effect in sorted(importer.effects, key=lambda effect: (effect.line not in duplicates, effect.is_new)):
         similar_name = duplicates.get(effect.line, "")
-        changes.append([effect.line, effect.member.name, effect.is_new, differences(effect, similar_name)])
+        changes.append(
+            [effect.line, effect.member.name, effect.is_new, _field_changes_for_review(effect, similar_name)]
+        )
     upload.outcome = {
         "errors": [[line, title_of(column), reason, name] for line, column, reason, name in importer.errors],
         "changes": changes,
@@ -287,7 +289,7 @@ def check(upload: Upload) -> Importer:
     return importer
 
 
-def write(upload: Upload) -> bool:
+def import_upload(upload: Upload) -> bool:
     """Lock the member table, import the upload's members, log the import and return True.
 
     Invitations to replaced contact email addresses are revoked. Return False without importing if the changes differ
@@ -295,10 +297,10 @@ def write(upload: Upload) -> bool:
     """
     lock_table(Member)
     reviewed_changes = upload.outcome["changes"]
-    importer = check(upload)
+    importer = dry_run_and_store_outcome(upload)
     if reviewed_changes != upload.outcome["changes"]:
         return False
-    with reporting_own_access(upload.person):
+    with alerting_on_self_granted_access(upload.person):
         upload.outcome["consequences"] = importer.write()
 
     old_contact_emails = {}
@@ -306,8 +308,8 @@ def write(upload: Upload) -> bool:
         if "contact_email" in effect.changes:
             old_email, _new_email = effect.changes["contact_email"]
             old_contact_emails[effect.member.pk] = old_email
-    for invitation in outdated(old_contact_emails):
-        revoke(invitation, upload.person)
+    for invitation in invitations_to_former_contacts(old_contact_emails):
+        revoke_invitation(invitation, upload.person)
 
     counts = {"added": len(importer.added), "changed": len(importer.updated)}
     Transfer.objects.create(
@@ -323,7 +325,7 @@ def write(upload: Upload) -> bool:
     return True
 
 
-def differences(effect: RowEffect, similar_name: str) -> list[list[str]]:
+def _field_changes_for_review(effect: RowEffect, similar_name: str) -> list[list[str]]:
     """Return [label, old value, new value] for each field that one row of the file changes.
 
     If `similar_name` is given, the list starts with a warning that the new member may be a duplicate of that one.
@@ -333,10 +335,12 @@ def differences(effect: RowEffect, similar_name: str) -> list[list[str]]:
         rows.append([gettext("Another member has a similar name"), "", similar_name])
     for column, (old, new) in effect.changes.items():
         if column != "name" or not effect.is_new:
-            rows.append([column_label(column), *Change(own_field(Member, column), old, new).difference])
+            rows.append(
+                [column_label(column), *Change(get_forward_field(Member, column), old, new).shortened_old_and_new]
+            )
     return rows
 
 
 def column_label(column: str) -> str:
     """Return the capitalised verbose name of the member field with this name."""
-    return str(capfirst(own_field(Member, column).verbose_name))
+    return str(capfirst(get_forward_field(Member, column).verbose_name))

@@ -12,12 +12,19 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.forms.changes import own_field
+from cluster_portal.base.forms.changes import get_forward_field
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.text.typed_lists import join_phrases
 from cluster_portal.desk.filters import TextFilter
-from cluster_portal.reports.documents import text_cells
-from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS, csv_file, dialled, member_rows, with_parts
+from cluster_portal.reports.documents import formula_safe_cells
+from members.directory.export import (
+    CSV_COLUMNS,
+    PRIVATE_COLUMNS,
+    format_phone_compact,
+    member_rows,
+    render_csv,
+    with_municipality_and_areas,
+)
 from members.models import Member, Representative, Transfer, User
 
 if TYPE_CHECKING:
@@ -50,21 +57,21 @@ class DownloadForm(Prompts, forms.Form):
     )
     ending = radio_field(_("File"), ("xlsx", _("Excel workbook (XLSX)")), ("csv", _("Text table (CSV)")))
 
-    def make(self, members: QuerySet[Member]) -> tuple[bytes, str, int]:
+    def build_file(self, members: QuerySet[Member]) -> tuple[bytes, str, int]:
         """Build the file for these members. Return its content, its file name and its number of data rows."""
         translated = self.cleaned_data["words"] == "people"
         extension = self.cleaned_data["ending"]
         if self.cleaned_data["what"] == Transfer.What.PEOPLE:
             name = pgettext("file name", "people")
-            rows = list(people_rows(members, translated=translated))
+            rows = list(_representative_rows(members, translated=translated))
         else:
             name = pgettext("file name", "members")
             rows = list(translated_member_rows(members) if translated else member_rows(members))
-        content = workbook(rows) if extension == "xlsx" else csv_file(rows)
+        content = build_workbook(rows) if extension == "xlsx" else render_csv(rows)
         return content, f"{name}.{extension}", len(rows) - 1
 
 
-def chosen_filters(changelist: ChangeList, leave_out: type | None = None) -> str:
+def describe_active_filters(changelist: ChangeList, leave_out: type | None = None) -> str:
     """Describe an admin list's search term and active filters, except one of the class `leave_out`, in one line."""
     parts = []
     if changelist.query:
@@ -73,8 +80,8 @@ def chosen_filters(changelist: ChangeList, leave_out: type | None = None) -> str
         if type(list_filter) is leave_out:
             continue
         name = capfirst(list_filter.title)
-        if isinstance(list_filter, TextFilter) and list_filter.typed:
-            parts.append(f"{name}: {list_filter.typed}")
+        if isinstance(list_filter, TextFilter) and list_filter.entered_text:
+            parts.append(f"{name}: {list_filter.entered_text}")
         # A filter's first choice is "All".
         _all, *choices = list_filter.choices(changelist)
         parts += [f"{name}: {choice['display']}" for choice in choices if choice["selected"]]
@@ -84,8 +91,8 @@ def chosen_filters(changelist: ChangeList, leave_out: type | None = None) -> str
 def translated_member_rows(members: QuerySet[Member]) -> Iterator[list[Any]]:
     """Yield a header row and then one row for each member, with titles and values in the active language."""
     columns = (*PORTAL_COLUMNS, *CSV_COLUMNS, *PRIVATE_COLUMNS)
-    yield [title(own_field(Member, column)) for column in columns]
-    for member in with_parts(members):
+    yield [column_title(get_forward_field(Member, column)) for column in columns]
+    for member in with_municipality_and_areas(members):
         formatted = {
             "status": member.get_status_display(),
             "kind": member.get_kind_display(),
@@ -93,8 +100,8 @@ def translated_member_rows(members: QuerySet[Member]) -> Iterator[list[Any]]:
             "areas": "; ".join(area.name for area in member.areas.all()),
             "offers": join_phrases(member.offers),
             "seeks": join_phrases(member.seeks),
-            "phone": dialled(member.phone),
-            "contact_phone": dialled(member.contact_phone),
+            "phone": format_phone_compact(member.phone),
+            "contact_phone": format_phone_compact(member.contact_phone),
         }
         row = []
         for column in columns:
@@ -105,7 +112,7 @@ def translated_member_rows(members: QuerySet[Member]) -> Iterator[list[Any]]:
         yield row
 
 
-def people_rows(members: QuerySet[Member], *, translated: bool) -> Iterator[list[Any]]:
+def _representative_rows(members: QuerySet[Member], *, translated: bool) -> Iterator[list[Any]]:
     """Yield the rows of a download of the members' representatives, starting with a header row.
 
     A person gets one row for each member that they represent, which lists their roles in it. Closed accounts are left
@@ -121,7 +128,7 @@ def people_rows(members: QuerySet[Member], *, translated: bool) -> Iterator[list
         User._meta.get_field("language"),
     ]
     if translated:
-        yield [title(field) for field in fields]
+        yield [column_title(field) for field in fields]
     else:
         yield [field.name for field in fields]
     all_roles = (
@@ -142,12 +149,12 @@ def people_rows(members: QuerySet[Member], *, translated: bool) -> Iterator[list
         yield [member.name, member.company_code, person.first_name, person.last_name, person.email, names, language]
 
 
-def title(field: Any) -> str:
+def column_title(field: Any) -> str:
     """Return the column title for a model field, which is its capitalised verbose name."""
     return str(capfirst(field.verbose_name))
 
 
-def workbook(rows: list[list[Any]]) -> bytes:
+def build_workbook(rows: list[list[Any]]) -> bytes:
     """Return the rows as an XLSX file, with each column sized to its content."""
     # openpyxl is slow to import and rarely needed.
     from openpyxl import Workbook
@@ -161,7 +168,7 @@ def workbook(rows: list[list[Any]]) -> bytes:
         width = max(longest, DATE_WIDTH) + 2
         sheet.column_dimensions[get_column_letter(number)].width = min(width, MAX_COLUMN_WIDTH)
     for row in rows:
-        sheet.append(text_cells(sheet, row))
+        sheet.append(formula_safe_cells(sheet, row))
     file = BytesIO()
     book.save(file)
     return file.getvalue()

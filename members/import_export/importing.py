@@ -12,13 +12,13 @@ from django.utils.translation import ngettext
 
 from cluster_portal.country.lt.codes import clean_code
 from cluster_portal.country.lt.days import months_come_first
-from cluster_portal.country.lt.names import short_and_legal
-from cluster_portal.country.lt.search import key_words
-from members.bulk_creation import BATCH_SIZE, NewMember, add_members
-from members.import_export.rows import Cells, Line, split_member_rows
+from cluster_portal.country.lt.names import short_and_legal_names
+from cluster_portal.country.lt.search import normalised_name_words
+from members.bulk_creation import BATCH_SIZE, NewMember, bulk_create_members
+from members.import_export.rows import CellParser, Line, split_member_rows
 from members.models import Area, Member
-from members.organisation.forms import refuse_joining_too_late
-from members.people.access import contact_replaced, public_email_replaced
+from members.organisation.forms import validate_joining_date
+from members.people.access import clean_up_replaced_contact, recall_emails_to_old_public_address
 
 
 @dataclass(frozen=True)
@@ -73,8 +73,8 @@ class Importer:
         self.skipped_cells: list[tuple[Line, str]] = []
 
         # `left_out` has the line and text of each row that is not about a member, such as a heading.
-        member_rows, self.left_out = split_member_rows(titles, columns, rows, self.is_known)
-        self.parser = Cells(months_come_first(cells.get("joined_on", "") for _line, cells in member_rows))
+        member_rows, self.left_out = split_member_rows(titles, columns, rows, self.is_existing_member)
+        self.parser = CellParser(months_come_first(cells.get("joined_on", "") for _line, cells in member_rows))
         failed = {(line, columns[index]) for line, index in failed_cells}
         for line, cells in member_rows:
             skipped = [column for column in cells if (line, column) in failed]
@@ -100,7 +100,7 @@ class Importer:
         """Return the suspended and former members that appear in the file. An import never changes their status."""
         return [member for member in self.members if id(member) in self.lines and member.status != Member.Status.ACTIVE]
 
-    def is_known(self, cells: dict[str, str]) -> bool:
+    def is_existing_member(self, cells: dict[str, str]) -> bool:
         """Return whether the row has the name or company code of an existing member."""
         return cells["name"].casefold() in self.by_name or clean_code(cells.get("company_code", "")) in self.by_code
 
@@ -117,7 +117,7 @@ class Importer:
 
         legal_name = ""
         if "legal_name" not in values and values["name"].casefold() not in self.by_name:
-            values["name"], legal_name = short_and_legal(values["name"])
+            values["name"], legal_name = short_and_legal_names(values["name"])
         matches = self.matching_members(values)
         if len(matches) > 1:
             message = ngettext(
@@ -163,7 +163,7 @@ class Importer:
         errors = {}
         for column, cell in cells.items():
             try:
-                values[column] = self.parser.read(column, cell)
+                values[column] = self.parser.parse_cell(column, cell)
             except ValidationError as error:
                 errors[column] = " ".join(error.messages)
         return values, errors
@@ -226,7 +226,7 @@ class Importer:
         names = set()
         for member in (*self.members, *self.added):
             names.update(all_names(member))
-        words_of_name = key_words(names)
+        words_of_name = normalised_name_words(names)
 
         first_with_words: dict[frozenset[str], Member] = {}
         for member in self.members:
@@ -257,14 +257,14 @@ class Importer:
         for effect in self.effects:
             old_values = {column: old for column, (old, _new) in effect.changes.items()}
             old_name = old_values.get("contact_name", effect.member.contact_name)
-            sentences = contact_replaced(effect.member, old_values.get("contact_email", ""), old_name)
+            sentences = clean_up_replaced_contact(effect.member, old_values.get("contact_email", ""), old_name)
             consequences += [f"{effect.member.name}: {sentence}" for sentence in sentences]
-            public_email_replaced(effect.member, old_values.get("email", ""))
+            recall_emails_to_old_public_address(effect.member, old_values.get("email", ""))
         return consequences
 
     def _create_members(self) -> None:
         """Save the new members with their areas."""
-        add_members([NewMember(effect.member, effect.new_areas) for effect in self.effects if effect.is_new])
+        bulk_create_members([NewMember(effect.member, effect.new_areas) for effect in self.effects if effect.is_new])
 
     def _replace_areas(self) -> None:
         """Rewrite the many-to-many rows of the existing members whose areas of activity change."""
@@ -323,7 +323,7 @@ def joining_date_errors(member: Member, old_values: dict[str, Any]) -> dict[str,
     if "joined_on" not in old_values or member.joined_on == old_values["joined_on"]:
         return {}
     try:
-        refuse_joining_too_late(member.joined_on, member, old_values["joined_on"])
+        validate_joining_date(member.joined_on, member, old_values["joined_on"])
     except ValidationError as error:
         return {"joined_on": " ".join(error.messages)}
     return {}

@@ -6,23 +6,23 @@ from django.db import transaction
 from django.utils import translation
 
 from cluster_portal.desk.permissions import DeskArea, keeps_rights, works_on
-from members.import_export.desk import check, write
+from members.import_export.desk import dry_run_and_store_outcome, import_upload
 from members.models import Upload
 
 
-def take_up() -> int:
+def process_waiting_uploads() -> int:
     """Validate or import each uploaded member list that waits for a worker, and return how many there were.
 
     Each upload has its own transaction.
     """
     count = 0
-    while _take_up_next():
+    while _process_next_upload():
         count += 1
     return count
 
 
 @transaction.atomic
-def _take_up_next() -> bool:
+def _process_next_upload() -> bool:
     """Validate or import the oldest waiting member list and return True, or return False if there is none.
 
     The upload is deleted if its user has lost the permission to import.
@@ -32,14 +32,14 @@ def _take_up_next() -> bool:
     if upload is None:
         return False
     try:
-        _process(upload)
+        _check_or_import_upload(upload)
     except PermissionDenied:
         upload.delete()
     return True
 
 
 @transaction.atomic
-def _process(upload: Upload) -> None:
+def _check_or_import_upload(upload: Upload) -> None:
     """Check or import the upload on behalf of the user who submitted it.
 
     Raise PermissionDenied, which rolls everything back, if that user may no longer import.
@@ -47,8 +47,8 @@ def _process(upload: Upload) -> None:
     person = upload.person
     with translation.override(person.language), pghistory.context(user=person.pk):
         if upload.state == Upload.State.IMPORTING:
-            write(upload)
+            import_upload(upload)
         else:
-            check(upload)
+            dry_run_and_store_outcome(upload)
     if not (works_on(person, DeskArea.MEMBERS) and keeps_rights(person)):
         raise PermissionDenied

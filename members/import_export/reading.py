@@ -19,10 +19,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.text.cleaning import clean_line, clean_text
-from cluster_portal.base.uploads.sandbox import read_by
-from members.directory.export import unguarded
+from cluster_portal.base.uploads.sandbox import run_in_sandbox
+from members.directory.export import unescape_formula
 from members.import_export import workbook_parser
-from members.import_export.column_titles import COLUMNS, column_for_title, title_key
+from members.import_export.column_titles import COLUMNS, column_for_title, normalise_title
 from members.import_export.rows import LEGAL_FORM, NON_MEMBERS, Line
 
 ROWS_MAX = 10_000
@@ -112,45 +112,45 @@ class SheetTable:
     rows: list[Row]
 
     @cached_property
-    def keys(self) -> list[ColumnKey]:
+    def column_keys(self) -> list[ColumnKey]:
         """Return a (name, number) key for each column, so that columns can be matched between tables in any order.
 
         The name is the member field or the normalised title. The number counts the earlier columns with the same name.
         """
-        names = [column_for_title(title) or title_key(title) for title in self.titles]
+        names = [column_for_title(title) or normalise_title(title) for title in self.titles]
         return [(name, names[:index].count(name)) for index, name in enumerate(names)]
 
     @property
-    def known_keys(self) -> set[ColumnKey]:
+    def known_column_keys(self) -> set[ColumnKey]:
         """Return a (field name, number) pair for each column whose title stands for a member field.
 
         The number counts the earlier columns for the same field.
         """
-        return {(name, number) for name, number in self.keys if name in COLUMNS}
+        return {(name, number) for name, number in self.column_keys if name in COLUMNS}
 
     @cached_property
     def member_names(self) -> set[str]:
         """Return the case-folded values of the name column, or of the first column if there is no name column."""
         index = 0
-        if NAME_KEY in self.keys:
-            index = self.keys.index(NAME_KEY)
+        if NAME_KEY in self.column_keys:
+            index = self.column_keys.index(NAME_KEY)
         return {cells[index].casefold() for _line, cells in self.rows if len(cells) > index}
 
-    def continues(self, main: "SheetTable") -> bool:
+    def has_compatible_columns(self, main: "SheetTable") -> bool:
         """Return whether this table's columns are compatible with those of `main`, so that both may be one list.
 
         They are compatible if they are the same. Otherwise both tables need a name column, every column of this table
         needs a title, and one table must have all the member fields that the other has.
         """
-        if set(self.keys) == set(main.keys):
+        if set(self.column_keys) == set(main.column_keys):
             return True
-        known = self.known_keys
-        main_known = main.known_keys
+        known = self.known_column_keys
+        main_known = main.known_column_keys
         if NAME_KEY not in known or NAME_KEY not in main_known or "" in self.titles:
             return False
         return known <= main_known or known >= main_known
 
-    def repeats(self, main: "SheetTable") -> bool:
+    def has_mostly_same_members(self, main: "SheetTable") -> bool:
         """Return whether this table and the main one list mostly the same members, as last year's list would."""
         common = self.member_names & main.member_names
         smaller_size = min(len(self.member_names), len(main.member_names))
@@ -166,7 +166,7 @@ def read_table(content: bytes, by_line: bool = False) -> MemberTable:
     encoding = ""
     sheets: dict[str, list[Row] | None]
     if content.startswith(WORKBOOK_SIGNATURES):
-        sheets = workbook_sheets(content)
+        sheets = _read_workbook_in_sandbox(content)
     else:
         text, encoding = decode_csv(content)
         sheets = {"": csv_rows(text, by_line)}
@@ -177,7 +177,7 @@ def read_table(content: bytes, by_line: bool = False) -> MemberTable:
         if rows is None:
             hidden_sheets.append(name)
         else:
-            tables += tables_in(name, rows)
+            tables += _split_sheet_into_tables(name, rows)
     if not tables:
         raise ValidationError(NO_ROWS)
 
@@ -196,9 +196,13 @@ def choose_tables(tables: list[SheetTable]) -> list[SheetTable]:
     # Ignore sheets with names such as "Former members", unless there are no others.
     current = [table for table in tables if not NON_MEMBERS.search(table.sheet)] or tables
     best = max(current, key=lambda table: (count_known_titles(table.titles), len(table.rows) > 1))
-    fitting = [best] + [table for table in current if table.continues(best)]
+    fitting = [best] + [table for table in current if table.has_compatible_columns(best)]
     main = max(fitting, key=lambda table: (len(table.rows) > 1, last_year_in(table.sheet)))
-    return [table for table in current if table is main or (table.continues(main) and not table.repeats(main))]
+    return [
+        table
+        for table in current
+        if table is main or (table.has_compatible_columns(main) and not table.has_mostly_same_members(main))
+    ]
 
 
 def last_year_in(text: str) -> int:
@@ -236,14 +240,14 @@ def combine_tables(tables: list[SheetTable], *, has_several_sheets: bool) -> tup
     titles: dict[ColumnKey, str] = {}
     rows: list[tuple[Line, dict[ColumnKey, str]]] = []
     for table in tables:
-        for key, title in zip(table.keys, table.titles, strict=True):
+        for key, title in zip(table.column_keys, table.titles, strict=True):
             titles.setdefault(key, title)
         for line, cells in table.rows:
             if has_several_sheets and len(tables) > 1:
                 line = f"{line} ({table.sheet})"
             # A row may have more cells than the table has titles. Those cells get keys with negative numbers.
             extra_keys = (("", -number) for number in count(1))
-            rows.append((line, dict(zip(chain(table.keys, extra_keys), cells, strict=False))))
+            rows.append((line, dict(zip(chain(table.column_keys, extra_keys), cells, strict=False))))
     if not rows:
         raise ValidationError(NO_ROWS)
     if len(rows) > ROWS_MAX:
@@ -263,7 +267,7 @@ def combine_tables(tables: list[SheetTable], *, has_several_sheets: bool) -> tup
     return [titles[key] for key in used_keys], combined_rows
 
 
-def tables_in(sheet: str, rows: list[Row]) -> Iterator[SheetTable]:
+def _split_sheet_into_tables(sheet: str, rows: list[Row]) -> Iterator[SheetTable]:
     """Split a sheet into tables. A new table starts at each header row that has different columns."""
     while rows:
         titles, last_header_row, rows_below = split_header(rows)
@@ -384,12 +388,14 @@ def count_known_titles(cells: list[str]) -> int:
     return len({column_for_title(cell) for cell in cells} - {None})
 
 
-def workbook_sheets(content: bytes) -> dict[str, list[Row] | None]:
+def _read_workbook_in_sandbox(content: bytes) -> dict[str, list[Row] | None]:
     """Read a workbook in a restricted subprocess, and return its rows by sheet name. Hidden sheets map to None.
 
     Raise ValidationError if the workbook is too large, has a password or cannot be read.
     """
-    process = read_by(workbook_parser.__file__, content, ROWS_MAX + HEADER_SEARCH_ROWS, COLUMNS_MAX, CHARACTERS_MAX)
+    process = run_in_sandbox(
+        workbook_parser.__file__, content, ROWS_MAX + HEADER_SEARCH_ROWS, COLUMNS_MAX, CHARACTERS_MAX
+    )
     if process.returncode == workbook_parser.EXIT_TOO_MUCH_TEXT:
         raise ValidationError(TOO_LONG % {"max": ROWS_MAX})
     if process.returncode == workbook_parser.EXIT_HAS_PASSWORD:
@@ -421,9 +427,9 @@ def clean_cell(text: str) -> str:
     The apostrophe that the portal's export puts before text that looks like a formula is removed.
     """
     if "\n" in text:
-        text = clean_text(unguarded(text)).strip()
+        text = clean_text(unescape_formula(text)).strip()
     else:
-        text = clean_line(unguarded(text)).strip()
+        text = clean_line(unescape_formula(text)).strip()
     if FORMULA_ERROR.fullmatch(text):
         return _FailedCell()
     if NO_VALUE.fullmatch(text):

@@ -18,10 +18,10 @@ from django.utils.translation import override
 
 from cluster_portal.base.text.cleaning import AddressField
 from cluster_portal.country.lt.codes import clean_code, clean_vat_code
-from cluster_portal.country.lt.days import possible_days
+from cluster_portal.country.lt.days import parse_possible_dates
 from cluster_portal.country.lt.places import Places
 from members.models import Area, Kind, Municipality
-from members.models.places import municipality_named
+from members.models.places import find_municipality_by_name
 from members.organisation.forms import TagsField
 
 # No name, address or number is longer than this. It also limits the text that the patterns have to search.
@@ -100,7 +100,7 @@ def split_member_rows(
         rows_by_field.append({column: cell for column, cell in zip(columns, whole_row, strict=True) if column})
     certain = [is_known(cells) or is_organisation(cells) for cells in rows_by_field]
     # A doubtful row only counts as a member if it has more than half the usual number of filled cells.
-    cells_needed = usual_filled_count(rows_by_field, certain) // 2 + 1
+    cells_needed = _usual_filled_cell_count(rows_by_field, certain) // 2 + 1
     status_indexes = [index for index, title in enumerate(titles) if STATUS_TITLE.search(title)]
 
     members: list[tuple[Line, Texts]] = []
@@ -109,7 +109,7 @@ def split_member_rows(
     in_non_member_section = False  # True below a heading such as "Former members".
     for (line, whole_row), cells, is_certain in zip(rows, rows_by_field, certain, strict=True):
         texts = [cell[:TEXT_LENGTH_MAX] for cell in whole_row if cell]
-        main_text = main_text_of(cells["name"], texts)
+        main_text = _identifying_text_of_row(cells["name"], texts)
         has_left = (
             in_non_member_section
             or HAS_LEFT.search(main_text)
@@ -131,10 +131,10 @@ def split_member_rows(
             elif HEADING.match(main_text):
                 in_non_member_section = False
         elif cells["name"]:
-            is_member = not has_left and filled_count(cells) >= cells_needed
+            is_member = not has_left and _count_filled_cells(cells) >= cells_needed
         elif not after_total:
             # The missing name counts as filled, so that the row is reported as an error instead of being ignored.
-            is_member = not has_left and filled_count(cells) + 1 >= cells_needed
+            is_member = not has_left and _count_filled_cells(cells) + 1 >= cells_needed
 
         if is_member:
             members.append((line, cells))
@@ -144,7 +144,7 @@ def split_member_rows(
     return members, others
 
 
-def main_text_of(name: str, texts: list[str]) -> str:
+def _identifying_text_of_row(name: str, texts: list[str]) -> str:
     """Return the text that identifies a row of an imported list, given its name cell and its non-empty cells.
 
     That is `name` if there is one. Otherwise it is the first of `texts` that contains a letter, or just the first.
@@ -169,7 +169,7 @@ def is_organisation(cells: Texts) -> bool:
     is_named_like_total = SUM.match(name) or (TOTAL.match(name) and len(other_cells) > 1)
     if is_named_like_total and all(is_count(cell) for cell in other_cells):
         return False
-    code = clean_code(plain_integer(cells.get("company_code", "")))
+    code = clean_code(_normalise_integer_text(cells.get("company_code", "")))
     return bool(COMPANY_CODE.fullmatch(code) or ORGANISATION.search(name))
 
 
@@ -200,7 +200,7 @@ def status_says_left(text: str) -> bool:
     It does if it has a word such as "former", or a leaving date or year that is not in the future.
     """
     today = timezone.localdate()
-    days = possible_days(text)
+    days = parse_possible_dates(text)
     if days:
         return days[0] <= today
     year = re.match(r"20[0-9]{2}\b", text)
@@ -209,21 +209,21 @@ def status_says_left(text: str) -> bool:
     return bool(NON_MEMBERS.search(text[:TEXT_LENGTH_MAX]))
 
 
-def filled_count(cells: Texts) -> int:
+def _count_filled_cells(cells: Texts) -> int:
     """Return the number of non-empty cells in the row."""
     return sum(1 for cell in cells.values() if cell)
 
 
-def usual_filled_count(rows: list[Texts], certain: list[bool]) -> int:
+def _usual_filled_cell_count(rows: list[Texts], certain: list[bool]) -> int:
     """Return how many cells a member's row usually has filled in, which is the lower quartile of the rows' counts.
 
     Only the rows that `certain` marks as definitely organisations are counted. If there are too few of those, all rows
     are used and the result is at most 2.
     """
-    counts = sorted(filled_count(cells) for cells, is_certain in zip(rows, certain, strict=True) if is_certain)
+    counts = sorted(_count_filled_cells(cells) for cells, is_certain in zip(rows, certain, strict=True) if is_certain)
     if len(counts) > max(1, len(rows) // 3):
         return counts[len(counts) // 4]
-    counts = sorted(filled_count(cells) for cells in rows)
+    counts = sorted(_count_filled_cells(cells) for cells in rows)
     return min(counts[len(counts) // 4], 2)
 
 
@@ -237,7 +237,7 @@ KINDS = {
 }
 
 
-def plain_integer(cell: str) -> str:
+def _normalise_integer_text(cell: str) -> str:
     """Reduce a whole number such as "1 250", "1999,0" or "3.01844044E+08" to its digits. Leave other text unchanged.
 
     "1,250" is ambiguous, and scientific notation with too few digits has lost some. Both are left unchanged, so that
@@ -261,7 +261,7 @@ def parse_tags(cell: str) -> list[str]:
     return TagsField(required=False).clean(cell)
 
 
-class Cells:
+class CellParser:
     """A parser that converts cell text to member field values.
 
     It accepts the format of the portal's own export, and what people write by hand in Lithuanian or English.
@@ -291,7 +291,7 @@ class Cells:
             "kind": self.parse_kind,
             "company_code": self.parse_company_code,
             "vat_code": clean_vat_code,
-            "municipality": partial(municipality_named, places=Places(Municipality.objects.all())),
+            "municipality": partial(find_municipality_by_name, places=Places(Municipality.objects.all())),
             "website": self.parse_website,
             "email": self.parse_email,
             "contact_email": self.parse_email,
@@ -305,7 +305,7 @@ class Cells:
             "joined_on": self.parse_date,
         }
 
-    def read(self, column: str, cell: str) -> Any:
+    def parse_cell(self, column: str, cell: str) -> Any:
         """Convert a cell to a value for the member field `column`, or raise ValidationError.
 
         The model's own validation is not run here.
@@ -336,7 +336,7 @@ class Cells:
 
     def parse_company_code(self, cell: str) -> str:
         """Return the company code, also from a text such as "į. k. 301844044"."""
-        code = clean_code(plain_integer(cell))
+        code = clean_code(_normalise_integer_text(cell))
         match = re.fullmatch(r"[^0-9]*([0-9]{7}|[0-9]{9})[^0-9]*", code)
         if match:
             return match[1]
@@ -344,7 +344,7 @@ class Cells:
 
     def parse_website(self, cell: str) -> str:
         """Return the URL in the cell. A mistyped scheme is repaired, and a missing one becomes "https://"."""
-        url = single_match(r"(?:https?:/+ *)?[^\s,;()/]+\.[^\s,;()/]+(?:/\S*)?", cell)
+        url = _extract_single_match(r"(?:https?:/+ *)?[^\s,;()/]+\.[^\s,;()/]+(?:/\S*)?", cell)
         if not url:
             return ""
         scheme = re.match(r"(https?):/+ *", url)
@@ -354,7 +354,7 @@ class Cells:
 
     def parse_email(self, cell: str) -> str:
         """Return the email address in the cell, also from a text such as "Ona <ona@example.org>"."""
-        address = single_match(r"[^\s<>(),;:]+@[^\s<>(),;]*[^\s<>(),;.]", cell)
+        address = _extract_single_match(r"[^\s<>(),;:]+@[^\s<>(),;]*[^\s<>(),;.]", cell)
         if not address:
             return ""
         try:
@@ -401,7 +401,7 @@ class Cells:
         )
         if not cell:
             return None
-        digits = plain_integer(cell)
+        digits = _normalise_integer_text(cell)
         if not re.fullmatch(r"[0-9]{1,9}", digits):
             raise ValidationError(_("“%(cell)s” is not a whole number.") % {"cell": cell})
         return int(digits)
@@ -420,7 +420,7 @@ class Cells:
         """
         if not cell:
             return None
-        days = possible_days(cell)
+        days = parse_possible_dates(cell)
         if not days:
             raise ValidationError(_("“%(cell)s” is not a date like 2026-01-31.") % {"cell": cell})
         if len(days) > 1 and self.months_first is None:
@@ -432,7 +432,7 @@ class Cells:
         return days[0]
 
 
-def single_match(pattern: str, cell: str) -> str:
+def _extract_single_match(pattern: str, cell: str) -> str:
     """Return the part of the cell that matches the pattern, or the whole cell if no part does.
 
     Raise ValidationError if several parts match.

@@ -54,7 +54,7 @@ XLS_PASSWORD = re.compile(rb"\x09\x08[\x08\x10]\x00..\x05\x00.{4}(.{8})?(\x86\x0
 Position = tuple[int, int]  # The row and the column of a cell, counted from 0.
 
 
-def read_book(
+def _read_workbook(
     content: bytes, rows_max: int, columns_max: int, characters_max: int
 ) -> dict[str, list[tuple[int, list[str]]] | None]:
     """Read a workbook, and return `{sheet name: [(row number, cell texts), …]}`. Hidden sheets map to None.
@@ -67,7 +67,7 @@ def read_book(
 
     refuse_merged_cells_in_ods(content)
     book = load_workbook(io.BytesIO(_with_errors_as_text(content)))
-    errors = _binary_errors(content)
+    errors = _find_xls_or_xlsb_error_cells(content)
     sheets: dict[str, list[tuple[int, list[str]]] | None] = {}
     characters = 0
     for metadata in book.sheets_metadata:
@@ -94,7 +94,7 @@ def read_sheet(sheet: "CalamineSheet", errors: set[Position], rows_max: int, col
     if sheet.start:
         _first_row, first_column = sheet.start
     for number, values in enumerate(sheet.iter_rows(), 1):
-        cells = [text_of(value) for value in values]
+        cells = [_format_cell_value(value) for value in values]
         if errors:
             for index, cell in enumerate(cells):
                 if not cell and (number - 1, first_column + index) in errors:
@@ -160,14 +160,14 @@ def _with_errors_as_text(content: bytes) -> bytes:
         for name in book.namelist():
             part = book.read(name)
             if name == "content.xml":
-                part = ODS_FORMULA_CELL.sub(_ods_cell, part)
+                part = ODS_FORMULA_CELL.sub(_rewrite_ods_error_cell, part)
             elif name.lower().endswith(".xml"):
-                part = XLSX_FAILED_CELL.sub(_xlsx_cell, part)
+                part = XLSX_FAILED_CELL.sub(_rewrite_xlsx_error_cell, part)
             marked.writestr(name, part)
     return copy.getvalue()
 
 
-def _xlsx_cell(cell: re.Match[bytes]) -> bytes:
+def _rewrite_xlsx_error_cell(cell: re.Match[bytes]) -> bytes:
     """Rewrite an XLSX cell that has an error or no formula result as a cell with the text "#N/A".
 
     This is a `re.sub` callback, which receives the match of the cell's XML and returns the new XML. A formula whose
@@ -181,7 +181,7 @@ def _xlsx_cell(cell: re.Match[bytes]) -> bytes:
     return b'<%bc%b t="str"><%bv>%b</%bv></%bc>' % (prefix, attributes, prefix, ERROR.encode(), prefix, prefix)
 
 
-def _ods_cell(cell: re.Match[bytes]) -> bytes:
+def _rewrite_ods_error_cell(cell: re.Match[bytes]) -> bytes:
     """Rewrite an ODS cell that has an error or no formula result as a cell with the text "#N/A".
 
     This is a `re.sub` callback, which receives the match of the cell's XML and returns the new XML. A cell with a valid
@@ -194,7 +194,7 @@ def _ods_cell(cell: re.Match[bytes]) -> bytes:
     return b'<table:table-cell%b office:value-type="string" office:string-value="%b"/>' % (attributes, ERROR.encode())
 
 
-def _binary_errors(content: bytes) -> set[Position]:
+def _find_xls_or_xlsb_error_cells(content: bytes) -> set[Position]:
     """Return the positions of formula errors in an XLS or XLSB workbook, for all sheets together.
 
     An empty cell at the same position on another sheet is thus treated as an error too. That is harmless, because an
@@ -204,28 +204,28 @@ def _binary_errors(content: bytes) -> set[Position]:
         return {struct.unpack("<HH", cell[1] or cell[2]) for cell in XLS_FAILED_CELL.finditer(content)}
     with zipfile.ZipFile(io.BytesIO(content)) as book:
         sheets = [name for name in book.namelist() if re.fullmatch(r"xl/worksheets/[^/]+\.bin", name)]
-        return {position for name in sheets for position in _xlsb_errors(book.read(name))}
+        return {position for name in sheets for position in _find_xlsb_error_cells(book.read(name))}
 
 
-def _xlsb_errors(sheet: bytes) -> Iterator[Position]:
+def _find_xlsb_error_cells(sheet: bytes) -> Iterator[Position]:
     """Yield the position of each cell with a formula error in one XLSB sheet."""
     records = io.BytesIO(sheet)
     row = 0
     while records.tell() < len(sheet):
-        kind = _xlsb_number(records)
-        record = records.read(_xlsb_number(records))
+        kind = _read_xlsb_varint(records)
+        record = records.read(_read_xlsb_varint(records))
         if kind == XLSB_ROW:
             row = int.from_bytes(record[:4], "little")
         elif kind in XLSB_ERRORS:
             yield row, int.from_bytes(record[:4], "little")
 
 
-def _xlsb_number(records: io.BytesIO) -> int:
+def _read_xlsb_varint(records: io.BytesIO) -> int:
     """Read a variable-length integer. Each byte carries seven bits, and its highest bit means that another follows."""
     byte = records.read(1)[0]
     if byte < 128:
         return byte
-    return byte - 128 + 128 * _xlsb_number(records)
+    return byte - 128 + 128 * _read_xlsb_varint(records)
 
 
 def _has_password(content: bytes) -> bool:
@@ -240,7 +240,7 @@ def _has_password(content: bytes) -> bool:
         return manifest in book.namelist() and b"encryption-data" in book.read(manifest)
 
 
-def text_of(value: object) -> str:
+def _format_cell_value(value: object) -> str:
     """Format a cell's value as a person would type it: whole numbers without ".0", and dates like 2026-01-31.
 
     A time of day or a duration becomes an empty string.
@@ -259,7 +259,7 @@ if __name__ == "__main__":
 
     upload = sys.stdin.buffer.read()
     try:
-        result = read_book(upload, *map(int, sys.argv[1:]))
+        result = _read_workbook(upload, *map(int, sys.argv[1:]))
     except CalamineError:
         if _has_password(upload):
             sys.exit(EXIT_HAS_PASSWORD)

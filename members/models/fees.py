@@ -16,7 +16,7 @@ from cluster_portal.base.dates import day_or_moment_to_come
 from cluster_portal.base.money import ZERO, EuroField
 from cluster_portal.base.text.cleaning import LineField
 from members.models.member import Member
-from members.models.tariff import in_groups_of_four
+from members.models.tariff import format_iban
 
 if TYPE_CHECKING:
     from django.db.models.fields.related_descriptors import ReverseManyToOneDescriptor
@@ -187,4 +187,4 @@ class PaymentNotice(models.Model):
     @property
     def iban_in_groups(self) -> str:
         """Return the IBAN as it is printed, in groups of four characters."""
-        return in_groups_of_four(self.iban)
+        return format_iban(self.iban)

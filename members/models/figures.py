@@ -107,6 +107,6 @@ class PublishedTotal(models.Model):
         return len(self.checksums)
 
     @property
-    def contributors(self) -> set[int]:
+    def contributing_member_pks(self) -> set[int]:
         """Return the primary keys of the members whose answers were above zero."""
         return {int(member_pk) for member_pk, checksum in self.checksums.items() if checksum}

@@ -111,7 +111,7 @@ class Invitation(Access):
     IS_THE_RIGHT: ClassVar[bool] = False
 
     email = AddressField(gettext_lazy("email address"))
-    # The email address in the normalised form of `cleaning.mailbox`, for finding duplicates.
+    # The email address in the normalised form of `cleaning.canonical_email_address`, for finding duplicates.
     mailbox = models.CharField(max_length=254, editable=False)
     invited_by = models.ForeignKey(settings.AUTH_USER_MODEL, models.CASCADE, related_name="+")
     invited_at = models.DateTimeField(default=timezone.now)

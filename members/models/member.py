@@ -26,7 +26,12 @@ from cluster_portal.base.text import plain, rendering
 from cluster_portal.base.text.cleaning import AddressField, LineField
 from cluster_portal.base.uploads.files import RowImageField
 from cluster_portal.country.lt.names import LEGAL_FORMS
-from cluster_portal.country.lt.search import SearchQuerySet, array, bare, search_name_field
+from cluster_portal.country.lt.search import (
+    SearchQuerySet,
+    normalised_text_expression,
+    search_name_field,
+    text_array_expression,
+)
 from cluster_portal.country.lt.sorting import sort_key_field
 from members.models.organisation import TAG_LENGTH, Organisation
 from members.models.people import User
@@ -60,7 +65,7 @@ class OffersInGroups(_Offers):
     function = "offers_in_groups"
 
 
-def _is_undone_readmission(day_field: str) -> Exists:
+def _undone_readmission_exists(day_field: str) -> Exists:
     """Return a filter for the members that were readmitted from the day in this field, but were no members on it."""
     was_member = Member.objects.on(OuterRef("day")).filter(pk=OuterRef("member"))
     readmissions = apps.get_model("members", "MembershipStep").objects.filter(kind="readmit")
@@ -81,15 +86,19 @@ class MemberQuerySet(SearchQuerySet):
 
     def called(self, name: str) -> Self:
         """Return the unmerged members with exactly this name, ignoring case and diacritics."""
-        return self.unmerged().annotate(bare_name=bare("name")).filter(bare_name=bare(Value(name)))
+        return (
+            self.unmerged()
+            .annotate(bare_name=normalised_text_expression("name"))
+            .filter(bare_name=normalised_text_expression(Value(name)))
+        )
 
     def named(self, text: str) -> Self:
         """Return the members whose current or former name contains `text`, or whose company code equals it.
 
         Names are compared without case and diacritics.
         """
-        typed = bare(Value(text))
-        return self.alias(former=bare("former_names")).filter(
+        typed = normalised_text_expression(Value(text))
+        return self.alias(former=normalised_text_expression("former_names")).filter(
             Q(search_name__contains=typed) | Q(former__contains=typed) | Q(company_code=text)
         )
 
@@ -99,12 +108,12 @@ class MemberQuerySet(SearchQuerySet):
         `text` may be part of a current or former name, part of the contact person's name or email address, or the whole
         company code.
         """
-        person = Q(person__contains=bare(Value(text))) | Q(contact_email__icontains=text)
-        return self.named(text) | self.alias(person=bare("contact_name")).filter(person)
+        person = Q(person__contains=normalised_text_expression(Value(text))) | Q(contact_email__icontains=text)
+        return self.named(text) | self.alias(person=normalised_text_expression("contact_name")).filter(person)
 
     def offering(self, names: Iterable[str]) -> Self:
         """Return the members with an offer that covers any of these names, which need not be tags."""
-        return self.filter(offers__overlap=_Offers(array(list(names)), function="offers_covering"))
+        return self.filter(offers__overlap=_Offers(text_array_expression(list(names)), function="offers_covering"))
 
     def founders(self) -> Self:
         """Return the active founders."""
@@ -132,8 +141,8 @@ class MemberQuerySet(SearchQuerySet):
         day_before = OuterRef("steps__joined_on") - timedelta(days=1)
         ended = Q(steps__kind="end", steps__joined_on__range=(first, last))
         was_member = Exists(Member.objects.on(day_before).filter(pk=OuterRef("pk")))
-        began = Q(ended, ~was_member, ~_is_undone_readmission("steps__joined_on"))
-        latest_began = Q(joined_on__range=(first, last)) & ~_is_undone_readmission("joined_on")
+        began = Q(ended, ~was_member, ~_undone_readmission_exists("steps__joined_on"))
+        latest_began = Q(joined_on__range=(first, last)) & ~_undone_readmission_exists("joined_on")
         return self.unmerged().filter(latest_began | began).distinct()
 
     def left(self, first: date, last: date) -> Self:
@@ -145,7 +154,9 @@ class MemberQuerySet(SearchQuerySet):
         still_member = Member.objects.on(OuterRef("steps__day")).filter(pk=OuterRef("pk"))
         ended = Q(steps__kind="end", steps__day__range=(first, last))
         return (
-            self.unmerged().filter(ended, ~Exists(still_member), ~_is_undone_readmission("steps__joined_on")).distinct()
+            self.unmerged()
+            .filter(ended, ~Exists(still_member), ~_undone_readmission_exists("steps__joined_on"))
+            .distinct()
         )
 
     def lacking(self, what: str) -> Self:
@@ -377,7 +388,7 @@ class Member(Organisation):
     @property
     def beginning(self) -> str:
         """Return the start of the description as plain text, for the page's meta description."""
-        return plain.beginning(rendering.as_html(self.description))
+        return plain.opening_excerpt(rendering.as_html(self.description))
 
     @property
     def logo_url(self) -> str:

@@ -19,7 +19,7 @@ from cluster_portal.base.forms.editor import FormattedField
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import AddressField, LineField, LongTextField, WebsiteField
 from cluster_portal.country.lt.codes import CodeField, VatCodeField
-from cluster_portal.country.lt.search import domain_of, key_name_field
+from cluster_portal.country.lt.search import domain_expression, key_name_field
 from members.models.places import Municipality
 
 if TYPE_CHECKING:
@@ -77,7 +77,7 @@ class Area(models.Model):
         """
         super().validate_unique(exclude)
         names = {field: getattr(self, field) for field in ("name_lt", "name_en") if field not in (exclude or ())}
-        if refusals := self._refusals(names, self.pk):
+        if refusals := self._duplicate_name_errors(names, self.pk):
             raise ValidationError(refusals)
 
     @classmethod
@@ -88,10 +88,10 @@ class Area(models.Model):
         table stays locked until the transaction ends, so that two areas cannot take one name at the same time.
         """
         lock_table(cls)
-        return cls._refusals(names, but)
+        return cls._duplicate_name_errors(names, but)
 
     @classmethod
-    def _refusals(cls, names: dict[str, str], but: int | None) -> dict[str, str]:
+    def _duplicate_name_errors(cls, names: dict[str, str], but: int | None) -> dict[str, str]:
         """Return `{field: error message}` for each of `names` that another area of activity has, ignoring case.
 
         `names` maps `name_lt` and `name_en` to the proposed names. The area with the primary key `but` is ignored.
@@ -177,8 +177,8 @@ class Organisation(models.Model):
             GinIndex(fields=["key_name"], opclasses=["gin_trgm_ops"], name="%(class)s_key_name"),
             Index(fields=["company_code"], name="%(class)s_company_code"),
             Index(fields=["vat_code"], name="%(class)s_vat_code"),
-            Index(domain_of("website"), name="%(class)s_website"),
-            Index(domain_of("contact_email"), name="%(class)s_contact"),
+            Index(domain_expression("website"), name="%(class)s_website"),
+            Index(domain_expression("contact_email"), name="%(class)s_contact"),
         ]
 
     def __str__(self) -> str:

@@ -20,7 +20,7 @@ from phonenumber_field.modelfields import PhoneNumberField
 from cluster_portal.base import erased
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.text.cleaning import AddressField, LineField
-from cluster_portal.country.lt.search import bare
+from cluster_portal.country.lt.search import normalised_text_expression
 from cluster_portal.desk.permissions import DeskArea, is_coordinator
 
 PART_OF_A_PHONE_NUMBER = re.compile(r"\+?([ ()-]*[0-9]){5,}")
@@ -53,13 +53,13 @@ class UserManager(BaseUserManager["User"]):
 
         People whose data were erased are left out.
         """
-        matches = Q(names__contains=bare(Value(text))) | Q(email__icontains=text)
+        matches = Q(names__contains=normalised_text_expression(Value(text))) | Q(email__icontains=text)
         if PART_OF_A_PHONE_NUMBER.fullmatch(text):
             digits = re.findall("[0-9]", text)[-SIGNIFICANT_DIGITS:]
             # Numbers are stored with separators between groups of digits.
             matches |= Q(phone__regex="[ -]?".join(digits))
         people = self.exclude(email__endswith=f"@{erased.DOMAIN}")
-        return people.alias(names=bare("first_name", "last_name")).filter(matches)
+        return people.alias(names=normalised_text_expression("first_name", "last_name")).filter(matches)
 
 
 @pghistory.track(
@@ -129,7 +129,7 @@ class User(AbstractBaseUser, PermissionsMixin):
     @property
     def is_erased(self) -> bool:
         """Return whether the user's personal data have been erased."""
-        return erased.is_erased(self.email)
+        return erased.is_erased_address(self.email)
 
     @property
     def address(self) -> str:

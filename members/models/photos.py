@@ -9,7 +9,7 @@ from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.base.uploads.files import RowFileField
-from cluster_portal.base.uploads.photos import size_of
+from cluster_portal.base.uploads.photos import dimensions_from_name
 from members.models.member import Member
 
 
@@ -56,4 +56,4 @@ class MemberPhoto(models.Model):
     @property
     def size(self) -> tuple[int, int]:
         """Return the width and the height of the large file in pixels."""
-        return size_of(str(self.file))
+        return dimensions_from_name(str(self.file))

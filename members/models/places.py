@@ -43,7 +43,7 @@ class Municipality(Region):
         verbose_name_plural = _("municipalities")
 
 
-def municipality_named(text: str, places: Places[Municipality]) -> Municipality | None:
+def find_municipality_by_name(text: str, places: Places[Municipality]) -> Municipality | None:
     """Return the municipality that `text` from an imported file names, or None if `text` is empty.
 
     Raises ValidationError if no municipality matches.

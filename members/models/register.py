@@ -91,7 +91,7 @@ class MembershipStep(models.Model):
         return f"{self.get_kind_display()} ({short_date(self.day)})"
 
     @classmethod
-    def undone_after(cls, member: Member, day: date) -> list["MembershipStep"]:
+    def undone_steps_after_day(cls, member: Member, day: date) -> list["MembershipStep"]:
         """Return the last endings and readmissions after `day` that undo each other on one day, the latest first."""
         undone = []
         later = list(member.steps.filter(kind__in=cls.OF_STATUS, day__gt=day))
@@ -102,9 +102,9 @@ class MembershipStep(models.Model):
         return undone
 
     @classmethod
-    def last_standing(cls, member: Member) -> "MembershipStep | None":
+    def last_effective_status_change(cls, member: Member) -> "MembershipStep | None":
         """Return the member's last change of status that has not been undone."""
-        undone_pks = [step.pk for step in cls.undone_after(member, date.min)]
+        undone_pks = [step.pk for step in cls.undone_steps_after_day(member, date.min)]
         return member.steps.filter(kind__in=cls.OF_STATUS).exclude(pk__in=undone_pks).first()
 
 
@@ -112,7 +112,7 @@ class MemberAddress(models.Model):
     """A current or former slug of a member. It leads to that member permanently.
 
     The trigger `address_kept` adds the row for a new slug, and rejects a slug that another member has had. Only
-    `add_members` writes rows itself.
+    `bulk_create_members` writes rows itself.
     """
 
     slug = models.SlugField(max_length=80, primary_key=True)

@@ -11,7 +11,7 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import short_date
-from cluster_portal.base.forms.changes import Change, changes, own_field
+from cluster_portal.base.forms.changes import Change, diff_field_values, get_forward_field
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.base.uploads.files import RowImageField
 from members.models.member import Member, logo_url
@@ -79,8 +79,8 @@ class MemberRequest(models.Model):
 class RecordChange(MemberRequest):
     """A request to change fields of a member that need the coordinator's approval.
 
-    `before` and `after` map field names to values, in the format of `base.forms.changes.values`. `logo` stores a new
-    logo until the request is decided.
+    `before` and `after` map field names to values, in the format of `base.forms.changes.snapshot_field_values`. `logo`
+    stores a new logo until the request is decided.
     """
 
     FIELDS = ("name", "legal_name", "kind", "company_code", "vat_code", "municipality", "logo")
@@ -95,7 +95,7 @@ class RecordChange(MemberRequest):
 
     def __str__(self) -> str:
         """Return the labels of the fields that this request would change, separated by commas."""
-        return ", ".join(str(capfirst(own_field(Member, name).verbose_name)) for name in self.asked)
+        return ", ".join(str(capfirst(get_forward_field(Member, name).verbose_name)) for name in self.asked)
 
     def decide(self, outcome: str, by: User | None) -> None:
         """Set the outcome, the deciding user and the time, and clear the proposed logo, all without saving.
@@ -113,7 +113,7 @@ class RecordChange(MemberRequest):
     @property
     def changes(self) -> list[Change]:
         """Return the old and the new value of each of the member's fields that this request would change."""
-        return changes(Member, {name: self.before.get(name) for name in self.asked}, self.after)
+        return diff_field_values(Member, {name: self.before.get(name) for name in self.asked}, self.after)
 
     @property
     def logo_url(self) -> str:

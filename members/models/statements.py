@@ -27,7 +27,7 @@ class StatementPeriod(models.Model):
 
 
 class UnansweredEntryQuerySet(models.QuerySet["UnansweredEntry"]):
-    def listed(self) -> Self:
+    def without_mistakes_or_duplicates(self) -> Self:
         """Leave out the rows of records that were entered by mistake, and those that a merge has doubled."""
         real = self.exclude(member__status=Member.Status.MISTAKE)
         return real.order_by("day", "key", "member_id", "pk").distinct("day", "key", "member_id")

@@ -15,15 +15,15 @@ from django.db import connection, models, transaction
 from django.db.models import F, Func, OuterRef, Value
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.database import count_of, lock_table
-from cluster_portal.base.text.bilingual import Bilingual, field_order
+from cluster_portal.base.database import count_subquery, lock_table
+from cluster_portal.base.text.bilingual import Bilingual, fields_current_language_first
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.country.lt.sorting import sort_key_field
 from members.models.member import Member, OffersInGroups
 from members.models.organisation import TAG_LENGTH
 
 
-def tag_key(name: str) -> Func:
+def normalised_name_expression(name: str) -> Func:
     """Return a database expression that normalises a tag name for comparison: lower case, without diacritics."""
     return Func(Value(name), function="tag_key", output_field=models.TextField())
 
@@ -45,7 +45,7 @@ class TagGroupQuerySet(models.QuerySet["TagGroup"]):
         """Return the groups in which active members offer something, annotated with `member_count`."""
         offers = OffersInGroups(Func(OuterRef("slug"), template="ARRAY[%(expressions)s]"))
         members = Member.objects.public().filter(offers__overlap=offers)
-        return self.annotate(member_count=count_of(members)).filter(member_count__gt=0)
+        return self.annotate(member_count=count_subquery(members)).filter(member_count__gt=0)
 
 
 class TagGroup(models.Model):
@@ -171,7 +171,7 @@ class Tag(models.Model):
         offers = list(offers)
         if not words or not offers:
             return {}
-        own_field, _other_field = field_order("name")
+        own_field, _other_field = fields_current_language_first("name")
         # The best term has the whole search in its names, or else the word. Among equals the broadest is the source.
         # The steps are materialised, so that each word's query and each tag's own words are worked out only once.
         query = """
@@ -209,14 +209,16 @@ class Tag(models.Model):
         An item is skipped if either of its names already belongs to a tag.
         """
         for name_lt, name_en in names.items():
-            if not TagName.objects.filter(key__in=[tag_key(name_lt), tag_key(name_en)]).exists():
+            if not TagName.objects.filter(
+                key__in=[normalised_name_expression(name_lt), normalised_name_expression(name_en)]
+            ).exists():
                 cls.objects.create(name_lt=name_lt, name_en=name_en).known_as(name_lt, name_en)
 
     def known_as(self, *names: str) -> None:
         """Make `names` aliases of this tag, even if they belonged to another tag."""
         for name in filter(None, names):
             TagName.objects.bulk_create(
-                [TagName(key=tag_key(name), tag=self)],
+                [TagName(key=normalised_name_expression(name), tag=self)],
                 update_conflicts=True,
                 unique_fields=["key"],
                 update_fields=["tag"],
@@ -253,7 +255,7 @@ class Tag(models.Model):
         self.name_en = name_en
         self.save(update_fields=["name_lt", "name_en"])
         self.known_as(name_lt)
-        if not TagName.objects.filter(key=tag_key(name_en)).exists():
+        if not TagName.objects.filter(key=normalised_name_expression(name_en)).exists():
             self.known_as(name_en)
         Member.objects.rewrite_tags([old])
 
@@ -280,7 +282,7 @@ class Tag(models.Model):
 
 
 class TagName(models.Model):
-    """One name or alias of a tag, normalised by `tag_key` to lower case without diacritics."""
+    """One name or alias of a tag, normalised by `normalised_name_expression` to lower case without diacritics."""
 
     KEY_LENGTH = 120
 

@@ -63,10 +63,10 @@ class FeeSettings(models.Model):
     @property
     def iban_in_groups(self) -> str:
         """Return the IBAN as it is printed, in groups of four characters."""
-        return in_groups_of_four(self.iban)
+        return format_iban(self.iban)
 
 
-def in_groups_of_four(iban: str) -> str:
+def format_iban(iban: str) -> str:
     """Return an IBAN as it is printed: "LT12 1000 0111 0100 1000"."""
     return " ".join(iban[start : start + 4] for start in range(0, len(iban), 4))
 

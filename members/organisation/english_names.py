@@ -29,6 +29,6 @@ class EnglishNameField(forms.CharField):
         return clean_line(value or "")
 
 
-def field_name(tag: Tag) -> str:
+def form_field_name_for_tag(tag: Tag) -> str:
     """Return the name of the form field for the tag's English name."""
     return f"english_{tag.pk}"

@@ -12,17 +12,17 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import short_date
-from cluster_portal.base.forms.changes import own_field, values
+from cluster_portal.base.forms.changes import get_forward_field, snapshot_field_values
 from cluster_portal.base.forms.editing import EditForm
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.typed_lists import join_phrases, split_at_commas, split_phrases
 from members import emails
 from members.models import Member, MembershipStep, RecordChange, User
 from members.models.organisation import TAG_LENGTH
-from members.organisation.english_names import EnglishNameField, field_name
-from members.organisation.history import revisions
+from members.organisation.english_names import EnglishNameField, form_field_name_for_tag
+from members.organisation.history import member_revisions
 from members.organisation.logo import LogoField, LogoInput
-from members.vocabulary.english import nameable_by
+from members.vocabulary.english import tags_member_may_translate
 
 TAGS_MAX = 12
 
@@ -94,7 +94,7 @@ class TagsField(PhrasesField):
         super().__init__(**kwargs)
 
 
-def refuse_joining_too_late(day: date | None, member: Member, before: date | None) -> None:
+def validate_joining_date(day: date | None, member: Member, before: date | None) -> None:
     """Raise ValidationError if the member's new joining date, `day`, is after an event of that membership.
 
     The events are `MembershipStep` rows, such as a suspension. The admission itself is ignored. `before` is the joining
@@ -165,12 +165,12 @@ class MemberForm(EditForm):
         """Reject a changed joining date that is later than an event of this membership, such as a suspension."""
         day: date | None = self.cleaned_data["joined_on"]
         if "joined_on" in self.changed_data:
-            refuse_joining_too_late(day, self.instance, self.stored["joined_on"])
+            validate_joining_date(day, self.instance, self.stored["joined_on"])
         return day
 
     def last_editor(self) -> AbstractBaseUser | None:
         """Return the user who last changed the member, or None if that is unknown."""
-        history = revisions(self.instance)
+        history = member_revisions(self.instance)
         return history[0].who if history else None
 
 
@@ -220,7 +220,9 @@ class ProfileForm(MemberForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Add a field for each English name that the member may give, below the list that has the offer or need."""
         super().__init__(*args, **kwargs)
-        self.english_names = {field_name(tag): EnglishNameField(tag) for tag in nameable_by(self.instance)}
+        self.english_names = {
+            form_field_name_for_tag(tag): EnglishNameField(tag) for tag in tags_member_may_translate(self.instance)
+        }
         order = []
         for name in self.fields:
             order.append(name)
@@ -260,10 +262,10 @@ class RecordForm(MemberForm):
         the `member` instance, which therefore must not be saved.
         """
         self.waiting = waiting
-        self.current_values = values(member, RecordChange.FIELDS)
+        self.current_values = snapshot_field_values(member, RecordChange.FIELDS)
         if waiting:
             for name, value in waiting.after.items():
-                setattr(member, own_field(member, name).attname, value)
+                setattr(member, get_forward_field(member, name).attname, value)
         super().__init__(*args, instance=member, **kwargs)
         logo_input = cast(LogoInput, self.fields["logo"].widget)
         logo_input.waits = bool(waiting and waiting.logo)
@@ -283,7 +285,7 @@ class RecordForm(MemberForm):
             return self.waiting.asked_by
         return super().last_editor()
 
-    def ask(self, by: User) -> RecordChange | None:
+    def submit_change_request(self, by: User) -> RecordChange | None:
         """Save the valid form's changes as a request for the coordinator's approval, and email the coordinator.
 
         Return the request. If the member already has an undecided request, that one is updated, and no email is sent if
@@ -291,11 +293,11 @@ class RecordForm(MemberForm):
         request and return None.
         """
         change = self.waiting or RecordChange(member_id=self.instance.pk)
-        requested = values(self.instance, RecordChange.FIELDS)
+        requested = snapshot_field_values(self.instance, RecordChange.FIELDS)
         current = self.current_values
         logo = self.cleaned_data["logo"]
         if isinstance(logo, ContentFile):
-            change.logo.save(required(logo.name), logo, save=False)
+            change.logo.save(require_not_none(logo.name), logo, save=False)
             requested["logo"] = change.logo.name
         elif requested["logo"] in ("", current["logo"]):
             change.logo = ""
@@ -311,5 +313,5 @@ class RecordForm(MemberForm):
             change.asked_by = by
             change.asked_at = timezone.now()
             change.save()
-            emails.record_change_asked(change)
+            emails.email_record_change_requested(change)
         return change

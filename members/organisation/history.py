@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base import history
 from cluster_portal.base.forms.changes import Change
-from cluster_portal.base.history import HISTORY_SHOWN, ExtraChanges, HistoryEntry, user_key
+from cluster_portal.base.history import HISTORY_SHOWN, ExtraChanges, HistoryEntry, acting_user_pk
 from members.models import Member, MemberAreaEvent, MemberPhotoEvent, User
 
 # The sentence for each label of a `MemberPhotoEvent`.
@@ -29,7 +29,7 @@ class PhotoRevision(NamedTuple):
     sentences: list[str]
 
 
-def revisions(member: Member) -> list[HistoryEntry]:
+def member_revisions(member: Member) -> list[HistoryEntry]:
     """Return the history of changes to the member's fields and areas of activity, newest first."""
     rows = MemberAreaEvent.objects.filter(member=member).select_related("pgh_context").order_by("-pgh_id")
     after = set(member.areas.values_list("pk", flat=True))
@@ -45,16 +45,16 @@ def revisions(member: Member) -> list[HistoryEntry]:
             change = Change(Member._meta.get_field("areas"), sorted(before), sorted(after))
             area_changes[timestamp] = (transaction_rows[0], change)
         after = before
-    return history.revisions(member, area_changes)
+    return history.recent_revisions(member, area_changes)
 
 
 def photo_revisions(member: Member) -> list[PhotoRevision]:
     """Return the latest changes to the member's photographs, newest first."""
     events = MemberPhotoEvent.objects.filter(member=member).select_related("pgh_context")
     rows = list(events.order_by("-pgh_id")[:HISTORY_SHOWN])
-    users = User.objects.in_bulk({user_key(row) for row in rows} - {None})
+    users = User.objects.in_bulk({acting_user_pk(row) for row in rows} - {None})
     found = []
-    for (at, user_pk), group in groupby(rows, lambda row: (row.pgh_created_at, user_key(row))):
+    for (at, user_pk), group in groupby(rows, lambda row: (row.pgh_created_at, acting_user_pk(row))):
         labels = {row.pgh_label for row in group}
         sentences = [str(sentence) for label, sentence in PHOTO_SENTENCES.items() if label in labels]
         found.append(PhotoRevision(at, users.get(user_pk), sentences))

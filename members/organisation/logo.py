@@ -9,8 +9,8 @@ from django.core.files.base import ContentFile, File
 from django.http import HttpRequest
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.required import required
-from cluster_portal.base.uploads.pictures import KeepsPicture, redrawn
+from cluster_portal.base.required import require_not_none
+from cluster_portal.base.uploads.pictures import KeepsPicture, reencode_in_sandbox
 
 LOGO_SIDE = 480
 LOGO_KINDS = ("image/svg+xml", "image/png", "image/jpeg", "image/webp")
@@ -46,32 +46,32 @@ class LogoField(forms.FileField):
         upload = super().to_python(data)
         if upload is None:
             return None
-        # `scale_logo` may have done the work already.
-        outcome = getattr(upload, "outcome", None) or outcome_of(upload)
+        # `resize_uploaded_logo` may have done the work already.
+        outcome = getattr(upload, "outcome", None) or _resized_logo_or_error(upload)
         if isinstance(outcome, forms.ValidationError):
             raise outcome
-        cast(LogoInput, self.widget).keep(required(upload.name), outcome)
+        cast(LogoInput, self.widget).keep(require_not_none(upload.name), outcome)
         return outcome
 
 
-def scale_logo(request: HttpRequest) -> None:
+def resize_uploaded_logo(request: HttpRequest) -> None:
     """Resize the request's uploaded logo in advance, and attach the result to the upload for `LogoField`.
 
     Resizing takes seconds, so it should happen before the caller takes the lock under which the form is validated.
     """
     if upload := request.FILES.get("logo"):
-        vars(upload)["outcome"] = outcome_of(upload)
+        vars(upload)["outcome"] = _resized_logo_or_error(upload)
 
 
-def outcome_of(upload: File) -> ContentFile | forms.ValidationError:
+def _resized_logo_or_error(upload: File) -> ContentFile | forms.ValidationError:
     """Return the resized PNG of an upload, or the ValidationError that says why it was rejected."""
     try:
-        return small_png(upload)
+        return resize_to_png(upload)
     except forms.ValidationError as refusal:
         return refusal
 
 
-def small_png(upload: File) -> ContentFile:
+def resize_to_png(upload: File) -> ContentFile:
     """Return the uploaded image as a PNG with a random name, at most LOGO_SIDE pixels wide and high.
 
     Raises ValidationError if the file is too large or is not a usable image.
@@ -79,6 +79,6 @@ def small_png(upload: File) -> ContentFile:
     if (upload.size or 0) > settings.LOGO_MAX_BYTES:
         params = {"max": settings.LOGO_MAX_BYTES // 1024**2}
         raise forms.ValidationError(_("The file is larger than %(max)d MB."), code="too_big", params=params)
-    small = redrawn(upload.read(), settings.LOGO_MAX_BYTES, LOGO_SIDE)
+    small = reencode_in_sandbox(upload.read(), settings.LOGO_MAX_BYTES, LOGO_SIDE)
     # Browsers cache a logo by its file name, so each one gets a new name.
     return ContentFile(small, name=f"{uuid4().hex}.png")

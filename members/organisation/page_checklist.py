@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 from members.models import Member, RecordChange
 
 
-class PagePart(NamedTuple):
+class ChecklistItem(NamedTuple):
     """One item of the checklist. `advice` says what to add, and `url` leads to the form field."""
 
     is_present: bool
@@ -16,7 +16,7 @@ class PagePart(NamedTuple):
     url: str
 
 
-def parts(member: Member, waiting: RecordChange | None) -> list[PagePart]:
+def build_checklist(member: Member, waiting: RecordChange | None) -> list[ChecklistItem]:
     """Return a checklist of what a member's public page should have (summary, logo and so on).
 
     Each item says whether it is present and how to add it. The most useful item comes first. `waiting` is the member's
@@ -25,62 +25,62 @@ def parts(member: Member, waiting: RecordChange | None) -> list[PagePart]:
     requested = waiting.after if waiting else {}
     record_url = reverse("organisation-record", args=[member.slug])
     return [
-        PagePart(
+        ChecklistItem(
             is_present=bool(member.summary_lt),
             advice=_("Describe what you do in a sentence: it is shown in the directory."),
             url="#id_summary_lt",
         ),
-        PagePart(
+        ChecklistItem(
             is_present=bool(member.logo or requested.get("logo")),
             advice=_("Add a logo: until then your initials are shown."),
             url=f"{record_url}#id_logo",
         ),
-        PagePart(
+        ChecklistItem(
             is_present=bool(member.offers),
             advice=_("Name what you offer: partners find you by it."),
             url="#id_offers",
         ),
-        PagePart(
+        ChecklistItem(
             is_present=member.photos.exists(),
             advice=_("Add photographs of what you make."),
             url=reverse("organisation-photos", args=[member.slug]) + "#id_new_photos",
         ),
-        PagePart(
+        ChecklistItem(
             is_present=bool(member.seeks),
             advice=_("Name what you look for: we show who offers it."),
             url="#id_seeks",
         ),
-        PagePart(
+        ChecklistItem(
             is_present=bool(member.summary_en),
             advice=_("Add an English summary: until then English pages show the Lithuanian one."),
             url="#id_summary_en",
         ),
-        PagePart(
+        ChecklistItem(
             is_present=bool(member.description_lt),
             advice=_("Describe your organisation: what you make, for whom, what you are proud of."),
             url="#id_description_lt",
         ),
-        PagePart(
+        ChecklistItem(
             is_present=bool(member.description_en),
             advice=_("Add an English description."),
             url="#id_description_en",
         ),
-        PagePart(
+        ChecklistItem(
             is_present=member.areas.exists(),
             advice=_("Choose your interests in the cluster."),
             url="#id_areas_0",
         ),
-        PagePart(
+        ChecklistItem(
             is_present=bool(member.email or member.phone),
             advice=_("Add an email address or phone number: others write or call you."),
             url="#id_email",
         ),
-        PagePart(
+        ChecklistItem(
             is_present=bool(member.website),
             advice=_("Add your website."),
             url="#id_website",
         ),
-        PagePart(
+        ChecklistItem(
             is_present=bool(member.municipality_id or requested.get("municipality")),
             advice=_("Choose your municipality: the map shows you there."),
             url=f"{record_url}#id_municipality",

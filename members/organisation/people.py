@@ -10,14 +10,19 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from cluster_portal.base.forms.editing import SeenForm
+from cluster_portal.base.forms.editing import OptimisticLockForm
 from members.models import Member, MemberInvitation, MemberRole, Representative, User
-from members.people.access import preview_of_removal
-from members.people.access_list import listed_access
-from members.people.invitation_views import InvitationForm, invite, offer, revoke
-from members.people.roles import is_last_owner, people_of, set_roles
-from members.people.voters import left_without_voter
-from members.permissions import acting_for, is_owner, organisations_of, signed_in
+from members.people.access import describe_person_removal
+from members.people.access_list import listed_address_access_holder
+from members.people.invitation_views import (
+    InvitationForm,
+    revoke_or_resend_invitation,
+    send_invitation_from_form,
+    set_role_choices,
+)
+from members.people.roles import is_last_owner, representatives_with_roles, set_roles
+from members.people.voters import founders_losing_last_voter
+from members.permissions import is_owner, logged_in_user_or_403, members_editable_by, members_user_acts_for
 
 Role = Representative.Role
 
@@ -39,10 +44,10 @@ class MemberInvitationForm(InvitationForm):
         choices = MemberRole.choices
         if not self.instance.organisation.is_founder:
             choices = [(role, label) for role, label in choices if role != MemberRole.VOTER]
-        offer(self, choices)
+        set_role_choices(self, choices)
 
 
-class RolesForm(SeenForm):
+class RolesForm(OptimisticLockForm):
     """One person's roles in a member. Nobody can be made a main representative here: that takes an invitation."""
 
     NONE = "none"
@@ -83,7 +88,7 @@ class RolesForm(SeenForm):
             choices.append((self.NONE, gettext_lazy("does not edit it")))
         else:
             del self.fields["votes"]
-        offer(self, choices)
+        set_role_choices(self, choices)
 
     def clean(self) -> dict[str, Any]:
         """Reject a choice that would leave the person without any role."""
@@ -92,7 +97,7 @@ class RolesForm(SeenForm):
             raise ValidationError(_("Choose at least one role. If the person should have none, remove them."))
         return cleaned
 
-    def chosen(self) -> set[str]:
+    def selected_roles(self) -> set[str]:
         """Return the set of roles that the valid form selects."""
         roles = set()
         if self.cleaned_data["role"] != self.NONE:
@@ -102,21 +107,21 @@ class RolesForm(SeenForm):
         return roles
 
 
-def own_member(request: HttpRequest, slug: str) -> Member:
+def _get_own_member_or_403(request: HttpRequest, slug: str) -> Member:
     """Return the member with this slug if the user has any role in it. Otherwise raise PermissionDenied."""
-    member = acting_for(signed_in(request)).filter(addresses=slug).first()
+    member = members_user_acts_for(logged_in_user_or_403(request)).filter(addresses=slug).first()
     if member is None:
         raise PermissionDenied
     return member
 
 
-def people(request: HttpRequest, slug: str) -> HttpResponse:
+def representative_list(request: HttpRequest, slug: str) -> HttpResponse:
     """Show the member's representatives, invitations and access requests. On POST, send a new invitation.
 
     Any representative may see the page, but only a main representative may invite.
     """
-    member = own_member(request, slug)
-    person = signed_in(request)
+    member = _get_own_member_or_403(request, slug)
+    person = logged_in_user_or_403(request)
     decides = is_owner(person, member)
     if request.method == "POST" and not decides:
         raise PermissionDenied
@@ -125,16 +130,16 @@ def people(request: HttpRequest, slug: str) -> HttpResponse:
         instance=MemberInvitation(organisation=member, role=MemberRole.EDITOR),
         initial={name: request.GET[name] for name in ("email", "role") if name in request.GET},
     )
-    if request.method == "POST" and form.is_valid() and invite(request, form):
+    if request.method == "POST" and form.is_valid() and send_invitation_from_form(request, form):
         return redirect("organisation-people", slug)
     open_invitations = MemberInvitation.objects.filter(organisation=member, accepted_at=None, revoked_at=None)
     context = {
         "member": member,
-        "organisations": acting_for(person),
-        "people": people_of(member),
-        "listed": listed_access(member),
+        "organisations": members_user_acts_for(person),
+        "people": representatives_with_roles(member),
+        "listed": listed_address_access_holder(member),
         "decides": decides,
-        "edits": organisations_of(person).filter(pk=member.pk).exists(),
+        "edits": members_editable_by(person).filter(pk=member.pk).exists(),
         "form": form,
         "invitations": open_invitations.select_related("invited_by").order_by("-invited_at"),
         "requests": member.memberaccessrequests.filter(answered_at=None).select_related("person").order_by("asked_at"),
@@ -142,32 +147,32 @@ def people(request: HttpRequest, slug: str) -> HttpResponse:
     return render(request, "members/people/people.html", context, status=422 if form.errors else 200)
 
 
-def colleague(request: HttpRequest, slug: str, pk: int) -> tuple[Member, User, set[str]]:
+def _get_representative_or_404(request: HttpRequest, slug: str, pk: int) -> tuple[Member, User, set[str]]:
     """Return the member, its representative with the user ID `pk`, and that person's roles.
 
     Raises PermissionDenied unless the logged-in user is that person or a main representative.
     """
-    member = own_member(request, slug)
-    by = signed_in(request)
+    member = _get_own_member_or_403(request, slug)
+    by = logged_in_user_or_403(request)
     if by.pk != pk and not is_owner(by, member):
         raise PermissionDenied
     person = get_object_or_404(User.objects.filter(representations__member=member).distinct(), pk=pk)
     return member, person, set(member.representatives.filter(user=person).values_list("role", flat=True))
 
 
-def person(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
+def edit_roles_view(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
     """Show and save the form in which a main representative changes the roles of the user `pk` in the member.
 
     Other users who open their own page are redirected to the page for giving up their roles.
     """
-    member, person, roles = colleague(request, slug, pk)
-    if not is_owner(signed_in(request), member):
+    member, person, roles = _get_representative_or_404(request, slug, pk)
+    if not is_owner(logged_in_user_or_403(request), member):
         # All that other users can do with their own roles is to leave.
         return redirect("organisation-person-remove", slug, pk)
     form = RolesForm(request.POST if request.method == "POST" else None, member=member, roles=roles)
     if request.method == "POST" and form.is_valid():
         try:
-            set_roles(member, person, roles=form.chosen(), by=signed_in(request), sent=request.POST)
+            set_roles(member, person, roles=form.selected_roles(), by=logged_in_user_or_403(request), sent=request.POST)
         except ValidationError as refusal:
             form.add_error(None, refusal)
         else:
@@ -182,12 +187,12 @@ def remove_person(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
 
     A main representative may remove others, and any representative may remove themselves.
     """
-    member, person, _roles = colleague(request, slug, pk)
-    leaves = person == signed_in(request)
+    member, person, _roles = _get_representative_or_404(request, slug, pk)
+    leaves = person == logged_in_user_or_403(request)
     why = ""
     if request.method == "POST":
         try:
-            set_roles(member, person, roles=[], by=signed_in(request))
+            set_roles(member, person, roles=[], by=logged_in_user_or_403(request))
         except ValidationError as refusal:
             why = " ".join(refusal.messages)
         else:
@@ -200,15 +205,17 @@ def remove_person(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
         "person": person,
         "leaves": leaves,
         "is_last_owner": is_last_owner(member, person),
-        "voterless": left_without_voter(member.representatives.filter(user=person).values_list("pk", flat=True)),
-        "consequences": preview_of_removal(member, person, signed_in(request)),
+        "voterless": founders_losing_last_voter(
+            member.representatives.filter(user=person).values_list("pk", flat=True)
+        ),
+        "consequences": describe_person_removal(member, person, logged_in_user_or_403(request)),
         "why": why,
     }
     return render(request, "members/people/remove.html", context, status=422 if why else 200)
 
 
-def revoke_invitation(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
+def revoke_or_resend_invitation_view(request: HttpRequest, slug: str, pk: int) -> HttpResponse:
     """Revoke or resend one of the member's invitations, then return to its People page."""
-    invitations = MemberInvitation.objects.filter(organisation=own_member(request, slug))
-    revoke(request, get_object_or_404(invitations, pk=pk))
+    invitations = MemberInvitation.objects.filter(organisation=_get_own_member_or_403(request, slug))
+    revoke_or_resend_invitation(request, get_object_or_404(invitations, pk=pk))
     return redirect("organisation-people", slug)

@@ -18,7 +18,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.text.cleaning import clean_line
-from cluster_portal.base.uploads.documents import messages_naming_file
+from cluster_portal.base.uploads.documents import errors_with_file_name
 from cluster_portal.base.uploads.photos import resize_photo
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from members.models import Member, MemberPhoto
@@ -31,7 +31,7 @@ class _Resized(NamedTuple):
     errors: list[str]
 
 
-def scale_photos(request: HttpRequest) -> None:
+def resize_uploaded_photos(request: HttpRequest) -> None:
     """Resize the request's uploaded photographs in advance, and attach the outcome to the first for `PhotosField`.
 
     Resizing takes seconds, so it should happen before the caller takes the lock under which the form is validated.
@@ -48,7 +48,7 @@ def _resize(uploads: list[UploadedFile]) -> _Resized:
         try:
             files = resize_photo(upload)
         except forms.ValidationError as refusal:
-            resized.errors.extend(messages_naming_file(refusal, name))
+            resized.errors.extend(errors_with_file_name(refusal, name))
             continue
         digest = sha256(files.large.read()).hexdigest()
         files.large.seek(0)
@@ -114,7 +114,7 @@ class GalleryForm(Prompts, forms.Form):
         """Build a row for each of the member's photographs, and say how many more fit."""
         super().__init__(data, files)
         self.member = member
-        self.rows = [self._row(photo) for photo in member.photos.all()]
+        self.rows = [self._build_photo_form(photo) for photo in member.photos.all()]
         megabytes = {"max": settings.PICTURE_MAX_BYTES // 1024**2}
         new_photos = self.fields["new_photos"]
         if len(self.rows) < MemberPhoto.PER_MEMBER:
@@ -128,20 +128,20 @@ class GalleryForm(Prompts, forms.Form):
             "data-too-much": gettext("You can send up to %(max)d MB at a time. Choose fewer photographs.") % megabytes,
         }
 
-    def _row(self, photo: MemberPhoto) -> PhotoForm:
+    def _build_photo_form(self, photo: MemberPhoto) -> PhotoForm:
         """Return the photograph's form. It is unbound if the photograph was added after the page was opened."""
         prefix = f"photo-{photo.pk}"
         if f"{prefix}-seen" in self.data:
             return PhotoForm(self.data, instance=photo, prefix=prefix)
         return PhotoForm(instance=photo, prefix=prefix)
 
-    def _staying(self) -> list[MemberPhoto]:
+    def _remaining_photos(self) -> list[MemberPhoto]:
         """Return the stored photographs that are not marked for removal."""
         return [row.instance for row in self.rows if not row["remove"].data]
 
     def clean_new_photos(self) -> list[MemberPhoto]:
         """Skip the photographs that the page already has, as after a double press, and refuse more than fit."""
-        staying = self._staying()
+        staying = self._remaining_photos()
         known = {photo.digest for photo in staying}
         new_photos = []
         for photo in self.cleaned_data["new_photos"]:
@@ -176,8 +176,8 @@ class GalleryForm(Prompts, forms.Form):
                 row.instance.delete()
             else:
                 row.save()
-        photos = self._staying()
-        is_reordered = self._put_chosen_first(photos)
+        photos = self._remaining_photos()
+        is_reordered = self._move_chosen_photo_first(photos)
         last_position = max((photo.position for photo in photos), default=-1)
         for position, photo in enumerate(self.cleaned_data["new_photos"], start=last_position + 1):
             photo.member = self.member
@@ -188,7 +188,7 @@ class GalleryForm(Prompts, forms.Form):
             Member.objects.filter(pk=self.member.pk).update(updated_at=timezone.now())
         return is_changed
 
-    def _put_chosen_first(self, photos: list[MemberPhoto]) -> bool:
+    def _move_chosen_photo_first(self, photos: list[MemberPhoto]) -> bool:
         """Move the photograph that the user chose before the others, and return whether the order has changed."""
         ordered = sorted(photos, key=lambda photo: str(photo.pk) != self.cleaned_data["first"])
         if ordered == photos:

@@ -7,17 +7,17 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.forms import unsent
-from cluster_portal.base.forms.unsent import keeps_typed
+from cluster_portal.base.forms.unsent import preserves_unsent_input
 from members.models import Member
 from members.organisation.photo_forms import GalleryForm
-from members.organisation.views import for_its_people
+from members.organisation.views import member_editor_required
 
 
-@keeps_typed
-@for_its_people
-def organisation_photos(request: HttpRequest, member: Member) -> HttpResponse:
+@preserves_unsent_input
+@member_editor_required
+def edit_photos_view(request: HttpRequest, member: Member) -> HttpResponse:
     """Show or save the form of the member's photographs. A change appears among the coordinator's housekeeping."""
-    typed_before = unsent.typed(request)
+    typed_before = unsent.recover_unsent_input(request)
     form = GalleryForm(typed_before or request.POST or None, request.FILES or None, member=member)
     if request.method == "POST" and form.is_valid():
         if form.save():

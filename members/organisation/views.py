@@ -20,23 +20,30 @@ from django.views.decorators.http import require_POST, require_safe
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.forms.unsent import keeps_typed
+from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.mail.models import BadAddress
 from members import emails
 from members.directory import member_page
 from members.models import Departure, Member, RecordChange
 from members.organisation import page_checklist
 from members.organisation.forms import ProfileForm, RecordForm
-from members.organisation.history import photo_revisions, revisions
-from members.organisation.logo import scale_logo
-from members.organisation.photo_forms import scale_photos
-from members.organisation.yearly_confirmation import confirm, may_act_as_owner
-from members.permissions import founder_of, keeps_organisation, keeps_ownership, organisations_of, roles_of, signed_in
+from members.organisation.history import member_revisions, photo_revisions
+from members.organisation.logo import resize_uploaded_logo
+from members.organisation.photo_forms import resize_uploaded_photos
+from members.organisation.yearly_confirmation import may_act_as_owner, record_confirmation
+from members.permissions import (
+    founder_user_votes_for,
+    lock_and_check_is_owner,
+    lock_and_check_may_edit,
+    logged_in_user_or_403,
+    members_editable_by,
+    roles_of,
+)
 
 View = Callable[[HttpRequest, Member], HttpResponse]
 # These are called with a member that has withdrawn its departure. `contents.py` adds them.
 AFTER_STAYING: list[Callable[[Member], None]] = []
-# The form fields whose text `refused` shows again, so that the user does not lose it.
+# The form fields whose text `_render_edit_forbidden` shows again, so that the user does not lose it.
 TEXTS = (
     "name",
     "legal_name",
@@ -54,7 +61,7 @@ TEXTS = (
 )
 
 
-def for_its_people(view: View) -> Callable[..., HttpResponse]:
+def member_editor_required(view: View) -> Callable[..., HttpResponse]:
     """Decorate a view that edits a member: check the user's right, and pass the member instead of its slug.
 
     Users who may not edit the member get a 403 response.
@@ -69,27 +76,27 @@ def for_its_people(view: View) -> Callable[..., HttpResponse]:
     def wrapper(request: HttpRequest, slug: str) -> HttpResponse:
         """Call the view with the member that has this slug, or respond with 403 if the user may not edit it."""
         # The lookup by `addresses` also matches a member's former slugs.
-        member = organisations_of(request.user).filter(addresses=slug).first()
+        member = members_editable_by(request.user).filter(addresses=slug).first()
         if member is None:
-            return refused(request, slug)
+            return _render_edit_forbidden(request, slug)
         if request.method != "POST":
             return view(request, member)
-        scale_logo(request)
-        scale_photos(request)
+        resize_uploaded_logo(request)
+        resize_uploaded_photos(request)
         lock_table(Member)
-        if not keeps_organisation(signed_in(request), member):
-            return refused(request, slug)
+        if not lock_and_check_may_edit(logged_in_user_or_403(request), member):
+            return _render_edit_forbidden(request, slug)
         return view(request, Member.objects.get(pk=member.pk))
 
     return wrapper
 
 
-def refused(request: HttpRequest, slug: str) -> HttpResponse:
+def _render_edit_forbidden(request: HttpRequest, slug: str) -> HttpResponse:
     """Return a 403 page that says why the user may not edit the member, and shows the text that they submitted.
 
     If there is nothing to explain (no POST, and the member has not left), raise PermissionDenied instead.
     """
-    theirs = Member.objects.filter(addresses=slug, representatives__user=signed_in(request))
+    theirs = Member.objects.filter(addresses=slug, representatives__user=logged_in_user_or_403(request))
     former = theirs.filter(status=Member.Status.FORMER).first()
     if request.method != "POST" and former is None:
         raise PermissionDenied
@@ -106,51 +113,51 @@ def refused(request: HttpRequest, slug: str) -> HttpResponse:
 
 
 @require_safe
-def my_organisation(request: HttpRequest) -> HttpResponse:
+def redirect_to_own_organisation(request: HttpRequest) -> HttpResponse:
     """Redirect to the edit page of the first member that the user may edit.
 
     A user who only votes for a founder is sent to that founder's public page. Raises PermissionDenied for anyone else.
     """
-    if member := organisations_of(request.user).first():
+    if member := members_editable_by(request.user).first():
         return redirect("edit-organisation", member.slug)
-    if founder := founder_of(request.user):
+    if founder := founder_user_votes_for(request.user):
         return redirect(founder)
     raise PermissionDenied
 
 
-@keeps_typed
-@for_its_people
+@preserves_unsent_input
+@member_editor_required
 def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
     """Show, preview or save the form for the texts and contacts of the member's public page.
 
     The page also lists what the profile still lacks. Saving counts as the yearly confirmation of the member's data, and
     any changes except that of the contact person are reported by email.
     """
-    typed_before = unsent.typed(request)
+    typed_before = unsent.recover_unsent_input(request)
     form = ProfileForm(typed_before or request.POST or None, instance=member)
     if request.method == "POST" and form.is_valid():
         if "_preview" in request.POST:
-            return preview(request, form)
+            return _render_public_page_preview(request, form)
         form.save()
-        confirm(member, signed_in(request))
+        record_confirmation(member, logged_in_user_or_403(request))
         if edits := form.edits():
             Member.objects.filter(pk=member.pk).update(edited_at=timezone.now())
             # The contact person's name must be erasable, and a sent email is not.
             if reported := [edit for edit in edits if edit.field.name != "public_contact"]:
-                emails.member_edited(member, signed_in(request), reported)
+                emails.email_member_edited(member, logged_in_user_or_403(request), reported)
         messages.success(request, _("The page of your organisation has been saved."))
         return redirect("edit-organisation", member.slug)
     # The form has written the submitted values into the instance. The rest of the page must show the stored ones.
     member = Member.objects.select_related("municipality").get(pk=member.pk)
     waiting = RecordChange.waiting_of(member)
-    parts = page_checklist.parts(member, waiting)
+    parts = page_checklist.build_checklist(member, waiting)
     valid_certificates = (
         certificate for certificate in member.certificates.filter(revoked_at=None) if certificate.is_valid
     )
     context = {
         "form": form,
         "member": member,
-        "organisations": organisations_of(request.user),
+        "organisations": members_editable_by(request.user),
         "certificate": next(valid_certificates, None),
         "unsent": typed_before is not None,
         "untranslated": [form[name] for name, field in form.english_names.items() if not field.tag.name_en],
@@ -167,27 +174,27 @@ def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
     return render(request, "members/my_organisation.html", context)
 
 
-def preview(request: HttpRequest, form: ProfileForm) -> HttpResponse:
+def _render_public_page_preview(request: HttpRequest, form: ProfileForm) -> HttpResponse:
     """Render the public page with the valid form's values, by saving them and rolling the transaction back."""
     with transaction.atomic():
-        response = member_page.preview(request, form.save().slug)
+        response = member_page.render_uncached_preview(request, form.save().slug)
         transaction.set_rollback(True)
     return response
 
 
-@keeps_typed
-@for_its_people
-def organisation_record(request: HttpRequest, member: Member) -> HttpResponse:
+@preserves_unsent_input
+@member_editor_required
+def request_record_change_view(request: HttpRequest, member: Member) -> HttpResponse:
     """Show the form for changing a member's name, codes, logo and other fields that need approval.
 
     A valid POST sends the changes to the coordinator as a request. The member itself is not changed.
     """
     waiting = RecordChange.waiting_of(member)
-    typed_before = unsent.typed(request)
+    typed_before = unsent.recover_unsent_input(request)
     files = request.FILES if request.method == "POST" else None
     form = RecordForm(typed_before or request.POST or None, files, member=member, waiting=waiting)
     if request.method == "POST" and form.is_valid():
-        if form.ask(signed_in(request)):
+        if form.submit_change_request(logged_in_user_or_403(request)):
             messages.success(request, _("Sent to the coordinator. We will email you the answer."))
         else:
             messages.info(request, _("The record already says this, so there is nothing to approve."))
@@ -202,11 +209,11 @@ def organisation_record(request: HttpRequest, member: Member) -> HttpResponse:
 
 
 @require_POST
-@for_its_people
-def withdraw_change(request: HttpRequest, member: Member) -> HttpResponse:
+@member_editor_required
+def withdraw_record_change_view(request: HttpRequest, member: Member) -> HttpResponse:
     """Withdraw the member's request to change its record, if the coordinator has not decided it yet."""
     if waiting := RecordChange.waiting_of(member):
-        waiting.withdraw(signed_in(request))
+        waiting.withdraw(logged_in_user_or_403(request))
         messages.success(request, _("Withdrawn: the record stays as it is."))
     else:
         messages.info(
@@ -216,7 +223,7 @@ def withdraw_change(request: HttpRequest, member: Member) -> HttpResponse:
 
 
 @require_safe
-@for_its_people
+@member_editor_required
 def organisation_history(request: HttpRequest, member: Member) -> HttpResponse:
     """Show who changed the member's page and when, and the coordinator's answers to its change requests."""
     answered = member.recordchanges.exclude(outcome=RecordChange.Outcome.WAITING).select_related(
@@ -224,7 +231,7 @@ def organisation_history(request: HttpRequest, member: Member) -> HttpResponse:
     )
     context = {
         "member": member,
-        "editions": revisions(member),
+        "editions": member_revisions(member),
         "answered": answered[:20],
         "steps": member.steps.all(),
         "photo_revisions": photo_revisions(member),
@@ -255,23 +262,23 @@ class DepartureForm(Prompts, forms.ModelForm):
         return day
 
 
-@keeps_typed
-@for_its_people
-def leave_cluster(request: HttpRequest, member: Member) -> HttpResponse:
+@preserves_unsent_input
+@member_editor_required
+def announce_departure_view(request: HttpRequest, member: Member) -> HttpResponse:
     """Let a main representative announce that the member is leaving the cluster, and email those concerned.
 
     If an announcement is already pending, the page shows it and no new one is saved.
     """
-    person = signed_in(request)
+    person = logged_in_user_or_403(request)
     waiting = Departure.waiting_of(member)
     if not may_act_as_owner(request, person, member):
         raise PermissionDenied
-    typed_before = unsent.typed(request)
+    typed_before = unsent.recover_unsent_input(request)
     sent = request.POST if request.method == "POST" else None
     form = DepartureForm(typed_before or sent, instance=Departure(member=member, asked_by=person))
     if request.method == "POST" and (waiting or form.is_valid()):
         if not waiting:
-            emails.departure(form.save())
+            emails.email_departure_notice(form.save())
             messages.success(
                 request, _("The coordinator has been told. Until the membership ends you can withdraw this.")
             )
@@ -281,16 +288,16 @@ def leave_cluster(request: HttpRequest, member: Member) -> HttpResponse:
 
 
 @require_POST
-@for_its_people
-def stay_in_cluster(request: HttpRequest, member: Member) -> HttpResponse:
+@member_editor_required
+def withdraw_departure_view(request: HttpRequest, member: Member) -> HttpResponse:
     """Let a main representative withdraw the announcement that the member is leaving, and email those concerned."""
-    person = signed_in(request)
+    person = logged_in_user_or_403(request)
     waiting = Departure.waiting_of(member)
-    if not keeps_ownership(person, member):
+    if not lock_and_check_is_owner(person, member):
         raise PermissionDenied
     if waiting:
         waiting.withdraw(person)
-        emails.departure(waiting)
+        emails.email_departure_notice(waiting)
         for react in AFTER_STAYING:
             react(member)
         messages.success(request, _("Withdrawn: your organisation stays in the cluster."))

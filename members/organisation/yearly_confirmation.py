@@ -13,17 +13,22 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link, only_for
+from cluster_portal.base.requests.emailed_links import (
+    NOT_VALID,
+    OPEN_AGAIN,
+    moves_url_token_to_cookie,
+    refuse_other_user,
+)
 from cluster_portal.mail.models import BadAddress
 from members import emails
 from members.models import Member, Representative, User, YearlyConfirmation
-from members.permissions import is_owner, keeps_ownership
+from members.permissions import is_owner, lock_and_check_is_owner
 
 SALT = "members.organisation.confirming"
 AT_ONCE = 100  # The most members that one run of the scheduled task asks.
 
 
-def ask_owners() -> int:
+def send_confirmation_requests() -> int:
     """Email members' main representatives the yearly request to confirm that the member's data are correct.
 
     Those who have not answered an earlier request get a reminder. One call asks at most AT_ONCE members. Return the
@@ -43,16 +48,16 @@ def ask_owners() -> int:
             asked.asked_at = timezone.now()
             asked.save(update_fields=["times_asked", "asked_at"])
             for owner in User.objects.filter(representations__in=owners.filter(member=asked.member)):
-                emails.confirmation_asked(asked, owner, link(asked, owner))
+                emails.email_yearly_confirmation_request(asked, owner, signed_confirmation_url(asked, owner))
     return len(batch)
 
 
-def link(asked: YearlyConfirmation, owner: User) -> str:
+def signed_confirmation_url(asked: YearlyConfirmation, owner: User) -> str:
     """Return the signed URL path at which this main representative can confirm the member's data."""
     return reverse("confirm-organisation", args=[signing.Signer(salt=SALT).sign_object([asked.pk, owner.pk])])
 
 
-def confirm(member: Member, by: User) -> None:
+def record_confirmation(member: Member, by: User) -> None:
     """Record that `by` has confirmed the member's data today, and close any open yearly request to do so.
 
     The caller must lock the members table.
@@ -69,11 +74,11 @@ def may_act_as_owner(request: HttpRequest, user: User, member: Member) -> bool:
     case the caller must have locked the members table first.
     """
     if request.method == "POST":
-        return keeps_ownership(user, member)
+        return lock_and_check_is_owner(user, member)
     return is_owner(user, member)
 
 
-@by_emailed_link
+@moves_url_token_to_cookie
 @transaction.atomic
 def confirm_organisation(request: HttpRequest, token: str) -> HttpResponse:
     """Show a member's data and representatives to the main representative who opened the yearly email's link.
@@ -90,12 +95,12 @@ def confirm_organisation(request: HttpRequest, token: str) -> HttpResponse:
     asked = YearlyConfirmation.objects.select_related("member__municipality").filter(pk=asked_pk).first()
     owner = User.objects.filter(pk=owner_pk).first()
     if owner:
-        only_for(owner, request)
+        refuse_other_user(owner, request)
     if not (asked and owner and may_act_as_owner(request, owner, asked.member)):
         return render(request, "members/confirm_organisation.html", {"is_former": True}, status=410)
     if request.method == "POST":
         if asked.confirmed_at is None:
-            confirm(asked.member, owner)
+            record_confirmation(asked.member, owner)
         return redirect(request.path)
     representatives = asked.member.representatives.select_related("user").order_by("role", "pk")
     bad = BadAddress.objects.filter(address__in=representatives.values("user__email")).values_list("address", flat=True)

@@ -17,23 +17,23 @@ from django.db.models.functions import Lower
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.text.cleaning import bare_words
+from cluster_portal.base.text.cleaning import unaccented_lower_words
 from cluster_portal.mail.models import OutgoingMail
-from members.emails import invitation_key
+from members.emails import invitation_outbox_key
 from members.models import Billing, Member, MemberInvitation, Representative, User
-from members.people.email_addresses import addresses_ever
+from members.people.email_addresses import current_and_past_addresses
 from members.people.named_fields import (
-    address_stays_public,
-    clear_fields,
+    clear_person_from_member_fields,
     describe_cleared_fields,
-    describe_staying_fields,
+    describe_email_staying_public,
+    describe_retained_fields,
 )
-from members.people.represented import listed_address
-from members.people.waiting_emails import Leaver, recall_emails, unsent_to
+from members.people.represented import listed_access_address
+from members.people.waiting_emails import Leaver, recall_emails, unsent_emails_to
 
 
 @dataclass(frozen=True)
-class Loss:
+class AccessLoss:
     """A loss of access: these email addresses, in lower case, lose their access for the member.
 
     The addresses belong to one person, called `name`, unless the whole membership stops being active. If that person
@@ -56,36 +56,36 @@ class Loss:
 
 
 # Hooks that return sentences about what a loss will do. They change nothing.
-PREVIEWS: list[Callable[[Loss], list[str]]] = []
+PREVIEWS: list[Callable[[AccessLoss], list[str]]] = []
 # Hooks that apply a loss, in the transaction that causes it.
-CONSEQUENCES: list[Callable[[Loss], None]] = []
+CONSEQUENCES: list[Callable[[AccessLoss], None]] = []
 # The same two kinds of hook for where the member's emails go. They also run for a person who keeps another role.
-ADDRESS_PREVIEWS: list[Callable[[Loss], list[str]]] = []
-ADDRESS_CONSEQUENCES: list[Callable[[Loss], None]] = []
+ADDRESS_PREVIEWS: list[Callable[[AccessLoss], list[str]]] = []
+ADDRESS_CONSEQUENCES: list[Callable[[AccessLoss], None]] = []
 # Hooks that return sentences about the addresses which a loss leaves in place, and which somebody should check.
-STAYING_ADDRESSES: list[Callable[[Loss], list[str]]] = []
+STAYING_ADDRESSES: list[Callable[[AccessLoss], list[str]]] = []
 
 
-def loss_of_membership(member: Member, *, leaves: bool = False) -> Loss:
-    """Return a `Loss` that lists the email addresses that lose access if this membership stops being active.
+def access_loss_for_membership(member: Member, *, leaves: bool = False) -> AccessLoss:
+    """Return a `AccessLoss` that lists the email addresses that lose access if this membership stops being active.
 
     They are the member's contact and public addresses and those of its representatives. Pass `leaves` if the membership
     ends and is not merely suspended. Nothing is changed.
     """
     named = [member.contact_email, member.email, *member.representatives.values_list("user__email", flat=True)]
     addresses = {address.lower() for address in named if address}
-    return Loss(member, addresses, is_whole_membership=True, member_leaves=leaves)
+    return AccessLoss(member, addresses, is_whole_membership=True, member_leaves=leaves)
 
 
-def loss_of_person(member: Member, person: User) -> Loss:
-    """Return a `Loss` that describes the person losing members-only access through this member.
+def access_loss_for_person(member: Member, person: User) -> AccessLoss:
+    """Return a `AccessLoss` that describes the person losing members-only access through this member.
 
     It lists all email addresses that the person has or had. Nothing is changed.
     """
-    return Loss(member, addresses_ever(person), person.get_full_name(), person=person)
+    return AccessLoss(member, current_and_past_addresses(person), person.get_full_name(), person=person)
 
 
-def preview(loss: Loss) -> list[str]:
+def describe_access_loss(loss: AccessLoss) -> list[str]:
     """Return sentences that say what a loss of members-only access would cause, such as freed event places.
 
     Nothing is changed.
@@ -93,29 +93,33 @@ def preview(loss: Loss) -> list[str]:
     return [sentence for describe in PREVIEWS for sentence in describe(loss)]
 
 
-def preview_of_removal(member: Member, person: User, reader: User | None = None) -> list[str]:
+def describe_person_removal(member: Member, person: User, reader: User | None = None) -> list[str]:
     """Return sentences that tell `reader` what removing the person from the member will do."""
-    loss = replace(loss_of_person(member, person), reader=reader)
-    return [*_describe_removed(loss, person), *_describe_staying(loss)]
+    loss = replace(access_loss_for_person(member, person), reader=reader)
+    return [*_describe_what_removal_clears(loss, person), *_describe_retained_details(loss)]
 
 
-def _describe_removed(loss: Loss, person: User) -> list[str]:
-    return [*describe_cleared_fields(loss.member, person), *_preview_of_addresses(loss), *preview(loss)]
+def _describe_what_removal_clears(loss: AccessLoss, person: User) -> list[str]:
+    return [
+        *describe_cleared_fields(loss.member, person),
+        *_describe_email_address_effects(loss),
+        *describe_access_loss(loss),
+    ]
 
 
-def _describe_staying(loss: Loss) -> list[str]:
+def _describe_retained_details(loss: AccessLoss) -> list[str]:
     """Return sentences about the details that stay. They are read again, because another loss may have cleared some."""
     sentences = []
     if loss.person and not loss.keeps_access:
-        sentences = describe_staying_fields(Member.with_mistakes.get(pk=loss.member.pk), loss.person)
+        sentences = describe_retained_fields(Member.with_mistakes.get(pk=loss.member.pk), loss.person)
     return sentences + [sentence for describe in STAYING_ADDRESSES for sentence in describe(loss)]
 
 
-def _preview_of_addresses(loss: Loss) -> list[str]:
+def _describe_email_address_effects(loss: AccessLoss) -> list[str]:
     return [sentence for describe in ADDRESS_PREVIEWS for sentence in describe(loss)]
 
 
-def shut_out(loss: Loss) -> None:
+def apply_access_loss(loss: AccessLoss) -> None:
     """Free the event places and recall the waiting emails of people who have lost access.
 
     `loss` names the member and their email addresses. The hooks in CONSEQUENCES do the work.
@@ -127,14 +131,14 @@ def shut_out(loss: Loss) -> None:
     stop_emails(loss)
 
 
-def stop_emails(loss: Loss) -> None:
+def stop_emails(loss: AccessLoss) -> None:
     """Keep the member's waiting and future emails from those who are no longer entitled to them."""
     for carry_out in ADDRESS_CONSEQUENCES:
         carry_out(loss)
     addresses = set(loss.addresses)
     if loss.is_whole_membership:
         for person in User.objects.filter(representations__member=loss.member):
-            addresses |= addresses_ever(person)
+            addresses |= current_and_past_addresses(person)
         invited = loss.member.memberinvitations.filter(accepted_at=None)
         addresses.update(invited.values_list(Lower("email"), flat=True))
     for address in addresses:
@@ -143,52 +147,52 @@ def stop_emails(loss: Loss) -> None:
         )
 
 
-def _person_removed(loss: Loss, person: User) -> list[str]:
+def _clean_up_after_removal(loss: AccessLoss, person: User) -> list[str]:
     """Clean up after a person's removal from a member, and return sentences that say what was done.
 
     This clears their details from the member's contact fields, revokes the pending invitations to them, frees their
     event places and cancels their unsent members-only emails.
     """
-    sentences = _describe_removed(loss, person)
-    clear_fields(loss.member, person)
+    sentences = _describe_what_removal_clears(loss, person)
+    clear_person_from_member_fields(loss.member, person)
     # An invitation from before the removal would let the person back in.
     invitations = MemberInvitation.objects.filter(organisation=loss.member, accepted_at=None, revoked_at=None)
     theirs = invitations.alias(address=Lower("email")).filter(address__in=loss.addresses)
-    OutgoingMail.objects.filter(series__in=[invitation_key(invitation) for invitation in theirs]).recall()
+    OutgoingMail.objects.filter(series__in=[invitation_outbox_key(invitation) for invitation in theirs]).recall()
     theirs.update(revoked_at=timezone.now())
-    shut_out(loss)
+    apply_access_loss(loss)
     return sentences
 
 
 @contextmanager
-def removing(roles: QuerySet[Representative], reader: User | None = None) -> Iterator[list[str]]:
+def cleaning_up_lost_roles(roles: QuerySet[Representative], reader: User | None = None) -> Iterator[list[str]]:
     """Wrap a `with` block that changes `roles`, and clean up after people who lose any.
 
     Whoever loses their last role in a member is removed from it. The others lose only the emails of the lost role. The
     yielded list is filled on exit with sentences that tell `reader` what was done.
     """
     done: list[str] = []
-    before = _group_roles(roles)
+    before = _roles_by_member_and_person(roles)
     yield done
-    after = _group_roles(roles)
+    after = _roles_by_member_and_person(roles)
     losses = []
     for (member, person), old_roles in before.items():
         remaining = after.get((member, person), set())
         lost = old_roles - remaining
         if not lost:
             continue
-        loss = replace(loss_of_person(member, person), roles=lost, keeps_access=bool(remaining), reader=reader)
+        loss = replace(access_loss_for_person(member, person), roles=lost, keeps_access=bool(remaining), reader=reader)
         losses.append(loss)
         if remaining:
-            done += _preview_of_addresses(loss)
+            done += _describe_email_address_effects(loss)
             stop_emails(loss)
         else:
-            done += _person_removed(loss, person)
+            done += _clean_up_after_removal(loss, person)
     # What stays is known only after the last loss, and is said once.
-    done.extend(dict.fromkeys(sentence for loss in losses for sentence in _describe_staying(loss)))
+    done.extend(dict.fromkeys(sentence for loss in losses for sentence in _describe_retained_details(loss)))
 
 
-def _group_roles(roles: QuerySet[Representative]) -> dict[tuple[Member, User], set[str]]:
+def _roles_by_member_and_person(roles: QuerySet[Representative]) -> dict[tuple[Member, User], set[str]]:
     """Read the roles from the database, and group them by member and person."""
     grouped = defaultdict(set)
     for row in roles.select_related("member", "user"):
@@ -196,27 +200,27 @@ def _group_roles(roles: QuerySet[Representative]) -> dict[tuple[Member, User], s
     return grouped
 
 
-def members_naming(person: User) -> QuerySet[Member]:
+def members_referring_to_person(person: User) -> QuerySet[Member]:
     """Return the members that have the person as a representative, as their contact person or in the billing email."""
-    billed = Billing.objects.alias(address=Lower("email")).filter(address__in=addresses_ever(person))
+    billed = Billing.objects.alias(address=Lower("email")).filter(address__in=current_and_past_addresses(person))
     named = Q(pk__in=person.representations.values("member")) | Q(pk__in=billed.values("member"))
-    return Member.objects.filter(named) | with_contact_person(person)
+    return Member.objects.filter(named) | members_with_contact_person(person)
 
 
-def account_closed(person: User, reader: User | None = None) -> list[str]:
+def clean_up_closed_account(person: User, reader: User | None = None) -> list[str]:
     """Clean up after a closed account in every member that names it.
 
     The person's contact details are cleared, their pending invitations are revoked and their event places are freed.
     Return sentences that say what was done.
     """
     sentences = []
-    for member in members_naming(person):
-        loss = replace(loss_of_person(member, person), reader=reader)
-        sentences += [*_person_removed(loss, person), *_describe_staying(loss)]
+    for member in members_referring_to_person(person):
+        loss = replace(access_loss_for_person(member, person), reader=reader)
+        sentences += [*_clean_up_after_removal(loss, person), *_describe_retained_details(loss)]
     return sentences
 
 
-def contact_replaced(member: Member, address: str, name: str) -> list[str]:
+def clean_up_replaced_contact(member: Member, address: str, name: str) -> list[str]:
     """Free the event places and cancel the unsent members-only emails of a member's previous contact person.
 
     `address` and `name` are the previous contact details. Return sentences that say what the person lost.
@@ -226,61 +230,65 @@ def contact_replaced(member: Member, address: str, name: str) -> list[str]:
     """
     if not address:
         return []
-    if _still_belongs_to(member, address):
+    if _still_has_access_via_member(member, address):
         # An editor gets the payment notices only as the contact person.
         for carry_out in ADDRESS_CONSEQUENCES:
-            carry_out(Loss(member, {address.lower()}, keeps_access=True))
+            carry_out(AccessLoss(member, {address.lower()}, keeps_access=True))
         return []
-    is_same_person = name and member.contact_email and bare_words(name) == bare_words(member.contact_name)
+    is_same_person = (
+        name and member.contact_email and unaccented_lower_words(name) == unaccented_lower_words(member.contact_name)
+    )
     if is_same_person:
-        sentences = _contact_address_corrected(member, address, name)
+        sentences = _move_contact_to_corrected_email(member, address, name)
     else:
-        loss = Loss(member, addresses={address.lower()}, name=name)
-        sentences = [*preview(loss), *_describe_staying(loss)]
-        shut_out(loss)
+        loss = AccessLoss(member, addresses={address.lower()}, name=name)
+        sentences = [*describe_access_loss(loss), *_describe_retained_details(loss)]
+        apply_access_loss(loss)
     if member.email.lower() == address.lower():
-        sentences.append(address_stays_public(member))
+        sentences.append(describe_email_staying_public(member))
     return sentences
 
 
-def _contact_address_corrected(member: Member, old_address: str, name: str) -> list[str]:
+def _move_contact_to_corrected_email(member: Member, old_address: str, name: str) -> list[str]:
     """Let a contact person's places and emails follow them, and return a sentence for each announcement that cannot.
 
     The links in an invitation, for example, work only for the address to which it was written.
     """
     new_address = member.contact_email.lower()
-    announcements = list(unsent_to(old_address).filter(status=OutgoingMail.Status.QUEUED).exclude(announcement=""))
-    shut_out(Loss(member, addresses={old_address.lower()}, name=name, new_address=new_address))
+    announcements = list(
+        unsent_emails_to(old_address).filter(status=OutgoingMail.Status.QUEUED).exclude(announcement="")
+    )
+    apply_access_loss(AccessLoss(member, addresses={old_address.lower()}, name=name, new_address=new_address))
     message = _("The waiting email “%(subject)s” to the previous address was cancelled. It is not sent to the new one.")
     return [
         message % {"subject": mail.subject}
         for mail in announcements
-        if not mail.reaches_any([old_address, new_address])
+        if not mail.has_copy_for_any([old_address, new_address])
     ]
 
 
-def public_email_replaced(member: Member, address: str) -> None:
+def recall_emails_to_old_public_address(member: Member, address: str) -> None:
     """Recall the waiting emails to a previous public address, which got them while the member had no other."""
     if not address or address.lower() == member.email.lower():
         return
     # An import calls this for each row, so the cheap question comes first.
-    if unsent_to(address).exists() and not _still_belongs_to(member, address):
-        stop_emails(Loss(member, {address.lower()}))
+    if unsent_emails_to(address).exists() and not _still_has_access_via_member(member, address):
+        stop_emails(AccessLoss(member, {address.lower()}))
 
 
-def _still_belongs_to(member: Member, address: str) -> bool:
+def _still_has_access_via_member(member: Member, address: str) -> bool:
     """Return whether the email address has access through the member, or will have it again after a suspension."""
     if member.representatives.filter(user__email__iexact=address, user__is_active=True).exists():
         return True
-    return listed_address(member).lower() == address.lower()
+    return listed_access_address(member).lower() == address.lower()
 
 
-def with_contact_person(person: User) -> QuerySet[Member]:
+def members_with_contact_person(person: User) -> QuerySet[Member]:
     """Return the members whose contact email address is a current or earlier address of the person."""
-    named = Member.objects.alias(contact=Lower("contact_email")).filter(contact__in=addresses_ever(person))
+    named = Member.objects.alias(contact=Lower("contact_email")).filter(contact__in=current_and_past_addresses(person))
     return Member.objects.filter(pk__in=named.values("pk"))
 
 
-def clear_contact(members: QuerySet[Member]) -> None:
+def clear_contact_person_fields(members: QuerySet[Member]) -> None:
     """Clear the contact person's name, email address and phone number in these members."""
     members.update(contact_name="", contact_email="", contact_phone="")

@@ -5,9 +5,9 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 
 from members.models import Member
-from members.people.access import Loss, loss_of_membership, preview
-from members.people.represented import listed_address, was_removed
-from members.people.roles import people_of
+from members.people.access import AccessLoss, access_loss_for_membership, describe_access_loss
+from members.people.represented import listed_access_address, was_removed
+from members.people.roles import representatives_with_roles
 
 
 class AccessHolder(NamedTuple):
@@ -18,13 +18,13 @@ class AccessHolder(NamedTuple):
     why: str
 
 
-def listed_access(member: Member) -> AccessHolder | None:
+def listed_address_access_holder(member: Member) -> AccessHolder | None:
     """Return an `AccessHolder` for the member's contact or public email address, or None.
 
     Besides a member's representatives, one of these two addresses can have access to members-only pages. Return None if
     neither has, or if the one that has is also a representative's address.
     """
-    address = listed_address(member)
+    address = listed_access_address(member)
     if not address or member.representatives.filter(user__email__iexact=address).exists():
         return None
     if address == member.contact_email:
@@ -42,12 +42,12 @@ def everybody_with_access(member: Member) -> list[AccessHolder]:
     if member.status != Member.Status.ACTIVE:
         return []
     holders = []
-    for entry in people_of(member):
+    for entry in representatives_with_roles(member):
         person = entry["person"]
         if person.is_active:
             roles = ", ".join(role.get_role_display() for role in entry["roles"])
             holders.append(AccessHolder(name=person.get_full_name(), address=person.email, why=roles))
-    if listed := listed_access(member):
+    if listed := listed_address_access_holder(member):
         holders.append(listed)
     return holders
 
@@ -59,17 +59,17 @@ def losses_on_removal(member: Member, holders: list[AccessHolder]) -> list[tuple
     form has no preview step.
     """
     # Usually nobody has anything to lose, and checking that once saves several queries for each person.
-    if not preview(loss_of_membership(member)):
+    if not describe_access_loss(access_loss_for_membership(member)):
         return []
     losses = []
     for holder in holders:
-        sentences = preview(Loss(member, addresses={holder.address.lower()}, name=holder.name))
+        sentences = describe_access_loss(AccessLoss(member, addresses={holder.address.lower()}, name=holder.name))
         if sentences:
             losses.append((holder, sentences))
     return losses
 
 
-def remarks_on_access(member: Member) -> list[str]:
+def describe_access_discrepancies(member: Member) -> list[str]:
     """Return messages for staff on how members-only access differs from what the member's people suggest.
 
     The list is empty in the usual case: its representatives and its contact address, if it has one, have access, and
@@ -84,7 +84,7 @@ def remarks_on_access(member: Member) -> list[str]:
     if not member.contact_email and has_representative:
         return []
     sentences = []
-    listed = listed_address(member)
+    listed = listed_access_address(member)
     if member.contact_email and listed != member.contact_email:
         sentences.append(
             _(

@@ -8,10 +8,10 @@ from django.db.models import Exists, OuterRef, QuerySet
 from django.utils import timezone
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.desk.permissions import DeskArea, staff
+from cluster_portal.desk.permissions import DeskArea, staff_with_access
 from members.models import Member, MemberInvitation, MemberRole, Representative, User
-from members.people.invitations import invite
-from members.people.represented import is_out
+from members.people.invitations import save_and_send_invitation
+from members.people.represented import removed_or_closed_account_q
 
 AT_ONCE = 100  # The most invitations that one request sends, so that the response does not take long.
 
@@ -19,14 +19,14 @@ AT_ONCE = 100  # The most invitations that one request sends, so that the respon
 def open_invitations() -> QuerySet[MemberInvitation]:
     """Return the invitations that staff have sent and that are not accepted, revoked or expired."""
     return MemberInvitation.objects.filter(
-        invited_by__in=staff(DeskArea.MEMBERS).order_by(),
+        invited_by__in=staff_with_access(DeskArea.MEMBERS).order_by(),
         invited_at__gt=timezone.now() - MemberInvitation.VALID,
         accepted_at=None,
         revoked_at=None,
     )
 
 
-def outdated(former: dict[int, str]) -> list[MemberInvitation]:
+def invitations_to_former_contacts(former: dict[int, str]) -> list[MemberInvitation]:
     """Return the pending invitations that staff sent to a member's contact email address before it was changed.
 
     `former` maps the primary key of each member to its previous contact email address.
@@ -40,7 +40,7 @@ def outdated(former: dict[int, str]) -> list[MemberInvitation]:
     return invitations
 
 
-def unrepresented() -> QuerySet[Member]:
+def uninvited_members_without_owner() -> QuerySet[Member]:
     """Return the active members with no main representative and no open invitation to their contact person.
 
     Example members are left out.
@@ -49,24 +49,24 @@ def unrepresented() -> QuerySet[Member]:
     return Member.objects.public().filter(is_example=False).lacking("owner").exclude(Exists(invited))
 
 
-def with_contact(members: QuerySet[Member]) -> QuerySet[Member]:
+def with_invitable_contact(members: QuerySet[Member]) -> QuerySet[Member]:
     """Filter `members` to those whose contact person can be included in a bulk invitation.
 
     A member is left out if it has no contact email address, or if that address belongs to a removed representative or a
     closed account.
     """
-    return members.exclude(contact_email="").filter(~is_out("contact_email"))
+    return members.exclude(contact_email="").filter(~removed_or_closed_account_q("contact_email"))
 
 
-def to_invite() -> dict[str, QuerySet[Member]]:
+def bulk_invitation_context() -> dict[str, QuerySet[Member]]:
     """Return the template context of the page that invites members' contact persons in bulk.
 
     It covers the members that have no main representative and no pending invitation to their contact person.
     `with_address` has up to AT_ONCE of them whose contact email address can be invited. `without_address` has those
     that lack a usable contact address.
     """
-    members = unrepresented()
-    with_address = with_contact(members)
+    members = uninvited_members_without_owner()
+    with_address = with_invitable_contact(members)
     without_address = members.exclude(pk__in=with_address.values("pk"))
     return {"with_address": with_address[:AT_ONCE], "without_address": without_address}
 
@@ -80,9 +80,11 @@ def invite_contacts(members: QuerySet[Member], by: User) -> int:
     """
     lock_table(Representative)
     count = 0
-    for member in with_contact(members)[:AT_ONCE]:
+    for member in with_invitable_contact(members)[:AT_ONCE]:
         # Skip a refused invitation, for example if the mailbox was already invited under another spelling.
         with suppress(ValidationError):
-            invite(MemberInvitation(organisation=member, email=member.contact_email, role=MemberRole.OWNER), by)
+            save_and_send_invitation(
+                MemberInvitation(organisation=member, email=member.contact_email, role=MemberRole.OWNER), by
+            )
             count += 1
     return count

@@ -16,19 +16,19 @@ from members.models import Representative, User
 MOVED_ALONG: list[Callable[[str, str], None]] = []
 
 
-def move_along(old: str, new: str) -> None:
+def move_data_to_new_address(old: str, new: str) -> None:
     """Move data stored under the email address `old`, such as subscriptions, to the address `new`."""
     for move in MOVED_ALONG:
         move(old, new)
 
 
-def people_with(address: str) -> QuerySet[User]:
+def users_with_address(address: str) -> QuerySet[User]:
     """Return the users who have this email address as their primary or as another verified address."""
     confirmed = EmailAddress.objects.filter(email__iexact=address, verified=True)
     return User.objects.filter(Q(email__iexact=address) | Q(pk__in=confirmed.values("user")))
 
 
-def addresses_ever(user: User) -> set[str]:
+def current_and_past_addresses(user: User) -> set[str]:
     """Return the user's primary, verified and earlier email addresses, in lower case.
 
     An earlier address is left out if it has become the primary address of another representative.
@@ -39,7 +39,7 @@ def addresses_ever(user: User) -> set[str]:
     return {address.lower() for address in (user.email, *confirmed, *earlier)}
 
 
-def release(address: str) -> None:
+def delete_unverified_address(address: str) -> None:
     """Remove an email address from the accounts that added it as an extra address but never verified it.
 
     The person who is entering the address now may be its real owner.
@@ -47,7 +47,7 @@ def release(address: str) -> None:
     EmailAddress.objects.filter(email=address.lower(), verified=False).exclude(user__email=address.lower()).delete()
 
 
-def may_be_corrected(user: User) -> bool:
+def may_staff_correct_address(user: User) -> bool:
     """Return whether staff may replace the user's email address in the admin, for example to fix a typo.
 
     Return False if the user has ever logged in, has verified an address, is staff, or is a founder's voter. A voter's

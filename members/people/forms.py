@@ -7,14 +7,14 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.forms.editing import EditForm, RecordRows
+from cluster_portal.base.forms.editing import EditForm, RecordFormSet
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import RecordSelect
 from members.models import Representative, User
-from members.people.access import removing
-from members.people.email_addresses import people_with
-from members.people.roles import announcing
-from members.people.voters import ask_about_voters, left_without_voter
+from members.people.access import cleaning_up_lost_roles
+from members.people.email_addresses import users_with_address
+from members.people.roles import emailing_role_changes
+from members.people.voters import founders_losing_last_voter, require_no_voter_confirmation
 
 
 class DetailsForm(EditForm):
@@ -126,7 +126,7 @@ class RepresentativeForm(EditForm):
         """
 
 
-class RepresentativeFormSet(RecordRows, forms.BaseInlineFormSet):
+class RepresentativeFormSet(RecordFormSet, forms.BaseInlineFormSet):
     """The inline roles of a member or a user at the desk.
 
     Saving sends the same notifications as when a member's representatives change the roles themselves.
@@ -164,7 +164,9 @@ class RepresentativeFormSet(RecordRows, forms.BaseInlineFormSet):
         }
         gone = {form.instance.pk for form in self.initial_forms} - unchanged
         with_voter = {form.cleaned_data.get("member") or self.instance for form in voter_forms}
-        ask_about_voters(self.data, [founder for founder in left_without_voter(gone) if founder not in with_voter])
+        require_no_voter_confirmation(
+            self.data, [founder for founder in founders_losing_last_voter(gone) if founder not in with_voter]
+        )
 
     def save(self, commit: bool = True) -> list[Representative]:
         """Save the roles, and email the people affected.
@@ -174,7 +176,7 @@ class RepresentativeFormSet(RecordRows, forms.BaseInlineFormSet):
         """
         roles = Representative.objects.filter(**{self.fk.name: self.instance})
         before = set(roles.values_list("member", "user"))
-        with announcing(roles, self.by), removing(roles, self.by) as self.consequences:
+        with emailing_role_changes(roles, self.by), cleaning_up_lost_roles(roles, self.by) as self.consequences:
             saved = super().save(commit)
         for role in saved:
             if (role.member_id, role.user_id) not in before:
@@ -222,7 +224,7 @@ class PersonForm(EditForm):
         cleaned = super().clean()
         if self.instance.pk and cleaned.get("is_active") is False:
             roles = Representative.objects.filter(user=self.instance.pk)
-            ask_about_voters(self.data, left_without_voter(roles.values_list("pk", flat=True)))
+            require_no_voter_confirmation(self.data, founders_losing_last_voter(roles.values_list("pk", flat=True)))
         return cleaned
 
     def clean_email(self) -> str:
@@ -233,6 +235,6 @@ class PersonForm(EditForm):
         email = self.cleaned_data["email"].lower()
         # The lock stops two concurrent requests from adding the same person.
         lock_table(User)
-        if email != self.instance.email and people_with(email).exists():
+        if email != self.instance.email and users_with_address(email).exists():
             raise forms.ValidationError(gettext("There is already an account with this address."))
         return email

@@ -12,13 +12,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link
-from cluster_portal.base.requests.rate_limits import may_write_to
-from cluster_portal.desk.entry_checks import asks_staff
+from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, moves_url_token_to_cookie
+from cluster_portal.base.requests.rate_limits import count_email_and_check_limits
+from cluster_portal.desk.entry_checks import staff_entry_checks_required
 from members.models import AccessRequest, Invitation, MemberAccessRequest, MemberInvitation
 from members.people import invitations
 from members.people.forms import NameForm
-from members.permissions import signed_in
+from members.permissions import logged_in_user_or_403
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 TOO_MANY_EMAILS = gettext_lazy("This address has been sent too many emails. Please try again in an hour.")
 
 
-def offer(form: forms.BaseForm, roles: "Iterable[tuple[str, StrOrPromise]]") -> None:
+def set_role_choices(form: forms.BaseForm, roles: "Iterable[tuple[str, StrOrPromise]]") -> None:
     """Set the choices of the form's `role` field and make the field required."""
     field = cast(forms.ChoiceField, form.fields["role"])
     field.choices = list(roles)
@@ -46,16 +46,16 @@ class InvitationForm(Prompts, forms.ModelForm):
         widgets = {"role": forms.RadioSelect}
 
 
-def invite(request: HttpRequest, form: InvitationForm) -> bool:
+def send_invitation_from_form(request: HttpRequest, form: InvitationForm) -> bool:
     """Send the invitation from a valid form, show a success message and return True.
 
     If the invitation is refused or over the rate limit, add the error to the form and return False.
     """
     address = form.cleaned_data["email"]
     try:
-        if not may_write_to(address, request):
+        if not count_email_and_check_limits(address, request):
             raise ValidationError(TOO_MANY_EMAILS)
-        invitations.invite(form.instance, signed_in(request))
+        invitations.save_and_send_invitation(form.instance, logged_in_user_or_403(request))
     except ValidationError as refusal:
         form.add_error(None, refusal)
         return False
@@ -63,17 +63,17 @@ def invite(request: HttpRequest, form: InvitationForm) -> bool:
     return True
 
 
-def send_again(request: HttpRequest, invitation: Invitation) -> None:
+def resend_within_rate_limit(request: HttpRequest, invitation: Invitation) -> None:
     """Email the invitation again, within the rate limit, and show the result as a message."""
-    if not may_write_to(invitation.email, request):
+    if not count_email_and_check_limits(invitation.email, request):
         messages.warning(request, TOO_MANY_EMAILS)
-    elif invitations.send_again(invitation, signed_in(request)):
+    elif invitations.resend_invitation(invitation, logged_in_user_or_403(request)):
         messages.success(request, _("We have emailed an invitation to %(address)s.") % {"address": invitation.email})
     else:
         messages.warning(request, _("Nothing was sent: nobody can accept this invitation any more. Invite again."))
 
 
-def revoke(request: HttpRequest, invitation: MemberInvitation) -> None:
+def revoke_or_resend_invitation(request: HttpRequest, invitation: MemberInvitation) -> None:
     """Revoke the invitation, or email it again if the POST data contain "again". Show the result as a message.
 
     A GET request, which arrives when a log-in redirects back to this URL, does nothing.
@@ -81,8 +81,8 @@ def revoke(request: HttpRequest, invitation: MemberInvitation) -> None:
     if request.method != "POST":
         return
     if "again" in request.POST:
-        send_again(request, invitation)
-    elif invitations.revoke(invitation, signed_in(request)):
+        resend_within_rate_limit(request, invitation)
+    elif invitations.revoke_invitation(invitation, logged_in_user_or_403(request)):
         messages.success(request, _("The invitation to %(address)s has been revoked.") % {"address": invitation.email})
     else:
         messages.warning(
@@ -90,32 +90,32 @@ def revoke(request: HttpRequest, invitation: MemberInvitation) -> None:
         )
 
 
-@by_emailed_link
-def invitation(request: HttpRequest, token: str) -> HttpResponse:
+@moves_url_token_to_cookie
+def accept_invitation_view(request: HttpRequest, token: str) -> HttpResponse:
     """Show the invitation from an emailed link, and accept it on POST.
 
     Only a logged-in user who has verified the invited address can accept. They must also enter their name if the
     account lacks it. Only a POST accepts, because email programs open links automatically.
     """
-    found = invitations.invitation_of(token)
+    found = invitations.find_invitation_by_token(token)
     if found is None:
         why = NOT_VALID if token else OPEN_AGAIN
         return render(request, "members/people/invitation.html", {"why": why}, status=404)
     person = request.user if request.user.is_authenticated else None
-    is_mine = person is not None and invitations.is_for(found, person)
+    is_mine = person is not None and invitations.is_addressed_to(found, person)
     form = None
     if person and is_mine:
         form = NameForm(request.POST if request.method == "POST" else None, instance=person)
         if request.method == "POST" and form.is_valid():
             form.save()
-            if invitations.accept(found, person):
+            if invitations.accept_invitation(found, person):
                 messages.success(
                     request, _("The invitation is accepted: “%(organisation)s”.") % {"organisation": found.organisation}
                 )
                 return redirect(found.welcome_url)
 
     accepted_by_me = person is not None and found.accepted_by_id == person.pk and found.revoked_at is None
-    refusal = invitations.refusal(found)
+    refusal = invitations.describe_why_invalid(found)
     if not refusal and person and is_mine:
         refusal = found.obstacle(person)
     if refusal:
@@ -151,17 +151,19 @@ class RoleAnswerForm(Prompts, forms.Form):
         """Build the form that answers the access request `asked`: a choice for each possible role, and "Decline"."""
         super().__init__(*args, **kwargs)
         choices = [(role, _("Give access: %(role)s") % {"role": label}) for role, label in asked.roles()]
-        offer(self, [*choices, (self.DECLINE, _("Decline"))])
+        set_role_choices(self, [*choices, (self.DECLINE, _("Decline"))])
 
 
-@asks_staff
-def access_request(request: HttpRequest, pk: int, model: type[AccessRequest] = MemberAccessRequest) -> HttpResponse:
+@staff_entry_checks_required
+def access_request_view(
+    request: HttpRequest, pk: int, model: type[AccessRequest] = MemberAccessRequest
+) -> HttpResponse:
     """Show an access request's status to the user who made it, or an answer form to those who may decide.
 
     A POST of that form gives the requester a role or declines the request. Other users get a 404 response.
     """
     asked = get_object_or_404(model._base_manager, pk=pk)
-    person = signed_in(request)
+    person = logged_in_user_or_403(request)
     if asked.person == person:
         return render(request, "members/people/my_access_request.html", {"asked": asked})
     if not invitations.may_answer(asked, person):
@@ -172,7 +174,7 @@ def access_request(request: HttpRequest, pk: int, model: type[AccessRequest] = M
         if role == RoleAnswerForm.DECLINE:
             role = ""
         try:
-            if invitations.answer(asked, person, role):
+            if invitations.grant_or_decline_request(asked, person, role):
                 messages.success(request, _("Your answer has been sent to %(person)s.") % {"person": asked.person})
             return redirect(request.path)
         except ValidationError as refusal:

@@ -17,8 +17,8 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.requests.rate_limits import count_and_allow
-from cluster_portal.base.text.cleaning import ascii_address, mailbox
+from cluster_portal.base.requests.rate_limits import count_and_check_limit
+from cluster_portal.base.text.cleaning import canonical_email_address, punycode_email_address
 from cluster_portal.desk.permissions import keeps_rights, works_on
 from cluster_portal.mail.models import OutgoingMail
 from members import emails
@@ -34,9 +34,9 @@ from members.models import (
     User,
 )
 from members.models.invitations import MemberRole
-from members.people.access import removing
-from members.people.email_addresses import people_with
-from members.people.own_access import reporting_own_access
+from members.people.access import cleaning_up_lost_roles
+from members.people.email_addresses import users_with_address
+from members.people.own_access import alerting_on_self_granted_access
 
 # Invitations go to strangers, so each user may send only this many a day. Staff have no limit.
 INVITED_A_DAY = 20
@@ -47,7 +47,7 @@ ASKING_ONE_A_DAY = 5
 SALT = "members.people.invitations"
 
 
-def is_host(access: Access, person: User) -> bool:
+def _may_invite(access: Access, person: User) -> bool:
     """Return whether the person may invite people to the organisation of `access`, an invitation or access request.
 
     The users who manage the organisation's people, such as a member's main representatives, may. The responsible staff
@@ -69,7 +69,7 @@ def may_answer(access: Access, person: User) -> bool:
 
 
 @transaction.atomic
-def invite(invitation: Invitation, by: User) -> Invitation:
+def save_and_send_invitation(invitation: Invitation, by: User) -> Invitation:
     """Save the invitation from `by`, email its link, and return it.
 
     An earlier invitation to the same address is revoked if it can no longer be accepted. Raises ValidationError if it
@@ -77,16 +77,16 @@ def invite(invitation: Invitation, by: User) -> Invitation:
     PermissionDenied if `by` may not invite.
     """
     invitation.lock()
-    if not (is_host(invitation, by) and keeps_rights(by)):
+    if not (_may_invite(invitation, by) and keeps_rights(by)):
         raise PermissionDenied
     invitation.invited_by = by
-    invitation.mailbox = mailbox(invitation.email)
+    invitation.mailbox = canonical_email_address(invitation.email)
     sent = type(invitation)._base_manager
     now = timezone.now()
     same_organisation = Q(organisation=invitation.organisation)
     earlier = sent.filter(same_organisation, mailbox=invitation.mailbox, accepted_at=None, revoked_at=None)
     waiting = earlier.first()
-    if waiting and not refusal(waiting):
+    if waiting and not describe_why_invalid(waiting):
         until = date_format(timezone.localtime(waiting.expires_at), "DATETIME_FORMAT")
         raise ValidationError(
             _(
@@ -101,18 +101,18 @@ def invite(invitation: Invitation, by: User) -> Invitation:
         raise ValidationError(
             _("You can send up to %(count)d invitations a day. Try again tomorrow.") % {"count": INVITED_A_DAY}
         )
-    person = owner_of(invitation.email)
+    person = find_active_user_by_email(invitation.email)
     if person:
         obstacle = invitation.obstacle(person)
         if obstacle:
             raise ValidationError(obstacle)
     invitation.save()
-    emails.invited(invitation, person, token_of(invitation))
+    emails.email_invitation(invitation, person, make_invitation_token(invitation))
     return invitation
 
 
 @transaction.atomic
-def revoke(invitation: Invitation, by: User) -> bool:
+def revoke_invitation(invitation: Invitation, by: User) -> bool:
     """Revoke the invitation, cancel its unsent emails, and return True.
 
     If it was already accepted and created a role, change nothing and return False: the role must be removed separately.
@@ -132,14 +132,14 @@ def revoke(invitation: Invitation, by: User) -> bool:
         invitation.revoked_by = by
         invitation.revoked_at = timezone.now()
         invitation.save(update_fields=["revoked_by", "revoked_at"])
-        OutgoingMail.objects.filter(series=emails.invitation_key(invitation)).recall()
+        OutgoingMail.objects.filter(series=emails.invitation_outbox_key(invitation)).recall()
         if person:
-            emails.people_changed(invitation, [(person, [])], by)
+            emails.email_roles_changed(invitation, [(person, [])], by)
     return True
 
 
 @transaction.atomic
-def send_again(invitation: Invitation, by: User) -> bool:
+def resend_invitation(invitation: Invitation, by: User) -> bool:
     """Email the invitation's link again, restart its period of validity, and return True.
 
     Return False instead if the invitation could not be accepted, for example because it is revoked. Raises
@@ -149,15 +149,15 @@ def send_again(invitation: Invitation, by: User) -> bool:
     if not (may_answer(invitation, by) and keeps_rights(by)):
         raise PermissionDenied
     invitation.invited_at = timezone.now()
-    person = owner_of(invitation.email)
-    if refusal(invitation) or (person and invitation.obstacle(person)):
+    person = find_active_user_by_email(invitation.email)
+    if describe_why_invalid(invitation) or (person and invitation.obstacle(person)):
         return False
     invitation.save(update_fields=["invited_at"])
-    emails.invited(invitation, person, token_of(invitation))
+    emails.email_invitation(invitation, person, make_invitation_token(invitation))
     return True
 
 
-def refusal(invitation: Invitation) -> str:
+def describe_why_invalid(invitation: Invitation) -> str:
     """Return a message that says why the invitation cannot be accepted, or an empty string if it is valid."""
     inviter = {"person": invitation.invited_by}
     if invitation.revoked_at:
@@ -169,7 +169,7 @@ def refusal(invitation: Invitation) -> str:
         )
     if not invitation.is_waiting:
         return _("It was valid for seven days. Ask %(person)s to invite you again.") % inviter
-    if not is_host(invitation, invitation.invited_by):
+    if not _may_invite(invitation, invitation.invited_by):
         return (
             _(
                 "%(person)s, who invited you, no longer decides who acts for the organisation. Ask its representatives"
@@ -180,18 +180,20 @@ def refusal(invitation: Invitation) -> str:
     return ""
 
 
-def is_for(invitation: Invitation, person: User) -> bool:
+def is_addressed_to(invitation: Invitation, person: User) -> bool:
     """Return whether the invitation was sent to one of the person's verified email addresses.
 
     The comparison ignores case. Dots and a "+tag" must match, because with some providers addresses that differ by a
     dot belong to different people.
     """
     addresses = EmailAddress.objects.filter(user=person, verified=True).values_list("email", flat=True)
-    return ascii_address(invitation.email).lower() in {ascii_address(address).lower() for address in addresses}
+    return punycode_email_address(invitation.email).lower() in {
+        punycode_email_address(address).lower() for address in addresses
+    }
 
 
 @transaction.atomic
-def accept(invitation: Invitation, person: User) -> bool:
+def accept_invitation(invitation: Invitation, person: User) -> bool:
     """Accept the invitation, give the person its role, email the people affected, and return True.
 
     Return False instead if the invitation is not valid, is for someone else, or offers a role that the person cannot
@@ -203,33 +205,33 @@ def accept(invitation: Invitation, person: User) -> bool:
         lock_table(Member)
         handed_over = invitation.organisation.representatives.filter(user=invitation.invited_by)
     invitation = invitation.locked()
-    if refusal(invitation) or not is_for(invitation, person) or invitation.obstacle(person):
+    if describe_why_invalid(invitation) or not is_addressed_to(invitation, person) or invitation.obstacle(person):
         return False
     had_billing_email = Billing.objects.filter(member__in=handed_over.values("member")).exclude(email="").exists()
-    with reporting_own_access(invitation.invited_by), removing(handed_over):
+    with alerting_on_self_granted_access(invitation.invited_by), cleaning_up_lost_roles(handed_over):
         invitation.take_in(person)
     invitation.accepted_by = person
     invitation.accepted_at = timezone.now()
     invitation.save(update_fields=["accepted_by", "accepted_at"])
     if not keeps_rights(person):
         raise PermissionDenied
-    emails.people_changed(
+    emails.email_roles_changed(
         invitation, invitation.outcome(person), invitation.invited_by, had_billing_email=had_billing_email
     )
     return True
 
 
-def owner_of(address: str) -> User | None:
+def find_active_user_by_email(address: str) -> User | None:
     """Return the active user who has this email address, or None."""
-    return people_with(address).filter(is_active=True).first()
+    return users_with_address(address).filter(is_active=True).first()
 
 
-def token_of(invitation: Invitation) -> str:
+def make_invitation_token(invitation: Invitation) -> str:
     """Return the signed token for the invitation's link. The expiry is in the invitation, not in the token."""
     return signing.Signer(salt=SALT).sign_object([invitation._meta.label_lower, invitation.pk])
 
 
-def invitation_of(token: str) -> Invitation | None:
+def find_invitation_by_token(token: str) -> Invitation | None:
     """Return the invitation that a signed token names, or None if the token is invalid or the row is gone."""
     try:
         label, pk = signing.Signer(salt=SALT).unsign_object(token)
@@ -238,18 +240,20 @@ def invitation_of(token: str) -> Invitation | None:
     return apps.get_model(label)._base_manager.filter(pk=pk).first()
 
 
-def ask_for_access(person: User, member: Member, asked_for: str, message: str = "") -> AccessRequest:
+def request_member_access(person: User, member: Member, asked_for: str, message: str = "") -> AccessRequest:
     """Save the person's request for a role in the member, notify those who can answer it, and return it.
 
     `asked_for` is the member's name as the person entered it. If the person already has an unanswered request to this
     member, that one is returned instead, with the new `message` if there is one. Raises ValidationError if a daily
     limit is reached.
     """
-    return ask(MemberAccessRequest(person=person, organisation=member, asked_for=asked_for, message=message))
+    return submit_access_request(
+        MemberAccessRequest(person=person, organisation=member, asked_for=asked_for, message=message)
+    )
 
 
 @transaction.atomic
-def ask(request: AccessRequest) -> AccessRequest:
+def submit_access_request(request: AccessRequest) -> AccessRequest:
     """Save the access request, notify the people who can answer it, and return it.
 
     If the person already has an unanswered request to this organisation, that one is returned instead, with the new
@@ -270,17 +274,17 @@ def ask(request: AccessRequest) -> AccessRequest:
             _("You can ask for access up to %(count)d times a day. Try again tomorrow.") % {"count": ASKED_A_DAY}
         )
     organisation_key = f"{request._meta.label} {request.organisation.pk}"
-    if not count_and_allow("asking for access", organisation_key, amount=ASKING_ONE_A_DAY, seconds=24 * 3600):
+    if not count_and_check_limit("asking for access", organisation_key, amount=ASKING_ONE_A_DAY, seconds=24 * 3600):
         raise ValidationError(
             _("Too many people have asked for access to this organisation today. Try again tomorrow.")
         )
     request.save()
-    emails.access_asked(request)
+    emails.email_access_requested(request)
     return request
 
 
 @transaction.atomic
-def answer(request: AccessRequest, by: User, role: str) -> bool:
+def grant_or_decline_request(request: AccessRequest, by: User, role: str) -> bool:
     """Answer an access request: give the requester `role`, or decline if `role` is empty.
 
     The people affected are emailed. Return True, or False if the request was already answered. Raises PermissionDenied
@@ -297,11 +301,11 @@ def answer(request: AccessRequest, by: User, role: str) -> bool:
     if role:
         if obstacle := request.obstacle(request.person):
             raise ValidationError(obstacle)
-        with reporting_own_access(by):
+        with alerting_on_self_granted_access(by):
             request.take_in(request.person)
     request.save()
     if role:
-        emails.people_changed(request, request.outcome(request.person), by)
+        emails.email_roles_changed(request, request.outcome(request.person), by)
     else:
-        emails.access_declined(request)
+        emails.email_access_declined(request)
     return True

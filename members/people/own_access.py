@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from allauth.account.models import EmailAddress
 from django.db.models import Q
 
-from cluster_portal.base.text.cleaning import mailbox
+from cluster_portal.base.text.cleaning import canonical_email_address
 from members import emails
 from members.models import Member, Representative, User
 
@@ -19,36 +19,36 @@ ADDRESS_FIELDS = ("contact_email", "email")
 
 
 @contextmanager
-def reporting_own_access(by: User | None) -> Iterator[None]:
+def alerting_on_self_granted_access(by: User | None) -> Iterator[None]:
     """Email the administrators if `by` is staff and gains access for a member in the `with` block."""
     if by is None or not by.is_staff:
         yield
         return
     addresses = [by.email, *EmailAddress.objects.filter(user=by).values_list("email", flat=True)]
-    mailboxes = {mailbox(address) for address in addresses}
-    before = _find_access(mailboxes)
+    mailboxes = {canonical_email_address(address) for address in addresses}
+    before = _member_access_of_mailboxes(mailboxes)
     # A main representative who becomes an editor gains nothing.
     before |= {(member_pk, Role.EDITOR.value) for member_pk, way in before if way == Role.OWNER}
     yield
-    if gained := sorted(_find_access(mailboxes) - before):
+    if gained := sorted(_member_access_of_mailboxes(mailboxes) - before):
         members = Member.objects.in_bulk({member_pk for member_pk, _way in gained})
         labels = dict(Role.choices) | {
             field.name: field.verbose_name for field in Member._meta.fields if field.name in ADDRESS_FIELDS
         }
-        emails.own_access(by, [(members[member_pk], labels[way]) for member_pk, way in gained])
+        emails.email_self_granted_access_alert(by, [(members[member_pk], labels[way]) for member_pk, way in gained])
 
 
-def _find_access(mailboxes: set[str]) -> set[tuple[int, str]]:
+def _member_access_of_mailboxes(mailboxes: set[str]) -> set[tuple[int, str]]:
     """Return (member's primary key, role or field) for every role and address that leads to one of the mailboxes."""
-    roles = Representative.objects.filter(_at_domains("user__email", mailboxes), user__is_active=True)
+    roles = Representative.objects.filter(_same_email_domain_q("user__email", mailboxes), user__is_active=True)
     rows = list(roles.values_list("member", "role", "user__email"))
     for field in ADDRESS_FIELDS:
-        named = Member.objects.filter(_at_domains(field, mailboxes)).values_list("pk", field)
+        named = Member.objects.filter(_same_email_domain_q(field, mailboxes)).values_list("pk", field)
         rows += [(member_pk, field, address) for member_pk, address in named]
-    return {(member_pk, way) for member_pk, way, address in rows if mailbox(address) in mailboxes}
+    return {(member_pk, way) for member_pk, way, address in rows if canonical_email_address(address) in mailboxes}
 
 
-def _at_domains(field: str, addresses: set[str]) -> Q:
+def _same_email_domain_q(field: str, addresses: set[str]) -> Q:
     """Return a condition: the email address in `field` has the domain of one of these addresses."""
     condition = Q()
     for address in addresses:

@@ -18,7 +18,7 @@ from django.db.models import Case, Exists, OuterRef, Q, QuerySet, TextField, Val
 from django.db.models.functions import Lower
 
 from cluster_portal.base.cached_urls import cached_reverse_in
-from cluster_portal.base.requests.memo import once_per_page
+from cluster_portal.base.requests.memo import cache_per_request
 from members.models import Member, Representative, User
 
 
@@ -32,19 +32,19 @@ class Represented(NamedTuple):
     with_role: set[int]
 
 
-@once_per_page
+@cache_per_request
 def members_of_address(address: str) -> Represented:
     """Load the active and the suspended members for which the email address is a representative's or the listed one.
 
-    Pages use this, because it is read once for the whole page. To lock the members, use `represented_by`.
+    Pages use this, because it is read once for the whole page. To lock the members, use `members_represented_by`.
     """
     if not address:
         return Represented([], [], set())
-    by_role = _with_role_of(address)
+    by_role = _has_representative_email_q(address)
     current = Member.objects.filter(status__in=[Member.Status.ACTIVE, Member.Status.SUSPENDED])
-    candidates = list(current.annotate(has_role=by_role).filter(Q(has_role=True) | _naming(address)))
+    candidates = list(current.annotate(has_role=by_role).filter(Q(has_role=True) | _contact_or_public_email_q(address)))
     with_role = {member.pk for member in candidates if member.has_role}
-    members = [member for member in candidates if member.has_role or _is_listed(address, member)]
+    members = [member for member in candidates if member.has_role or _is_listed_access_address(address, member)]
     return Represented(
         active=[member for member in members if member.status == Member.Status.ACTIVE],
         suspended=[member for member in members if member.status == Member.Status.SUSPENDED],
@@ -52,73 +52,74 @@ def members_of_address(address: str) -> Represented:
     )
 
 
-def _is_listed(address: str, member: Member) -> bool:
+def _is_listed_access_address(address: str, member: Member) -> bool:
     """Return whether the email address, which is the member's contact or public address, is its listed one."""
     record = Member.objects.filter(pk=member.pk)
-    # The contact address comes first in `_listed_address`, so the slow rest of that rule cannot change the answer.
+    # The contact address comes first in `_listed_address_expression`, so the slow rest of that rule cannot change the
+    # answer.
     if member.contact_email.lower() == address.lower():
-        return not record.filter(is_out("contact_email")).exists()
-    return _listing(record, address).exists()
+        return not record.filter(removed_or_closed_account_q("contact_email")).exists()
+    return _filter_by_listed_address(record, address).exists()
 
 
-def represented_by(address: str) -> QuerySet[Member]:
+def members_represented_by(address: str) -> QuerySet[Member]:
     """Return the active members through which this email address has access to members-only pages.
 
     An address has access if it is the primary address of an active representative. The member's contact address, or in
-    some cases its public address, has access too (see `listed_address`).
+    some cases its public address, has access too (see `listed_access_address`).
     """
-    return _represented_among(Member.objects.public(), address)
+    return _filter_represented_by(Member.objects.public(), address)
 
 
 def former_members_of(address: str) -> QuerySet[Member]:
     """Return the former members through which this email address would have access if they were active."""
-    return _represented_among(Member.objects.filter(status=Member.Status.FORMER), address)
+    return _filter_represented_by(Member.objects.filter(status=Member.Status.FORMER), address)
 
 
-def _with_role_of(address: str) -> Q:
+def _has_representative_email_q(address: str) -> Q:
     """Return a query condition: the email address is the primary address of an active representative of the member."""
-    return Q(pk__in=_open_roles().filter(user__email__iexact=address).values("member"))
+    return Q(pk__in=_roles_of_active_users().filter(user__email__iexact=address).values("member"))
 
 
-def _naming(address: str) -> Q:
+def _contact_or_public_email_q(address: str) -> Q:
     """Return a query condition: this is the member's contact or public email address, so it may be the listed one."""
     return Q(contact_email__iexact=address) | Q(email__iexact=address)
 
 
-def _represented_among(members: QuerySet[Member], address: str) -> QuerySet[Member]:
+def _filter_represented_by(members: QuerySet[Member], address: str) -> QuerySet[Member]:
     """Return those of the members for which the email address is a representative's or the listed one."""
     if not address:
         return Member.objects.none()
-    by_role = _with_role_of(address)
-    candidates = members.filter(_naming(address)).exclude(by_role)
+    by_role = _has_representative_email_q(address)
+    candidates = members.filter(_contact_or_public_email_q(address)).exclude(by_role)
     # Most people have access through a role. Skip the query for listed addresses then, as it is slow to build.
     if not candidates.exists():
         return members.filter(by_role)
-    return members.filter(by_role | Q(pk__in=_listing(candidates, address).values("pk")))
+    return members.filter(by_role | Q(pk__in=_filter_by_listed_address(candidates, address).values("pk")))
 
 
-def _listing(members: QuerySet[Member], address: str) -> QuerySet[Member]:
+def _filter_by_listed_address(members: QuerySet[Member], address: str) -> QuerySet[Member]:
     """Return those of the members whose listed address is this one."""
-    return members.alias(listed=_listed_address()).filter(listed__iexact=address)
+    return members.alias(listed=_listed_address_expression()).filter(listed__iexact=address)
 
 
-def members_addresses() -> set[str]:
+def addresses_with_member_access() -> set[str]:
     """Return all email addresses that have members-only access through an active member, in lower case."""
     members = Member.objects.public()
-    representatives = _open_roles().filter(member__in=members).values_list("user__email", flat=True)
-    return {address.lower() for address in [*representatives, *listed_addresses(members).values()]}
+    representatives = _roles_of_active_users().filter(member__in=members).values_list("user__email", flat=True)
+    return {address.lower() for address in [*representatives, *listed_access_addresses(members).values()]}
 
 
-def listed_addresses(members: QuerySet[Member]) -> dict[int, str]:
+def listed_access_addresses(members: QuerySet[Member]) -> dict[int, str]:
     """Return `{member's primary key: email address}` with each member's address for members-only access.
 
     Besides a member's representatives, its contact address or else its public address can have access to members-only
-    pages. Members where neither has are left out. This is `listed_address` for many members in one query.
+    pages. Members where neither has are left out. This is `listed_access_address` for many members in one query.
     """
-    return {key: address for key, address in members.values_list("pk", _listed_address()) if address}
+    return {key: address for key, address in members.values_list("pk", _listed_address_expression()) if address}
 
 
-def listed_address(member: Member) -> str:
+def listed_access_address(member: Member) -> str:
     """Return the member's contact or public email address that may use members-only pages, or an empty string.
 
     This address has access in addition to the member's representatives. Normally it is the contact address. The public
@@ -126,20 +127,20 @@ def listed_address(member: Member) -> str:
     not entered by a representative. An address is unusable if it belongs to a removed representative or a closed
     account.
     """
-    return listed_addresses(Member.objects.filter(pk=member.pk)).get(member.pk, "")
+    return listed_access_addresses(Member.objects.filter(pk=member.pk)).get(member.pk, "")
 
 
 @cache
-def holds_role(address: str, member: str) -> Exists:
+def active_role_exists(address: str, member: str) -> Exists:
     """Return a query condition: the email address is the primary address of an active representative of the member.
 
-    The arguments name fields of the outer query, and the condition is cached, both as in `is_out`.
+    The arguments name fields of the outer query, and the condition is cached, both as in `removed_or_closed_account_q`.
     """
-    return Exists(_open_roles().filter(user__email=OuterRef(address), member=OuterRef(member)))
+    return Exists(_roles_of_active_users().filter(user__email=OuterRef(address), member=OuterRef(member)))
 
 
 @cache
-def is_out(address: str, member: str = "pk") -> Q:
+def removed_or_closed_account_q(address: str, member: str = "pk") -> Q:
     """Return a query condition: the email address belongs to a removed representative or a closed account.
 
     `address` and `member` name the fields of the outer query that contain the email address and the member's primary
@@ -156,25 +157,25 @@ def is_out(address: str, member: str = "pk") -> Q:
         | Q(user__emailaddress__email=wanted, user__emailaddress__verified=True)
         | Q(user__account_changes__old_address=wanted)
     )
-    still_there = _open_roles().filter(user=OuterRef("user"), member=OuterRef(OuterRef(member)))
+    still_there = _roles_of_active_users().filter(user=OuterRef("user"), member=OuterRef(OuterRef(member)))
     removed = apps.get_model("members.RepresentativeEvent").objects.filter(theirs, ~Exists(still_there))
     closed = User.objects.alias(lower_email=Lower("email")).filter(lower_email=wanted, is_active=False)
-    return _in_history(removed, "member", member) | Q(Exists(closed))
+    return _member_in_history_q(removed, "member", member) | Q(Exists(closed))
 
 
 def was_removed(address: str, member: Member) -> bool:
     """Return whether the email address belongs to a removed representative of the member or to a closed account."""
     asked = Member.objects.filter(pk=member.pk).annotate(asked=Value(address, TextField()))
-    return asked.filter(is_out("asked")).exists()
+    return asked.filter(removed_or_closed_account_q("asked")).exists()
 
 
-def _open_roles() -> QuerySet[Representative]:
+def _roles_of_active_users() -> QuerySet[Representative]:
     """Return the `Representative` rows of users whose accounts are active."""
     return Representative.objects.filter(user__is_active=True)
 
 
 @cache
-def _listed_address() -> Case:
+def _listed_address_expression() -> Case:
     """Return a query expression for the one email address of a member that may use members-only pages.
 
     This address has access in addition to the member's representatives. It is the contact address, unless that is empty
@@ -182,18 +183,18 @@ def _listed_address() -> Case:
     same check, was not entered by a representative, and the member has no active representative. Otherwise it is an
     empty string.
 
-    The expression is cached for the same reason as `is_out`.
+    The expression is cached for the same reason as `removed_or_closed_account_q`.
     """
     return Case(
-        When(~Q(contact_email="") & ~is_out("contact_email"), then="contact_email"),
-        When(Exists(_open_roles().filter(member=OuterRef("pk"))), then=Value("")),
-        When(~Q(email="") & ~is_out("email") & ~_is_typed_by_representative(), then="email"),
+        When(~Q(contact_email="") & ~removed_or_closed_account_q("contact_email"), then="contact_email"),
+        When(Exists(_roles_of_active_users().filter(member=OuterRef("pk"))), then=Value("")),
+        When(~Q(email="") & ~removed_or_closed_account_q("email") & ~_email_set_by_representative_q(), then="email"),
         default=Value(""),
         output_field=TextField(),
     )
 
 
-def _is_typed_by_representative() -> Q:
+def _email_set_by_representative_q() -> Q:
     """Return a query condition: the member's public email address was entered by a representative.
 
     That is the case if the history shows that the address was first saved on the "My organisation" page.
@@ -202,10 +203,10 @@ def _is_typed_by_representative() -> Q:
     history = apps.get_model("members.MemberEvent").objects.filter(email__iexact=OuterRef("email"))
     earlier = history.filter(pgh_obj=OuterRef("pgh_obj"), pgh_id__lt=OuterRef("pgh_id"))
     typed = history.filter(~Exists(earlier), pgh_context__metadata__url__regex=f"^({prefixes})[^/]+/$")
-    return _in_history(typed, "pgh_obj", "pk")
+    return _member_in_history_q(typed, "pgh_obj", "pk")
 
 
-def _in_history(events: QuerySet, field: str, member: str) -> Q:
+def _member_in_history_q(events: QuerySet, field: str, member: str) -> Q:
     """Return a query condition: at least one of the history rows `events` refers to the member.
 
     A row that refers to a duplicate which was merged into the member counts too. `field` names the rows' foreign key to

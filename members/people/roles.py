@@ -1,6 +1,6 @@
 """Changes that a member's own representatives make to its roles. Staff change roles at the desk instead.
 
-In both cases `announcing` emails the people affected.
+In both cases `emailing_role_changes` emails the people affected.
 
 Nobody can be made a main representative here by someone else's decision alone. That takes an invitation, which the
 invited person must accept.
@@ -22,9 +22,14 @@ from cluster_portal.desk.permissions import keeps_rights
 from cluster_portal.mail.models import BadAddress
 from members import emails
 from members.models import Billing, Member, MemberInvitation, Representative, User
-from members.people.access import loss_of_person, members_naming, removing, stop_emails
-from members.people.own_access import reporting_own_access
-from members.people.voters import ask_about_voters, left_without_voter, tell_of_changes
+from members.people.access import (
+    access_loss_for_person,
+    cleaning_up_lost_roles,
+    members_referring_to_person,
+    stop_emails,
+)
+from members.people.own_access import alerting_on_self_granted_access
+from members.people.voters import founders_losing_last_voter, notify_of_voter_changes, require_no_voter_confirmation
 from members.permissions import is_owner
 
 if TYPE_CHECKING:
@@ -39,7 +44,7 @@ class PersonWithRoles(TypedDict):
     bounces: bool  # Whether emails to the person bounce.
 
 
-def people_of(member: Member) -> list[PersonWithRoles]:
+def representatives_with_roles(member: Member) -> list[PersonWithRoles]:
     """Return a dictionary for each of the member's representatives, ordered by highest role and then by name.
 
     Its keys are `person`, `roles` (their `Representative` rows) and `bounces` (whether emails to them bounce).
@@ -59,7 +64,7 @@ def is_last_owner(member: Member, person: User) -> bool:
 
 
 @contextmanager
-def announcing(roles: QuerySet[Representative], by: User | None) -> Iterator[None]:
+def emailing_role_changes(roles: QuerySet[Representative], by: User | None) -> Iterator[None]:
     """Email the people affected by the changes that the `with` block makes to `roles`.
 
     Changes of the voter role are left out, because `people/voters.py` reports them.
@@ -71,7 +76,7 @@ def announcing(roles: QuerySet[Representative], by: User | None) -> Iterator[Non
 
     before = current()
     billed_pks = set(Billing.objects.exclude(email="").values_list("member", flat=True))
-    with reporting_own_access(by):
+    with alerting_on_self_granted_access(by):
         yield
     after = current()
     changes: dict[Member, dict[User, list[StrOrPromise]]] = defaultdict(dict)
@@ -81,23 +86,23 @@ def announcing(roles: QuerySet[Representative], by: User | None) -> Iterator[Non
             changes[member][person] = [role.label for role in Role if (member, person, role) in after]
     for member, people in changes.items():
         access = MemberInvitation(organisation=member)
-        emails.people_changed(access, list(people.items()), by, had_billing_email=member.pk in billed_pks)
+        emails.email_roles_changed(access, list(people.items()), by, had_billing_email=member.pk in billed_pks)
 
 
-def end_roles(person: User, by: User | None) -> None:
+def close_account_and_delete_roles(person: User, by: User | None) -> None:
     """Before an erasure, close the account, delete its roles and email its members' main representatives.
 
     If the person was a founder's voter, the founders are notified too. The caller must lock the tables of members and
     roles.
     """
-    with announcing(person.representations.exclude(member__status=Member.Status.FORMER), by):
+    with emailing_role_changes(person.representations.exclude(member__status=Member.Status.FORMER), by):
         # Once the account is closed, its waiting emails can go to those who remain.
         User.objects.filter(pk=person.pk).update(is_active=False)
-        for member in members_naming(person):
-            stop_emails(loss_of_person(member, person))
+        for member in members_referring_to_person(person):
+            stop_emails(access_loss_for_person(member, person))
         person.representations.all().delete()
     # Notify now, because the caller may be about to erase the person's name.
-    tell_of_changes()
+    notify_of_voter_changes()
 
 
 @transaction.atomic
@@ -138,14 +143,14 @@ def set_roles(member: Member, person: User, roles: Collection[str], by: User, se
             )
         )
     if sent is not None:
-        ask_about_voters(sent, left_without_voter([row.pk for row in removed]))
+        require_no_voter_confirmation(sent, founders_losing_last_voter([row.pk for row in removed]))
     if Role.VOTER in added:
         obstacle = MemberInvitation(organisation=member, role=Role.VOTER).obstacle(person)
         if obstacle:
             raise ValidationError(obstacle)
 
     persons_roles = member.representatives.filter(user=person)
-    with announcing(persons_roles, by), removing(persons_roles):
+    with emailing_role_changes(persons_roles, by), cleaning_up_lost_roles(persons_roles):
         Representative.objects.filter(pk__in=[row.pk for row in removed]).delete()
         for role in added:
             Representative.objects.create(member=member, user=person, role=role)

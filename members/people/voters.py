@@ -22,7 +22,7 @@ AT_ONCE = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 @transaction.atomic
-def tell_of_changes() -> int:
+def notify_of_voter_changes() -> int:
     """Queue emails about founders' voters who were appointed or removed and have not been reported yet.
 
     The changes are read from the history, so it does not matter how they were made. Changes to one founder in one
@@ -36,19 +36,19 @@ def tell_of_changes() -> int:
     for event in events:
         occasions.setdefault((event.member, event.pgh_created_at), []).append(event)
     for (founder, _moment), changes in occasions.items():
-        emails.voters_changed(founder, changes)
+        emails.email_voters_changed(founder, changes)
     VoterNotice.objects.bulk_create(VoterNotice(event=event) for event in events)
     return len(occasions)
 
 
-def left_without_voter(gone: Iterable[int]) -> QuerySet[Member]:
+def founders_losing_last_voter(gone: Iterable[int]) -> QuerySet[Member]:
     """Return the founders that would lose their last voter if the roles with the primary keys `gone` were deleted."""
     voters = Representative.objects.filter(role=Representative.Role.VOTER, user__is_active=True)
     others = voters.exclude(pk__in=gone).filter(member=OuterRef("pk"))
     return Member.objects.founders().filter(pk__in=voters.filter(pk__in=gone).values("member")).exclude(Exists(others))
 
 
-def ask_about_voters(sent: Mapping[str, object] | None, founders: Iterable[Member]) -> None:
+def require_no_voter_confirmation(sent: Mapping[str, object] | None, founders: Iterable[Member]) -> None:
     """Raise ValidationError unless the user has confirmed that these founders may be left without a voter.
 
     `sent` is the POST data. The error message contains hidden inputs that name the founders, so submitting the form

@@ -16,7 +16,7 @@ from cluster_portal.mail.models import LETTER, TEST, OutgoingMail, OutgoingMailQ
 from members.emails import REMOVAL
 from members.mailings import departed_members
 from members.models import Mailing, Member, Representative, User
-from members.people.email_addresses import people_with
+from members.people.email_addresses import users_with_address
 from members.people.represented import Represented, members_of_address, was_removed
 
 Role = Representative.Role
@@ -43,41 +43,44 @@ class Leaver:
     def account(self) -> User | None:
         """The account that has this address, or else the one that had it."""
         return (
-            people_with(self.address).first() or User.objects.filter(account_changes__old_address=self.address).first()
+            users_with_address(self.address).first()
+            or User.objects.filter(account_changes__old_address=self.address).first()
         )
 
     @cached_property
-    def member_pks(self) -> set[int]:
+    def remaining_active_member_pks(self) -> set[int]:
         """The primary keys of the active members for which the person still acts."""
-        return self._remaining_pks(member for members in self._represented for member in members.active)
+        return self._remaining_member_pks(member for members in self._represented_members for member in members.active)
 
     @cached_property
-    def suspended_pks(self) -> set[int]:
+    def remaining_suspended_member_pks(self) -> set[int]:
         """The primary keys of the suspended members for which the person still acts."""
-        return self._remaining_pks(member for members in self._represented for member in members.suspended)
+        return self._remaining_member_pks(
+            member for members in self._represented_members for member in members.suspended
+        )
 
     @cached_property
-    def _represented(self) -> list[Represented]:
+    def _represented_members(self) -> list[Represented]:
         addresses = {self.address}
         if self.account:
             addresses.add(self.account.email)
         return [members_of_address(address) for address in addresses]
 
-    def _remaining_pks(self, members: Iterable[Member]) -> set[int]:
+    def _remaining_member_pks(self, members: Iterable[Member]) -> set[int]:
         pks = {member.pk for member in members}
         if self.is_whole_membership:
             pks.discard(self.member.pk)
         return pks
 
     @cached_property
-    def record_pks(self) -> set[int]:
+    def member_and_merged_pks(self) -> set[int]:
         """The primary keys of the member and of the duplicates that were merged into it."""
         return {self.member.pk, *self.member.merged.values_list("pk", flat=True)}
 
     @property
     def is_voter(self) -> bool:
         """Whether the person still votes for the same founder as before."""
-        return Role.VOTER not in self.lost_roles and Role.VOTER in self.roles_in(self.member_pks)
+        return Role.VOTER not in self.lost_roles and Role.VOTER in self.roles_in(self.remaining_active_member_pks)
 
     def roles_in(self, member_pks: Collection[int]) -> set[str]:
         """Return the roles that the person still has in any of these members."""
@@ -96,17 +99,17 @@ KEEPS: dict[str, Callable[[Leaver, OutgoingMail], bool]] = {}
 PASSED_ON: list[Callable[[Leaver, OutgoingMail], None]] = []
 
 
-def unsent_to(address: str) -> OutgoingMailQuerySet:
+def unsent_emails_to(address: str) -> OutgoingMailQuerySet:
     """Return the emails that can still be sent or resent to this address."""
     return OutgoingMail.objects.unsent().alias(address=Lower("to")).filter(address=address.lower())
 
 
 def recall_emails(leaver: Leaver) -> None:
     """Recall the unsent emails to which the person is no longer entitled, including those that staff could resend."""
-    theirs = list(unsent_to(leaver.address).order_by("pk"))
+    theirs = list(unsent_emails_to(leaver.address).order_by("pk"))
     if not theirs:
         return
-    lost_pks = {mail.pk for mail in theirs if not _keeps(leaver, mail)}
+    lost_pks = {mail.pk for mail in theirs if not _may_keep_email(leaver, mail)}
     recalled = OutgoingMail.objects.filter(pk__in=lost_pks)
     recalled.recall()
     # A person who comes back can then be sent the same post, message or mailing again.
@@ -121,30 +124,30 @@ def recall_emails(leaver: Leaver) -> None:
     recalled.filter(confidential=True).exclude(content__in=needed).delete_bodies()
 
 
-def _keeps(leaver: Leaver, mail: OutgoingMail) -> bool:
+def _may_keep_email(leaver: Leaver, mail: OutgoingMail) -> bool:
     rule = KEEPS.get(mail.topic.partition(":")[0])
     return rule is not None and rule(leaver, mail)
 
 
-def always(leaver: Leaver, mail: OutgoingMail) -> bool:
+def may_keep_always(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep the emails of a topic that has nothing to do with any member."""
     return True
 
 
-def while_staff(leaver: Leaver, mail: OutgoingMail) -> bool:
+def may_keep_if_staff(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep the emails of a topic that is for the desk, if the person works there."""
     return leaver.works_on()
 
 
-def keeps_email_without_topic(leaver: Leaver, mail: OutgoingMail) -> bool:
+def may_keep_email_without_topic(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep the code for a message that the person wrote, and its copy."""
     return mail.kind in ("message_code", "message_copy", "")
 
 
-def keeps_email_about_member(leaver: Leaver, mail: OutgoingMail) -> bool:
+def may_keep_email_about_member(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep what concerns another member or the loss itself, and what the person's remaining rights allow."""
-    if mail.topic_pk not in leaver.record_pks:
-        return mail.kind != "voters_changed" or _hears_of_voters(leaver, mail.topic_pk)
+    if mail.topic_pk not in leaver.member_and_merged_pks:
+        return mail.kind != "voters_changed" or _is_notified_of_voter_changes(leaver, mail.topic_pk)
     if mail.series == REMOVAL or mail.kind == "access_declined":
         return True
     if mail.kind in FOR_STAFF and leaver.works_on(DeskArea.MEMBERS):
@@ -168,14 +171,14 @@ def keeps_email_about_member(leaver: Leaver, mail: OutgoingMail) -> bool:
     return Role.OWNER in roles or (Role.EDITOR in roles and mail.kind in FOR_EDITORS)
 
 
-def _hears_of_voters(leaver: Leaver, founder_pk: int) -> bool:
+def _is_notified_of_voter_changes(leaver: Leaver, founder_pk: int) -> bool:
     """Return whether the person is still among those who are told that another founder's voters have changed."""
     if leaver.is_voter or leaver.roles_in([founder_pk]):
         return True
     return was_removed(leaver.address, Member(pk=founder_pk))
 
 
-def keeps_mailing(leaver: Leaver, mail: OutgoingMail) -> bool:
+def may_keep_mailing(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep the coordinator's email if the person still acts for one of its members, in one of its roles."""
     if mail.kind == TEST:
         return leaver.works_on()
@@ -186,8 +189,10 @@ def keeps_mailing(leaver: Leaver, mail: OutgoingMail) -> bool:
     if leaver.member.pk not in chosen_pks:
         return True
     # The coordinator may write to a member that is suspended already.
-    suspended_before = leaver.suspended_pks.difference(departed_members(mailing).values_list("pk", flat=True))
-    remaining_pks = chosen_pks & (leaver.member_pks | suspended_before)
+    suspended_before = leaver.remaining_suspended_member_pks.difference(
+        departed_members(mailing).values_list("pk", flat=True)
+    )
+    remaining_pks = chosen_pks & (leaver.remaining_active_member_pks | suspended_before)
     if mailing.roles:
         return not leaver.roles_in(remaining_pks).isdisjoint(mailing.roles)
     return bool(remaining_pks)

@@ -8,18 +8,23 @@ from django.db.models import Value
 from django.db.models.functions import Replace
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.erased import stand_in
+from cluster_portal.base.erased import placeholder_email_address
 from cluster_portal.base.requests.sessions import end_sessions
 from cluster_portal.mail import outbox
 from members.models import Member, User
 from members.people import access
-from members.people.named_fields import contact_cleared
-from members.privacy.table_types import about, addressed, addresses, named_in_public
+from members.people.named_fields import describe_contact_cleared
+from members.privacy.table_types import (
+    make_user_email_filter,
+    records_about_user_q,
+    user_email_addresses,
+    user_is_public_contact_q,
+)
 
 
-def close_account(user: User) -> None:
+def anonymise_and_close_account(user: User) -> None:
     """Anonymise and deactivate the account. The row remains, because records of past actions refer to it."""
-    user.email = stand_in(user.pk)
+    user.email = placeholder_email_address(user.pk)
     user.first_name = ""
     user.last_name = ""
     user.job_title = ""
@@ -31,16 +36,16 @@ def close_account(user: User) -> None:
     user.save()
 
 
-def forget_sessions(user: User) -> None:
+def delete_sessions(user: User) -> None:
     """Delete the user's sessions. Django's session data also contain the email address used to log in."""
     UserSession.objects.filter(user=user).delete()
     end_sessions(user)
 
 
-def forget_mails(user: User) -> None:
+def erase_outgoing_emails(user: User) -> None:
     """Erase the address and text of emails to the user, and cancel queued ones. Subjects and times remain."""
-    for address in addresses(user):
-        outbox.forget(address, stand_in(user.pk))
+    for address in user_email_addresses(user):
+        outbox.erase_email_address(address, placeholder_email_address(user.pk))
 
 
 def erase_from_log(user: User) -> None:
@@ -49,7 +54,7 @@ def erase_from_log(user: User) -> None:
     They can occur in `object_repr` and in the JSON of `change_message`.
     """
     placeholder = Value(f"person-{user.pk}")
-    LogEntry.objects.filter(about(user)).update(object_repr=placeholder)
+    LogEntry.objects.filter(records_about_user_q(user)).update(object_repr=placeholder)
     for text in {user.get_full_name(), user.email}:
         # A single name could also be another person's.
         if " " not in text and "@" not in text:
@@ -60,31 +65,31 @@ def erase_from_log(user: User) -> None:
             entries.update(**{column: Replace(column, Value(stored), placeholder)})
 
 
-def clear_contact(user: User) -> None:
+def erase_from_member_contacts(user: User) -> None:
     """Clear the user's details from members' contact fields, and their address from members' public email field.
 
     This is part of an erasure. The public address is cleared because it could otherwise give the erased person access
     to members-only pages again (see `represented.py`).
     """
-    access.clear_contact(access.with_contact_person(user))
-    Member.objects.filter(addressed("email")(user)).update(email="")
+    access.clear_contact_person_fields(access.members_with_contact_person(user))
+    Member.objects.filter(make_user_email_filter("email")(user)).update(email="")
 
 
-def contact_effects(user: User) -> list[str]:
+def describe_contact_erasure(user: User) -> list[str]:
     """Return sentences that name the members whose contact person or public email an erasure of the user clears."""
-    sentences = [contact_cleared(member) for member in access.with_contact_person(user)]
+    sentences = [describe_contact_cleared(member) for member in access.members_with_contact_person(user)]
     message = _("The public email of “%(member)s” is cleared, because the address is this person’s.")
-    for member in Member.objects.filter(addressed("email")(user)):
+    for member in Member.objects.filter(make_user_email_filter("email")(user)):
         sentences.append(message % {"member": member})
     return sentences
 
 
-def clear_public_contact(user: User) -> None:
+def erase_from_public_contacts(user: User) -> None:
     """Clear the user's name from the pages of the members whose public contact person they are."""
-    Member.objects.filter(named_in_public(user)).update(public_contact="")
+    Member.objects.filter(user_is_public_contact_q(user)).update(public_contact="")
 
 
-def public_contact_effects(user: User) -> list[str]:
+def describe_public_contact_erasure(user: User) -> list[str]:
     """Return sentences that name the members whose public contact person an erasure of the user clears."""
     message = _("The page of “%(member)s” no longer names this person as its contact.")
-    return [message % {"member": member} for member in Member.objects.filter(named_in_public(user))]
+    return [message % {"member": member} for member in Member.objects.filter(user_is_public_contact_q(user))]

@@ -21,15 +21,15 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext, pgettext_lazy
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.concurrency import ConcurrencyLimit, refused_while_busy
-from cluster_portal.base.forms.changes import in_words
-from cluster_portal.desk.entry_checks import asks_staff
-from cluster_portal.desk.log.trails import entry_words
+from cluster_portal.base.concurrency import ConcurrencyLimit, respond_503_when_busy
+from cluster_portal.base.forms.changes import format_field_value
+from cluster_portal.desk.entry_checks import staff_entry_checks_required
+from cluster_portal.desk.log.trails import describe_admin_log_entry
 from cluster_portal.reports import documents
 from members.models import Member, User
-from members.permissions import owning, signed_in
+from members.permissions import logged_in_user_or_403, owner_roles_of
 from members.privacy.member_tables import OF_MEMBER
-from members.privacy.table_types import Excerpt
+from members.privacy.table_types import DownloadTable
 from members.privacy.tables import TABLES
 
 VERSION = 1  # The version of the JSON file's format.
@@ -95,24 +95,24 @@ EVENTS = {
 EMPTY_LINES = re.compile(r"\n\s*\n")
 
 # The rows that were read for one user or one member, table by table.
-Rows = list[tuple[Excerpt, list[tuple[Any, ...]]]]
+Rows = list[tuple[DownloadTable, list[tuple[Any, ...]]]]
 
 
 @require_safe
-@asks_staff
-@refused_while_busy
-def my_data(request: HttpRequest) -> HttpResponse:
+@staff_entry_checks_required
+@respond_503_when_busy
+def download_my_data_view(request: HttpRequest) -> HttpResponse:
     """Let the logged-in user download their personal data, as a ZIP archive with a JSON file and a PDF."""
-    return data_of(signed_in(request))
+    return personal_data_zip_response(logged_in_user_or_403(request))
 
 
-def data_of(user: User) -> HttpResponse:
+def personal_data_zip_response(user: User) -> HttpResponse:
     """Return a response with the user's data as a ZIP attachment, which is built on demand and not stored.
 
     Raises Busy if too many downloads are in progress.
     """
-    with DOWNLOADS.slot():
-        file = download(user)
+    with DOWNLOADS.occupy_slot():
+        file = build_personal_data_zip(user)
     response = HttpResponse(file, content_type="application/zip")
     response["Content-Disposition"] = f'attachment; filename="{file_name()}-{timezone.localdate()}.zip"'
     return response
@@ -123,24 +123,24 @@ def file_name() -> str:
     return _("my-data")
 
 
-def download(user: User) -> bytes:
+def build_personal_data_zip(user: User) -> bytes:
     """Return a ZIP archive with the user's personal data as JSON and PDF, in the active language.
 
     It also contains the data of each member whose main representative the user is.
     """
-    owned = Member.objects.filter(pk__in=owning(user).values("member"))
+    owned = Member.objects.filter(pk__in=owner_roles_of(user).values("member"))
     with transaction.atomic():
         sections = [("", read_tables(TABLES, user))]
         for member in owned:
             sections.append((member.name, read_tables(OF_MEMBER, member)))
     file = BytesIO()
     with ZipFile(file, "w", ZIP_DEFLATED) as archive:
-        archive.writestr(f"{file_name()}.json", as_json(sections))
-        archive.writestr(f"{file_name()}.pdf", as_pdf(user, sections))
+        archive.writestr(f"{file_name()}.json", _render_json(sections))
+        archive.writestr(f"{file_name()}.pdf", _render_data_pdf(user, sections))
     return file.getvalue()
 
 
-def read_tables(parts: Sequence[Excerpt], whose: User | Member) -> Rows:
+def read_tables(parts: Sequence[DownloadTable], whose: User | Member) -> Rows:
     """Return a (table, rows) pair for each of the tables `parts`, with the rows that belong to a user or member.
 
     Each row is a tuple of the columns that the data download includes.
@@ -152,7 +152,7 @@ def read_tables(parts: Sequence[Excerpt], whose: User | Member) -> Rows:
     return tables
 
 
-def as_json(sections: list[tuple[str, Rows]]) -> str:
+def _render_json(sections: list[tuple[str, Rows]]) -> str:
     """Serialise a user's personal data download as JSON.
 
     Each of `sections` is a title and its tables. The first is about the user, and the others are about the members
@@ -170,7 +170,7 @@ def tables_as_dict(tables: Rows) -> dict[str, list[dict[str, Any]]]:
     """Return `{table key: [{column: value}]}` for the JSON file of a personal data download."""
     result = {}
     for part, rows in tables:
-        keys = json_keys(part)
+        keys = _json_column_names(part)
         result[part.key] = [dict(zip(keys, row, strict=True)) for row in rows]
     return result
 
@@ -184,7 +184,7 @@ class Encoder(DjangoJSONEncoder):
             return str(value)
 
 
-def json_keys(part: Excerpt) -> list[str]:
+def _json_column_names(part: DownloadTable) -> list[str]:
     """Return the table's column names for the JSON file of a personal data download.
 
     pghistory's prefixes are dropped and lookups are flattened: `pgh_created_at` becomes `created_at`, and
@@ -193,15 +193,15 @@ def json_keys(part: Excerpt) -> list[str]:
     return [name.removeprefix("pgh_").removeprefix("obj__").replace("__", "_") for name in part.fields.split()]
 
 
-def as_pdf(user: User, sections: list[tuple[str, Rows]]) -> bytes:
+def _render_data_pdf(user: User, sections: list[tuple[str, Rows]]) -> bytes:
     """Render the user's personal data as a PDF, with a chapter for each (title, tables) pair of `sections`.
 
     Tables without rows are left out.
     """
     chapters = []
     for name, tables in sections:
-        chapters.append({"title": name, "parts": [pdf_table(part, rows) for part, rows in tables if rows]})
-    return documents.record(
+        chapters.append({"title": name, "parts": [_pdf_table_context(part, rows) for part, rows in tables if rows]})
+    return documents.render_record_pdf(
         _("My data"),
         f"{user} · {formats.date_format(timezone.localtime(), 'DATETIME_FORMAT')}",
         _("Everything the portal holds about you. The other file contains the same data for other systems."),
@@ -209,13 +209,15 @@ def as_pdf(user: User, sections: list[tuple[str, Rows]]) -> bytes:
     )
 
 
-def pdf_table(part: Excerpt, rows: list[tuple[Any, ...]]) -> dict[str, Any]:
+def _pdf_table_context(part: DownloadTable, rows: list[tuple[Any, ...]]) -> dict[str, Any]:
     """Return the template data of one table in the PDF of a user's data, as `{"title", "rows", "left"}`.
 
     `rows` has at most PDF_ROWS_MAX rows, newest first. `left` is a note on how many older rows are omitted, or an empty
     string.
     """
-    columns = [(label(part, path), field_of(part, path)) for path in part.fields.split()]
+    columns = [
+        (translated_column_label(part, path), _model_field_for_column(part, path)) for path in part.fields.split()
+    ]
     newest_first = reversed(rows[-PDF_ROWS_MAX:])
     omitted = len(rows) - PDF_ROWS_MAX
     note = ""
@@ -234,13 +236,13 @@ def pdf_cells(columns: list[tuple[str, models.Field]], row: tuple[Any, ...]) -> 
     """
     cells = []
     for (column_label, field), value in zip(columns, row, strict=True):
-        text = EMPTY_LINES.sub("\n", readable(field, value))
+        text = EMPTY_LINES.sub("\n", _format_field_value(field, value))
         if text:
             cells.append({"label": column_label, "text": text, "long": len(text) > SHORT_TEXT_MAX or "\n" in text})
     return cells
 
 
-def readable(field: models.Field, value: Any) -> str:
+def _format_field_value(field: models.Field, value: Any) -> str:
     """Return a field's value as readable text for the PDF of a user's data.
 
     pghistory's event labels and the admin log's JSON change messages are put into words too.
@@ -248,11 +250,11 @@ def readable(field: models.Field, value: Any) -> str:
     if field.name == "pgh_label":
         return str(EVENTS.get(value, value))
     if field.name == "change_message":
-        return str(entry_words(LogEntry(change_message=value), None)[0])
-    return in_words(field, value)
+        return str(describe_admin_log_entry(LogEntry(change_message=value), None)[0])
+    return format_field_value(field, value)
 
 
-def field_of(part: Excerpt, path: str) -> models.Field:
+def _model_field_for_column(part: DownloadTable, path: str) -> models.Field:
     """Return the model field for a column of the table, given as a lookup path or an annotation's name."""
     if path in part.worked_out:
         return part.worked_out[path].output_field
@@ -263,7 +265,7 @@ def field_of(part: Excerpt, path: str) -> models.Field:
     return field
 
 
-def label(part: Excerpt, path: str) -> str:
+def translated_column_label(part: DownloadTable, path: str) -> str:
     """Return the translated label of a column.
 
     A column of a related table is labelled after the relation: `founder__name` becomes "Founder", not "Name".
@@ -271,6 +273,6 @@ def label(part: Excerpt, path: str) -> str:
     if path in COLUMN_LABELS:
         return str(capfirst(COLUMN_LABELS[path]))
     relation, _separator, name = path.rpartition("__")
-    field = field_of(part, relation or name)
+    field = _model_field_for_column(part, relation or name)
     # A field without a verbose name has its attribute name instead, which is not translated yet.
     return str(capfirst(_(str(field.verbose_name))))

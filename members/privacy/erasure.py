@@ -18,14 +18,14 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.erased import stand_in
+from cluster_portal.base.erased import placeholder_email_address
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members import emails
 from members.models import ErasureRequest, Member, Representative, User
-from members.people.roles import end_roles, is_last_owner
-from members.people.voters import left_without_voter
-from members.permissions import acting_for, editing, signed_in
+from members.people.roles import close_account_and_delete_roles, is_last_owner
+from members.people.voters import founders_losing_last_voter
+from members.permissions import editing_roles_of, logged_in_user_or_403, members_user_acts_for
 from members.privacy.tables import TABLES
 
 
@@ -45,11 +45,11 @@ class ErasureHook:
 HOOKS: list[ErasureHook] = []
 
 
-class StillNeeded(Exception):
+class ErasureBlocked(Exception):
     """The user cannot be erased yet. The message says why."""
 
 
-def obstacles(user: User) -> list[str]:
+def describe_erasure_obstacles(user: User) -> list[str]:
     """Return the reasons why the user cannot be erased now. The list is empty if they can."""
     reasons = []
     if user.is_erased:
@@ -57,7 +57,7 @@ def obstacles(user: User) -> list[str]:
     if user.is_staff or user.is_superuser:
         reasons.append(_("The account works at the coordinator’s desk: that right must be taken away first."))
     last_owner = _("“%(member)s” has no other main representative: somebody else must become one first.")
-    for member in acting_for(user):
+    for member in members_user_acts_for(user):
         if is_last_owner(member, user):
             reasons.append(last_owner % {"member": member})
     for hook in HOOKS:
@@ -66,7 +66,7 @@ def obstacles(user: User) -> list[str]:
     return reasons
 
 
-def effects(user: User) -> list[str]:
+def describe_erasure_effects(user: User) -> list[str]:
     """Return sentences that describe what erasing the user will do. They are shown to the user and to staff."""
     sentences = [
         _("The name, the job title, the phone number and the email addresses are erased."),
@@ -75,7 +75,7 @@ def effects(user: User) -> list[str]:
         _("Emails that were sent to these addresses keep their subject and time, not the address and text."),
         _("The account is closed: nobody can log in to it again."),
     ]
-    for member in acting_for(user).filter(pk__in=editing(user).values("member")):
+    for member in members_user_acts_for(user).filter(pk__in=editing_roles_of(user).values("member")):
         if member.owners().exclude(pk=user.pk):
             message = _("The account no longer acts for “%(member)s”: its main representatives are told by email.")
         else:
@@ -85,7 +85,7 @@ def effects(user: User) -> list[str]:
     for role in roles.filter(role=Representative.Role.VOTER):
         message = _("The account no longer votes for “%(founder)s”: the founders are told by email.")
         sentences.append(message % {"founder": role.member})
-    for founder in left_without_voter(roles.values_list("pk", flat=True)):
+    for founder in founders_losing_last_voter(roles.values_list("pk", flat=True)):
         message = _("After this nobody can vote for %(founder)s, until another voter is appointed.")
         sentences.append(message % {"founder": founder})
     sentences += [str(hook.effect) for hook in HOOKS]
@@ -112,20 +112,20 @@ def anonymise(user: User, by: User | None = None) -> User:
         lock_table(Member)
         lock_table(Representative)
         user = User.objects.select_for_update().get(pk=user.pk)
-        if reasons := obstacles(user):
-            raise StillNeeded(" ".join(reasons))
+        if reasons := describe_erasure_obstacles(user):
+            raise ErasureBlocked(" ".join(reasons))
         address = user.email
         open_requests = ErasureRequest.objects.filter(user=user, ended_at=None)
         was_requested = open_requests.update(ended_at=timezone.now(), outcome=ErasureRequest.Outcome.ERASED)
-        end_roles(user, by)
+        close_account_and_delete_roles(user, by)
         for table in reversed(TABLES):
-            table.forget(user)
+            table.erase_user_data(user)
         if was_requested:
-            emails.erased(user.pk, address, user.language)
+            emails.email_erasure_completed(user.pk, address, user.language)
     return user
 
 
-def forget_told() -> None:
+def anonymise_sent_erasure_emails() -> None:
     """Erase the recipient's email address from the "your data were erased" emails that are no longer queued.
 
     An erased user's address is needed until that email is sent. It is also deleted from the list of addresses that
@@ -135,11 +135,11 @@ def forget_told() -> None:
     notices = OutgoingMail.objects.filter(kind=emails.ERASED).exclude(status__in=[status.QUEUED, status.SENDING])
     for mail in notices:
         user_pk = int(mail.series.partition(":")[2])
-        outbox.forget_mails(notices.filter(pk=mail.pk), stand_in(user_pk))
+        outbox.anonymise_emails(notices.filter(pk=mail.pk), placeholder_email_address(user_pk))
         BadAddress.objects.filter(address=mail.to.lower()).delete()
 
 
-def in_a_month(day: date) -> date:
+def add_one_month(day: date) -> date:
     """Return the same day of the next month, or that month's last day if it is shorter.
 
     This is the deadline for answering an erasure request (GDPR, Article 12(3)).
@@ -148,7 +148,7 @@ def in_a_month(day: date) -> date:
     return following.replace(day=min(day.day, monthrange(following.year, following.month)[1]))
 
 
-def open_request(user: User, *, lock: bool = False) -> ErasureRequest | None:
+def pending_erasure_request(user: User, *, lock: bool = False) -> ErasureRequest | None:
     """Return the user's open erasure request, or None.
 
     With `lock`, the row is locked until the transaction ends, so that the user cannot withdraw it meanwhile.
@@ -159,7 +159,7 @@ def open_request(user: User, *, lock: bool = False) -> ErasureRequest | None:
     return requests.first()
 
 
-def asked_for(request: ErasureRequest) -> str:
+def describe_request_and_deadline(request: ErasureRequest) -> str:
     """Return the message that shows the coordinator when the erasure was requested and when it is due."""
     days = {
         "asked": date_format(timezone.localtime(request.asked_at), "DATE_FORMAT"),
@@ -169,21 +169,21 @@ def asked_for(request: ErasureRequest) -> str:
 
 
 @transaction.atomic
-def ask_erasure(request: HttpRequest) -> HttpResponse:
+def request_erasure_view(request: HttpRequest) -> HttpResponse:
     """Show the user what erasing their personal data would do, and what prevents it.
 
     A POST saves a request for the erasure and emails the user its due date. A POST with "take_back" withdraws the
     request instead. The coordinator carries out the erasure later.
     """
-    user = signed_in(request)
+    user = logged_in_user_or_403(request)
     if request.method == "POST":
         waiting = ErasureRequest.objects.filter(user=user, ended_at=None)
         if "take_back" not in request.POST:
-            due = {"due_on": in_a_month(timezone.localdate())}
+            due = {"due_on": add_one_month(timezone.localdate())}
             asked, is_new = waiting.get_or_create(user=user, ended_at=None, defaults=due)
             # Pressing the button again must not send another email.
             if is_new:
-                emails.erasure_asked(asked)
+                emails.email_erasure_request_receipt(asked)
             day = date_format(asked.due_on, "DATE_FORMAT")
             messages.success(request, _("The coordinator will erase your data by %(day)s.") % {"day": day})
         elif waiting.update(ended_at=timezone.now(), outcome=ErasureRequest.Outcome.TAKEN_BACK):
@@ -191,5 +191,9 @@ def ask_erasure(request: HttpRequest) -> HttpResponse:
         else:
             messages.info(request, _("There is no request to withdraw."))
         return redirect("my-details")
-    context = {"asked": open_request(user), "effects": effects(user), "obstacles": obstacles(user)}
+    context = {
+        "asked": pending_erasure_request(user),
+        "effects": describe_erasure_effects(user),
+        "obstacles": describe_erasure_obstacles(user),
+    }
     return render(request, "members/ask_erasure.html", context)

@@ -5,10 +5,10 @@
 
 from django.utils.translation import gettext_lazy as _
 
-from members.privacy.table_types import Excerpt
+from members.privacy.table_types import DownloadTable
 
 OF_MEMBER = [
-    Excerpt(
+    DownloadTable(
         key="record",
         model="members.Member",
         title=_("Organisation"),
@@ -18,56 +18,56 @@ OF_MEMBER = [
         " certifications",
         of="pk",
     ),
-    Excerpt(
+    DownloadTable(
         key="areas",
         model="members.Member_areas",
         title=_("Interests in the cluster"),
         fields="area__name_lt area__name_en",
         of="member",
     ),
-    Excerpt(
+    DownloadTable(
         key="photos",
         model="members.MemberPhoto",
         title=_("Photographs"),
         fields="position file alt_lt alt_en",
         of="member",
     ),
-    Excerpt(
+    DownloadTable(
         key="people",
         model="members.Representative",
         title=_("Representatives"),
         fields="user__first_name user__last_name user__email role",
         of="member",
     ),
-    Excerpt(
+    DownloadTable(
         key="steps",
         model="members.MembershipStep",
         title=_("Steps of the membership"),
         fields="day kind",
         of="member",
     ),
-    Excerpt(
+    DownloadTable(
         key="certificates",
         model="members.Certificate",
         title=_("Membership certificates"),
         fields="year sequence name issued_at revoked_at",
         of="member",
     ),
-    Excerpt(
+    DownloadTable(
         key="yearly_figures",
         model="members.YearlyFigures",
         title=_("Yearly figures"),
         fields="year employees turnover exports research answered_at",
         of="member",
     ),
-    Excerpt(
+    DownloadTable(
         key="addresses",
         model="members.MemberAddress",
         title=_("Addresses in the directory"),
         fields="slug",
         of="member",
     ),
-    Excerpt(
+    DownloadTable(
         key="history",
         model="members.MemberEvent",
         title=_("History of the organisation’s page"),

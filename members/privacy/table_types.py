@@ -10,7 +10,7 @@ from django.contrib.contenttypes.models import ContentType
 from django.db.models import Q, QuerySet
 from django.utils.functional import Promise
 
-from cluster_portal.base.text.cleaning import bare_words
+from cluster_portal.base.text.cleaning import unaccented_lower_words
 from members.models import Member, User
 
 # Common values of `PersonalDataTable.stays`.
@@ -19,7 +19,7 @@ RECORD = "The cluster must be able to show who decided. The name is erased with 
 
 
 @dataclass(frozen=True)
-class Excerpt:
+class DownloadTable:
     """The rows and columns of one table in the data download of a user or a member.
 
     - `key` names the table in the JSON file and must never change.
@@ -49,7 +49,7 @@ class Excerpt:
 
 
 @dataclass(frozen=True)
-class PersonalDataTable(Excerpt):
+class PersonalDataTable(DownloadTable):
     """A table with personal data, and what happens to its rows when the user is erased.
 
     By default the rows are deleted. If `erase` is given, it is called instead. If `stays` is given, the rows are left
@@ -60,7 +60,7 @@ class PersonalDataTable(Excerpt):
     stays: str = ""
     effects: Callable[[User], list[str]] | None = None
 
-    def forget(self, user: User) -> None:
+    def erase_user_data(self, user: User) -> None:
         """Erase the user's personal data from this table.
 
         If the table has an `erase` function, call it. Otherwise delete the user's rows, unless `stays` gives a reason
@@ -72,7 +72,7 @@ class PersonalDataTable(Excerpt):
             self.rows(user).order_by().delete()
 
 
-def addresses(user: User) -> set[str]:
+def user_email_addresses(user: User) -> set[str]:
     """Return the user's primary and verified email addresses, in lower case.
 
     An additional address that was never verified may belong to a stranger, whose emails must not be shown or erased.
@@ -81,40 +81,40 @@ def addresses(user: User) -> set[str]:
     return {address.lower() for address in (user.email, *confirmed)}
 
 
-def addressed(name: str) -> Callable[[User], Q]:
+def make_user_email_filter(name: str) -> Callable[[User], Q]:
     """Return a function that builds a filter for rows whose field `name` is one of a user's email addresses."""
 
     def condition_for(user: User) -> Q:
         """Return the filter for this user's email addresses, ignoring case."""
         condition = Q()
-        for address in sorted(addresses(user)):
+        for address in sorted(user_email_addresses(user)):
             condition |= Q(**{f"{name}__iexact": address})
         return condition
 
     return condition_for
 
 
-def about(user: User) -> Q:
+def records_about_user_q(user: User) -> Q:
     """Return a filter for the notes, tasks or admin log entries whose subject is the user."""
     return Q(content_type=ContentType.objects.get_for_model(User), object_id=user.pk)
 
 
-def invited(user: User) -> Q:
+def invitations_to_user_q(user: User) -> Q:
     """Return a filter for the invitations that were sent to the user or accepted by them."""
-    return addressed("email")(user) | Q(accepted_by=user)
+    return make_user_email_filter("email")(user) | Q(accepted_by=user)
 
 
-def named_in_public(user: User) -> Q:
+def user_is_public_contact_q(user: User) -> Q:
     """Return a filter for the members whose public contact person is the user.
 
     That field is free text, so it must contain the user's whole name. To spare namesakes, the user must also have
     represented the member at some time, or the member must have one of the user's email addresses.
     """
-    name = set(bare_words(user.get_full_name()))
+    name = set(unaccented_lower_words(user.get_full_name()))
     if not name:
         return Q(pk__in=[])
     represented = apps.get_model("members.RepresentativeEvent").objects.filter(user=user).values("member")
     by_role = Q(pk__in=represented) | Q(merged__in=represented)
-    by_address = addressed("contact_email")(user) | addressed("email")(user)
+    by_address = make_user_email_filter("contact_email")(user) | make_user_email_filter("email")(user)
     contacts = Member.objects.filter(by_role | by_address).values_list("pk", "public_contact")
-    return Q(pk__in=[pk for pk, contact in contacts if name.issubset(bare_words(contact))])
+    return Q(pk__in=[pk for pk, contact in contacts if name.issubset(unaccented_lower_words(contact))])

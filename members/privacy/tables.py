@@ -13,7 +13,15 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.desk.models import SavedFilter
 from cluster_portal.mail.models import LEAVE_MARK, Content
 from members.privacy import anonymising
-from members.privacy.table_types import BY_NUMBER, RECORD, PersonalDataTable, about, addressed, invited, named_in_public
+from members.privacy.table_types import (
+    BY_NUMBER,
+    RECORD,
+    PersonalDataTable,
+    invitations_to_user_q,
+    make_user_email_filter,
+    records_about_user_q,
+    user_is_public_contact_q,
+)
 
 # The tables are listed in the order of the download. They are erased in reverse order, so that the account and its
 # email addresses are available until the end.
@@ -25,7 +33,7 @@ TABLES = [
         fields="email first_name last_name job_title phone in_contacts language date_joined last_login is_active"
         " is_staff desk_areas desk_until",
         of="pk",
-        erase=anonymising.close_account,
+        erase=anonymising.anonymise_and_close_account,
     ),
     PersonalDataTable(
         key="addresses",
@@ -44,7 +52,7 @@ TABLES = [
         model="usersessions.UserSession",
         title=_("Where you are logged in"),
         fields="created_at last_seen_at ip user_agent",
-        erase=anonymising.forget_sessions,
+        erase=anonymising.delete_sessions,
     ),
     PersonalDataTable(
         key="log_ins",
@@ -98,7 +106,7 @@ TABLES = [
         model="members.MemberInvitation",
         title=_("Invitations to act for members"),
         fields="invited_at organisation__name role email accepted_at revoked_at",
-        of=invited,
+        of=invitations_to_user_q,
     ),
     PersonalDataTable(
         key="access_requests",
@@ -112,9 +120,9 @@ TABLES = [
         model="members.Member",
         title=_("Members whose contact person you are"),
         fields="name contact_name contact_email contact_phone",
-        of=addressed("contact_email"),
-        erase=anonymising.clear_contact,
-        effects=anonymising.contact_effects,
+        of=make_user_email_filter("contact_email"),
+        erase=anonymising.erase_from_member_contacts,
+        effects=anonymising.describe_contact_erasure,
     ),
     # This follows the table above so that it is erased first, while the members still have the person's address.
     PersonalDataTable(
@@ -122,16 +130,16 @@ TABLES = [
         model="members.Member",
         title=_("Members whose public contact person you are"),
         fields="name public_contact",
-        of=named_in_public,
-        erase=anonymising.clear_public_contact,
-        effects=anonymising.public_contact_effects,
+        of=user_is_public_contact_q,
+        erase=anonymising.erase_from_public_contacts,
+        effects=anonymising.describe_public_contact_erasure,
     ),
     PersonalDataTable(
         key="emails",
         model="mail.OutgoingMail",
         title=_("Emails to you"),
         fields="created_at sent_at status to subject text attachments",
-        of=addressed("to"),
+        of=make_user_email_filter("to"),
         # Confidential texts are left out, because their codes and links would open the account to anyone who has the
         # file. The unsubscribe link is left out too.
         worked_out={
@@ -142,50 +150,50 @@ TABLES = [
             ),
             "attachments": StringAgg("content__files__name", ", ", default=Value(""), output_field=TextField()),
         },
-        erase=anonymising.forget_mails,
+        erase=anonymising.erase_outgoing_emails,
     ),
     PersonalDataTable(
         key="answers_to",
         model="mail.Content",
         title=_("Emails to others whose answers go to you"),
         fields="created_at text",
-        of=addressed("reply_to"),
-        erase=lambda user: Content.objects.filter(addressed("reply_to")(user)).update(reply_to=""),
+        of=make_user_email_filter("reply_to"),
+        erase=lambda user: Content.objects.filter(make_user_email_filter("reply_to")(user)).update(reply_to=""),
     ),
     PersonalDataTable(
         key="announcements",
         model="mail.Subscription",
         title=_("Announcements"),
         fields="address announcement wanted changed_at",
-        of=addressed("address"),
+        of=make_user_email_filter("address"),
     ),
     PersonalDataTable(
         key="bad_addresses",
         model="mail.BadAddress",
         title=_("Addresses that do not accept email"),
         fields="address answer since",
-        of=addressed("address"),
+        of=make_user_email_filter("address"),
     ),
     PersonalDataTable(
         key="notes",
         model="desk.Note",
         title=_("The coordinator’s notes about you"),
         fields="created_at day kind text",
-        of=about,
+        of=records_about_user_q,
     ),
     PersonalDataTable(
         key="tasks",
         model="desk.Task",
         title=_("The coordinator’s tasks about you"),
         fields="created_at due_on text done_at",
-        of=about,
+        of=records_about_user_q,
     ),
     PersonalDataTable(
         key="log_of_you",
         model="admin.LogEntry",
         title=_("What was done with your account at the desk"),
         fields="action_time change_message",
-        of=about,
+        of=records_about_user_q,
         erase=anonymising.erase_from_log,
     ),
     PersonalDataTable(

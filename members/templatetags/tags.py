@@ -4,7 +4,7 @@ from django import template
 from django.utils.safestring import SafeString
 
 from cluster_portal.base.text.typed_lists import listed, separator
-from members.directory.tags import join_html, shown_tags
+from members.directory.tags import join_html, translate_tags
 
 register = template.Library()
 register.filter(listed)
@@ -15,4 +15,4 @@ register.filter(join_html)
 @register.filter
 def tags(names: list[str]) -> SafeString:
     """Render an organisation's tags (what it offers or looks for) in the active language, as one line."""
-    return join_html(shown_tags(names))
+    return join_html(translate_tags(names))

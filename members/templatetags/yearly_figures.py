@@ -5,13 +5,13 @@ from django import template
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.reports.permissions import selectable_years
 from members.figures.publishing import years_awaiting_publication
-from members.figures.totals import label_of, write_figure
-from members.figures.years import foremost_figures
+from members.figures.totals import figure_label, format_figure
+from members.figures.years import open_request_or_latest_figures
 from members.models import Member, User, YearlyFigures
 from members.permissions import roles_of
 
 register = template.Library()
-register.filter("figure", write_figure)
+register.filter("figure", format_figure)
 
 
 @register.simple_tag
@@ -19,7 +19,7 @@ def own_figures(user: User, member: Member) -> YearlyFigures | None:
     """Return the member's open request or latest figures, but only to one of its main representatives."""
     if not roles_of(user).owns(member):
         return None
-    return foremost_figures(member)
+    return open_request_or_latest_figures(member)
 
 
 @register.inclusion_tag("admin/members/figures/card.html")
@@ -27,7 +27,7 @@ def figures_card(member: Member) -> dict[str, object]:
     """Render the card with the member's latest known figures for its overview at the desk, if it has any."""
     for figures in member.yearly_figures.order_by("-year"):
         if figures.known:
-            pairs = [(label_of(name), write_figure(value)) for name, value in figures.known.items()]
+            pairs = [(figure_label(name), format_figure(value)) for name, value in figures.known.items()]
             return {"figures": figures, "pairs": pairs}
     return {}
 

@@ -35,11 +35,11 @@ def load_vocabulary(path: Path = DEFAULT_FILE) -> int:
     """
     vocabulary = read_vocabulary(path)
     if path.read_bytes() == DEFAULT_FILE.read_bytes():
-        return _use(vocabulary, _DEFAULT)
-    return _use(vocabulary, _digest(vocabulary))
+        return _replace_vocabulary(vocabulary, _DEFAULT)
+    return _replace_vocabulary(vocabulary, _digest(vocabulary))
 
 
-def extend_default() -> int:
+def add_new_default_terms() -> int:
     """Add the new terms of the default vocabulary, unless the cluster has replaced it, and return their number."""
     if LaidOut.objects.filter(table=_IN_USE).exclude(key=_DEFAULT).exists():
         return 0
@@ -52,7 +52,7 @@ def extend_after_migrating(**details: object) -> None:
         return
     executor = MigrationExecutor(connection)
     if not executor.migration_plan(executor.loader.graph.leaf_nodes()):
-        extend_default()
+        add_new_default_terms()
 
 
 def load_for_cluster(named: object, folder: Path) -> int:
@@ -62,11 +62,11 @@ def load_for_cluster(named: object, folder: Path) -> int:
     cluster file it counts only once, so a copy of the cluster file in another folder can be loaded again.
     """
     if named is None:
-        return extend_default()
+        return add_new_default_terms()
     if LaidOut.objects.filter(table=_NAMED, key=_digest(named)).exists():
         return 0
     if named is False:
-        count = _use(Vocabulary(), _digest(Vocabulary()))
+        count = _replace_vocabulary(Vocabulary(), _digest(Vocabulary()))
     elif isinstance(named, str) and named.isprintable() and "/" not in named:
         count = load_vocabulary(folder / named)
     else:
@@ -81,21 +81,21 @@ def _digest(value: object) -> str:
 
 
 @transaction.atomic
-def _use(vocabulary: Vocabulary, edition: str) -> int:
+def _replace_vocabulary(vocabulary: Vocabulary, edition: str) -> int:
     """Save the vocabulary in place of any other, and return the number of new terms. `edition` identifies it."""
     lock_table(LaidOut)
     # Wait for transactions that are saving a member: they may be adding the same names.
     lock_table(Member)
-    with _marked_in_history():
+    with _marking_history_as_loaded():
         if not LaidOut.objects.filter(table=_IN_USE, key=edition).exists():
-            _remove_idle_terms()
+            _delete_unused_terms()
             LaidOut.objects.filter(table__in=[_IN_USE, TERMS]).delete()
             LaidOut.objects.create(table=_IN_USE, key=edition, record=0)
         return save_terms(vocabulary)
 
 
 @contextmanager
-def _marked_in_history() -> Iterator[None]:
+def _marking_history_as_loaded() -> Iterator[None]:
     """Mark the history rows that the block writes, so that `BY_LOADING` finds them."""
     with pghistory.context(vocabulary=True):
         yield
@@ -106,7 +106,7 @@ def _marked_in_history() -> Iterator[None]:
         )
 
 
-def _remove_idle_terms() -> None:
+def _delete_unused_terms() -> None:
     """Delete the loaded terms that nobody uses and nobody has edited."""
     loaded = Tag.objects.filter(pk__in=LaidOut.objects.filter(table=TERMS).values("record"), is_placed_by_hand=False)
     if not loaded.exists():

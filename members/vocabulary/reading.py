@@ -103,14 +103,14 @@ def read_vocabulary(path: Path) -> Vocabulary:
         faults.append(Fault("terms", _("The file needs at least one term.")))
     if faults:
         raise FileRefused(*faults)
-    groups = {key: _group(entry) for key, entry in file["groups"].items()}
-    terms = {key: _term(entry) for key, entry in file["terms"].items()}
-    if faults := list(_name_faults(terms)):
+    groups = {key: _parse_group(entry) for key, entry in file["groups"].items()}
+    terms = {key: _parse_term(entry) for key, entry in file["terms"].items()}
+    if faults := list(_duplicate_or_long_name_errors(terms)):
         raise FileRefused(*faults)
     return Vocabulary(groups, terms)
 
 
-def name_keys(terms: Iterable[TermEntry]) -> dict[str, str]:
+def normalise_term_names(terms: Iterable[TermEntry]) -> dict[str, str]:
     """Return a dictionary from every name of the terms to the form in which `TagName` stores it."""
     names = [name for term in terms for name in term.names]
     with connection.cursor() as cursor:
@@ -118,12 +118,12 @@ def name_keys(terms: Iterable[TermEntry]) -> dict[str, str]:
         return dict(cursor.fetchall())
 
 
-def _group(entry: File) -> GroupEntry:
+def _parse_group(entry: File) -> GroupEntry:
     """Return the group that a valid entry describes."""
     return GroupEntry(clean_line(entry["name_lt"]), clean_line(entry["name_en"]), entry["icon"])
 
 
-def _term(entry: File) -> TermEntry:
+def _parse_term(entry: File) -> TermEntry:
     """Return the term that a valid entry describes."""
     return TermEntry(
         group=entry["group"],
@@ -135,9 +135,9 @@ def _term(entry: File) -> TermEntry:
     )
 
 
-def _name_faults(terms: dict[str, TermEntry]) -> Iterator[Fault]:
+def _duplicate_or_long_name_errors(terms: dict[str, TermEntry]) -> Iterator[Fault]:
     """Yield an error for each name that an earlier term has too, or that grows too long without its diacritics."""
-    keys = name_keys(terms.values())
+    keys = normalise_term_names(terms.values())
     owners: dict[str, str] = {}
     for key, term in terms.items():
         for name in term.names:

@@ -5,13 +5,13 @@ from django.db.models.functions import Cast, Concat, Length
 from django.http import HttpRequest, JsonResponse
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.text.cleaning import bare_words
-from cluster_portal.country.lt.search import QUERY_WORDS, bare
-from members.directory.offers_and_needs import commonest
-from members.directory.tags import distinct_names, shown_tags
+from cluster_portal.base.text.cleaning import unaccented_lower_words
+from cluster_portal.country.lt.search import QUERY_WORDS, normalised_text_expression
+from members.directory.offers_and_needs import tags_by_frequency
+from members.directory.tags import deduplicate_by_name, translate_tags
 from members.models import Member, Tag, TagName
 from members.models.organisation import TAG_LENGTH
-from members.models.tags import tag_key
+from members.models.tags import normalised_name_expression
 
 SUGGESTED = 8
 
@@ -26,33 +26,33 @@ def suggest_tags(request: HttpRequest) -> JsonResponse:
     typed = request.GET.get("q", "").strip()[:TAG_LENGTH]
     if typed:
         # Two tags may have the same English name.
-        names = dict.fromkeys(tag.name for tag in _fitting(typed))
+        names = dict.fromkeys(tag.name for tag in _tags_matching_typed_words(typed))
         return JsonResponse({"names": list(names)})
     side = "seeks" if request.GET.get("side") == "seeks" else "offers"
-    most_common = commonest(Member.objects.public().values_list(side, flat=True))[:SUGGESTED]
-    return JsonResponse({"names": [tag.name for tag in distinct_names(shown_tags(most_common))]})
+    most_common = tags_by_frequency(Member.objects.public().values_list(side, flat=True))[:SUGGESTED]
+    return JsonResponse({"names": [tag.name for tag in deduplicate_by_name(translate_tags(most_common))]})
 
 
-def _fitting(typed: str) -> list[Tag]:
+def _tags_matching_typed_words(typed: str) -> list[Tag]:
     """Return the tags with a name or related wordings in which each typed word begins a word, in either language.
 
     Names come before related wordings, and the vocabulary's terms before the tags that people have made up.
     """
-    words = bare_words(typed)[:QUERY_WORDS]
+    words = unaccented_lower_words(typed)[:QUERY_WORDS]
     if not words:
         return []
     has_every_word = Q(*[Q(words__contains=f" {word}") for word in words])
     names = TagName.objects.filter(tag=OuterRef("pk"))
     tags = Tag.objects.alias(
-        is_begun=Exists(names.filter(key__startswith=tag_key(typed))),
-        is_named=Exists(names.alias(words=_spaced(bare("key"))).filter(has_every_word)),
+        is_begun=Exists(names.filter(key__startswith=normalised_name_expression(typed))),
+        is_named=Exists(names.alias(words=_prepend_space(normalised_text_expression("key"))).filter(has_every_word)),
         is_term=Q(group__isnull=False),
-        words=_spaced(bare(Cast("related", TextField()))),
+        words=_prepend_space(normalised_text_expression(Cast("related", TextField()))),
     )
     fitting = tags.filter(Q(is_named=True) | has_every_word)
     return list(fitting.order_by("-is_named", "-is_term", "-is_begun", Length("name_lt"), "sort_key")[:SUGGESTED])
 
 
-def _spaced(words: Func) -> Concat:
+def _prepend_space(words: Func) -> Concat:
     """Put a space before the words, so that the first one begins after a space like the others."""
     return Concat(Value(" "), words, output_field=TextField())

@@ -9,10 +9,10 @@ from collections import defaultdict
 
 from django.db import connection
 
-from cluster_portal.base.text.cleaning import bare
+from cluster_portal.base.text.cleaning import fold_case_and_accents
 from cluster_portal.identity.models import LaidOut
 from members.models import Tag, TagGroup, TagName
-from members.vocabulary.reading import TermEntry, Vocabulary, name_keys
+from members.vocabulary.reading import TermEntry, Vocabulary, normalise_term_names
 
 # `LaidOut` remembers the loaded terms under this name.
 TERMS = "terms"
@@ -21,11 +21,11 @@ TERMS = "terms"
 def save_terms(vocabulary: Vocabulary) -> int:
     """Bring the groups and tags up to date with the vocabulary, and return the number of new terms."""
     groups = _save_groups(vocabulary)
-    saving = _Saving(vocabulary.terms)
-    saving.add_tags()
+    saving = _TermSaver(vocabulary.terms)
+    saving.find_or_create_main_tags()
     saving.fill_english_names()
-    saving.place_tags(groups)
-    saving.add_names()
+    saving.assign_groups_and_broader_terms(groups)
+    saving.add_missing_aliases()
     TagGroup.objects.exclude(slug__in=groups).filter(terms=None).delete()
     return len(saving.new_keys)
 
@@ -40,13 +40,13 @@ def _save_groups(vocabulary: Vocabulary) -> dict[str, TagGroup]:
     return groups
 
 
-class _Saving:
+class _TermSaver:
     """The steps of saving terms. Each writes once, because the triggers work after every statement."""
 
     def __init__(self, terms: dict[str, TermEntry]) -> None:
         """Read all tags, their names, and which of the terms were loaded before."""
         self.terms = terms
-        self.keys = name_keys(terms.values())
+        self.keys = normalise_term_names(terms.values())
         self.tags = Tag.objects.in_bulk()
         self.holders = {key: self.tags[tag] for key, tag in TagName.objects.values_list("key", "tag")}
         self.loaded = dict(LaidOut.objects.filter(table=TERMS).values_list("key", "record"))
@@ -54,7 +54,7 @@ class _Saving:
         # The main tag of each term. A term that was deleted has none.
         self.main: dict[str, Tag] = {}
 
-    def add_tags(self) -> None:
+    def find_or_create_main_tags(self) -> None:
         """Find the main tag of each term, and create it for a new term that has none."""
         by_name = {tag.name_lt: tag for tag in self.tags.values()}
         for key, term in self.terms.items():
@@ -74,20 +74,20 @@ class _Saving:
         keys = sorted(self.new_keys, key=lambda key: self.main[key].name_lt != self.terms[key].name_lt)
         filled = []
         for key in keys:
-            for tag in self._tags_of(key):
+            for tag in self._tags_of_term(key):
                 if not tag.name_en:
                     tag.name_en = self.terms[key].name_en
                     filled.append(tag)
         Tag.objects.bulk_update(filled, ["name_en"])
 
-    def place_tags(self, groups: dict[str, TagGroup]) -> None:
+    def assign_groups_and_broader_terms(self, groups: dict[str, TagGroup]) -> None:
         """Give each tag the group, broader terms and related words of its terms, unless it was placed by hand."""
         group_of: dict[int, int] = {}
         broader: dict[int, set[str]] = defaultdict(set)
         related: dict[int, set[str]] = defaultdict(set)
         for key, main in self.main.items():
             term = self.terms[key]
-            tags = self._tags_of(key)
+            tags = self._tags_of_term(key)
             wider = [self.main[wider_key] for wider_key in term.broader if wider_key in self.main]
             for tag in tags:
                 if tag.pk not in group_of or tag.name_lt == term.name_lt:
@@ -101,24 +101,24 @@ class _Saving:
             place = (group_of.get(pk), sorted(broader[pk]), sorted(related[pk]))
             if not tag.is_placed_by_hand and place != (tag.group_id, tag.broader, tag.related):
                 changed.append({"id": pk, "group_id": place[0], "broader": place[1], "related": place[2]})
-        _write_places(changed)
+        _bulk_save_tag_hierarchy(changed)
 
-    def add_names(self) -> None:
+    def add_missing_aliases(self) -> None:
         """Give each term's main tag those of its names that no tag has."""
         names = {self.keys[name]: tag for key, tag in self.main.items() for name in self.terms[key].names}
         TagName.objects.bulk_create(TagName(key=key, tag=tag) for key, tag in names.items() if key not in self.holders)
 
-    def _tags_of(self, key: str) -> list[Tag]:
+    def _tags_of_term(self, key: str) -> list[Tag]:
         """Return the term's main tag, followed by the other tags that have one of its names."""
         holders = (self.holders.get(self.keys[name]) for name in self.terms[key].names)
         return list(dict.fromkeys([self.main[key], *filter(None, holders)]))
 
     def _is_synonym(self, tag: Tag, term: TermEntry) -> bool:
         """Return whether the tag's own wording is a name of the term. A translation or an alias may be loose."""
-        return bare(tag.name_lt) in map(bare, term.names)
+        return fold_case_and_accents(tag.name_lt) in map(fold_case_and_accents, term.names)
 
 
-def _write_places(places: list[dict[str, object]]) -> None:
+def _bulk_save_tag_hierarchy(places: list[dict[str, object]]) -> None:
     """Save the group, broader terms and related words of many tags. `bulk_update` takes long to build its query."""
     if not places:
         return

@@ -2,14 +2,14 @@
 
 from django.utils.translation import ngettext
 
-from members.people.access import Loss
+from members.people.access import AccessLoss
 from news.calls.closing import close_call
 from news.models import Post, PostQuerySet
 
 
-def preview(loss: Loss) -> list[str]:
+def describe_calls_to_close(loss: AccessLoss) -> list[str]:
     """Return the sentence that says how many calls are closed, or no sentence if none is."""
-    count = _concerned(loss).count()
+    count = _open_calls_of_leaving_member(loss).count()
     if not count:
         return []
     sentence = ngettext(
@@ -20,13 +20,13 @@ def preview(loss: Loss) -> list[str]:
     return [sentence % {"count": count}]
 
 
-def close_calls(loss: Loss) -> None:
+def close_calls_of_leaving_member(loss: AccessLoss) -> None:
     """Close the open calls of a member that leaves. A suspension or a person's removal closes none."""
-    for post in _concerned(loss).select_for_update().order_by("pk"):
+    for post in _open_calls_of_leaving_member(loss).select_for_update().order_by("pk"):
         close_call(post)
 
 
-def _concerned(loss: Loss) -> PostQuerySet:
+def _open_calls_of_leaving_member(loss: AccessLoss) -> PostQuerySet:
     """Return the open calls that the leaving member proposed. Drafts count too, as they may be published later."""
     if not loss.member_leaves:
         return Post.objects.none()

@@ -9,10 +9,10 @@ from news.models import CallAnswer
 
 def withdraw(answers: QuerySet[CallAnswer]) -> None:
     """Mark these answers as withdrawn, and cancel their unsent emails to the calls' authors."""
-    forwarding.recall(answers)
+    forwarding.cancel_answer_emails(answers)
     answers.filter(is_withdrawn=False).update(is_withdrawn=True, changed_at=timezone.now())
 
 
-def change_address(old: str, new: str) -> None:
+def move_answers_to_address(old: str, new: str) -> None:
     """Move the answers that were given from the email address `old` to `new`."""
     CallAnswer.objects.filter(email=old.lower()).update(email=new.lower())

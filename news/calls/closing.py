@@ -14,12 +14,12 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_until_now
-from cluster_portal.base.forms.changes import values
-from cluster_portal.base.forms.editing import digests
+from cluster_portal.base.forms.changes import snapshot_field_values
+from cluster_portal.base.forms.editing import hash_field_values
 from cluster_portal.desk.steps import Preview, Step
 from members.models import Member, User
-from news.calls.desk.after_edit import keep_emails_true
-from news.calls.desk.validation import year_fault
+from news.calls.desk.after_edit import refresh_unsent_emails
+from news.calls.desk.validation import mistyped_year_error
 from news.models import CallPartner, Post
 from news.models.call import OUTCOME_LENGTH
 
@@ -36,7 +36,7 @@ def save_call(post: Post, **changes: object) -> None:
         setattr(post, name, value)
     post.save()
     post.raise_sequence()
-    keep_emails_true(post, before)
+    refresh_unsent_emails(post, before)
 
 
 def close_call(post: Post) -> None:
@@ -93,7 +93,7 @@ class ChangeDeadline(CallStep):
         day: date = self.cleaned_data["answer_by"]
         if day < timezone.localdate():
             raise forms.ValidationError(gettext("This day has passed. Choose today or a later day."))
-        if fault := year_fault(day):
+        if fault := mistyped_year_error(day):
             raise forms.ValidationError(fault)
         return day
 
@@ -166,8 +166,8 @@ class RecordOutcome(CallStep):
 
     def state(self) -> str:
         """Return a fingerprint of the stored outcome and its members, to notice a colleague's change."""
-        stored = values(self.record, ["outcome", "is_joint_project", "outcome_on"])
-        return json.dumps(digests({**stored, "members": self.partner_ids}))
+        stored = snapshot_field_values(self.record, ["outcome", "is_joint_project", "outcome_on"])
+        return json.dumps(hash_field_values({**stored, "members": self.partner_ids}))
 
     def extra_context(self) -> dict[str, Any]:
         """Split the members' checkboxes into those that answered or are listed already, and the others."""

@@ -14,9 +14,9 @@ from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import queue_notification
-from members.emails import to_people
+from members.emails import users_as_recipients
 from members.models import User
-from news.calls.emails import key_of
+from news.calls.emails import call_series_key
 from news.models import CallAnswer
 
 Status = OutgoingMail.Status
@@ -25,26 +25,26 @@ AT_ONCE = 3
 PERIOD = timedelta(days=1)
 
 
-def forward(answer: CallAnswer, author: User, *, has_changed: bool) -> None:
+def email_answer_to_call_author(answer: CallAnswer, author: User, *, has_changed: bool) -> None:
     """Email the answer to the call's author, in place of an earlier version that is still unsent.
 
     An unchanged answer is not emailed again, unless its last email was cancelled. The caller must hold the post's row
     lock.
     """
-    mails = _mails_with([answer])
+    mails = _emails_with_answers([answer])
     latest = mails.order_by("pk").last()
     if latest and not latest.recalled and not has_changed:
         return
-    _cancel(mails)
+    _cancel_and_erase_unsent(mails)
     # If every earlier version was cancelled, the answer is new to the author.
     is_known = mails.filter(status=Status.SENT).exists()
     recent = mails.exclude(status=Status.DISCARDED).filter(created_at__gt=timezone.now() - PERIOD).count()
     queue_notification(
         "news/emails/call_answer",
-        to_people([author]),
+        users_as_recipients([author]),
         {"post": answer.post, "answer": answer, "is_known": is_known},
         topic=answer.topic,
-        series=key_of(answer.post),
+        series=call_series_key(answer.post),
         reply_to=answer.email,
         confidential=True,
     )
@@ -52,30 +52,30 @@ def forward(answer: CallAnswer, author: User, *, has_changed: bool) -> None:
         mails.filter(status=Status.QUEUED).update(due_at=timezone.now() + PERIOD)
 
 
-def recall(answers: Iterable[CallAnswer]) -> None:
+def cancel_answer_emails(answers: Iterable[CallAnswer]) -> None:
     """Cancel the unsent emails with these answers."""
-    _cancel(_mails_with(answers))
+    _cancel_and_erase_unsent(_emails_with_answers(answers))
 
 
-def erase(answers: Iterable[CallAnswer]) -> None:
+def erase_answer_emails(answers: Iterable[CallAnswer]) -> None:
     """Cancel the unsent emails with these answers, and delete the bodies of all of them."""
-    mails = _mails_with(answers)
+    mails = _emails_with_answers(answers)
     mails.recall()
     mails.delete_bodies()
 
 
 @receiver(post_delete, sender=CallAnswer)
-def _erase_with_answer(instance: CallAnswer, **kwargs: object) -> None:
+def _erase_emails_of_deleted_answer(instance: CallAnswer, **kwargs: object) -> None:
     """Erase the emails of an answer that the coordinator has removed, or that went with its post or in a merge."""
-    erase([instance])
+    erase_answer_emails([instance])
 
 
-def _mails_with(answers: Iterable[CallAnswer]) -> OutgoingMailQuerySet:
+def _emails_with_answers(answers: Iterable[CallAnswer]) -> OutgoingMailQuerySet:
     """Return the emails that carry any version of these answers."""
     return OutgoingMail.objects.filter(topic__in=[answer.topic for answer in answers])
 
 
-def _cancel(mails: OutgoingMailQuerySet) -> None:
+def _cancel_and_erase_unsent(mails: OutgoingMailQuerySet) -> None:
     """Cancel those of the emails that are unsent, and delete their bodies."""
     mails.recall()
     mails.filter(recalled=True).delete_bodies()

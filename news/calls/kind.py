@@ -14,14 +14,14 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import short_date
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.base.text.typed_lists import listed
 from members.models import Member, User
 from news.calls import views
 from news.calls.desk import overview, validation
-from news.calls.desk.after_edit import keep_emails_true
-from news.calls.desk.publishing_notes import as_called
+from news.calls.desk.after_edit import refresh_unsent_emails
+from news.calls.desk.publishing_notes import describe_call_for_publishing
 from news.calls.desk.steps import STEPS
 from news.events import calendar
 from news.kinds import PostKind
@@ -57,7 +57,7 @@ class CallKind(PostKind):
         Return error messages by field name. `data` is the form's cleaned data, and `stored` is the post before the
         edit.
         """
-        return validation.call_faults(data, stored)
+        return validation.call_field_errors(data, stored)
 
     @classmethod
     def finish_cleaning(cls, form: "PostForm") -> None:
@@ -76,7 +76,7 @@ class CallKind(PostKind):
         """
         if before.is_call:
             post.raise_sequence()
-            keep_emails_true(post, before)
+            refresh_unsent_emails(post, before)
 
     # The rest of the desk
 
@@ -89,7 +89,7 @@ class CallKind(PostKind):
 
     def overview_context(self, request: HttpRequest) -> dict[str, Any]:
         """Return the call's figures, answers, outcome and next actions for its overview."""
-        return overview.context(request, self.post)
+        return overview.overview_context(request, self.post)
 
     def details(self) -> "list[tuple[StrOrPromise, object]]":
         """Return the call's last day, its offers and who reads the answers, followed by the details of every post."""
@@ -103,7 +103,7 @@ class CallKind(PostKind):
         elif has_author:
             who_reads = _("The coordinator and the partner search’s author")
         return [
-            (_("last day to answer"), date_format(required(post.answer_by), "DATE_FORMAT")),
+            (_("last day to answer"), date_format(require_not_none(post.answer_by), "DATE_FORMAT")),
             (_("offers that it concerns"), listed(post.tags())),
             (_("Who sees the answers"), who_reads),
             *super().details(),
@@ -112,7 +112,7 @@ class CallKind(PostKind):
     def desk_summary(self) -> str:
         """Return the last day of an open call, or the outcome of a closed one, for the desk's list of posts."""
         if self.post.takes_answers:
-            return gettext("Answers until %(day)s") % {"day": short_date(required(self.post.answer_by))}
+            return gettext("Answers until %(day)s") % {"day": short_date(require_not_none(self.post.answer_by))}
         if self.post.outcome:
             return shorten(self.post.outcome, OUTCOME_LENGTH_IN_LIST)
         return gettext("The partner search is closed")
@@ -121,11 +121,11 @@ class CallKind(PostKind):
 
     def publishing_notes(self) -> list[str]:
         """Return the publishing page's notes on the call: its last day, and which members offer what it seeks."""
-        return as_called(self.post)
+        return describe_call_for_publishing(self.post)
 
     def why_too_late(self, at: datetime) -> str:
         """Return an error message if the call would be closed at the publication time `at`, or else an empty string."""
-        if at < required(self.post.closes_at):
+        if at < require_not_none(self.post.closes_at):
             return ""
         message = gettext(
             "The partner search “%(title)s” would be closed by then. Choose an earlier time, or change its last day."
@@ -142,7 +142,7 @@ class CallKind(PostKind):
 
     def panel_context(self, user: User | AnonymousUser, person: Respondent | None) -> dict[str, Any]:
         """Return the context of the panel with the answer forms on the call's page."""
-        return views.panel(self.post, user, person)
+        return views.answer_panel_context(self.post, user, person)
 
     def feed_updated_at(self) -> datetime:
         """Return when the call's Atom feed entry last changed: its publication, last edit or passed deadline.
@@ -150,7 +150,7 @@ class CallKind(PostKind):
         The deadline counts as a change so that feed readers fetch the closed call again.
         """
         edited_at = super().feed_updated_at()
-        closes_at = required(self.post.closes_at)
+        closes_at = require_not_none(self.post.closes_at)
         if closes_at <= timezone.now():
             return max(edited_at, closes_at)
         return edited_at
@@ -161,7 +161,7 @@ class CallKind(PostKind):
 
     def calendar_entry(self) -> icalendar.Event:
         """Return the all-day calendar entry for the last day to answer the call."""
-        return calendar.last_day(self.post)
+        return calendar.call_deadline_entry(self.post)
 
     # The invitation
 
@@ -202,4 +202,4 @@ class CallKind(PostKind):
 
     def respond(self, request: HttpRequest, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
         """Serve the page on which the person answers the call. `afterwards` is the response to return on success."""
-        return views.answer(request, self.post, person, afterwards)
+        return views.handle_answer_form(request, self.post, person, afterwards)

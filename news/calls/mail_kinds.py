@@ -8,14 +8,14 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.text.typed_lists import listed
 from cluster_portal.mail.kinds import SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
-from cluster_portal.mail.placeholders import link_placeholder, main_link, text_placeholder
+from cluster_portal.mail.placeholders import link_placeholder, main_link_placeholder, text_placeholder
 from cluster_portal.mail.topics import Topics
 from news.mail.mail_kinds import LINK, WHOLE_TEXT, post_url
 
 ANSWERED = _("You received this email because your organisation responded to this partner search.")
 
 
-def wanted_offers(context: Context) -> str:
+def describe_wanted_offers(context: Context) -> str:
     """Return an email's line "Wanted: …" with the products or services that a call seeks, or "" if it names none."""
     names = listed(context["post"].tags())
     if not names:
@@ -33,7 +33,7 @@ def full_text_url(context: Context) -> object:
     return LINK(context)
 
 
-def _who_is_looking(context: Context) -> str:
+def _describe_proposing_member(context: Context) -> str:
     """Return the sentence that names the member that proposed the call, or "" for the cluster's own call."""
     source = context["post"].source
     if source is None:
@@ -41,7 +41,7 @@ def _who_is_looking(context: Context) -> str:
     return gettext("%(member)s, a member of the cluster, is looking for a partner.") % {"member": source.name}
 
 
-def _writer(context: Context) -> str:
+def _respondent_name_and_address(context: Context) -> str:
     """Return the name and the email address of the person who wrote the answer."""
     answer = context["answer"]
     if answer.name:
@@ -49,7 +49,7 @@ def _writer(context: Context) -> str:
     return answer.email
 
 
-def _what_happened(context: Context) -> str:
+def _describe_new_or_changed_answer(context: Context) -> str:
     """Return the words that say which member has answered, or has changed an answer that the author already got."""
     message = gettext("%(member)s has answered your partner search")
     if context["is_known"]:
@@ -76,7 +76,7 @@ KINDS = [
                 "source",
                 _("the member that is looking for a partner, if a member proposed the partner search"),
                 _("Alfa, a member of the cluster, is looking for a partner."),
-                _who_is_looking,
+                _describe_proposing_member,
             ),
             WHOLE_TEXT,
             DAY,
@@ -85,7 +85,7 @@ KINDS = [
                 "offers",
                 _("the offers that it concerns, where it names any"),
                 _("Wanted: laser cutting"),
-                wanted_offers,
+                describe_wanted_offers,
             ),
             text_placeholder(
                 "readers",
@@ -93,7 +93,7 @@ KINDS = [
                 _("The coordinator and the other members will see your answer."),
                 "post.who_reads",
             ),
-            main_link(_("link: to answer"), LINK),
+            main_link_placeholder(_("link: to answer"), LINK),
         ),
         reason=SUBSCRIBED,
         announcement=Announcement.NEWS,
@@ -108,17 +108,17 @@ KINDS = [
                 "answered",
                 _("who has answered, or has changed the answer"),
                 _("Alfa has answered your partner search"),
-                _what_happened,
+                _describe_new_or_changed_answer,
             ),
             text_placeholder("text", _("the answer"), _("We can weld the frames."), "answer.text", required=True),
             Placeholder(
                 "person",
                 _("the name and email address of the person who answered"),
                 "Ona Jonaitė (ona@example.org)",
-                _writer,
+                _respondent_name_and_address,
                 required=True,
             ),
-            main_link(_("link: the answers on the partner search’s page"), _answers_url),
+            main_link_placeholder(_("link: the answers on the partner search’s page"), _answers_url),
         ),
         reason=_("You received this email because you proposed this partner search."),
     ),

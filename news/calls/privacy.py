@@ -11,5 +11,5 @@ def erase_answers(answers: QuerySet[CallAnswer]) -> int:
 
     The member's interest stays on record.
     """
-    forwarding.erase(answers)
+    forwarding.erase_answer_emails(answers)
     return answers.update(name="", email="", text="")

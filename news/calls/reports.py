@@ -15,7 +15,7 @@ def figures(year: int) -> list[ReportRow]:
     """Return the report's rows that count the year's calls for partners and joint projects, unless none existed yet."""
     calls = Post.objects.live().filter(is_call=True, published_at__year__lte=year)
     years = dict(calls.values_list("pk", "published_at__year"))
-    projects = list(_projects(year).values_list("pk", flat=True))
+    projects = list(_joint_projects_in_year(year).values_list("pk", flat=True))
     if not years and not projects:
         return []
     published = [pk for pk, published_in in years.items() if published_in == year]
@@ -25,7 +25,7 @@ def figures(year: int) -> list[ReportRow]:
     ]
 
 
-def _projects(year: int) -> QuerySet[Post]:
+def _joint_projects_in_year(year: int) -> QuerySet[Post]:
     """Return the joint projects whose outcome is dated in the year, in order of that date."""
     return Post.objects.joint_projects().filter(outcome_on__year=year).order_by("outcome_on", "pk")
 
@@ -33,7 +33,10 @@ def _projects(year: int) -> QuerySet[Post]:
 def _projects_with_members(year: int) -> list[tuple[Post, str]]:
     """Return each of the year's joint projects together with the names of the members that took part."""
     partners = Prefetch("partners", CallPartner.objects.select_related("member").order_by("member__name"))
-    return [(post, ", ".join(map(str, post.partners.all()))) for post in _projects(year).prefetch_related(partners)]
+    return [
+        (post, ", ".join(map(str, post.partners.all())))
+        for post in _joint_projects_in_year(year).prefetch_related(partners)
+    ]
 
 
 def chapter(year: int, reader: Account) -> Chapter | None:
@@ -49,7 +52,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     return Chapter(_("Joint projects of members"), parts)
 
 
-def joint_projects(year: int) -> list[ReportRow]:
+def joint_project_rows(year: int) -> list[ReportRow]:
     """Return a row of the workbook for each of the year's joint projects."""
     return [
         ReportRow(post.title, [post.outcome, names or None], Subject(Post, post.pk).url)
@@ -62,7 +65,7 @@ YEAR = [
         name="projects",
         title=gettext_lazy("Joint projects of members"),
         columns=[gettext_lazy("What came of it"), gettext_lazy("Members that took part")],
-        rows=joint_projects,
+        rows=joint_project_rows,
         subject=gettext_lazy("Partner search"),
     )
 ]

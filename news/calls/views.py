@@ -15,23 +15,23 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.base.forms import unsent
-from cluster_portal.base.forms.editing import SeenForm, digests
-from cluster_portal.base.required import required
+from cluster_portal.base.forms.editing import OptimisticLockForm, hash_field_values
+from cluster_portal.base.required import require_not_none
 from members.models import Member, User
-from members.people.represented import members_of_address, represented_by
+from members.people.represented import members_of_address, members_represented_by
 from members.permissions import may_read_for_members
 from news.calls import forwarding
 from news.calls.answers import withdraw
 from news.models import CallAnswer, Post
 from news.models.answer import ANSWER_LENGTH
 from news.permissions import readable_posts
-from news.respondents import Respondent, logged_in
-from news.slugs import find_post
+from news.respondents import Respondent, respondent_for_user
+from news.slugs import get_post_by_slug_or_404
 
 PAGE = "news/calls/answer.html"
 
 
-class CallAnswerForm(SeenForm):
+class CallAnswerForm(OptimisticLockForm):
     """The form for one member's answer to a call.
 
     It is refused once if a colleague changed the answer, or its readers changed, after the page was opened. So nobody
@@ -67,12 +67,12 @@ class CallAnswerForm(SeenForm):
         shown = {"text": self.answer and self.answer.text, "is_shared": post.shares_answers}
         if self.author:
             shown["goes_to"] = str(post.member_id)
-        state = json.dumps(digests(shown))
+        state = json.dumps(hash_field_values(shown))
         # The text of a withdrawn answer is offered again.
         initial = {"text": stored.text if stored else ""}
         super().__init__(data, state=state, initial=initial, auto_id=f"id_%s_{member.pk}")
 
-    def repeats(self, person: Respondent) -> bool:
+    def is_repeat_submission(self, person: Respondent) -> bool:
         """Return whether this person has already saved the submitted text, as after a double click.
 
         Call `is_valid` first.
@@ -82,7 +82,7 @@ class CallAnswerForm(SeenForm):
         return self.answer.email == person.email and self.answer.text == self.cleaned_data.get("text")
 
 
-def panel(
+def answer_panel_context(
     post: Post, user: User | AnonymousUser, person: Respondent | None, sent: CallAnswerForm | None = None
 ) -> dict[str, Any]:
     """Return the context of `news/calls/panel.html`, with an answer form for each member that `person` represents.
@@ -114,11 +114,11 @@ def panel(
     }
     # An emailed link is not enough to read the results, because it can be forwarded.
     if post.pk and may_read_for_members(user):
-        context |= _results(post, user, members)
+        context |= _outcome_and_answers_context(post, user, members)
     return context
 
 
-def _results(post: Post, user: User | AnonymousUser, members: list[Member]) -> dict[str, object]:
+def _outcome_and_answers_context(post: Post, user: User | AnonymousUser, members: list[Member]) -> dict[str, object]:
     """Return the panel's outcome and the answers that the logged-in user may read.
 
     `received` has those that went to the user as the call's author. `others` has the remaining shared ones, except
@@ -141,15 +141,21 @@ def _results(post: Post, user: User | AnonymousUser, members: list[Member]) -> d
     }
 
 
-@unsent.keeps_typed
-def from_page(request: HttpRequest, slug: str) -> HttpResponseBase:
+@unsent.preserves_unsent_input
+def logged_in_answer_view(request: HttpRequest, slug: str) -> HttpResponseBase:
     """Show the logged-in user's page for answering a call for partners, or on POST save or withdraw their answer."""
-    post = find_post(readable_posts(request.user).filter(is_call=True), slug)
-    return answer(request, post, required(logged_in(request.user)), redirect(post), unsent.typed(request))
+    post = get_post_by_slug_or_404(readable_posts(request.user).filter(is_call=True), slug)
+    return handle_answer_form(
+        request,
+        post,
+        require_not_none(respondent_for_user(request.user)),
+        redirect(post),
+        unsent.recover_unsent_input(request),
+    )
 
 
 @transaction.atomic
-def answer(
+def handle_answer_form(
     request: HttpRequest, post: Post, person: Respondent, afterwards: HttpResponseBase, waiting: QueryDict | None = None
 ) -> HttpResponseBase:
     """Show the person's forms for answering a call for partners, or on POST save or withdraw an answer.
@@ -162,7 +168,7 @@ def answer(
     if is_sent:
         data = request.POST
 
-    represented = represented_by(person.email)
+    represented = members_represented_by(person.email)
     member = next((one for one in represented if str(one.pk) == data.get("member")), None)
     if is_sent and member:
         post.render_ahead()
@@ -181,10 +187,10 @@ def answer(
             return afterwards
         if form.is_valid():
             saved = save_answer(post, form.member, form.cleaned_data["text"], person, author=form.author)
-            messages.success(request, _thanks(saved, form.author))
+            messages.success(request, _answer_saved_message(saved, form.author))
             return afterwards
-        if form.repeats(person):
-            messages.success(request, _thanks(required(form.answer), form.author))
+        if form.is_repeat_submission(person):
+            messages.success(request, _answer_saved_message(require_not_none(form.answer), form.author))
             return afterwards
 
     can_be_corrected = form is not None and post.takes_answers and bool(form.errors)
@@ -194,11 +200,11 @@ def answer(
         "is_refused": is_sent and not can_be_corrected,
         "typed": data.get("text", ""),
     }
-    context |= panel(post, request.user, person, form)
+    context |= answer_panel_context(post, request.user, person, form)
     return render(request, PAGE, context, status=422 if is_sent else 200)
 
 
-def _thanks(saved: CallAnswer, author: User | None) -> str:
+def _answer_saved_message(saved: CallAnswer, author: User | None) -> str:
     """Return the message that says who has the saved answer. `author` is the call's acting author."""
     if saved.is_for_author and author:
         return gettext("Thank you. The coordinator and the member that is looking for a partner have your answer.")
@@ -229,7 +235,7 @@ def save_answer(
     has_changed = not same.exists()
     saved, _is_new = CallAnswer.objects.update_or_create(post=post, member=member, defaults=values)
     if author:
-        forwarding.forward(saved, author, has_changed=has_changed)
+        forwarding.email_answer_to_call_author(saved, author, has_changed=has_changed)
     else:
-        forwarding.recall([saved])
+        forwarding.cancel_answer_emails([saved])
     return saved

@@ -19,7 +19,7 @@ class Action(NamedTuple):
     hint: str = ""
 
 
-def invitation(post: Post, invited: InvitationsSent) -> Action | None:
+def invite_action(post: Post, invited: InvitationsSent) -> Action | None:
     """Return the action that sends the first or another invitation, or None if nobody can register or answer."""
     if post.is_hidden or not post.kind.is_inviting:
         return None

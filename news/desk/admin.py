@@ -23,10 +23,10 @@ from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.overviews import AdminWithOverview
 from cluster_portal.desk.steps import Step
-from news.desk.filters import StateFilter, asks_for_any_kind
+from news.desk.filters import StateFilter, is_search_filter_or_action
 from news.desk.form_page import build_fieldsets, build_offers_field, kind_in_form
 from news.desk.forms import PostForm
-from news.desk.mailings import mailings_about
+from news.desk.mailings import mailings_to_respondents
 from news.desk.overview import post_overview
 from news.desk.preview import preview_unsaved
 from news.desk.publishing_views import PUBLISH_URL_NAME, UNPUBLISH_URL_NAME, redirect_to_step
@@ -34,11 +34,11 @@ from news.desk.saving import save_post
 from news.desk.urls import post_urls
 from news.kinds import PostKind
 from news.models import Post
-from news.pictures import remove_unshown
+from news.pictures import delete_pictures_no_longer_used
 from news.proposals import accepting
 from news.proposals.desk.editing_first import form_class_for_proposal, requested_proposal_pk
 from news.proposals.desk.views import count_waiting_proposals
-from news.proposals.emails import author_awaits_news, tell_of_deletion
+from news.proposals.emails import has_author_to_notify, notify_author_of_deletion
 
 
 @admin.register(Post)
@@ -110,7 +110,7 @@ class PostAdmin(AdminWithOverview[Post]):
     def get_list_display(self, request: HttpRequest) -> tuple[str, ...]:
         """Return the list's columns. The one for events and calls is left out while only plain news is listed."""
         columns = ("title_lt", "state", "public_from", "member")
-        if asks_for_any_kind(request):
+        if is_search_filter_or_action(request):
             return (*columns, "event_day")
         return columns
 
@@ -247,7 +247,7 @@ class PostAdmin(AdminWithOverview[Post]):
         context = {
             "section": post.kind.desk_section,
             "back_link": Link(post.title, Subject(Post, post.pk).url),
-            "author_is_emailed": author_awaits_news(post),
+            "author_is_emailed": has_author_to_notify(post),
         }
         response = super().delete_view(request, object_id, context)
         if response.status_code == HTTPStatus.FOUND:
@@ -264,7 +264,7 @@ class PostAdmin(AdminWithOverview[Post]):
 
         The author of a proposed post that has never appeared is told, because they still wait for it.
         """
-        tell_of_deletion(obj)
-        mailings_about(obj).delete()
+        notify_author_of_deletion(obj)
+        mailings_to_respondents(obj).delete()
         super().delete_model(request, obj)
-        remove_unshown([obj.body_lt, obj.body_en])
+        delete_pictures_no_longer_used([obj.body_lt, obj.body_en])

@@ -10,7 +10,7 @@ from cluster_portal.base.dates import short_date
 from news.models import Document
 
 
-def as_choice(file: Document) -> SafeString:
+def file_checkbox_label(file: Document) -> SafeString:
     """Return the HTML label of the checkbox that removes an attached file: a link to it and its upload time.
 
     The time distinguishes files that have the same name.
@@ -19,7 +19,7 @@ def as_choice(file: Document) -> SafeString:
     return format_html('<span><a href="{}">{}</a> <small>{}</small></span>', file.get_absolute_url(), file.name, moment)
 
 
-def refuse_too_many(count: int) -> None:
+def validate_file_count(count: int) -> None:
     """Raise ValidationError if `count` is more files than a post may have."""
     if count > settings.ATTACHMENTS_MAX:
         raise ValidationError(_("A post can have at most %(count)d files.") % {"count": settings.ATTACHMENTS_MAX})

@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.mail.models import LETTER, REMINDER, OutgoingMail
 from members.desk.mailing_rows import COUNTS, EmailRow, mailing_rows
 from members.models import Mailing
-from news.desk.mailings import mailings_about, mailings_to_members_about
+from news.desk.mailings import mailings_to_members_about, mailings_to_respondents
 from news.models import Post
 
 # The title and the icon of each kind of email that is listed. Those that answer one person's action are not.
@@ -29,14 +29,14 @@ LISTED = {
 }
 
 
-def rows_about(post: Post, *, links_to_outbox: bool, with_members: bool = False) -> list[EmailRow]:
+def email_rows_for_post(post: Post, *, links_to_outbox: bool, with_members: bool = False) -> list[EmailRow]:
     """Return the rows of the post's tab "Emails": drafts first, and then the newest first.
 
     With `links_to_outbox`, an email that has no page of its own links to its lines among the outgoing emails.
     `with_members` adds what was written to all members, which only staff who work on members may see.
     """
-    rows = mailing_rows(list(_mailings(post, with_members=with_members)))
-    for batch in _batches(post).annotate(at=Max("created_at"), **COUNTS):
+    rows = mailing_rows(list(_staff_mailings_about(post, with_members=with_members)))
+    for batch in _emails_by_kind_and_day(post).annotate(at=Max("created_at"), **COUNTS):
         title, icon = LISTED[batch["listed_as"]]
         url = ""
         if links_to_outbox:
@@ -48,17 +48,20 @@ def rows_about(post: Post, *, links_to_outbox: bool, with_members: bool = False)
 
 def count_rows(post: Post, *, with_members: bool = False) -> int:
     """Return the number of rows in the post's tab "Emails"."""
-    return _mailings(post, with_members=with_members).count() + _batches(post).distinct().count()
+    return (
+        _staff_mailings_about(post, with_members=with_members).count()
+        + _emails_by_kind_and_day(post).distinct().count()
+    )
 
 
-def _mailings(post: Post, *, with_members: bool) -> QuerySet[Mailing]:
+def _staff_mailings_about(post: Post, *, with_members: bool) -> QuerySet[Mailing]:
     """Return what staff have written about the post, with or without the emails to all members."""
     if with_members:
-        return mailings_about(post) | mailings_to_members_about(post)
-    return mailings_about(post)
+        return mailings_to_respondents(post) | mailings_to_members_about(post)
+    return mailings_to_respondents(post)
 
 
-def _batches(post: Post) -> QuerySet:
+def _emails_by_kind_and_day(post: Post) -> QuerySet:
     """Return the post's outgoing emails of the `LISTED` kinds, grouped by kind and day."""
     # Tests have no series.
     in_series = Q(topic=post.topic) & ~Q(series="") & ~Q(occasion__startswith="mailing:")

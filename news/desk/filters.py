@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 
-def asks_for_any_kind(request: HttpRequest) -> bool:
+def is_search_filter_or_action(request: HttpRequest) -> bool:
     """Return whether the request searches or filters the list, or applies an action to posts that it names."""
     if request.method == "POST" and request.POST.get("select_across") != "1":
         return True
@@ -51,7 +51,7 @@ class StateFilter(admin.SimpleListFilter):
     def queryset(self, request: HttpRequest, queryset: QuerySet[Post]) -> QuerySet[Post]:
         """Return the posts of the selected state or kind. The unfiltered list lacks kinds that have their own."""
         posts = cast(PostQuerySet, queryset)
-        if not asks_for_any_kind(request):
+        if not is_search_filter_or_action(request):
             elsewhere = [kind for kind in registered_kinds() if kind.desk_list_url_name != NewsKind.desk_list_url_name]
             return posts.filter(**{kind.flag: False for kind in elsewhere})
         news = posts.in_news()

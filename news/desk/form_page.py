@@ -6,7 +6,7 @@ from django.http import HttpRequest
 from django.utils.translation import gettext_lazy as _
 
 from members.organisation.forms import TagsField
-from news.kinds import PostKind, flag_fields, kind_named, registered_kinds
+from news.kinds import PostKind, kind_flag_field_names, kind_named, registered_kinds
 from news.models import Post
 from news.permissions import may_choose_member
 
@@ -19,7 +19,9 @@ def kind_in_form(request: HttpRequest, post: Post | None) -> type[PostKind] | No
     """
     if post is None:
         return kind_named(request.GET.get("kind", ""))
-    if request.method == "POST" and any(bool(request.POST.get(flag)) != getattr(post, flag) for flag in flag_fields()):
+    if request.method == "POST" and any(
+        bool(request.POST.get(flag)) != getattr(post, flag) for flag in kind_flag_field_names()
+    ):
         return None
     return type(post.kind)
 
@@ -29,7 +31,7 @@ def may_have_been_read(post: Post | None) -> bool:
     return post is not None and (bool(post.corrections_lt) or not post.is_hidden)
 
 
-def later_fields(kind: type[PostKind], post: Post | None) -> tuple[str, ...]:
+def _fields_shown_once_published(kind: type[PostKind], post: Post | None) -> tuple[str, ...]:
     """Return the kind's `later_form_fields` if the post has appeared or they have values, and otherwise none."""
     has_values = post is not None and any(getattr(post, name) for name in kind.later_form_fields)
     if may_have_been_read(post) or has_values:
@@ -55,11 +57,11 @@ def build_fieldsets(request: HttpRequest, post: Post | None) -> list[tuple[Any, 
     if only_kind:
         fieldsets.append((None, {"fields": ["title_lt", *only_kind.form_rows(), *text_fields]}))
         english_fields[1:1] = only_kind.english_form_fields
-        more_fields += later_fields(only_kind, post)
+        more_fields += _fields_shown_once_published(only_kind, post)
     else:
         fieldsets.append((None, {"fields": ["title_lt", *text_fields]}))
         for kind in registered_kinds():
-            fields = kind.form_fields + kind.english_form_fields + later_fields(kind, post)
+            fields = kind.form_fields + kind.english_form_fields + _fields_shown_once_published(kind, post)
             fieldsets.append((None, {"fields": fields, "classes": ["desk-optional"]}))
 
     fieldsets.append((_("English"), {"fields": english_fields, "classes": ["collapse"]}))

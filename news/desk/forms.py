@@ -13,14 +13,14 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm
-from cluster_portal.base.uploads.attachments import size_limit
+from cluster_portal.base.uploads.attachments import format_size_limit
 from cluster_portal.base.uploads.documents import DocumentsField, RemovedFilesField
 from cluster_portal.base.uploads.pictures import KeepsPicture
-from news.desk.documents import as_choice, refuse_too_many
+from news.desk.documents import file_checkbox_label, validate_file_count
 from news.kinds import PostKind, registered_kinds
 from news.models import Document, Picture, Post
-from news.pictures import insert_picture, refuse_missing, resize_upload
-from news.text import refuse_foreign_pictures
+from news.pictures import insert_picture, resize_upload, validate_and_lock_pictures
+from news.text import validate_picture_src_and_alt
 
 DAY_AND_TIME = _("Enter the day and time, for example, 2027-05-14 10:30.")
 STARTS_WITH_DATE = re.compile(r"\d{4}-\d\d-\d\d: ")
@@ -124,15 +124,15 @@ class PostForm(EditForm):
         super().__init__(*args, **kwargs)
         self.kinds = [kind for kind in registered_kinds() if kind.flag in self.fields]
         if self.only_kind and self.kinds:
-            self.fix_flag(self.only_kind.flag)
+            self.set_and_hide_kind_flag(self.only_kind.flag)
             for name, hint in self.only_kind.help_texts(self.instance).items():
                 self.fields[name].help_text = hint
         self.fields["slug"].required = False
         for name in ("body_lt", "body_en"):
-            self.fields[name].validators += [refuse_foreign_pictures, refuse_missing]
+            self.fields[name].validators += [validate_picture_src_and_alt, validate_and_lock_pictures]
         self.fields["new_files"].help_text = gettext(
             "PDF, documents, workbooks or slides, up to %(size)s each. Whoever sees the post can open them."
-        ) % {"size": size_limit()}
+        ) % {"size": format_size_limit()}
         # `upload_size.js` reads these attributes to refuse an upload that is too large before it is sent.
         too_large = gettext(
             "At most %(max)d MB can be sent at a time. Choose fewer files, and add the rest after saving."
@@ -144,11 +144,11 @@ class PostForm(EditForm):
         self.documents = self.instance.files()
         if self.documents:
             removed_files = cast(RemovedFilesField, self.fields["removed_files"])
-            removed_files.choices = [(document.pk, as_choice(document)) for document in self.documents]
+            removed_files.choices = [(document.pk, file_checkbox_label(document)) for document in self.documents]
         else:
             del self.fields["removed_files"]
 
-    def fix_flag(self, flag: str) -> None:
+    def set_and_hide_kind_flag(self, flag: str) -> None:
         """Set the flag of the form's only kind, and hide its checkbox."""
         self.initial[flag] = True
         self.fields[flag].widget = forms.HiddenInput()
@@ -196,14 +196,14 @@ class PostForm(EditForm):
         self.check_files(cleaned)
         for name in ("corrections_lt", "corrections_en"):
             if name in cleaned:
-                cleaned[name] = with_dates(cleaned[name])
+                cleaned[name] = _add_dates_to_corrections(cleaned[name])
         if not cleaned.get("slug") and "slug" not in self.errors:
             lock_table(Post)
             cleaned["slug"] = Post.free_slug(cleaned.get("title_lt", ""))
         if cleaned.get("body_en") and cleaned.get("corrections_lt") and not cleaned.get("corrections_en"):
             self.add_error("corrections_en", gettext("Write it in English as well: the post has an English text."))
         if self.instance.status == Post.Status.FOR_MEMBERS and not (cleaned["members_only"] or self.errors):
-            self.ask_before_opening()
+            self.confirm_making_public()
         for kind in registered_kinds():
             kind.finish_cleaning(self)
         return cleaned
@@ -220,21 +220,21 @@ class PostForm(EditForm):
                 for name, message in kind.validate(data, self.instance).items():
                     self.add_error(name, message)
 
-    def ask_before_opening(self) -> None:
+    def confirm_making_public(self) -> None:
         """Ask for a confirmation before a members-only post becomes public, since copies cannot be recalled."""
         message = gettext(
             "Not saved yet: “For members only” is unticked, so everyone would see this post and its files. If that is"
             " what you want, save again."
         )
-        self.ask_once("asked", None, message)
+        self.require_resubmit_to_confirm("asked", None, message)
 
-    def ask_once(self, question: str, field: str | None, message: str) -> None:
+    def require_resubmit_to_confirm(self, question: str, field: str | None, message: str) -> None:
         """Reject the form with `message` on the first submit only, so that submitting again confirms it.
 
         The error is shown on `field`. `question` is a key that must start with "asked". The hidden field `seen` stores
         it to remember that the message was shown.
         """
-        asked = {name: True for name in self.fingerprints() if name.startswith("asked")}
+        asked = {name: True for name in self.shown_value_hashes() if name.startswith("asked")}
         if question not in asked and "_preview" not in self.data:
             self.show_as_seen({**self.stored, **asked, question: True})
             self.add_error(field, message)
@@ -243,7 +243,7 @@ class PostForm(EditForm):
         """Add an error if the post would have too many files after this edit."""
         remaining = [document for document in self.documents if document.pk not in data.get("removed_files", [])]
         try:
-            refuse_too_many(len(remaining) + len(data.get("new_files", [])))
+            validate_file_count(len(remaining) + len(data.get("new_files", [])))
         except ValidationError as error:
             self.add_error("new_files", error)
 
@@ -286,7 +286,7 @@ class PostForm(EditForm):
         return saved
 
 
-def with_dates(corrections: str) -> str:
+def _add_dates_to_corrections(corrections: str) -> str:
     """Put today's date before each line that does not start with a date, and drop blank lines."""
     today = f"{timezone.localdate():%Y-%m-%d}: "
     lines = []

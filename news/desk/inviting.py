@@ -16,9 +16,9 @@ from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import Announcement
-from cluster_portal.mail.outbox import Letter, Recipient, render_letters, without_repeats
-from cluster_portal.mail.views import framed
-from members.mailing_recipients import Reach
+from cluster_portal.mail.outbox import Letter, Recipient, deduplicate_recipients, render_letters
+from cluster_portal.mail.views import iframe_response
+from members.mailing_recipients import MailingRecipients
 from members.models import Member, User
 from news.desk.publishing_steps import WHOLE_TEXT_FOR_MEMBERS
 from news.mail import audiences, emails, inviting
@@ -61,17 +61,17 @@ class InviteStep(Step[Post]):
         """
         super().__init__(data, record=post)
         self.may_email_all = may_email_all
-        self.sent = inviting.invitations_sent(post)
-        self.uninvited: dict[str, Reach] = {}
+        self.sent = inviting.summarise_sent_invitations(post)
+        self.uninvited: dict[str, MailingRecipients] = {}
         allowed: QuerySet[Member] = Member.objects.none()
         matching = post.kind.matching_members()
         if matching is not None:
             allowed = matching
-            self.uninvited["matching"] = audiences.reach_of(post, allowed)
+            self.uninvited["matching"] = audiences.recipients_and_skipped_members(post, allowed)
         if may_email_all:
             allowed = Member.objects.public()
-            self.uninvited["all"] = audiences.reach_of(post, allowed)
-        self.unanswered = inviting.unanswered(post, allowed)
+            self.uninvited["all"] = audiences.recipients_and_skipped_members(post, allowed)
+        self.unanswered = inviting.people_to_invite_again(post, allowed)
         groups = {
             "unanswered": self.unanswered.people,
             **{name: reach.recipients for name, reach in self.uninvited.items()},
@@ -124,7 +124,7 @@ class InviteStep(Step[Post]):
             sentences.append(_("Subscribers who represent no member get it as ordinary news."))
         return Preview([*sentences, *self.notes()])
 
-    def reaches(self) -> list[tuple[str, Reach]]:
+    def reaches(self) -> list[tuple[str, MailingRecipients]]:
         """Return a (caption, recipients) pair for each group of members, to show who is left out and why."""
         reaches = [(gettext("The repeated invitation"), self.unanswered.members)]
         if "matching" in self.uninvited and ("matching" in self.groups or not self.may_email_all):
@@ -145,7 +145,7 @@ class InviteStep(Step[Post]):
             kind, readers, {"post": post, "has_files": bool(post.files()), "link": post.emailed_link}, None
         )
 
-    def letter_in(self, language: str) -> Letter:
+    def invitation_in_language(self, language: str) -> Letter:
         """Return the invitation in this language. Raise Http404 if it cannot be sent, or no recipient reads that."""
         if not self.obstacles():
             for letter in self.letters():
@@ -163,7 +163,7 @@ class InviteStep(Step[Post]):
                 emails.send_post(self.record, audiences.Audience(people, Announcement.NEWS))
             else:
                 emails.send_post(self.record, audiences.Audience(people, Announcement.MAILINGS))
-        emailed = without_repeats(person for people in chosen.values() for person in people)
+        emailed = deduplicate_recipients(person for people in chosen.values() for person in people)
         return gettext("Emails being sent: %(count)d.") % {"count": len(emailed)}
 
 
@@ -177,5 +177,5 @@ def invite_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpRes
     post = post_admin.get_editable_or_404(request, pk)
     step = InviteStep(submitted_data(request), post, may_email_all=may_email_all_members(request.user))
     if "letter" in request.GET:
-        return framed(request, step.letter_in(request.GET["letter"]).html)
+        return iframe_response(request, step.invitation_in_language(request.GET["letter"]).html)
     return post_admin.run_step(request, step)

@@ -10,7 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.timeline import Entry
@@ -19,23 +19,25 @@ from members.models import Member
 from news.models import CallAnswer, CallPartner, Post, Registration
 
 
-def _registrations() -> QuerySet:
+def _dated_registrations() -> QuerySet:
     """Return the standing registrations, each dated by its event if the person attended, or else by its making."""
     attended = When(attended=True, post__starts_at__lte=timezone.now(), then="post__starts_at")
     return Registration.objects.listed().annotate(at=Case(attended, default="created_at"))
 
 
-def _attendances() -> QuerySet:
+def _dated_attendances() -> QuerySet:
     """Return the registrations of those who were present at an event that was held, each dated by the event."""
     return Registration.objects.filter(attended=True, post__in=Post.objects.held()).annotate(at=F("post__starts_at"))
 
 
-def _events_turnout(member: Member, entries: list[Entry], since: datetime) -> Turnout:
+def _count_attended_events(member: Member, entries: list[Entry], since: datetime) -> Turnout:
     """Count the events at which somebody from the member was present, out of all that were held."""
     present = member.registrations.listed().filter(attended=True, post=OuterRef("pk"))
-    events = [(required(start), came) for start, came in Post.objects.held().values_list("starts_at", Exists(present))]
+    events = [
+        (require_not_none(start), came) for start, came in Post.objects.held().values_list("starts_at", Exists(present))
+    ]
     moments = [start for start, came in events if came]
-    return _turnout(moments, since, out_of=sum(start >= since for start, _came in events))
+    return _count_turnout_since(moments, since, out_of=sum(start >= since for start, _came in events))
 
 
 def _event_entries(member: Member) -> list[Entry]:
@@ -48,14 +50,16 @@ def _event_entry(event: Post, people: list[Registration]) -> Entry:
     """Return an entry that names those of the people who attended or, if nobody did, all who registered."""
     present = [person for person in people if person.attended]
     if present and event.has_begun:
-        return _entry(event, required(event.starts_at), "check", _("Attended the event"), _names(present))
+        return _entry_linking_to_post(
+            event, require_not_none(event.starts_at), "check", _("Attended the event"), _join_registered_names(present)
+        )
     what = _("On the waiting list:")
     if any(person.has_place for person in people):
         what = _("Registered for the event")
-    return _entry(event, people[-1].created_at, "calendar", what, _names(people))
+    return _entry_linking_to_post(event, people[-1].created_at, "calendar", what, _join_registered_names(people))
 
 
-def _answers() -> QuerySet:
+def _dated_call_answers() -> QuerySet:
     """Return the standing answers to calls, each dated by its last change."""
     return CallAnswer.objects.standing().annotate(at=F("changed_at"))
 
@@ -64,12 +68,14 @@ def _call_entries(member: Member) -> list[Entry]:
     """Return an entry for each call that the member answered."""
     answers = member.call_answers.standing().select_related("post")
     return [
-        _entry(answer.post, answer.changed_at, "megaphone", _("Answered the partner search"), answer.name)
+        _entry_linking_to_post(
+            answer.post, answer.changed_at, "megaphone", _("Answered the partner search"), answer.name
+        )
         for answer in answers
     ]
 
 
-def _partnerships() -> QuerySet:
+def _dated_partnerships() -> QuerySet:
     """Return the members' parts in joint projects, each dated by the outcome of its call."""
     partners = CallPartner.objects.filter(post__in=Post.objects.joint_projects())
     return partners.annotate(at=Cast("post__outcome_on", DateTimeField()))
@@ -77,11 +83,14 @@ def _partnerships() -> QuerySet:
 
 def _project_entries(member: Member) -> list[Entry]:
     """Return an entry for each joint project that the member took part in."""
-    partnerships = _partnerships().filter(member=member).select_related("post")
-    return [_entry(part.post, part.at, "handshake", _("Took part in the joint project")) for part in partnerships]
+    partnerships = _dated_partnerships().filter(member=member).select_related("post")
+    return [
+        _entry_linking_to_post(part.post, part.at, "handshake", _("Took part in the joint project"))
+        for part in partnerships
+    ]
 
 
-def _posts() -> QuerySet:
+def _dated_published_posts() -> QuerySet:
     """Return the published posts, each dated by its publication."""
     return Post.objects.live().in_news().annotate(at=F("published_at"))
 
@@ -89,26 +98,26 @@ def _posts() -> QuerySet:
 def _post_entries(member: Member) -> list[Entry]:
     """Return an entry for each published post about the member."""
     posts = member.posts.live().in_news()
-    return [_entry(post, post.published_at, "newspaper", _("Post published:")) for post in posts]
+    return [_entry_linking_to_post(post, post.published_at, "newspaper", _("Post published:")) for post in posts]
 
 
 def _count_entries(member: Member, entries: list[Entry], since: datetime) -> Turnout:
     """Count each of the member's entries as one time that it took part."""
-    return _turnout([entry.at for entry in entries], since)
+    return _count_turnout_since([entry.at for entry in entries], since)
 
 
-def _turnout(moments: list[datetime], since: datetime, out_of: int = 0) -> Turnout:
+def _count_turnout_since(moments: list[datetime], since: datetime, out_of: int = 0) -> Turnout:
     """Count the moments that are `since` or later, and find the latest of all."""
     recent = [moment for moment in moments if moment >= since]
     return Turnout(len(recent), max(moments, default=None), out_of)
 
 
-def _entry(post: Post, at: datetime, icon: str, what: str, who: str = "") -> Entry:
+def _entry_linking_to_post(post: Post, at: datetime, icon: str, what: str, who: str = "") -> Entry:
     """Return an entry that links to the post's page at the desk."""
     return Entry(at=at, icon=icon, what=what, subject=post.title, url=Subject(Post, post.pk).url, who=who)
 
 
-def _names(registrations: list[Registration]) -> str:
+def _join_registered_names(registrations: list[Registration]) -> str:
     """Return the people's names as one text. Erased names are left out."""
     return ", ".join(registration.name for registration in registrations if registration.name)
 
@@ -118,19 +127,19 @@ ACTIVITIES = [
         name="events",
         title=gettext_lazy("Events"),
         area=DeskArea.NEWS,
-        signs=_registrations,
+        signs=_dated_registrations,
         relation="registrations",
-        contributions=_attendances,
-        turnout=_events_turnout,
+        contributions=_dated_attendances,
+        turnout=_count_attended_events,
         entries=_event_entries,
     ),
     Activity(
         name="calls",
         title=gettext_lazy("Partner searches"),
         area=DeskArea.NEWS,
-        signs=_answers,
+        signs=_dated_call_answers,
         relation="call_answers",
-        contributions=_answers,
+        contributions=_dated_call_answers,
         turnout=_count_entries,
         entries=_call_entries,
     ),
@@ -138,16 +147,16 @@ ACTIVITIES = [
         name="projects",
         title=gettext_lazy("Joint projects"),
         area=DeskArea.NEWS,
-        signs=_partnerships,
+        signs=_dated_partnerships,
         relation="partnerships",
-        contributions=_partnerships,
+        contributions=_dated_partnerships,
         entries=_project_entries,
     ),
     Activity(
         name="posts",
         title=gettext_lazy("Posts"),
         area=DeskArea.NEWS,
-        signs=_posts,
+        signs=_dated_published_posts,
         relation="posts",
         turnout=_count_entries,
         entries=_post_entries,

@@ -10,7 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.text.cleaning import clean_line
-from cluster_portal.country.lt.search import bare
+from cluster_portal.country.lt.search import normalised_text_expression
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.site import QUERY_LENGTH
 from news.models import Post, PostQuerySet, Registration
@@ -24,18 +24,18 @@ def _searched_words(request: HttpRequest) -> str:
     return clean_line(request.GET.get("q", ""))[:QUERY_LENGTH]
 
 
-def _found_posts(request: HttpRequest) -> PostQuerySet:
+def _posts_matching_search(request: HttpRequest) -> PostQuerySet:
     """Return the posts whose title or summary contains every searched word, ignoring case and accents."""
     posts = Post.objects.all()
     for word in _searched_words(request).split():
-        posts = posts.filter(search_title__contains=bare(Value(word)))
+        posts = posts.filter(search_title__contains=normalised_text_expression(Value(word)))
     return posts
 
 
 def event_list(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     """List the coming events, soonest first, then the drafts, and then the past events, latest first."""
     is_waiting = Q(registrations__status=Registration.State.WAITING, registrations__attended=False)
-    counted = _found_posts(request).annotate(
+    counted = _posts_matching_search(request).annotate(
         coming_count=Count("registrations", filter=Q(registrations__status=Registration.State.COMING)),
         waiting_count=Count("registrations", filter=is_waiting),
         attended_count=Count("registrations", filter=Q(registrations__attended=True)),
@@ -52,7 +52,9 @@ def event_list(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
 
 def call_list(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     """List the open calls, the next to close first, then the drafts, and then the closed calls, latest first."""
-    counted = _found_posts(request).annotate(answer_count=Count("answers", filter=Q(answers__is_withdrawn=False)))
+    counted = _posts_matching_search(request).annotate(
+        answer_count=Count("answers", filter=Q(answers__is_withdrawn=False))
+    )
     calls = cast(PostQuerySet, counted).filter(is_call=True).order_by("answer_by", "pk")
     announced = calls.exclude(IS_DRAFT)
     current = {_("Open partner searches"): announced.open_calls(), _("Drafts"): calls.filter(IS_DRAFT)}
@@ -70,7 +72,7 @@ def call_list(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
 
 def page_list(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     """List the pages of the menu and those of the footer in their order, and then the other pages."""
-    pages = _found_posts(request).pages()
+    pages = _posts_matching_search(request).pages()
     places = (Post.LinkedFrom.MENU, Post.LinkedFrom.FOOTER)
     linked = {str(place.label): pages.filter(linked_from=place) for place in places}
     nowhere = Post.LinkedFrom.NOWHERE

@@ -24,15 +24,15 @@ from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import LETTER
-from cluster_portal.mail.words import LongText, Words, compose
+from cluster_portal.mail.words import LongText, Words, render_email
 from members.addressees import Addressees, Readers, addressees_of
 from members.desk.mailings import MailingAdmin
-from members.mailings import ChosenMembers, send_to
+from members.mailings import ChosenMembers, send_mailing_unchecked
 from members.models import Mailing, Member, User
 from members.models.mailings import MEMBERS_OF_EVENT
-from members.permissions import signed_in
-from news.calls.emails import interested
-from news.events.desk.steps import recipients, unreachable
+from members.permissions import logged_in_user_or_403
+from news.calls.emails import interested_member_recipients
+from news.events.desk.steps import describe_unreachable_people, registration_recipients
 from news.events.outsiders import registrations_of_outsiders
 from news.models import Post, Registration
 
@@ -70,7 +70,7 @@ class PostAddressees(Addressees):
     @property
     def back_link(self) -> Link:
         """The link to the post's tab "Emails"."""
-        return _link_to_tab(self.record)
+        return _link_to_emails_tab(self.record)
 
     def lock(self) -> None:
         """Lock the post, so that nobody loses their place or access while the emails are queued."""
@@ -98,8 +98,8 @@ class PostAddressees(Addressees):
 
     def suggested_subject(self) -> str:
         """Return the Lithuanian subject of the kind's current wording, such as "About “Title”"."""
-        letter = compose(KINDS[self.template], settings.LANGUAGE_CODE, {"post": self.record, "text": ""})
-        return _as_subject(letter["subject"])
+        letter = render_email(KINDS[self.template], settings.LANGUAGE_CODE, {"post": self.record, "text": ""})
+        return _fit_text_to_subject(letter["subject"])
 
 
 class Participants(PostAddressees):
@@ -145,14 +145,14 @@ class Participants(PostAddressees):
         chosen = list(dict.fromkeys(row for name in self.mailing.groups for row in self.rows_by_group[name]))
         outsiders = [row for row in registrations_of_outsiders(self.record) if row in chosen]
         rows = [row for row in chosen if row not in outsiders]
-        left_out = unreachable(rows)
+        left_out = describe_unreachable_people(rows)
         if outsiders:
             message = gettext("They no longer represent an active member, so they get no email: %(names)s.")
             left_out.append(message % {"names": ", ".join(map(str, outsiders))})
-        return Readers(recipients(rows), left_out=left_out)
+        return Readers(registration_recipients(rows), left_out=left_out)
 
 
-class Interested(PostAddressees):
+class InterestedMembers(PostAddressees):
     """One person of each member that has answered a call."""
 
     kind = "call"
@@ -165,7 +165,7 @@ class Interested(PostAddressees):
 
     def readers(self) -> Readers:
         """Return the person who answered for each member, or else a colleague, and the members that are missed."""
-        reach = interested(self.record)
+        reach = interested_member_recipients(self.record)
         return Readers(reach.recipients, reach)
 
 
@@ -194,7 +194,7 @@ class AllMembers(ChosenMembers):
     @property
     def back_link(self) -> Link:
         """The link to the event's tab "Emails"."""
-        return _link_to_tab(self.event)
+        return _link_to_emails_tab(self.event)
 
     def seen_by(self, user: User) -> Addressees:
         """Place the mailing among the other emails to members if the event is deleted or closed to the user."""
@@ -203,12 +203,12 @@ class AllMembers(ChosenMembers):
         return ChosenMembers(self.mailing)
 
 
-def _link_to_tab(post: Post) -> Link:
+def _link_to_emails_tab(post: Post) -> Link:
     """Return the link to the post's tab "Emails"."""
     return Link(post.title, f"{Subject(Post, post.pk).url}?tab=emails")
 
 
-def _as_subject(text: str) -> str:
+def _fit_text_to_subject(text: str) -> str:
     """Shorten a text to fit a mailing's subject, and remove curly brackets, which would be read as a placeholder."""
     return re.sub("[{}]", "", text)[:SUBJECT_LENGTH]
 
@@ -218,9 +218,11 @@ def mailings_to_members_about(post: Post) -> QuerySet[Mailing]:
     return Mailing.objects.filter(about=f"{MEMBERS_OF_EVENT}:{post.pk}")
 
 
-def mailings_about(post: Post) -> QuerySet[Mailing]:
+def mailings_to_respondents(post: Post) -> QuerySet[Mailing]:
     """Return the drafts and sent emails that staff have written to the post's participants or respondents."""
-    return Mailing.objects.filter(about__in=[f"{kind}:{post.pk}" for kind in (Participants.kind, Interested.kind)])
+    return Mailing.objects.filter(
+        about__in=[f"{kind}:{post.pk}" for kind in (Participants.kind, InterestedMembers.kind)]
+    )
 
 
 def write_to_addressees(
@@ -232,7 +234,7 @@ def write_to_addressees(
     post = post_admin.get_editable_or_404(request, pk)
     if post.kind.name != addressees_class.kind:
         raise Http404
-    mailing = Mailing(author=signed_in(request), about=f"{addressees_class.kind}:{pk}")
+    mailing = Mailing(author=logged_in_user_or_403(request), about=f"{addressees_class.kind}:{pk}")
     addressees = addressees_class(mailing)
     mailing.subject_lt = addressees.suggested_subject()
     offered = dict(addressees.group_choices())
@@ -242,7 +244,7 @@ def write_to_addressees(
         if request.POST.get("to_waiting"):
             wanted.append("waiting")
         mailing.groups = [name for name in wanted if name in offered]
-        _send_at_once(request, mailing, mailing_admin)
+        _send_without_preview(request, mailing, mailing_admin)
         return redirect(Subject(Post, pk).url)
     group = request.GET.get("group", "registered")
     warning = ""
@@ -250,7 +252,7 @@ def write_to_addressees(
         mailing.groups = [group]
     elif offered and group in GROUPS:
         warning = gettext("The group “%(group)s” is empty. Choose who gets the email.") % {"group": GROUPS[group]}
-    return mailing_admin.write(request, mailing, Member.objects.none(), warning=warning)
+    return mailing_admin.show_or_save_draft(request, mailing, Member.objects.none(), warning=warning)
 
 
 def write_to_members(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
@@ -261,12 +263,12 @@ def write_to_members(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> Ht
     post = post_admin.get_editable_or_404(request, pk)
     if not post.is_event:
         raise Http404
-    subject = _as_subject(post.title_lt or post.title)
-    mailing = Mailing(author=signed_in(request), about=f"{MEMBERS_OF_EVENT}:{pk}", subject_lt=subject)
-    return mailing_admin.write(request, mailing, Member.objects.public())
+    subject = _fit_text_to_subject(post.title_lt or post.title)
+    mailing = Mailing(author=logged_in_user_or_403(request), about=f"{MEMBERS_OF_EVENT}:{pk}", subject_lt=subject)
+    return mailing_admin.show_or_save_draft(request, mailing, Member.objects.public())
 
 
-def _send_at_once(request: HttpRequest, mailing: Mailing, mailing_admin: MailingAdmin) -> None:
+def _send_without_preview(request: HttpRequest, mailing: Mailing, mailing_admin: MailingAdmin) -> None:
     """Send the posted `text` without a preview, as the form of versions up to 1.1.0 expects.
 
     Nobody gets the same text twice in one day, however often that form is submitted.
@@ -283,5 +285,5 @@ def _send_at_once(request: HttpRequest, mailing: Mailing, mailing_admin: Mailing
         messages.warning(request, gettext("Nothing was sent: this text has no new recipients today."))
         return
     mailing.save()
-    send_to(mailing, mailing.author, people)
-    mailing_admin.report_sent(request, mailing, len(people))
+    send_mailing_unchecked(mailing, mailing.author, people)
+    mailing_admin.log_and_flash_sent(request, mailing, len(people))

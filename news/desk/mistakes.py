@@ -7,7 +7,7 @@ from members.models import Member
 from news.calls.answers import withdraw
 
 
-def effects(member: Member) -> list[str]:
+def describe_detaching_member(member: Member) -> list[str]:
     """Return sentences on what marking a member as entered by mistake does to its posts, registrations and answers."""
     sentences = []
     for post in member.posts.all():
@@ -22,7 +22,7 @@ def effects(member: Member) -> list[str]:
     return sentences
 
 
-def detach(member: Member) -> None:
+def detach_mistaken_member(member: Member) -> None:
     """Unlink a member that was entered by mistake from its posts and from outcomes, and withdraw its answers to calls.
 
     At events that admit guests, its registered people become guests.

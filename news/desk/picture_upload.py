@@ -28,7 +28,8 @@ class PictureForm(Prompts, forms.Form):
 def upload_picture(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     """Store a picture and answer with its `url`, or with an `error` for the user.
 
-    Until a post shows the picture, only staff who write posts can open it. `remove_abandoned` deletes it if none does.
+    Until a post shows the picture, only staff who write posts can open it. `delete_abandoned_uploads` deletes it if
+    none does.
     """
     if request.method != "POST":
         return HttpResponseNotAllowed(["POST"])

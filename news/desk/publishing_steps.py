@@ -15,18 +15,18 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext, ngettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.forms.changes import values
-from cluster_portal.base.forms.editing import digests
+from cluster_portal.base.forms.changes import snapshot_field_values
+from cluster_portal.base.forms.editing import hash_field_values
 from cluster_portal.desk.steps import Preview, RecordT, Step
 from cluster_portal.mail.models import OutgoingMail
-from members.mailing_recipients import Reach
+from members.mailing_recipients import MailingRecipients
 from members.models import Member, User
 from news import publishing
 from news.desk.forms import DAY_AND_TIME
 from news.kinds import NewsKind, registered_kinds
 from news.mail import audiences, emails
 from news.models import TEXTS, Post, PostQuerySet
-from news.proposals.emails import author_awaits_news
+from news.proposals.emails import has_author_to_notify
 
 # The names of the buttons on the publishing page.
 SCHEDULE_BUTTON = "_schedule"
@@ -100,7 +100,7 @@ class PublishingStep(Step[RecordT]):
             return
         if any(post.offers and post.takes_answers for post in self.emailed):
             label = gettext("Email it to all members, whatever they offer (recipients: %(count)d)")
-        elif any(audiences.goes_to_everybody(post) for post in self.emailed):
+        elif any(audiences.is_for_all_representatives(post) for post in self.emailed):
             label = gettext("Email it to the representatives of all members (recipients: %(count)d)")
         else:
             label = gettext("Email it to the members too, one person of each (recipients: %(count)d)")
@@ -109,7 +109,7 @@ class PublishingStep(Step[RecordT]):
 
     def preview(self) -> Preview:
         """Describe who will see the posts, and what should be checked before publishing them."""
-        sentences = notes_by_kind(self.unpublished)
+        sentences = _kind_specific_notes(self.unpublished)
         for post in self.emailed:
             audience = describe_audience(post)
             if audience not in sentences:
@@ -140,7 +140,7 @@ class PublishingStep(Step[RecordT]):
         """Return the publishing page's extra context, adding `reaches`: the groups of members that can be emailed."""
         return {**super().extra_context(), "reaches": self.reaches()}
 
-    def reaches(self) -> list[tuple[str, Reach]]:
+    def reaches(self) -> list[tuple[str, MailingRecipients]]:
         """Return (caption, recipients) pairs that show on the publishing page which members can be emailed.
 
         Each post has up to two pairs: the members that offer what a call seeks, and all members.
@@ -157,7 +157,7 @@ class PublishingStep(Step[RecordT]):
                 groups[gettext("All members")] = Member.objects.public()
             prefix = f"{post}. " if len(self.unpublished) > 1 else ""
             for caption, members in groups.items():
-                reaches.append((prefix + caption, audiences.reach_of(post, members)))
+                reaches.append((prefix + caption, audiences.recipients_and_skipped_members(post, members)))
         return reaches
 
     def publish(self, posts: PostQuerySet, by: User, at: datetime | None = None) -> str:
@@ -210,8 +210,10 @@ class PublishStep(PublishingStep[Post], PostsStep):
 
     def state(self) -> str:
         """Return a fingerprint of the posts, to detect a colleague's edit while the page is open."""
-        shown = {str(post.pk): values(post, [*TEXTS, "members_only", "offers"]) for post in self.unpublished}
-        return json.dumps(digests(shown))
+        shown = {
+            str(post.pk): snapshot_field_values(post, [*TEXTS, "members_only", "offers"]) for post in self.unpublished
+        }
+        return json.dumps(hash_field_values(shown))
 
     def obstacles(self) -> list[str]:
         """Return a list with one error message if all the posts are already published, or else an empty list.
@@ -286,7 +288,13 @@ class UnpublishStep(PostsStep):
         sentences = list(dict.fromkeys(effects))
         sent = 0
         for post in self.posts:
-            sent += emails.mails_about(post).filter(status=OutgoingMail.Status.SENT).values("to").distinct().count()
+            sent += (
+                emails.emails_announcing_post(post)
+                .filter(status=OutgoingMail.Status.SENT)
+                .values("to")
+                .distinct()
+                .count()
+            )
         if sent:
             message = ngettext(
                 "%(count)d person has been emailed about it already; the link in the email will lead nowhere.",
@@ -328,7 +336,7 @@ def is_usually_sent_to_all_members(post: Post) -> bool:
     return post.kind.is_inviting or post.members_only
 
 
-def notes_by_kind(posts: Sequence[Post]) -> list[str]:
+def _kind_specific_notes(posts: Sequence[Post]) -> list[str]:
     """Return the notes that the publishing page shows on these posts, such as an event's time or a call's last day.
 
     The notes on events come first, then those on calls.
@@ -348,7 +356,7 @@ def notes_on_proposers(posts: Sequence[Post]) -> list[str]:
         if post.source and post.source.status != Member.Status.ACTIVE:
             message = gettext("“%(title)s” was proposed by %(member)s, which is not an active member at present.")
             notes.append(message % {"title": post.title, "member": post.source})
-    if any(author_awaits_news(post) for post in posts):
+    if any(has_author_to_notify(post) for post in posts):
         notes.append(gettext("The person who proposed it is emailed when it appears."))
     return notes
 

@@ -9,7 +9,7 @@ from django.urls import reverse
 from django.utils.translation import gettext
 
 from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
-from members.permissions import signed_in
+from members.permissions import logged_in_user_or_403
 from news.desk.publishing_steps import TEST_BUTTON, PublishStep, UnpublishStep
 from news.mail import emails
 from news.models import Post, PostQuerySet
@@ -56,7 +56,7 @@ def _selected_posts(request: HttpRequest) -> PostQuerySet:
 
 def _send_test_emails(request: HttpRequest, posts: PostQuerySet) -> None:
     """Email the logged-in user a test of each post's email in both languages, and show a success message."""
-    user = signed_in(request)
+    user = logged_in_user_or_403(request)
     for post in posts:
         emails.send_test(post, user)
     message = gettext("The test is on its way to %(address)s, in both languages.")

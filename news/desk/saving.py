@@ -9,9 +9,9 @@ from news.desk.forms import PostForm
 from news.kinds import registered_kinds
 from news.mail import emails
 from news.models import Post, Proposal
-from news.pictures import remove_unshown
+from news.pictures import delete_pictures_no_longer_used
 from news.proposals.desk.editing_first import ProposedPostForm, requested_proposal_pk
-from news.proposals.discarding import discard
+from news.proposals.discarding import delete_proposals
 
 
 def save_post(post_admin: DeskAdmin, request: HttpRequest, post: Post, form: PostForm) -> None:
@@ -25,7 +25,7 @@ def save_post(post_admin: DeskAdmin, request: HttpRequest, post: Post, form: Pos
         _detach_author(request, post)
     post.save()
     if isinstance(form, ProposedPostForm):
-        discard(Proposal.objects.filter(pk=requested_proposal_pk(request)))
+        delete_proposals(Proposal.objects.filter(pk=requested_proposal_pk(request)))
     if form.save_files():
         post_admin.log_done(request, post, gettext_noop("Files were added or removed."))
     if "slug" in form.changed_data:
@@ -35,7 +35,7 @@ def save_post(post_admin: DeskAdmin, request: HttpRequest, post: Post, form: Pos
             _handle_visibility_change(request, post)
         for kind in registered_kinds():
             kind.after_edit(request, post, before, has_changed=form.has_changed())
-    remove_unshown([form.initial.get(name) or "" for name in ("body_lt", "body_en")])
+    delete_pictures_no_longer_used([form.initial.get(name) or "" for name in ("body_lt", "body_en")])
 
 
 def _detach_author(request: HttpRequest, post: Post) -> None:
@@ -65,7 +65,7 @@ def _handle_visibility_change(request: HttpRequest, post: Post) -> None:
     If it became members-only, also cancel its unsent emails to subscribers who may not read it.
     """
     if post.members_only:
-        emails.recall_from_outsiders(post)
+        emails.cancel_unsent_to_non_members(post)
         message = gettext(
             "Only members see the post now. Copies that others made while it was public cannot be recalled."
         )

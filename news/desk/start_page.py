@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.text.bilingual import BilingualF
-from cluster_portal.country.lt.search import bare
+from cluster_portal.country.lt.search import normalised_text_expression
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source, Urgency
 from cluster_portal.desk.start_page import NewEntry
@@ -26,7 +26,7 @@ MISNAMED = Post.objects.misnamed()
 
 def search_posts(query: str) -> QuerySet:
     """Return the posts whose title or summary contains `query`, ignoring case and accents."""
-    return Post.objects.filter(search_title__contains=bare(Value(query)))
+    return Post.objects.filter(search_title__contains=normalised_text_expression(Value(query)))
 
 
 def scheduled_about_inactive_members() -> QuerySet:

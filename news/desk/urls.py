@@ -29,7 +29,7 @@ PAGES: list[tuple[str, str, Callable[..., HttpResponseBase]]] = [
     (
         "<int:pk>/write-to-interested/",
         "news_post_write-to-interested",
-        partial(mailings.write_to_addressees, mailings.Interested),
+        partial(mailings.write_to_addressees, mailings.InterestedMembers),
     ),
     ("<int:pk>/write-to-members/", "news_post_write-to-members", mailings.write_to_members),
     ("<int:pk>/participants.pdf", "news_post_pdf", partial(event_views.download_participants, kind="pdf")),

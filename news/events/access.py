@@ -9,18 +9,18 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_table
 from members.models import Member
-from members.people.access import Loss, loss_of_membership
-from members.people.represented import represented_by
+from members.people.access import AccessLoss, access_loss_for_membership
+from members.people.represented import members_represented_by
 from news.events import emails, registering
 from news.events.namesakes import is_same_name
 from news.events.outsiders import registrations_of_outsiders
-from news.events.privacy import colleagues_of, colleagues_stay
+from news.events.privacy import colleague_registrations_by_event, describe_remaining_colleagues
 from news.models import Post, Registration
 from news.respondents import Respondent
 
 
 @dataclass
-class _Outcome:
+class _RegistrationChanges:
     """The registrations for one event, grouped by what happens to them when somebody loses access."""
 
     # These are cancelled.
@@ -33,7 +33,7 @@ class _Outcome:
     moved: dict[Registration, Member] = field(default_factory=dict)
 
 
-def preview(loss: Loss) -> list[str]:
+def describe_affected_registrations(loss: AccessLoss) -> list[str]:
     """Return sentences that say which event registrations will be cancelled, and which will stay.
 
     `loss` describes a person's removal from a member, or the end of a whole membership.
@@ -42,16 +42,16 @@ def preview(loss: Loss) -> list[str]:
         "These registrations for “%(title)s” are cancelled for good, and any places go to the waiting list: %(names)s."
     )
     sentences = []
-    for post, outcome in _outcomes(loss).items():
+    for post, outcome in _plan_registration_changes(loss).items():
         if rows := outcome.freed + outcome.made_by_others:
             sentences.append(freed % {"title": post.title, "names": ", ".join(map(str, rows))})
         if outcome.colleagues:
-            sentences.append(colleagues_stay(post, outcome.colleagues))
+            sentences.append(describe_remaining_colleagues(post, outcome.colleagues))
     return sentences
 
 
 @transaction.atomic
-def free_places(loss: Loss) -> None:
+def cancel_affected_registrations(loss: AccessLoss) -> None:
     """Cancel the registrations of people who lose member access, email them, and give their places to those waiting.
 
     `loss` describes a person's removal from a member, or the end of a whole membership. Only coming events that admit
@@ -60,67 +60,67 @@ def free_places(loss: Loss) -> None:
     """
     if loss.new_address:
         for address in loss.addresses:
-            registering.change_address(address, loss.new_address)
+            registering.move_registrations_to_address(address, loss.new_address)
         return
-    registering.locked_for(_concerned(loss))
-    for post, outcome in _outcomes(loss).items():
+    registering.lock_posts_of_registrations(_affected_registrations(loss))
+    for post, outcome in _plan_registration_changes(loss).items():
         for row, member in outcome.moved.items():
             Registration.objects.filter(pk=row.pk).update(member=member)
         # Unsent emails to these people may contain the link to join.
         addresses = {row.email for row in outcome.freed + outcome.colleagues}
-        emails.mails_to_registered(post).filter(to__in=addresses).recall()
+        emails.emails_to_participants(post).filter(to__in=addresses).recall()
         Registration.objects.filter(pk__in=[row.pk for row in outcome.colleagues]).update(email="")
         registering.set_status(outcome.freed, Registration.State.CANCELLED)
-        emails.places_withdrawn(post, outcome.freed)
+        emails.notify_places_withdrawn(post, outcome.freed)
         registering.set_status(outcome.made_by_others, Registration.State.CANCELLED)
         for row in outcome.made_by_others:
-            emails.registration_cancelled(post, row)
-        registering.fill_places(post)
+            emails.notify_registration_cancelled(post, row)
+        registering.fill_places_from_waiting_list(post)
 
 
-def free_places_left_over() -> None:
+def cancel_leftover_registrations() -> None:
     """Cancel the leftover registrations of people who have lost member access, at coming events without guests.
 
     The people are emailed, and their places go to the waiting list. Such registrations exist only if the access was
     ended by an earlier version of the portal or directly in the database.
     """
-    if not _losses_left_over():
+    if not _unhandled_access_losses():
         return
     with transaction.atomic():
         # The lock keeps a member from being readmitted meanwhile.
         lock_table(Member)
-        for loss in _losses_left_over():
-            free_places(loss)
+        for loss in _unhandled_access_losses():
+            cancel_affected_registrations(loss)
 
 
-def _losses_left_over() -> list[Loss]:
-    """Return a `Loss` for each removed person or inactive member that is still registered for a coming event."""
-    events = Post.objects.filter(pk__in=_at_coming_events().values("post"))
+def _unhandled_access_losses() -> list[AccessLoss]:
+    """Return a `AccessLoss` for each removed person or inactive member that is still registered for a coming event."""
+    events = Post.objects.filter(pk__in=_registrations_needing_access().values("post"))
     outsiders = {(row.member, row.email) for post in events for row in registrations_of_outsiders(post)}
     losses = []
     for member, address in outsiders:
         if member and member.status == Member.Status.ACTIVE:
-            losses.append(Loss(member, {address}, Respondent(address).known_name()))
+            losses.append(AccessLoss(member, {address}, Respondent(address).known_name()))
         elif member:
-            losses.append(loss_of_membership(member))
+            losses.append(access_loss_for_membership(member))
     return losses
 
 
-def _at_coming_events() -> QuerySet[Registration]:
+def _registrations_needing_access() -> QuerySet[Registration]:
     """Return the active registrations for coming events that admit no guests."""
     return Registration.objects.active().filter(
         post__is_event=True, post__admits_guests=False, post__cancelled_at=None, post__starts_at__gt=timezone.now()
     )
 
 
-def _concerned(loss: Loss) -> QuerySet[Registration]:
+def _affected_registrations(loss: AccessLoss) -> QuerySet[Registration]:
     """Return the registrations for coming events that a person's removal or the end of a membership affects.
 
     The end of a membership affects all of the member's registrations, including those that the coordinator added. The
     removal of a person affects those made from their email addresses, and those in their name unless a remaining
     representative has the same name. Guests have no member and are never affected.
     """
-    rows = _at_coming_events().filter(member=loss.member)
+    rows = _registrations_needing_access().filter(member=loss.member)
     if loss.is_whole_membership:
         return rows
     staying = loss.member.representatives.exclude(user__email__in=loss.addresses).select_related("user")
@@ -130,20 +130,20 @@ def _concerned(loss: Loss) -> QuerySet[Registration]:
     return rows.filter(Q(email__in=loss.addresses) | Q(pk__in=by_name))
 
 
-def _outcomes(loss: Loss) -> dict[Post, _Outcome]:
+def _plan_registration_changes(loss: AccessLoss) -> dict[Post, _RegistrationChanges]:
     """Decide, for each event, which registrations to cancel, keep or move when people lose their member access.
 
     Nothing is saved. The result is the same before and after the loss, so the preview and the action agree.
     """
     colleagues = {}
     if not loss.is_whole_membership:
-        colleagues = colleagues_of(loss.addresses, loss.name)
-    outcomes: dict[Post, _Outcome] = {}
-    for row in _concerned(loss).select_related("post").order_by("post__starts_at", "pk"):
-        outcome = outcomes.setdefault(row.post, _Outcome())
+        colleagues = colleague_registrations_by_event(loss.addresses, loss.name)
+    outcomes: dict[Post, _RegistrationChanges] = {}
+    for row in _affected_registrations(loss).select_related("post").order_by("post__starts_at", "pk"):
+        outcome = outcomes.setdefault(row.post, _RegistrationChanges())
         if not loss.is_whole_membership and row.email not in loss.addresses:
             outcome.made_by_others.append(row)
-        elif second_member := represented_by(row.email).exclude(pk=loss.member.pk).first():
+        elif second_member := members_represented_by(row.email).exclude(pk=loss.member.pk).first():
             outcome.moved[row] = second_member
         elif row in colleagues.get(row.post, []):
             outcome.colleagues.append(row)

@@ -8,8 +8,8 @@ import icalendar
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.required import required
-from cluster_portal.base.text.cleaning import ascii_address
+from cluster_portal.base.required import require_not_none
+from cluster_portal.base.text.cleaning import punycode_email_address
 from cluster_portal.identity.current import identity
 from news.models import Post
 
@@ -17,47 +17,47 @@ CONFIRMED = "CONFIRMED"
 CANCELLED = "CANCELLED"
 
 
-def for_attendee(post: Post, status: str) -> bytes:
+def ics_for_attendee(post: Post, status: str) -> bytes:
     """Return the iCalendar file that is emailed to a participant. `status` is CONFIRMED or CANCELLED.
 
     Only a confirmed entry includes the link for joining online. Its method is PUBLISH, not REQUEST. With REQUEST, mail
     programs would offer a "decline" button whose reply the portal never reads.
     """
     if status == CANCELLED:
-        event = entry(post, status)
+        event = event_entry(post, status)
         method = "CANCEL"
     else:
-        event = entry(post, status, post.online_url)
+        event = event_entry(post, status, post.online_url)
         method = "PUBLISH"
     event.DTSTAMP = timezone.now()
-    return calendar_of([event], method=method)
+    return _serialise_calendar([event], method=method)
 
 
-def for_everybody(posts: Sequence[Post]) -> bytes:
+def public_ics_feed(posts: Sequence[Post]) -> bytes:
     """Return the public iCalendar feed, with an entry for each event and each call's deadline among `posts`."""
     entries = [post.kind.calendar_entry() for post in posts]
     events = [event for event in entries if event is not None]
-    return calendar_of(events, **{"name": identity().name, "x-wr-calname": identity().name})
+    return _serialise_calendar(events, **{"name": identity().name, "x-wr-calname": identity().name})
 
 
-def entry(post: Post, status: str, online_url: str = "") -> icalendar.Event:
+def event_entry(post: Post, status: str, online_url: str = "") -> icalendar.Event:
     """Return the calendar entry of an event with the given iCalendar `status`.
 
     Times are written in UTC, because calendar programs disagree about how to read a time zone's rules.
     """
-    return _entry_with(
+    return _build_entry(
         post,
         online_url,
-        dtstart=required(post.starts_at).astimezone(UTC),
-        dtend=required(post.ends_at).astimezone(UTC),
+        dtstart=require_not_none(post.starts_at).astimezone(UTC),
+        dtend=require_not_none(post.ends_at).astimezone(UTC),
         status=status,
-        summary=_title(post, status),
+        summary=_entry_title(post, status),
         location=post.address or online_url or post.where,
         transp="TRANSPARENT" if status == CANCELLED else "OPAQUE",
     )
 
 
-def _title(post: Post, status: str) -> str:
+def _entry_title(post: Post, status: str) -> str:
     """Return the title of the event's calendar entry, with a prefix if the event or the registration is cancelled.
 
     The prefix is needed because Outlook ignores STATUS.
@@ -69,23 +69,23 @@ def _title(post: Post, status: str) -> str:
     return post.title
 
 
-def last_day(post: Post) -> icalendar.Event:
+def call_deadline_entry(post: Post) -> icalendar.Event:
     """Return the all-day calendar entry for a call's deadline. It does not mark the reader as busy."""
     if post.takes_answers:
         title = _("Last day to answer: %(title)s")
     else:
         title = _("The partner search is closed: %(title)s")
-    day = required(post.answer_by)
-    return _entry_with(
+    day = require_not_none(post.answer_by)
+    return _build_entry(
         post, dtstart=day, dtend=day + timedelta(days=1), summary=title % {"title": post.title}, transp="TRANSPARENT"
     )
 
 
-def _entry_with(post: Post, online_url: str = "", **properties: object) -> icalendar.Event:
+def _build_entry(post: Post, online_url: str = "", **properties: object) -> icalendar.Event:
     """Return a calendar entry with the given iCalendar properties and those that all posts have in common."""
     cluster = identity()
     page = post.emailed_link()
-    organiser = icalendar.vCalAddress(f"mailto:{ascii_address(cluster.contact_email or cluster.sender_email)}")
+    organiser = icalendar.vCalAddress(f"mailto:{punycode_email_address(cluster.contact_email or cluster.sender_email)}")
     organiser.name = cluster.name
     all_properties = {
         # The UID uses only values that never change, so a new slug or domain does not create a second entry.
@@ -103,7 +103,7 @@ def _entry_with(post: Post, online_url: str = "", **properties: object) -> icale
     return event
 
 
-def calendar_of(events: Sequence[icalendar.Event], **properties: str) -> bytes:
+def _serialise_calendar(events: Sequence[icalendar.Event], **properties: str) -> bytes:
     """Serialise the entries as an iCalendar file with these additional calendar properties."""
     calendar = icalendar.Calendar()
     for name, value in {"prodid": "-//cluster-portal//EN", "version": "2.0", **properties}.items():

@@ -17,7 +17,7 @@ from django.utils.translation import pgettext
 
 from cluster_portal.mail.models import LETTER, REMINDER, OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import AttachedFile, Recipient, queue_mails, queue_notification
-from news.events.calendar import CANCELLED, CONFIRMED, for_attendee
+from news.events.calendar import CANCELLED, CONFIRMED, ics_for_attendee
 from news.events.outsiders import addresses_of_outsiders
 from news.mail.confirmations import REGISTRATION_TOPIC
 from news.models import Post, Registration
@@ -28,7 +28,7 @@ from news.respondents import Respondent
 _NEVER_REPLACED = [LETTER, "registration_cancelled", "place_withdrawn"]
 
 
-def key_of(post: Post) -> str:
+def event_series_key(post: Post) -> str:
     """Return the label (`OutgoingMail.series`) shared by the emails to an event's participants, such as "event:12".
 
     The invitations to the event have a different label, `post.topic`.
@@ -36,12 +36,12 @@ def key_of(post: Post) -> str:
     return f"event:{post.pk}"
 
 
-def mails_to_registered(post: Post) -> OutgoingMailQuerySet:
+def emails_to_participants(post: Post) -> OutgoingMailQuerySet:
     """Return all emails to the event's participants, whether sent or not."""
-    return OutgoingMail.objects.filter(series=key_of(post))
+    return OutgoingMail.objects.filter(series=event_series_key(post))
 
 
-def ask_to_confirm(post: Post, person: Respondent, language: str) -> None:
+def email_confirmation_link(post: Post, person: Respondent, language: str) -> None:
     """Email the link that confirms a registration to the email address that a visitor entered.
 
     The name that was entered appears only in the signed link, so that strangers cannot put their text into our emails.
@@ -56,7 +56,7 @@ def ask_to_confirm(post: Post, person: Respondent, language: str) -> None:
     )
 
 
-def by_address(rows: Iterable[Registration]) -> dict[str, list[Registration]]:
+def group_registrations_by_address(rows: Iterable[Registration]) -> dict[str, list[Registration]]:
     """Group registrations by email address, leaving out those that have none."""
     found: dict[str, list[Registration]] = {}
     for row in rows:
@@ -74,7 +74,9 @@ def notify_participants(
     `calendar_status`, a calendar entry of that status is attached. People who have lost access to the event are
     skipped. A recipient gets only one email with a given `key`. Without a `key`, every call sends a new email.
     """
-    people = by_address(post.registrations.filter(email__in=set(addresses) - addresses_of_outsiders(post)))
+    people = group_registrations_by_address(
+        post.registrations.filter(email__in=set(addresses) - addresses_of_outsiders(post))
+    )
     if not people:
         return
     attach = None
@@ -91,7 +93,7 @@ def notify_participants(
         recipients,
         context={"post": post, "has_entry": bool(calendar_status), **context},
         topic=post.topic,
-        series=key_of(post),
+        series=event_series_key(post),
         key=key,
         kind=REMINDER if kind == "event_reminder" else kind,
         confidential=True,
@@ -102,7 +104,7 @@ def notify_participants(
 def calendar_attachment(post: Post, status: str, language: str) -> AttachedFile:
     """Return the event as an .ics attachment with this iCalendar status, in `language`."""
     with translation.override(language):
-        return AttachedFile(pgettext("file name", "event") + ".ics", for_attendee(post, status))
+        return AttachedFile(pgettext("file name", "event") + ".ics", ics_for_attendee(post, status))
 
 
 def addresses_with_a_place(post: Post) -> set[str]:
@@ -110,19 +112,19 @@ def addresses_with_a_place(post: Post) -> set[str]:
     return {row.email for row in post.registrations.listed() if row.has_place}
 
 
-def notify_everybody(post: Post, kind: str, calendar_status: str, **context: Any) -> None:
+def _notify_all_registered(post: Post, kind: str, calendar_status: str, **context: Any) -> None:
     """Send the email `news/emails/<kind>` to all participants and the waiting list, and cancel unsent reminders.
 
     Those who have a place also get a calendar entry with the iCalendar status `calendar_status`.
     """
-    mails_to_registered(post).filter(kind=REMINDER).recall()
+    emails_to_participants(post).filter(kind=REMINDER).recall()
     holders = addresses_with_a_place(post)
     everybody = set(post.registrations.listed().values_list("email", flat=True))
     notify_participants(post, kind, holders, calendar_status, **context)
     notify_participants(post, kind, everybody - holders, **context)
 
 
-def registered(post: Post, rows: list[Registration]) -> None:
+def notify_of_registration(post: Post, rows: list[Registration]) -> None:
     """Email a confirmation of these registrations, or say that they are on the waiting list.
 
     They must all have the same email address.
@@ -130,33 +132,33 @@ def registered(post: Post, rows: list[Registration]) -> None:
     if any(row.has_place for row in rows):
         notify_participants(post, "registered", [rows[0].email], CONFIRMED)
     else:
-        notify_participants(post, "waiting", [rows[0].email], _missed_entry(post, rows[0].email))
+        notify_participants(post, "waiting", [rows[0].email], _calendar_status_to_resend(post, rows[0].email))
 
 
-def _missed_entry(post: Post, address: str) -> str:
+def _calendar_status_to_resend(post: Post, address: str) -> str:
     """Return the calendar status CONFIRMED if this participant needs the calendar entry again, or else "".
 
     That is so if the email address has a place and an earlier email with the entry may not have arrived. The entry
     contains the link for joining online, and the earlier email cannot be resent once a later one has been sent.
     """
     trouble = [OutgoingMail.Status.FAILED, OutgoingMail.Status.UNCERTAIN]
-    missed = mails_to_registered(post).filter(to=address, status__in=trouble, content__file__isnull=False)
+    missed = emails_to_participants(post).filter(to=address, status__in=trouble, content__file__isnull=False)
     if missed.exists() and address in addresses_with_a_place(post):
         return CONFIRMED
     return ""
 
 
-def moved_up(post: Post, rows: list[Registration]) -> None:
+def notify_moved_off_waiting_list(post: Post, rows: list[Registration]) -> None:
     """Email these people that they have moved from the waiting list to a place, attaching the calendar entry.
 
     Their unsent emails about being on the waiting list are cancelled.
     """
     addresses = {row.email for row in rows}
-    mails_to_registered(post).filter(to__in=addresses, kind="waiting").recall()
+    emails_to_participants(post).filter(to__in=addresses, kind="waiting").recall()
     notify_participants(post, "moved_up", addresses, CONFIRMED, moved_up=rows)
 
 
-def registration_cancelled(post: Post, row: Registration) -> None:
+def notify_registration_cancelled(post: Post, row: Registration) -> None:
     """Email the person that a registration has been cancelled. `row` must have the values from before that.
 
     If it was the last place of that email address, the email also removes the event from the recipient's calendar. If
@@ -164,34 +166,34 @@ def registration_cancelled(post: Post, row: Registration) -> None:
     """
     was_last = row.status == Registration.State.COMING and row.email not in addresses_with_a_place(post)
     if not post.registrations.active().filter(email=row.email).exists():
-        mails_to_registered(post).filter(to=row.email).exclude(kind__in=_NEVER_REPLACED).recall()
+        emails_to_participants(post).filter(to=row.email).exclude(kind__in=_NEVER_REPLACED).recall()
     if was_last:
         entry = CANCELLED
     else:
-        entry = _missed_entry(post, row.email)
+        entry = _calendar_status_to_resend(post, row.email)
     notify_participants(post, "registration_cancelled", [row.email], entry, name=row.name)
 
 
-def places_withdrawn(post: Post, rows: list[Registration]) -> None:
+def notify_places_withdrawn(post: Post, rows: list[Registration]) -> None:
     """Email people that their registrations were cancelled because they no longer represent a member.
 
     `rows` must have the values from before the cancellation.
     """
-    for address, theirs in by_address(rows).items():
+    for address, theirs in group_registrations_by_address(rows).items():
         entry = ""
         if any(row.has_place for row in theirs):
             entry = CANCELLED
         notify_participants(post, "place_withdrawn", [address], entry, names=", ".join(row.name for row in theirs))
 
 
-def reminder(post: Post, addresses: set[str]) -> None:
+def email_reminder(post: Post, addresses: set[str]) -> None:
     """Email a reminder of the event to these addresses. Each gets only one, unless the event moves to another day."""
-    key = f"{key_of(post)}:reminder:{timezone.localdate(post.starts_at)}"
+    key = f"{event_series_key(post)}:reminder:{timezone.localdate(post.starts_at)}"
     reminded = OutgoingMail.objects.filter(occasion=key).values_list("to", flat=True)
     notify_participants(post, "event_reminder", addresses.difference(reminded), key=key)
 
 
-def differences(before: Post, post: Post) -> list[str]:
+def describe_event_changes(before: Post, post: Post) -> list[str]:
     """Return one sentence for each change to the event's time, venue or online link, in the active language."""
     found = []
     if before.when != post.when:
@@ -199,11 +201,11 @@ def differences(before: Post, post: Post) -> list[str]:
     if before.address != post.address:
         found.append(_("The venue has changed. It was: %(before)s") % {"before": before.venue or _("Online")})
     if post.online_url != before.online_url:
-        found.append(_link_change(before, post))
+        found.append(_describe_online_link_change(before, post))
     return found
 
 
-def _link_change(before: Post, post: Post) -> str:
+def _describe_online_link_change(before: Post, post: Post) -> str:
     """Return a sentence that says whether the link for joining online was added, removed or changed."""
     if not before.online_url:
         return _("The link to join online is now available.")
@@ -212,28 +214,28 @@ def _link_change(before: Post, post: Post) -> str:
     return _("The link to join online has changed.")
 
 
-def event_changed(post: Post, before: Post) -> list[Registration]:
+def notify_event_changed(post: Post, before: Post) -> list[Registration]:
     """Email the registered people that the event's time, venue or link has changed, and return their registrations.
 
     If only the online link changed, the waiting list is neither emailed nor returned. Unsent reminders are cancelled.
     `before` is the post as it was before the edit.
     """
     # The text is lazy, so that it is rendered in each recipient's language.
-    changes = lazy(lambda: "\n".join(differences(before, post)), str)()
+    changes = lazy(lambda: "\n".join(describe_event_changes(before, post)), str)()
     concerned = list(post.registrations.listed())
     if before.when == post.when and before.address == post.address:
-        mails_to_registered(post).filter(kind=REMINDER).recall()
+        emails_to_participants(post).filter(kind=REMINDER).recall()
         notify_participants(post, "event_changed", addresses_with_a_place(post), CONFIRMED, changes=changes)
         return [row for row in concerned if row.has_place]
-    notify_everybody(post, "event_changed", CONFIRMED, changes=changes)
+    _notify_all_registered(post, "event_changed", CONFIRMED, changes=changes)
     return concerned
 
 
-def event_cancelled(post: Post, reason: str) -> None:
+def notify_event_cancelled(post: Post, reason: str) -> None:
     """Email all participants and the waiting list that the event is cancelled, giving the coordinator's `reason`.
 
     Their unsent emails about the event are cancelled, except personally written messages and notices of a cancelled
     registration.
     """
-    mails_to_registered(post).exclude(kind__in=_NEVER_REPLACED).recall()
-    notify_everybody(post, "event_cancelled", CANCELLED, reason=reason)
+    emails_to_participants(post).exclude(kind__in=_NEVER_REPLACED).recall()
+    _notify_all_registered(post, "event_cancelled", CANCELLED, reason=reason)

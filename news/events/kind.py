@@ -11,15 +11,15 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext, ngettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from members.models import User
 from news.events import calendar, registration_views, status_labels, views
 from news.events.desk import overview, validation
 from news.events.desk.after_edit import notify_of_change, warn_of_remaining_guests
 from news.events.desk.copying import CopyEvent
-from news.events.desk.publishing_notes import as_announced
+from news.events.desk.publishing_notes import describe_event_for_publishing
 from news.events.desk.steps import STEPS
-from news.events.organisations import organisations_coming
+from news.events.organisations import render_attending_members
 from news.events.outsiders import addresses_of_outsiders
 from news.kinds import PostKind
 from news.mail import audiences
@@ -56,17 +56,17 @@ class EventKind(PostKind):
 
         `data` is the form's cleaned data, and `stored` is the post before the edit.
         """
-        return validation.event_faults(data, stored)
+        return validation.event_field_errors(data, stored)
 
     @classmethod
     def finish_cleaning(cls, form: "PostForm") -> None:
         """Ask for a confirmation if the event is postponed but its registration would stay closed."""
-        if not form.errors and validation.stays_closed(form.cleaned_data, form.instance):
+        if not form.errors and validation.is_postponed_with_expired_deadline(form.cleaned_data, form.instance):
             message = gettext(
                 "This day has passed, so registration for the postponed event would stay closed. Choose a later day or "
                 "clear the field. To keep registration closed, save again."
             )
-            form.ask_once("asked_last_day", "last_day", message)
+            form.require_resubmit_to_confirm("asked_last_day", "last_day", message)
 
     @classmethod
     def after_edit(cls, request: HttpRequest, post: Post, before: Post, *, has_changed: bool) -> None:
@@ -93,7 +93,7 @@ class EventKind(PostKind):
 
     def overview_context(self, request: HttpRequest) -> dict[str, Any]:
         """Return the event's state, figures, people and next actions for its overview."""
-        return overview.context(request, self.post)
+        return overview.overview_context(request, self.post)
 
     def details(self) -> "list[tuple[StrOrPromise, object]]":
         """Return the event's time, venue and terms of registration, followed by the details of every post."""
@@ -123,8 +123,8 @@ class EventKind(PostKind):
 
     def publishing_notes(self) -> list[str]:
         """Return the publishing page's notes: the event's time, venue and terms, and the waiting list it invites."""
-        notes = [as_announced(self.post)]
-        count = sum(len(audience.people) for audience in audiences.waiting_list(self.post))
+        notes = [describe_event_for_publishing(self.post)]
+        count = sum(len(audience.people) for audience in audiences.invitees_from_waiting_list(self.post))
         if count:
             message = ngettext(
                 "%(count)d person from the earlier event’s waiting list is invited.",
@@ -137,7 +137,7 @@ class EventKind(PostKind):
     def why_too_late(self, at: datetime) -> str:
         """Return an error message if registration would be closed at the publication time `at`, or else ""."""
         post = self.post
-        if at >= required(post.starts_at):
+        if at >= require_not_none(post.starts_at):
             message = gettext(
                 "The event “%(title)s” would have started by then. Choose an earlier time, or change its dates."
             )
@@ -162,33 +162,33 @@ class EventKind(PostKind):
     facts_template = "news/events/facts.html"
     panel_template = "news/events/post_panel.html"
 
-    def tile_mark(self) -> status_labels.Mark:
+    def tile_status_label(self) -> status_labels.StatusLabel:
         """Return the state that the event's tile shows to everybody."""
-        return status_labels.state_with_places(self.post)
+        return status_labels.free_places_or_state_label(self.post)
 
     def panel_context(self, user: User | AnonymousUser, person: Respondent | None) -> dict[str, Any]:
         """Return the context of the registration panel on the event's page, and the organisations that are coming.
 
         The person who proposed the event also gets the number of people who have a place.
         """
-        context = registration_views.panel(self.post, user, person)
-        context["organisations"] = organisations_coming(self.post, user)
+        context = registration_views.registration_panel_context(self.post, user, person)
+        context["organisations"] = render_attending_members(self.post, user)
         if user.is_authenticated and self.post.acting_author() == user:
             context["places_given"] = self.post.registrations.coming().count()
         return context
 
     def linked_data(self) -> list[dict[str, Any]]:
         """Return a list of one item: the event as a schema.org object for the page's JSON-LD."""
-        return [views.linked_data(self.post)]
+        return [views.event_json_ld(self.post)]
 
     def listed_at(self) -> datetime:
         """Return the event's start, because readers assume that the date beside an event is the day it takes place."""
-        return required(self.post.starts_at)
+        return require_not_none(self.post.starts_at)
 
     def calendar_entry(self) -> icalendar.Event:
         """Return the event's entry for the public calendar, marked as confirmed or cancelled."""
         status = calendar.CANCELLED if self.post.cancelled_at else calendar.CONFIRMED
-        return calendar.entry(self.post, status)
+        return calendar.event_entry(self.post, status)
 
     # The invitation
 
@@ -211,4 +211,4 @@ class EventKind(PostKind):
 
     def respond(self, request: HttpRequest, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
         """Serve the page on which the person registers or cancels. Return the response `afterwards` on success."""
-        return registration_views.answer(request, self.post, person, afterwards)
+        return registration_views.handle_registration_form(request, self.post, person, afterwards)

@@ -7,7 +7,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.mail.kinds import GAVE_ADDRESS, SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
-from cluster_portal.mail.placeholders import link_placeholder, main_link, text_placeholder
+from cluster_portal.mail.placeholders import link_placeholder, main_link_placeholder, text_placeholder
 from news.mail.mail_kinds import LINK, WHOLE_TEXT, post_url
 from news.models import Registration
 
@@ -15,7 +15,7 @@ REGISTERED = _("You received this email because this address was used to registe
 NEW_ENTRY = _("Open the attached file to update your calendar. If it then shows the event twice, delete the old entry.")
 
 
-def registered_people(context: Context) -> str:
+def _describe_registered_people(context: Context) -> str:
     """Return a line with the name and status of each person that the email's recipient has registered.
 
     Cancelled registrations are left out.
@@ -24,12 +24,12 @@ def registered_people(context: Context) -> str:
     return "\n".join(f"{row} – {row.get_status_display()}" for row in rows)
 
 
-def names_moved_up(context: Context) -> str:
+def _names_moved_off_waiting_list(context: Context) -> str:
     """Return the names of those who have just got a place, among the people that the email's recipient registered."""
     return ", ".join(row.name for row in context["people"] if row in context["moved_up"])
 
 
-def link_to_join(context: Context) -> str:
+def _online_join_url(context: Context) -> str:
     """Return the URL for joining the event online, or an empty string if the recipient has no place."""
     if any(row.has_place for row in context["people"]):
         return context["post"].online_url
@@ -42,18 +42,20 @@ EVENT = (
     text_placeholder("where", _("its venue"), "Kaunas, Savanorių pr. 1", "post.where"),
     link_placeholder("post", _("link: the event’s page"), post_url),
 )
-OWN_PAGE = main_link(_("link: to register or cancel"), LINK)
+OWN_PAGE = main_link_placeholder(_("link: to register or cancel"), LINK)
 TERMS = text_placeholder(
     "terms", _("who may register, how many and until when"), _("Register by 10 May 2027."), "post.terms"
 )
 OF_REGISTERED = (
     OWN_PAGE,
-    Placeholder("people", _("who is registered by this address"), _("Ona Onaitė – place confirmed"), registered_people),
-    link_placeholder("online", _("link: to join online, where there is one"), link_to_join),
+    Placeholder(
+        "people", _("who is registered by this address"), _("Ona Onaitė – place confirmed"), _describe_registered_people
+    ),
+    link_placeholder("online", _("link: to join online, where there is one"), _online_join_url),
 )
 
 
-def kind(name: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
+def _define_mail_kind(name: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
     """Return the definition of the event email `news/emails/<name>`, with the placeholders that its text may use.
 
     Placeholders for the event's title, time, venue and page are always added. `fields` are passed on to `EmailKind`.
@@ -64,7 +66,7 @@ def kind(name: str, title: str | Promise, *placeholders: Placeholder, **fields: 
 
 # Only the confirmation link is urgent, so that all later emails are sent in the order in which things happened.
 KINDS = [
-    kind(
+    _define_mail_kind(
         "invitation",
         _("Event: the invitation"),
         WHOLE_TEXT,
@@ -73,30 +75,30 @@ KINDS = [
         reason=SUBSCRIBED,
         announcement=Announcement.NEWS,
     ),
-    kind(
+    _define_mail_kind(
         "confirm_registration", _("Event: confirm the registration"), TERMS, OWN_PAGE, reason=GAVE_ADDRESS, urgent=True
     ),
-    kind("registered", _("Event: the registration is confirmed"), *OF_REGISTERED),
-    kind("waiting", _("Event: on the waiting list"), *OF_REGISTERED),
-    kind(
+    _define_mail_kind("registered", _("Event: the registration is confirmed"), *OF_REGISTERED),
+    _define_mail_kind("waiting", _("Event: on the waiting list"), *OF_REGISTERED),
+    _define_mail_kind(
         "moved_up",
         _("Event: a place has become free"),
         *OF_REGISTERED,
-        Placeholder("names", _("the names of those given a place"), "Ona Onaitė", names_moved_up),
+        Placeholder("names", _("the names of those given a place"), "Ona Onaitė", _names_moved_off_waiting_list),
     ),
-    kind(
+    _define_mail_kind(
         "registration_cancelled",
         _("Event: a registration is cancelled"),
         OWN_PAGE,
         text_placeholder("name", _("whose registration it was"), "Ona Onaitė", "name"),
     ),
-    kind(
+    _define_mail_kind(
         "place_withdrawn",
         _("Event: a registration is cancelled, because the person no longer represents a member"),
         text_placeholder("names", _("whose registration it was"), "Ona Onaitė", "names"),
     ),
-    kind("event_reminder", _("Event: the reminder on the day before"), *OF_REGISTERED),
-    kind(
+    _define_mail_kind("event_reminder", _("Event: the reminder on the day before"), *OF_REGISTERED),
+    _define_mail_kind(
         "event_changed",
         _("Event: another time or venue"),
         *OF_REGISTERED,
@@ -110,12 +112,12 @@ KINDS = [
             lambda context: NEW_ENTRY if context["has_entry"] else "",
         ),
     ),
-    kind(
+    _define_mail_kind(
         "event_cancelled",
         _("Event: it is cancelled"),
         text_placeholder("reason", _("what the coordinator wrote"), _("The speaker is ill."), "reason"),
     ),
-    kind(
+    _define_mail_kind(
         "event_message",
         _("Event: the coordinator writes to the participants"),
         text_placeholder("text", _("what the coordinator wrote"), _("Please bring a laptop."), "text", required=True),

@@ -2,27 +2,27 @@
 
 from collections.abc import Collection, Iterable
 
-from cluster_portal.base.text.cleaning import bare_words
+from cluster_portal.base.text.cleaning import unaccented_lower_words
 from cluster_portal.country.lt.names import LEGAL_FORMS
 from news.models import Post, Registration
 
 
 def is_same_name(one: str, other: str) -> bool:
     """Compare two names regardless of case, diacritics, punctuation and the order of their words."""
-    words = sorted(bare_words(one))
+    words = sorted(unaccented_lower_words(one))
     if not words:
         return bool(one) and one == other
-    return words == sorted(bare_words(other))
+    return words == sorted(unaccented_lower_words(other))
 
 
-def without_repeats(names: Iterable[str]) -> list[str]:
+def deduplicate_names(names: Iterable[str]) -> list[str]:
     """Remove the repeated names from a list, keeping the first of each.
 
     Full names are compared loosely, with `is_same_name`. Single words must have the same letters, including diacritics.
     """
     kept: list[str] = []
     for name in names:
-        is_full_name = len(bare_words(name)) > 1
+        is_full_name = len(unaccented_lower_words(name)) > 1
         if not any(
             name.casefold() == other.casefold() or (is_full_name and is_same_name(name, other)) for other in kept
         ):
@@ -30,7 +30,7 @@ def without_repeats(names: Iterable[str]) -> list[str]:
     return kept
 
 
-def find_namesake(post: Post, row: Registration, members: Collection[int] = ()) -> Registration | None:
+def find_duplicate_registration(post: Post, row: Registration, members: Collection[int] = ()) -> Registration | None:
     """Return another uncancelled registration for the event that is for the same person as `row`, or None.
 
     The names must match, and so must the email address (preferred) or the organisation, as far as that is known. A
@@ -42,12 +42,12 @@ def find_namesake(post: Post, row: Registration, members: Collection[int] = ()) 
         if row.email and other.email == row.email:
             return other
     for other in same_name:
-        if other.member_id in members or _is_from_same_place(row, other):
+        if other.member_id in members or _may_be_same_organisation(row, other):
             return other
     return None
 
 
-def _is_from_same_place(row: Registration, other: Registration) -> bool:
+def _may_be_same_organisation(row: Registration, other: Registration) -> bool:
     """Return whether two registrations with the same name come from the same organisation, as far as is known."""
     if row.member_id and other.member_id:
         return row.member_id == other.member_id
@@ -57,20 +57,20 @@ def _is_from_same_place(row: Registration, other: Registration) -> bool:
         return False
     # Neither the organisations nor the email addresses can be compared, so the name decides. A first name alone is too
     # common for that.
-    return len(bare_words(row.name)) > 1 or (row.email, row.comes_from) == (other.email, other.comes_from)
+    return len(unaccented_lower_words(row.name)) > 1 or (row.email, row.comes_from) == (other.email, other.comes_from)
 
 
 def is_same_organisation(row: Registration, other: Registration) -> bool:
     """Return whether two registrations name the same organisation, ignoring legal forms, case and diacritics."""
-    return _organisation(row) == _organisation(other)
+    return _normalise_organisation_name(row) == _normalise_organisation_name(other)
 
 
-def _organisation(row: Registration) -> list[str]:
+def _normalise_organisation_name(row: Registration) -> list[str]:
     """Return the normalised words of the organisation's name, without its legal form."""
-    return [word for word in bare_words(row.comes_from) if word not in LEGAL_FORMS]
+    return [word for word in unaccented_lower_words(row.comes_from) if word not in LEGAL_FORMS]
 
 
-def named_like(name: str, rows: list[Registration]) -> list[Registration]:
+def registrations_matching_name(name: str, rows: list[Registration]) -> list[Registration]:
     """Return the registrations among `rows` whose name matches `name` best, or an empty list if none matches.
 
     Best is the same name. Next is a shorter or longer form, such as “O. Onaitė” for “Ona Onaitė”. Last is the earliest
@@ -78,14 +78,16 @@ def named_like(name: str, rows: list[Registration]) -> list[Registration]:
     """
     if same := [row for row in rows if is_same_name(name, row.name)]:
         return same
-    if forms := [row for row in rows if _is_part_of(name, row.name) or _is_part_of(row.name, name)]:
+    if forms := [
+        row for row in rows if _is_short_form_of_name(name, row.name) or _is_short_form_of_name(row.name, name)
+    ]:
         return forms
-    words = set(bare_words(name))
-    return [row for row in rows if words.intersection(bare_words(row.name))][:1]
+    words = set(unaccented_lower_words(name))
+    return [row for row in rows if words.intersection(unaccented_lower_words(row.name))][:1]
 
 
-def _is_part_of(short: str, long: str) -> bool:
+def _is_short_form_of_name(short: str, long: str) -> bool:
     """Return whether each word of `short` is a word of `long`, or the initial of one."""
-    words = bare_words(long)
+    words = unaccented_lower_words(long)
     known = {*words, *(word[0] for word in words)}
-    return bool(bare_words(short)) and known.issuperset(bare_words(short))
+    return bool(unaccented_lower_words(short)) and known.issuperset(unaccented_lower_words(short))

@@ -7,13 +7,13 @@ code that gives a place or shows the link to join checks here as well.
 from django.db.models import Q
 
 from members.models import Member
-from members.people.represented import is_out, represented_by
+from members.people.represented import members_represented_by, removed_or_closed_account_q
 from news.models import Post, Registration
 
 
-def is_cut_off_from_member() -> Q:
+def lost_member_access_filter() -> Q:
     """Return a condition on registrations: their member is not active, or has removed the person who made them."""
-    return ~Q(member__status=Member.Status.ACTIVE) | is_out("email", "member")
+    return ~Q(member__status=Member.Status.ACTIVE) | removed_or_closed_account_q("email", "member")
 
 
 def registrations_of_outsiders(post: Post) -> list[Registration]:
@@ -25,8 +25,8 @@ def registrations_of_outsiders(post: Post) -> list[Registration]:
     if post.admits_guests:
         return []
     of_members = post.registrations.listed().filter(member__isnull=False)
-    doubtful = of_members.filter(is_cut_off_from_member())
-    return [row for row in doubtful if not represented_by(row.email).exists()]
+    doubtful = of_members.filter(lost_member_access_filter())
+    return [row for row in doubtful if not members_represented_by(row.email).exists()]
 
 
 def addresses_of_outsiders(post: Post) -> set[str]:

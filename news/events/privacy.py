@@ -6,11 +6,11 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from news.events import registering
-from news.events.namesakes import named_like
+from news.events.namesakes import registrations_matching_name
 from news.models import Post, Registration
 
 
-def colleagues_of(addresses: Collection[str], name: str) -> dict[Post, list[Registration]]:
+def colleague_registrations_by_event(addresses: Collection[str], name: str) -> dict[Post, list[Registration]]:
     """Return, for each event, the registrations that one person made for other people.
 
     `addresses` are that person's email addresses. Their own registration is recognised by `name`, and left out. Without
@@ -23,25 +23,28 @@ def colleagues_of(addresses: Collection[str], name: str) -> dict[Post, list[Regi
 
     colleagues = {}
     for post, rows in by_event.items():
-        personal = named_like(name or rows[0].email.partition("@")[0], rows)
+        personal = registrations_matching_name(name or rows[0].email.partition("@")[0], rows)
         if not personal and not name:
-            personal = named_like(rows[0].name, rows)
+            personal = registrations_matching_name(rows[0].name, rows)
         others = [row for row in rows if row not in personal and row.status != Registration.State.CANCELLED]
         if others:
             colleagues[post] = others
     return colleagues
 
 
-def effects(addresses: Collection[str], name: str) -> list[str]:
+def describe_erasure_effects(addresses: Collection[str], name: str) -> list[str]:
     """Return a sentence for each event, naming the colleagues who stay registered if a person's data is erased.
 
     These are the colleagues whom the person registered. `addresses` and `name` are the person's email addresses and
     name.
     """
-    return [colleagues_stay(post, rows) for post, rows in colleagues_of(addresses, name).items()]
+    return [
+        describe_remaining_colleagues(post, rows)
+        for post, rows in colleague_registrations_by_event(addresses, name).items()
+    ]
 
 
-def colleagues_stay(post: Post, rows: list[Registration]) -> str:
+def describe_remaining_colleagues(post: Post, rows: list[Registration]) -> str:
     """Return the sentence that says that these colleagues stay registered but get no more emails."""
     message = _(
         "Colleagues registered from this address stay on the list of “%(title)s”, but get no more emails about it: "
@@ -51,14 +54,14 @@ def colleagues_stay(post: Post, rows: list[Registration]) -> str:
 
 
 @transaction.atomic
-def forget(addresses: Collection[str], name: str) -> int:
+def erase_own_registrations(addresses: Collection[str], name: str) -> int:
     """Erase the personal data in a person's own event registrations, and return their number.
 
     `addresses` and `name` identify the person. Their places at coming events go to the waiting list. The registrations
     that they made for colleagues stay, but lose the person's email address.
     """
     theirs = Registration.objects.filter(email__in=addresses)
-    registering.locked_for(theirs)
-    for rows in colleagues_of(addresses, name).values():
+    registering.lock_posts_of_registrations(theirs)
+    for rows in colleague_registrations_by_event(addresses, name).values():
         theirs.filter(pk__in=[row.pk for row in rows]).update(email="")
-    return registering.erase(theirs)
+    return registering.anonymise_registrations(theirs)

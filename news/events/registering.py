@@ -14,11 +14,11 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.desk.steps import StepRefused
-from members.people.represented import represented_by, was_removed
+from members.people.represented import members_represented_by, was_removed
 from news.events import emails
-from news.events.namesakes import find_namesake, is_same_name, is_same_organisation, without_repeats
+from news.events.namesakes import deduplicate_names, find_duplicate_registration, is_same_name, is_same_organisation
 from news.events.outsiders import registrations_of_outsiders
-from news.mail.emails import recall, renew_invitations, renew_text_of_invitations
+from news.mail.emails import cancel_unsent_announcements, requeue_invitations_if_edited, requeue_unsent_invitations
 from news.models import Post, Registration
 from news.models.registration import RegistrationQuerySet
 from news.respondents import Respondent
@@ -34,7 +34,7 @@ class RegistrationRefused(StepRefused):
     """The registration was not changed. The message is shown to the user, on the public site or at the desk."""
 
 
-def locked(key: int) -> Post:
+def lock_post(key: int) -> Post:
     """Lock the post with this primary key and return it as it is now stored."""
     return Post.objects.select_for_update().get(pk=key)
 
@@ -50,7 +50,7 @@ def why_closed(post: Post) -> str:
     return ""
 
 
-def obstacle(post: Post, person: Respondent) -> str:
+def why_cannot_register(post: Post, person: Respondent) -> str:
     """Return why this person cannot register anybody for the event, or an empty string if they can."""
     if reason := why_closed(post):
         return reason
@@ -79,25 +79,25 @@ def register(
     more than `NAMES_MAX` registrations.
     """
     # Lock the members before the post. A loss of access locks them in this order, so the two cannot deadlock.
-    lock_for_share(represented_by(person.email))
-    post = locked(post.pk)
+    lock_for_share(members_represented_by(person.email))
+    post = lock_post(post.pk)
     if post.is_hidden or not post.is_event:
         raise RegistrationRefused(_("This event is no longer announced."))
-    if why := obstacle(post, person):
+    if why := why_cannot_register(post, person):
         raise RegistrationRefused(why)
 
     member = person.member()
-    members = set(represented_by(person.email).values_list("pk", flat=True))
+    members = set(members_represented_by(person.email).values_list("pk", flat=True))
     new = []
     taken_over = []
-    for name in without_repeats(names):
+    for name in deduplicate_names(names):
         row = Registration(name=name, email=person.email, language=language, member=member)
         if member is None:
             row.organisation = organisation
-        known = find_namesake(post, row, members)
+        known = find_duplicate_registration(post, row, members)
         if known is None:
             new.append(row)
-        elif _may_take_over(person, members, row, known) and known not in taken_over:
+        elif _may_take_over_registration(person, members, row, known) and known not in taken_over:
             taken_over.append(known)
 
     added = len(new) + len(taken_over)
@@ -111,13 +111,15 @@ def register(
         row.member = row.member or member
         row.save(update_fields=["email", "language", "member"])
     if taken_over:
-        emails.registered(post, taken_over)
+        emails.notify_of_registration(post, taken_over)
     if not new:
         return []
-    return enter(post, new)
+    return _save_and_confirm_registrations(post, new)
 
 
-def _may_take_over(person: Respondent, members: set[int], typed: Registration, known: Registration) -> bool:
+def _may_take_over_registration(
+    person: Respondent, members: set[int], typed: Registration, known: Registration
+) -> bool:
     """Return whether the existing registration `known` should move to this person's email address.
 
     Moving it makes the event's emails reach them. `typed` is the registration that they have just entered, and
@@ -137,22 +139,24 @@ def _may_take_over(person: Respondent, members: set[int], typed: Registration, k
 def add_by_hand(post: Post, row: Registration, *, is_here: bool = False) -> Registration:
     """Save and return a registration that the coordinator has entered, even after the deadline.
 
-    `enter` decides on the place, the attendance and the email. At an event without guests, a person who was removed
-    from the chosen member is saved without that member.
+    `_save_and_confirm_registrations` decides on the place, the attendance and the email. At an event without guests, a
+    person who was removed from the chosen member is saved without that member.
 
     Raises RegistrationRefused if the person is already on the list.
     """
-    post = locked(post.pk)
-    if find_namesake(post, row):
+    post = lock_post(post.pk)
+    if find_duplicate_registration(post, row):
         raise RegistrationRefused(_("%(name)s is on the list already.") % {"name": row})
     if row.member and not post.admits_guests and was_removed(row.email, row.member):
         # In the member's name the registration would be cancelled again, so the person comes as a guest.
         row.organisation = row.member.name
         row.member = None
-    return enter(post, [row], are_here=is_here)[0]
+    return _save_and_confirm_registrations(post, [row], are_here=is_here)[0]
 
 
-def enter(post: Post, rows: list[Registration], *, are_here: bool = False) -> list[Registration]:
+def _save_and_confirm_registrations(
+    post: Post, rows: list[Registration], *, are_here: bool = False
+) -> list[Registration]:
     """Save and return new registrations that share one email address, and email it a confirmation.
 
     They get the free places in order, and the rest join the waiting list. People who `are_here` before the start are
@@ -175,11 +179,11 @@ def enter(post: Post, rows: list[Registration], *, are_here: bool = False) -> li
         row.save()
     # Somebody who is added while an online event is under way still needs its link.
     if not are_present or (has_begun and post.online_url and not post.is_over):
-        emails.registered(post, rows)
+        emails.notify_of_registration(post, rows)
     return rows
 
 
-def in_line(post: Post) -> RegistrationQuerySet:
+def eligible_waiting_list(post: Post) -> RegistrationQuerySet:
     """Return the event's waiting list in order, without people who no longer represent an active member.
 
     If the event admits guests, nobody is left out.
@@ -187,16 +191,16 @@ def in_line(post: Post) -> RegistrationQuerySet:
     return post.registrations.waiting().exclude(pk__in=[row.pk for row in registrations_of_outsiders(post)])
 
 
-def fill_places(post: Post) -> list[Registration]:
+def fill_places_from_waiting_list(post: Post) -> list[Registration]:
     """Give the free places to the people who have waited longest, email them, and return their registrations.
 
     No place is given if the event has started or was cancelled. The caller must hold the post's row lock.
     """
     next_ones = []
     if post.is_ahead:
-        next_ones = list(in_line(post)[: post.free_places()])
+        next_ones = list(eligible_waiting_list(post)[: post.free_places()])
     set_status(next_ones, State.COMING)
-    emails.moved_up(post, next_ones)
+    emails.notify_moved_off_waiting_list(post, next_ones)
     return next_ones
 
 
@@ -220,7 +224,7 @@ def give_extra_place(post: Post, row: Registration) -> None:
     post.places = post.registrations.coming().count() + 1
     post.save()
     set_status([row], State.COMING)
-    emails.moved_up(post, [row])
+    emails.notify_moved_off_waiting_list(post, [row])
 
 
 @transaction.atomic
@@ -230,18 +234,18 @@ def cancel(post: Post, key: int) -> None:
     Both people are emailed. Cancelling twice changes nothing. Raises RegistrationRefused if the event has started or
     was cancelled.
     """
-    post = locked(post.pk)
+    post = lock_post(post.pk)
     if not post.is_ahead:
         raise RegistrationRefused(
             _("The event has started or was cancelled, so registrations can no longer be changed.")
         )
     if row := post.registrations.active().filter(pk=key).first():
         set_status([row], State.CANCELLED)
-        fill_places(post)
-        emails.registration_cancelled(post, row)
+        fill_places_from_waiting_list(post)
+        emails.notify_registration_cancelled(post, row)
 
 
-def changed(post: Post, before: Post) -> tuple[list[Registration], list[Registration]]:
+def notify_and_refill_after_edit(post: Post, before: Post) -> tuple[list[Registration], list[Registration]]:
     """Email the people whom an edit of the event affects, and fill any places that it added.
 
     Unsent invitations are replaced if their details have changed. `before` is the post as it was before the edit.
@@ -251,14 +255,14 @@ def changed(post: Post, before: Post) -> tuple[list[Registration], list[Registra
     post.raise_sequence()
     concerned = []
     if before.is_event and not (post.cancelled_at or post.is_over):
-        differences = emails.differences(before, post)
+        differences = emails.describe_event_changes(before, post)
         if differences or before.terms != post.terms:
-            renew_invitations(post)
+            requeue_unsent_invitations(post)
         else:
-            renew_text_of_invitations(post, before)
+            requeue_invitations_if_edited(post, before)
         if differences:
-            concerned = emails.event_changed(post, before)
-    return concerned, fill_places(post)
+            concerned = emails.notify_event_changed(post, before)
+    return concerned, fill_places_from_waiting_list(post)
 
 
 @transaction.atomic
@@ -267,15 +271,15 @@ def call_off(post: Post, reason: str) -> None:
 
     The event's page and its registrations remain.
     """
-    post = locked(post.pk)
+    post = lock_post(post.pk)
     post.cancelled_at = timezone.now()
     post.save()
     post.raise_sequence()
-    recall(post)
-    emails.event_cancelled(post, reason)
+    cancel_unsent_announcements(post)
+    emails.notify_event_cancelled(post, reason)
 
 
-def remind() -> None:
+def send_event_reminders() -> None:
     """Send reminders to the people who have a place, starting on the morning of the day before the event.
 
     People who got their place on that day or later are not reminded.
@@ -283,46 +287,46 @@ def remind() -> None:
     now = timezone.now()
     for event in Post.objects.live().upcoming().filter(starts_at__range=(now, now + timedelta(days=2))):
         with transaction.atomic():
-            post = locked(event.pk)
+            post = lock_post(event.pk)
             morning = datetime.combine(
                 timezone.localdate(post.starts_at) - timedelta(days=1), REMINDED_FROM, timezone.get_current_timezone()
             )
             if post.is_ahead and morning <= now:
                 earlier = post.registrations.coming().filter(changed_at__date__lt=morning.date())
-                emails.reminder(post, {row.email for row in earlier})
+                emails.email_reminder(post, {row.email for row in earlier})
 
 
-def locked_for(rows: QuerySet[Registration]) -> list[Post]:
+def lock_posts_of_registrations(rows: QuerySet[Registration]) -> list[Post]:
     """Lock and return the posts of these registrations, in the order of their primary keys to avoid deadlocks."""
     return list(Post.objects.select_for_update().filter(pk__in=rows.values("post")).order_by("pk"))
 
 
 @transaction.atomic
-def erase(rows: QuerySet[Registration]) -> int:
+def anonymise_registrations(rows: QuerySet[Registration]) -> int:
     """Clear the personal data of these registrations and return their number.
 
     Their places at coming events go to the waiting list. The rows remain, so the report's figures do not change.
     """
     count = 0
-    for post in locked_for(rows):
+    for post in lock_posts_of_registrations(rows):
         if post.is_ahead:
             set_status(list(rows.filter(post=post)), State.CANCELLED)
         count += rows.filter(post=post).update(name="", email="", organisation="")
-        fill_places(post)
+        fill_places_from_waiting_list(post)
     return count
 
 
 @transaction.atomic
-def change_address(old: str, new: str) -> None:
+def move_registrations_to_address(old: str, new: str) -> None:
     """Move the event registrations of the email address `old` to `new`.
 
     If `new` has already registered the same name for an event, the duplicate from `old` is cancelled, and its place
     goes to the waiting list.
     """
     rows = Registration.objects.filter(email=old.lower()).exclude(email=new.lower())
-    for post in locked_for(rows):
+    for post in lock_posts_of_registrations(rows):
         known = post.registrations.listed().filter(email=new.lower()).values_list("name", flat=True)
         twice = [row for row in rows.filter(post=post) if any(is_same_name(row.name, name) for name in known)]
         set_status(twice, State.CANCELLED)
         rows.filter(post=post).update(email=new.lower())
-        fill_places(post)
+        fill_places_from_waiting_list(post)

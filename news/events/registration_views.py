@@ -18,8 +18,8 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
 
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.requests.rate_limits import DAY, HOUR, client, count_and_allow
-from cluster_portal.base.text.cleaning import clean_line, mailbox
+from cluster_portal.base.requests.rate_limits import DAY, HOUR, client_ip, count_and_check_limit
+from cluster_portal.base.text.cleaning import canonical_email_address, clean_line
 from cluster_portal.desk.admin import parse_pk
 from members.models import User
 from members.people.represented import members_of_address
@@ -27,12 +27,12 @@ from news.events import emails, registering
 from news.events.namesakes import is_same_name
 from news.events.outsiders import addresses_of_outsiders
 from news.events.registering import RegistrationRefused
-from news.mail.confirmations import allow_confirmation_request, confirmation_mails
+from news.mail.confirmations import confirmation_mails, count_and_allow_confirmation
 from news.models import Post, Registration
 from news.models.registration import NAME_LENGTH
 from news.permissions import readable_posts
-from news.respondents import Respondent, logged_in
-from news.slugs import find_post
+from news.respondents import Respondent, respondent_for_user
+from news.slugs import get_post_by_slug_or_404
 
 PAGE = "news/events/registration.html"
 # Each registration sends an email, so one email address may register only this often in an hour.
@@ -41,7 +41,7 @@ HOURLY = 30
 LINKS_TO_MAILBOX = 5
 # This limit is high because a whole office may share one IP address.
 LINKS_BY_CLIENT = 100
-# After this many confirmation emails in an hour, the stricter limits of `allow_confirmation_request` apply.
+# After this many confirmation emails in an hour, the stricter limits of `count_and_allow_confirmation` apply.
 BUSY = 300
 
 
@@ -96,7 +96,7 @@ class RegistrationForm(Prompts, forms.Form):
         return clean_line(self.cleaned_data["organisation"])
 
 
-def panel(
+def registration_panel_context(
     post: Post, user: User | AnonymousUser, person: Respondent | None, data: QueryDict | None = None
 ) -> dict[str, Any]:
     """Return the context of `news/events/panel.html`: the person's registrations and the registration form.
@@ -136,7 +136,7 @@ def panel(
         del form.fields["organisation"]
     return {
         "free": free,
-        "obstacle": registering.obstacle(post, person),
+        "obstacle": registering.why_cannot_register(post, person),
         "form": form,
         "person": person,
         "mine": mine,
@@ -151,42 +151,42 @@ def panel(
 # logged-in user is checked below.
 @login_not_required
 @csrf_exempt
-def registration(request: HttpRequest, slug: str) -> HttpResponseBase:
+def registration_view(request: HttpRequest, slug: str) -> HttpResponseBase:
     """Handle the form on an event's page: register a logged-in user, or email a link to anybody else."""
-    post = find_post(readable_posts(request.user).filter(is_event=True), slug)
-    if person := logged_in(request.user):
-        return csrf_protect(answer)(request, post, person, redirect(post))
+    post = get_post_by_slug_or_404(readable_posts(request.user).filter(is_event=True), slug)
+    if person := respondent_for_user(request.user):
+        return csrf_protect(handle_registration_form)(request, post, person, redirect(post))
 
     # Only the form for logged-in users has `names`. It arrives here if the session ended while the page was open.
     typed = request.POST.get("names", "")
     data = None
     if request.POST and not typed:
         data = request.POST
-    context = {"post": post, "typed": typed, **panel(post, request.user, None, data)}
+    context = {"post": post, "typed": typed, **registration_panel_context(post, request.user, None, data)}
     form = context["form"]
     if request.method == "POST" and not context["obstacle"] and form.is_valid():
         # The response is the same for every email address, so that nobody can find out which belong to members.
         # The page behind the link says whether the person may register.
         person = Respondent(form.cleaned_data["email"].lower(), clean_line(form.cleaned_data["name"]))
-        if refusal := _why_no_link(person.email, client(request)):
+        if refusal := _count_against_link_limits(person.email, client_ip(request)):
             form.add_error(None, refusal)
         else:
-            emails.ask_to_confirm(post, person, get_language())
+            emails.email_confirmation_link(post, person, get_language())
             return render(request, PAGE, {"post": post, "sent_to": person.email})
     return render(request, PAGE, context, status=422 if form.errors or typed else 200)
 
 
-def _why_no_link(address: str, ip_address: str) -> str:
+def _count_against_link_limits(address: str, ip_address: str) -> str:
     """Return why a visitor may not be emailed another registration link, or an empty string if they may.
 
     Calling this counts the request against the rate limits of the email address and the IP address.
     """
     last_hour = confirmation_mails().filter(created_at__gte=timezone.now() - timedelta(hours=1))
-    if last_hour.count() >= BUSY and not allow_confirmation_request(ip_address):
+    if last_hour.count() >= BUSY and not count_and_allow_confirmation(ip_address):
         return gettext("Too many emails have been asked for. Please try again in an hour.")
-    if not count_and_allow("links asked for", ip_address, LINKS_BY_CLIENT, DAY):
+    if not count_and_check_limit("links asked for", ip_address, LINKS_BY_CLIENT, DAY):
         return gettext("Too many emails have been asked for today. Try again tomorrow, or write to the coordinator.")
-    if not count_and_allow("links to a mailbox", mailbox(address), LINKS_TO_MAILBOX, DAY):
+    if not count_and_check_limit("links to a mailbox", canonical_email_address(address), LINKS_TO_MAILBOX, DAY):
         return gettext(
             "We have already sent several emails to this address today. Use the link in one of them, or try again "
             "tomorrow."
@@ -194,7 +194,9 @@ def _why_no_link(address: str, ip_address: str) -> str:
     return ""
 
 
-def answer(request: HttpRequest, post: Post, person: Respondent, afterwards: HttpResponseBase) -> HttpResponseBase:
+def handle_registration_form(
+    request: HttpRequest, post: Post, person: Respondent, afterwards: HttpResponseBase
+) -> HttpResponseBase:
     """Show the person's registrations for an event, or on POST register people or cancel a registration.
 
     `afterwards` is the response to return on success.
@@ -203,20 +205,20 @@ def answer(request: HttpRequest, post: Post, person: Respondent, afterwards: Htt
     data = None
     if is_sent and "cancel" not in request.POST:
         data = request.POST
-    context = {"post": post, **panel(post, request.user, person, data)}
+    context = {"post": post, **registration_panel_context(post, request.user, person, data)}
     try:
         if "cancel" in request.POST:
-            take_cancellation(request, post, person)
+            _cancel_posted_registration(request, post, person)
             return afterwards
         if is_sent and context["form"].is_valid():
-            take_registration(request, post, person, **context["form"].cleaned_data)
+            _register_and_show_result(request, post, person, **context["form"].cleaned_data)
             return afterwards
     except RegistrationRefused as refusal:
         context["refusal"] = str(refusal)
     return render(request, PAGE, context, status=422 if is_sent else 200)
 
 
-def take_cancellation(request: HttpRequest, post: Post, person: Respondent) -> None:
+def _cancel_posted_registration(request: HttpRequest, post: Post, person: Respondent) -> None:
     """Cancel the registration whose primary key was posted as `cancel`, if this person made it.
 
     The person is emailed, and the place goes to the waiting list. Raise RegistrationRefused if the event has started or
@@ -228,14 +230,14 @@ def take_cancellation(request: HttpRequest, post: Post, person: Respondent) -> N
         messages.success(request, gettext("Registration cancelled: %(name)s.") % {"name": row})
 
 
-def take_registration(
+def _register_and_show_result(
     request: HttpRequest, post: Post, person: Respondent, names: list[str], organisation: str = ""
 ) -> None:
     """Register the named people for the event, email `person` a confirmation, and report the result in messages.
 
     Raise RegistrationRefused if `person` may not register them or has exceeded the hourly rate limit.
     """
-    if not count_and_allow("registrations", person.email, HOURLY, HOUR):
+    if not count_and_check_limit("registrations", person.email, HOURLY, HOUR):
         raise RegistrationRefused(gettext("Too many emails have been asked for. Please try again in an hour."))
     theirs = post.registrations.active().filter(email=person.email)
     earlier = list(theirs.values_list("pk", flat=True))

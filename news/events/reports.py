@@ -8,11 +8,11 @@ from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import Account
 from cluster_portal.reports.parts import BarChart, Chapter, ChapterPart, ChartPoint, Listing
-from cluster_portal.reports.permissions import records_began
+from cluster_portal.reports.permissions import portal_setup_date
 from cluster_portal.reports.tables import ReportRow, list_url
 from members.models import Member
 from news.models import Post, Registration
@@ -51,7 +51,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     rows = []
     present_by_month: dict[int, int] = defaultdict(int)
     for event in events:
-        day = timezone.localdate(required(event.starts_at))
+        day = timezone.localdate(require_not_none(event.starts_at))
         present_by_month[day.month] += event.present
         values: list[int | str | None] = [date_format(day, "MONTH_DAY_FORMAT")]
         if has_attendance:
@@ -72,7 +72,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
 
 def _participation_chart(year: int, present_by_month: dict[int, int]) -> BarChart:
     """Return the chart of the year's months so far. `present_by_month` has the months in which events were held."""
-    began = records_began()
+    began = portal_setup_date()
     points = []
     for month in range(1, 13):
         first_day = date(year, month, 1)

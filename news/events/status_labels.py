@@ -20,7 +20,7 @@ from members.models import Member, User
 from members.people.represented import members_of_address
 from members.permissions import may_read_for_members
 from news.events.namesakes import is_same_name
-from news.events.outsiders import is_cut_off_from_member
+from news.events.outsiders import lost_member_access_filter
 from news.models import Post, Registration
 from news.respondents import Respondent
 
@@ -31,7 +31,7 @@ NAMED_MAX = 2
 
 
 @dataclass(frozen=True)
-class Mark:
+class StatusLabel:
     """A state of an event or of a registration. The fields are the arguments of the template tag `status`."""
 
     word: str
@@ -40,57 +40,57 @@ class Mark:
 
 
 @dataclass
-class MarkedEvent:
+class LabelledEvent:
     """An event with its marks. `invitation` is the label of the link to the registration form, or "" for no link."""
 
     post: Post
-    marks: list[Mark] = field(default_factory=list)
+    marks: list[StatusLabel] = field(default_factory=list)
     invitation: str = ""
     has_registration: bool = False
-    heading: str = ""  # The HTML of its date, title and place. Only `coming_events` sets it.
+    heading: str = ""  # The HTML of its date, title and place. Only `labelled_coming_events` sets it.
 
 
-def state_of(post: Post) -> Mark:
+def event_state_label(post: Post) -> StatusLabel:
     """Return where the event stands: open for registration, full, closed, under way, over or cancelled."""
     if post.cancelled_at:
-        return Mark(pgettext("event", "Cancelled"), "late", "x")
+        return StatusLabel(pgettext("event", "Cancelled"), "late", "x")
     if post.is_over:
-        return Mark(pgettext("event", "Over"), "neutral", "check")
+        return StatusLabel(pgettext("event", "Over"), "neutral", "check")
     if post.has_begun:
-        return Mark(pgettext("event", "Under way"), "good", "play")
+        return StatusLabel(pgettext("event", "Under way"), "good", "play")
     if not post.is_open:
-        return Mark(pgettext("event", "Registration closed"), "neutral", "lock")
+        return StatusLabel(pgettext("event", "Registration closed"), "neutral", "lock")
     if post.free_places() == 0:
-        return Mark(pgettext("event", "Full"), "neutral", "users")
-    return Mark(pgettext("event", "Registration open"), "good", "circle")
+        return StatusLabel(pgettext("event", "Full"), "neutral", "users")
+    return StatusLabel(pgettext("event", "Registration open"), "good", "circle")
 
 
-def state_with_places(post: Post) -> Mark:
+def free_places_or_state_label(post: Post) -> StatusLabel:
     """Return the number of free places while people can register for them, or else the event's state."""
     free = post.free_places()
     if not post.is_open or not free:
-        return state_of(post)
+        return event_state_label(post)
     word = ngettext("%(count)d place left", "%(count)d places left", free) % {"count": free}
-    return Mark(word, "good", "circle")
+    return StatusLabel(word, "good", "circle")
 
 
-def coming_events(user: User) -> list[MarkedEvent]:
+def labelled_coming_events(user: User) -> list[LabelledEvent]:
     """Return the next events that the user may read, soonest first, with their marks.
 
     An event that is under way or was cancelled is included only if the user has registered somebody for it. Later
     events for which the user is registered or waiting follow the first few.
     """
-    headings = _unfinished_events(is_for_member=may_read_for_members(user))
+    headings = _unfinished_event_headings(is_for_member=may_read_for_members(user))
     posts = list(headings)
-    theirs = _registered_by(user, [post for post in posts if not post.is_ahead])
-    events = marked_events([post for post in posts if post.is_ahead or post.pk in theirs], user)
+    theirs = _event_pks_registered_by(user, [post for post in posts if not post.is_ahead])
+    events = label_events_for_user([post for post in posts if post.is_ahead or post.pk in theirs], user)
     for event in events:
         event.heading = headings[event.post]
     return events[:COMING_SHOWN] + [event for event in events[COMING_SHOWN:] if event.has_registration]
 
 
 @cached_part
-def _unfinished_events(*, is_for_member: bool) -> dict[Post, SafeString]:
+def _unfinished_event_headings(*, is_for_member: bool) -> dict[Post, SafeString]:
     """Map each event that has not ended to the HTML of its date, title and place.
 
     The soonest event comes first. Cancelled events are included, so that those who registered see the cancellation.
@@ -100,7 +100,7 @@ def _unfinished_events(*, is_for_member: bool) -> dict[Post, SafeString]:
     return {post: render_to_string("news/events/row_heading.html", {"post": post}) for post in posts}
 
 
-def _registered_by(user: User, posts: list[Post]) -> set[int]:
+def _event_pks_registered_by(user: User, posts: list[Post]) -> set[int]:
     """Return the primary keys of those of the events for which the user has registered somebody."""
     if not posts:
         return set()
@@ -108,19 +108,19 @@ def _registered_by(user: User, posts: list[Post]) -> set[int]:
     return set(rows.values_list("post", flat=True))
 
 
-def marked_events(posts: Iterable[Post], user: User | AnonymousUser) -> list[MarkedEvent]:
+def label_events_for_user(posts: Iterable[Post], user: User | AnonymousUser) -> list[LabelledEvent]:
     """Return these events with their marks for the user. Load them `with_places_taken`, to save a query for each.
 
     Events that are over or were cancelled get no marks, because nobody goes to them.
     """
-    events = [MarkedEvent(post) for post in posts]
+    events = [LabelledEvent(post) for post in posts]
     current = [event for event in events if not event.post.is_over and not event.post.cancelled_at]
     if not current or not user.is_authenticated:
         return events
 
     person = Respondent(user.email.lower())
     members = members_of_address(user.email).active
-    rows = _registrations_around(person.email, members, [event.post for event in current])
+    rows = _own_and_colleague_registrations(person.email, members, [event.post for event in current])
     own_name = person.name_on_page(user)
     # A colleague or the coordinator may have registered the person. The event's own page shows those rows too.
     own_rows = [row for row in rows if row.email == person.email or is_same_name(own_name, row.name)]
@@ -128,11 +128,11 @@ def marked_events(posts: Iterable[Post], user: User | AnonymousUser) -> list[Mar
         post = event.post
         if registrations := [row for row in own_rows if row.post_id == post.pk]:
             event.has_registration = True
-            event.marks = _marks_of_people(registrations, own_name)
+            event.marks = _registered_and_waiting_labels(registrations, own_name)
         elif not post.is_open:
-            event.marks = [Mark(pgettext("event", "Registration closed"), "neutral", "lock")]
+            event.marks = [StatusLabel(pgettext("event", "Registration closed"), "neutral", "lock")]
         elif post.free_places() == 0:
-            event.marks = [Mark(pgettext("event", "Full"), "neutral", "users")]
+            event.marks = [StatusLabel(pgettext("event", "Full"), "neutral", "users")]
             event.invitation = pgettext("short label", "Join waiting list")
         else:
             event.invitation = pgettext("event", "Register")
@@ -141,29 +141,31 @@ def marked_events(posts: Iterable[Post], user: User | AnonymousUser) -> list[Mar
     return events
 
 
-def _registrations_around(email: str, members: list[Member], posts: list[Post]) -> list[Registration]:
+def _own_and_colleague_registrations(email: str, members: list[Member], posts: list[Post]) -> list[Registration]:
     """Return the registrations for these events that a person made, or that are from one of the person's members."""
     rows = Registration.objects.listed().filter(Q(email=email) | Q(member__in=members), post__in=posts)
     if not members:
-        rows = rows.exclude(is_cut_off_from_member(), member__isnull=False, post__admits_guests=False)
+        rows = rows.exclude(lost_member_access_filter(), member__isnull=False, post__admits_guests=False)
     return list(rows)
 
 
-def _marks_of_people(rows: list[Registration], own_name: str) -> list[Mark]:
+def _registered_and_waiting_labels(rows: list[Registration], own_name: str) -> list[StatusLabel]:
     """Return one mark for the people who have a place and one for those who wait, if there are any."""
     marks = []
     if with_place := [row for row in rows if row.has_place]:
-        word = _say_who(with_place, own_name, gettext("You are registered"), gettext("Registered: %(people)s"))
-        marks.append(Mark(word, "good", "check"))
+        word = _describe_who_is_registered(
+            with_place, own_name, gettext("You are registered"), gettext("Registered: %(people)s")
+        )
+        marks.append(StatusLabel(word, "good", "check"))
     if waiting := [row for row in rows if not row.has_place]:
-        word = _say_who(
+        word = _describe_who_is_registered(
             waiting, own_name, gettext("You are on the waiting list"), gettext("On the waiting list: %(people)s")
         )
-        marks.append(Mark(word, "neutral", "hourglass"))
+        marks.append(StatusLabel(word, "neutral", "hourglass"))
     return marks
 
 
-def _say_who(rows: list[Registration], own_name: str, if_alone: str, otherwise: str) -> str:
+def _describe_who_is_registered(rows: list[Registration], own_name: str, if_alone: str, otherwise: str) -> str:
     """Return `if_alone` if the only registration is the reader's own.
 
     Else return `otherwise` with the people filled in, such as "you and Tomas Beržinis" or "4 people".

@@ -11,9 +11,9 @@ from news.mail import links
 app_name = "events"
 urlpatterns = [
     path("", views.event_list, name="list"),
-    path(pgettext_lazy("url", "calendar.ics"), views.calendar, name="calendar"),
-    path(pgettext_lazy("url", "link/<str:token>/"), links.by_link, name="link"),
-    path(pgettext_lazy("url", "<slug:slug>/registration/"), registration_views.registration, name="registration"),
-    path(pgettext_lazy("url", "<slug:slug>/answer/"), calls.from_page, name="answer"),
-    path(pgettext_lazy("url", "<slug:slug>/close/"), author_views.close, name="close"),
+    path(pgettext_lazy("url", "calendar.ics"), views.calendar_feed, name="calendar"),
+    path(pgettext_lazy("url", "link/<str:token>/"), links.respond_by_link_view, name="link"),
+    path(pgettext_lazy("url", "<slug:slug>/registration/"), registration_views.registration_view, name="registration"),
+    path(pgettext_lazy("url", "<slug:slug>/answer/"), calls.logged_in_answer_view, name="answer"),
+    path(pgettext_lazy("url", "<slug:slug>/close/"), author_views.close_call_view, name="close"),
 ]

@@ -15,8 +15,8 @@ from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
 from members.directory import schema_org
 from members.permissions import may_read_for_members
-from news.events.calendar import for_everybody
-from news.events.status_labels import marked_events
+from news.events.calendar import public_ics_feed
+from news.events.status_labels import label_events_for_user
 from news.models import Post
 from news.permissions import readable_posts
 
@@ -38,10 +38,10 @@ def event_list(request: HttpRequest) -> HttpResponse:
     """
     posts = readable_posts(request.user).for_tiles()
     page = Paginator(posts.agenda(), PAGE_SIZE).get_page(request.GET.get("page"))
-    events = marked_events(page, request.user)
+    events = label_events_for_user(page, request.user)
     calls = []
     if page.number == 1:
-        calls = _listed_calls(is_for_member=may_read_for_members(request.user))
+        calls = _open_and_recently_closed_calls(is_for_member=may_read_for_members(request.user))
     calendar_url = settings.SITE_URL + reverse("events:calendar")
     context = {
         "page_obj": page,
@@ -54,7 +54,7 @@ def event_list(request: HttpRequest) -> HttpResponse:
 
 
 @cached_part
-def _listed_calls(*, is_for_member: bool) -> list[Post]:
+def _open_and_recently_closed_calls(*, is_for_member: bool) -> list[Post]:
     """Return the open calls for partners, followed by the latest closed ones."""
     posts = Post.objects.for_reader(is_for_member=is_for_member).for_tiles()
     return [*posts.open_calls(), *posts.closed_calls()[:CLOSED_SHOWN]]
@@ -63,13 +63,13 @@ def _listed_calls(*, is_for_member: bool) -> list[Post]:
 @login_not_required
 @require_safe
 @public_page()
-def calendar(request: HttpRequest) -> HttpResponse:
+def calendar_feed(request: HttpRequest) -> HttpResponse:
     """Serve the calendar feed. It has only public posts, because calendar programs do not log in."""
     posts = Post.objects.published().events_and_calls()[:IN_CALENDAR]
-    return HttpResponse(for_everybody(list(posts)), content_type="text/calendar; charset=utf-8")
+    return HttpResponse(public_ics_feed(list(posts)), content_type="text/calendar; charset=utf-8")
 
 
-def linked_data(post: Post) -> dict[str, Any]:
+def event_json_ld(post: Post) -> dict[str, Any]:
     """Return the event as a schema.org object. The link to join is private, so the event's page is given instead."""
     page = settings.SITE_URL + post.get_absolute_url()
     locations = []
@@ -95,6 +95,6 @@ def linked_data(post: Post) -> dict[str, Any]:
         "eventAttendanceMode": f"https://schema.org/{mode}EventAttendanceMode",
         "location": locations,
         "maximumAttendeeCapacity": post.places,
-        "organizer": schema_org.cluster(),
+        "organizer": schema_org.cluster_json_ld(),
     }
     return {name: value for name, value in facts.items() if value}

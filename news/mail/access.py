@@ -20,21 +20,21 @@ def keeps_email_about_post(leaver: Leaver, mail: OutgoingMail) -> bool:
         return True
     if post is None:
         return False
-    if mail.series == event_emails.key_of(post):
+    if mail.series == event_emails.event_series_key(post):
         as_guest = post.registrations.filter(email=leaver.address, member=None)
-        return post.admits_guests or bool(leaver.member_pks) or as_guest.exists()
+        return post.admits_guests or bool(leaver.remaining_active_member_pks) or as_guest.exists()
     if not mail.series or mail.kind == "closes":
         return leaver.works_on(DeskArea.NEWS)
-    if mail.series == call_emails.key_of(post):
-        return post.answers.filter(member__in=leaver.member_pks).exists()
-    if leaver.member_pks:
+    if mail.series == call_emails.call_series_key(post):
+        return post.answers.filter(member__in=leaver.remaining_active_member_pks).exists()
+    if leaver.remaining_active_member_pks:
         return True
     return not post.members_only and (mail.announcement == Announcement.NEWS or is_subscriber(leaver))
 
 
 def keeps_mailing(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Also keep a public post that was mailed to members, if it takes the place of the subscriber's own email."""
-    if waiting_emails.keeps_mailing(leaver, mail):
+    if waiting_emails.may_keep_mailing(leaver, mail):
         return True
     public_posts = Post.objects.published().only("pk")
     return is_subscriber(leaver) and mail.occasion in {post.topic for post in public_posts}
@@ -45,17 +45,17 @@ def is_subscriber(leaver: Leaver) -> bool:
     return Subscription.objects.wanting(Announcement.NEWS).filter(address=leaver.address).exists()
 
 
-def keeps_answer(leaver: Leaver, mail: OutgoingMail) -> bool:
+def keeps_email_with_answer(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep an answer to a call while its author acts for the member that proposed the call."""
-    return CallAnswer.objects.filter(pk=mail.topic_pk, post__member__in=leaver.member_pks).exists()
+    return CallAnswer.objects.filter(pk=mail.topic_pk, post__member__in=leaver.remaining_active_member_pks).exists()
 
 
 def keeps_email_about_proposal(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep the decision on a proposal while its author acts for the member that proposed it."""
     if not mail.topic.startswith(ACCEPTED):
-        return Proposal.objects.filter(pk=mail.topic_pk, member__in=leaver.member_pks).exists()
+        return Proposal.objects.filter(pk=mail.topic_pk, member__in=leaver.remaining_active_member_pks).exists()
     post = Post.objects.filter(pk=mail.topic_pk).first()
     if post is None:
         # The draft was deleted, so its member is no longer known.
-        return bool(leaver.member_pks)
-    return post.member_id in leaver.member_pks
+        return bool(leaver.remaining_active_member_pks)
+    return post.member_id in leaver.remaining_active_member_pks

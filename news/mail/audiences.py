@@ -7,11 +7,11 @@ from django.db.models.functions import Lower
 from django.utils.translation import gettext as _
 
 from cluster_portal.mail.models import Announcement, OutgoingMail, OutgoingMailQuerySet, Subscription
-from cluster_portal.mail.outbox import Recipient, deliverable_recipients, without_repeats
-from members.mailing_recipients import Reach, reach_among
-from members.mailings import people_by_member
+from cluster_portal.mail.outbox import Recipient, deduplicate_recipients, deliverable_recipients
+from members.mailing_recipients import MailingRecipients, find_recipients_and_left_out
+from members.mailings import recipients_by_member
 from members.models import Member, User
-from members.people.represented import members_addresses
+from members.people.represented import addresses_with_member_access
 from news.models import Post
 
 
@@ -26,7 +26,7 @@ class Audience:
     ordered_by: User | None = None
 
 
-def subscribers(post: Post) -> Audience:
+def subscriber_audience(post: Post) -> Audience:
     """Return the news subscribers who may read the post, as the audience to email it to.
 
     A subscriber who has an account is emailed in the account's language.
@@ -35,20 +35,20 @@ def subscribers(post: Post) -> Audience:
     languages |= dict(User.objects.filter(email__in=languages).values_list("email", "language"))
     people = [Recipient(address, language) for address, language in languages.items()]
     if post.members_only:
-        people = _with_member_access(people)
+        people = _people_with_member_access(people)
     return Audience(people, Announcement.NEWS)
 
 
-def all_members(post: Post, ordered_by: User) -> Audience:
+def all_members_audience(post: Post, ordered_by: User) -> Audience:
     """Return the people at all active members who should be emailed the post and have not been yet.
 
     `ordered_by` is the staff user who chose to email all members.
     """
-    people = reach_of(post, Member.objects.public()).recipients
+    people = recipients_and_skipped_members(post, Member.objects.public()).recipients
     return Audience(people, Announcement.MAILINGS, ordered_by=ordered_by)
 
 
-def matching_members(post: Post) -> Audience:
+def matching_members_audience(post: Post) -> Audience:
     """Return the people to email at the members that offer something that a call for partners seeks.
 
     People who already have the email and members that have answered are left out. The audience is empty for a closed
@@ -57,16 +57,16 @@ def matching_members(post: Post) -> Audience:
     members = post.kind.matching_members()
     if members is None:
         return Audience([], Announcement.MAILINGS)
-    return Audience(reach_of(post, members).recipients, Announcement.MAILINGS)
+    return Audience(recipients_and_skipped_members(post, members).recipients, Announcement.MAILINGS)
 
 
-def left_waiting(event: Post) -> list[Recipient]:
+def recipients_left_on_waiting_list(event: Post) -> list[Recipient]:
     """Return a recipient for each email address on the event's waiting list whose people did not come anyway."""
     rows = event.registrations.waiting().filter(attended=False).exclude(email="")
-    return without_repeats(Recipient(row.email, row.language, row.name) for row in rows)
+    return deduplicate_recipients(Recipient(row.email, row.language, row.name) for row in rows)
 
 
-def waiting_list(post: Post) -> list[Audience]:
+def invitees_from_waiting_list(post: Post) -> list[Audience]:
     """Return the members' people and the guests to invite from the waiting list of the event that was copied.
 
     People who may not register, have opted out, or have been invited or registered already are left out.
@@ -74,9 +74,11 @@ def waiting_list(post: Post) -> list[Audience]:
     if post.waiting_list_of is None:
         return []
     registered = registered_addresses(post)
-    waiting = [person for person in left_waiting(post.waiting_list_of) if person.email not in registered]
-    invited, _others = split_by_email(post, waiting)
-    of_members = _with_member_access(invited)
+    waiting = [
+        person for person in recipients_left_on_waiting_list(post.waiting_list_of) if person.email not in registered
+    ]
+    invited, _others = split_invitees_from_readers(post, waiting)
+    of_members = _people_with_member_access(invited)
     guests = [person for person in invited if person not in of_members]
     return [
         Audience(deliverable_recipients(Announcement.MAILINGS, of_members), Announcement.MAILINGS),
@@ -84,7 +86,7 @@ def waiting_list(post: Post) -> list[Audience]:
     ]
 
 
-def reach_of(post: Post, members: QuerySet[Member]) -> Reach:
+def recipients_and_skipped_members(post: Post, members: QuerySet[Member]) -> MailingRecipients:
     """Return who at these member organisations would be emailed the post now, and which members would be left out.
 
     People who already have the email, and people and members that have already responded, are left out.
@@ -95,10 +97,10 @@ def reach_of(post: Post, members: QuerySet[Member]) -> Reach:
     if kind.is_inviting:
         key = kind.invitation_key
         registered = dict.fromkeys(registered_addresses(post), _("They have registered or cancelled already:"))
-    return reach_among(
-        people_by_member(members),
+    return find_recipients_and_left_out(
+        recipients_by_member(members),
         Announcement.MAILINGS,
-        one_of_each=not goes_to_everybody(post),
+        one_of_each=not is_for_all_representatives(post),
         excluded=members_not_to_invite(post),
         already_emailed=_emailed_addresses(key),
         also_refuse=lambda person: registered.get(person.email.lower(), ""),
@@ -124,12 +126,12 @@ def who_may_respond(post: Post, people: list[Recipient]) -> list[Recipient]:
         return people
     if asking := post.kind.asking_member():
         # A person who also acts for another member may answer for that one.
-        others = addresses_of(Member.objects.public().exclude(pk=asking.pk))
+        others = addresses_of_members(Member.objects.public().exclude(pk=asking.pk))
         people = [person for person in people if person.email.lower() in others]
-    return _with_member_access(people)
+    return _people_with_member_access(people)
 
 
-def goes_to_everybody(post: Post) -> bool:
+def is_for_all_representatives(post: Post) -> bool:
     """Return whether the post is emailed to all people of each member organisation, instead of to one.
 
     That is so for a members-only post, and for an event or call that is open for responses.
@@ -137,7 +139,7 @@ def goes_to_everybody(post: Post) -> bool:
     return post.kind.is_inviting or post.members_only
 
 
-def split_by_email(post: Post, people: list[Recipient]) -> tuple[list[Recipient], list[Recipient]]:
+def split_invitees_from_readers(post: Post, people: list[Recipient]) -> tuple[list[Recipient], list[Recipient]]:
     """Return two lists: the people who get a personal invitation, and those who get the ordinary news email.
 
     People are invited if they may register for the event or answer the call. People who have already been sent their
@@ -163,15 +165,15 @@ def count_recipients(post: Post, *, to_subscribers: bool, to_members: bool, to_m
         return 0
     people: list[Recipient] = []
     if to_subscribers:
-        readers = deliverable_recipients(Announcement.NEWS, subscribers(post).people)
-        invited, others = split_by_email(post, readers)
+        readers = deliverable_recipients(Announcement.NEWS, subscriber_audience(post).people)
+        invited, others = split_invitees_from_readers(post, readers)
         people += invited + others
     if to_members:
-        people += reach_of(post, Member.objects.public()).recipients
+        people += recipients_and_skipped_members(post, Member.objects.public()).recipients
     if to_matching:
-        for audience in [matching_members(post), *waiting_list(post)]:
+        for audience in [matching_members_audience(post), *invitees_from_waiting_list(post)]:
             people += audience.people
-    return len(without_repeats(people))
+    return len(deduplicate_recipients(people))
 
 
 def mails_with_key(key: str) -> OutgoingMailQuerySet:
@@ -185,12 +187,12 @@ def mails_with_key(key: str) -> OutgoingMailQuerySet:
 def not_yet_emailed(key: str, people: list[Recipient]) -> list[Recipient]:
     """Return the people for whom no email with this deduplication key has been queued, each only once."""
     emailed = _emailed_addresses(key)
-    return [person for person in without_repeats(people) if person.email.lower() not in emailed]
+    return [person for person in deduplicate_recipients(people) if person.email.lower() not in emailed]
 
 
-def addresses_of(members: QuerySet[Member]) -> set[str]:
+def addresses_of_members(members: QuerySet[Member]) -> set[str]:
     """Return the lower-case email addresses of the people of these members."""
-    return {person.email.lower() for people in people_by_member(members).values() for person in people}
+    return {person.email.lower() for people in recipients_by_member(members).values() for person in people}
 
 
 def _emailed_addresses(key: str) -> set[str]:
@@ -198,7 +200,7 @@ def _emailed_addresses(key: str) -> set[str]:
     return set(mails_with_key(key).values_list(Lower("to"), flat=True))
 
 
-def _with_member_access(people: list[Recipient]) -> list[Recipient]:
+def _people_with_member_access(people: list[Recipient]) -> list[Recipient]:
     """Return the people who act for an active member."""
-    addresses = members_addresses()
+    addresses = addresses_with_member_access()
     return [person for person in people if person.email.lower() in addresses]

@@ -8,8 +8,8 @@ from datetime import timedelta
 from django.core import signing
 from django.utils import timezone
 
-from cluster_portal.base.requests.rate_limits import DAY, HOUR, count_and_allow
-from cluster_portal.base.text.cleaning import mailbox
+from cluster_portal.base.requests.rate_limits import DAY, HOUR, count_and_check_limit
+from cluster_portal.base.text.cleaning import canonical_email_address
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, OutgoingMailQuerySet, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.mail.placeholders import lazy_url
@@ -36,7 +36,7 @@ def confirmation_mails() -> OutgoingMailQuerySet:
     return OutgoingMail.objects.filter(topic__in=[SUBSCRIPTION_TOPIC, REGISTRATION_TOPIC])
 
 
-def allow_confirmation_request(client: str) -> bool:
+def count_and_allow_confirmation(client: str) -> bool:
     """Return whether a visitor may be sent another email that confirms a subscription or registration.
 
     `client` is the visitor's IP address, against whose hourly limit this call counts. The portal as a whole has an
@@ -47,7 +47,7 @@ def allow_confirmation_request(client: str) -> bool:
     if sent >= HOURLY:
         return False
     limit = BY_CLIENT if sent < MANY else BY_CLIENT_OF_MANY
-    return count_and_allow(SUBSCRIPTION_TOPIC, client, limit, HOUR)
+    return count_and_check_limit(SUBSCRIPTION_TOPIC, client, limit, HOUR)
 
 
 def ask_to_confirm_subscription(address: str, language: str) -> None:
@@ -55,7 +55,7 @@ def ask_to_confirm_subscription(address: str, language: str) -> None:
 
     No subscription is stored until the link is used.
     """
-    if not count_and_allow(f"{SUBSCRIPTION_TOPIC} mailbox", mailbox(address), 1, DAY):
+    if not count_and_check_limit(f"{SUBSCRIPTION_TOPIC} mailbox", canonical_email_address(address), 1, DAY):
         return
     token = signing.dumps([address.lower(), language], salt=SALT)
     queue_mails(
@@ -68,7 +68,7 @@ def ask_to_confirm_subscription(address: str, language: str) -> None:
     )
 
 
-def forget_unconfirmed() -> int:
+def delete_expired_confirmations() -> int:
     """Delete the confirmation emails older than `LINK_VALID`, and return how many.
 
     The subscription page promises that an unconfirmed email address is forgotten. So its `BadAddress` row is deleted

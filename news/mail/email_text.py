@@ -26,7 +26,7 @@ EMPTY_PARAGRAPH = re.compile(r"<p>(\s|<br>)*</p>")
 RARE_BLOCK = re.compile(rf"(</?)(?:{'|'.join(RARE_BLOCKS)})\b")
 
 
-def as_html(html: str, page_url: str) -> str:
+def simplify_html_for_email(html: str, page_url: str) -> str:
     """Reduce a post's sanitised HTML to what email clients show well. Relative links are resolved from `page_url`."""
 
     def with_absolute_link(_element: str, attribute: str, value: str) -> str:

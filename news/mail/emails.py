@@ -17,12 +17,12 @@ from cluster_portal.mail.kinds import KINDS, SUBSCRIBED
 from cluster_portal.mail.models import REMINDER, Announcement, OutgoingMail, OutgoingMailQuerySet, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.mail.placeholders import lazy_url
-from cluster_portal.mail.words import Words, filled, sendable
+from cluster_portal.mail.words import Words, fill_placeholders, valid_wording_by_language
 from members.mail_kinds import TO_MEMBERS
-from members.mailings import in_languages_of, new_mailing, send_to
+from members.mailings import apply_language_fallback, create_draft_mailing, send_mailing_unchecked
 from members.models import Member, User
-from members.people.represented import members_addresses
-from news.mail.audiences import Audience, mails_with_key, not_yet_emailed, split_by_email, who_may_respond
+from members.people.represented import addresses_with_member_access
+from news.mail.audiences import Audience, mails_with_key, not_yet_emailed, split_invitees_from_readers, who_may_respond
 from news.models import TEXTS, Post
 from news.respondents import Respondent
 
@@ -43,15 +43,15 @@ def send_post(post: Post, audience: Audience, put: Callable[..., None] = queue_m
     Pass a `MailPreview` as `put` to render the emails without queuing them. That is not supported for an audience with
     `ordered_by`, whose news email is stored as a `Mailing`.
     """
-    invited, others = split_by_email(post, audience.people)
+    invited, others = split_invitees_from_readers(post, audience.people)
     if invited:
         queue_invitations(post, invited, audience.announcement, put)
     if not others:
         return
     if audience.ordered_by:
         # The desk lists and counts this among the coordinator's emails to members, so it is sent as a `Mailing`.
-        mailing = new_mailing(Member.objects.public(), audience.ordered_by, **_mailing_fields(post))
-        send_to(mailing, audience.ordered_by, in_languages_of(mailing, others), key=post.topic)
+        mailing = create_draft_mailing(Member.objects.public(), audience.ordered_by, **_mailing_fields(post))
+        send_mailing_unchecked(mailing, audience.ordered_by, apply_language_fallback(mailing, others), key=post.topic)
         return
     put(
         key=post.topic,
@@ -106,7 +106,7 @@ def _mailing_fields(post: Post) -> dict[str, str]:
     kind = KINDS[NEWS_POST]
     context = {"post": post, "link": post.emailed_link}
     fields = {}
-    for language, words in sendable(kind, dict(settings.LANGUAGES)).items():
+    for language, words in valid_wording_by_language(kind, dict(settings.LANGUAGES)).items():
         if not getattr(post, f"title_{language}"):
             continue
         values = {}
@@ -114,8 +114,8 @@ def _mailing_fields(post: Post) -> dict[str, str]:
             for placeholder in kind.placeholders:
                 # In the text of a mailing, curly brackets would be read as a placeholder.
                 values[placeholder.name] = re.sub("[{}]", "", str(placeholder.value(context)))
-        fields[f"subject_{language}"] = filled(words.subject, values)[:MAILING_SUBJECT_LENGTH]
-        fields[f"text_{language}"] = filled(words.text, values)
+        fields[f"subject_{language}"] = fill_placeholders(words.subject, values)[:MAILING_SUBJECT_LENGTH]
+        fields[f"text_{language}"] = fill_placeholders(words.text, values)
     return fields
 
 
@@ -124,7 +124,7 @@ def send_test(post: Post, person: User) -> None:
     template = NEWS_POST
     if post.kind.is_inviting:
         template = post.kind.invitation_template
-    for language, words in sendable(KINDS[template], dict(settings.LANGUAGES)).items():
+    for language, words in valid_wording_by_language(KINDS[template], dict(settings.LANGUAGES)).items():
         with translation.override(language):
             subject = _("Test: %(subject)s") % {"subject": words.subject}
         preview = lazy_url("admin:news_post_look", post.pk, language)
@@ -141,7 +141,7 @@ def send_test(post: Post, person: User) -> None:
         )
 
 
-def mails_about(post: Post) -> OutgoingMailQuerySet:
+def emails_announcing_post(post: Post) -> OutgoingMailQuerySet:
     """Return the emails that announced the post, including repeated invitations.
 
     For a post about a new member, the admission emails count too.
@@ -150,19 +150,19 @@ def mails_about(post: Post) -> OutgoingMailQuerySet:
     return mails_with_key(post.topic) | repeated
 
 
-def renew_invitations(post: Post) -> None:
+def requeue_unsent_invitations(post: Post) -> None:
     """Cancel the post's pending or failed invitation emails, and queue new ones with its current details."""
-    unsent = mails_about(post).exclude(status__in=[OutgoingMail.Status.SENT, OutgoingMail.Status.DISCARDED])
+    unsent = emails_announcing_post(post).exclude(status__in=[OutgoingMail.Status.SENT, OutgoingMail.Status.DISCARDED])
     _replace_invitations(post, unsent)
 
 
-def renew_text_of_invitations(post: Post, before: Post) -> None:
+def requeue_invitations_if_edited(post: Post, before: Post) -> None:
     """Replace the queued invitations if an edit changed the post's text. `before` is the post before the edit.
 
     A corrected text is no reason to repeat an email that failed or that may have arrived.
     """
     if any(getattr(post, name) != getattr(before, name) for name in [*TEXTS, "members_only"]):
-        _replace_invitations(post, mails_about(post).filter(status=OutgoingMail.Status.QUEUED))
+        _replace_invitations(post, emails_announcing_post(post).filter(status=OutgoingMail.Status.QUEUED))
 
 
 def _replace_invitations(post: Post, unsent: OutgoingMailQuerySet) -> None:
@@ -171,7 +171,7 @@ def _replace_invitations(post: Post, unsent: OutgoingMailQuerySet) -> None:
     replaced = OutgoingMail.objects.filter(pk__in=[mail.pk for mail in old])
     replaced.recall()
     replaced.free_keys()
-    _delete_personal_bodies(replaced)
+    _delete_cancelled_invitation_bodies(replaced)
     # A person whose first invitation failed may have a repeated one waiting too, and needs only the later one.
     latest = {mail.to.lower(): mail for mail in old}
     groups: dict[tuple[str, str], list[Recipient]] = {}
@@ -182,32 +182,34 @@ def _replace_invitations(post: Post, unsent: OutgoingMailQuerySet) -> None:
         queue_invitations(post, not_yet_emailed(key or post.kind.invitation_key, people), announcement, key=key)
 
 
-def recall(post: Post) -> int:
+def cancel_unsent_announcements(post: Post) -> int:
     """Cancel the unsent emails that announce the post to subscribers and members, and return how many."""
-    return recall_and_free_keys(mails_about(post).filter(announcement__in=[Announcement.NEWS, Announcement.MAILINGS]))
+    return _cancel_unsent_and_free_keys(
+        emails_announcing_post(post).filter(announcement__in=[Announcement.NEWS, Announcement.MAILINGS])
+    )
 
 
-def recall_from_outsiders(post: Post) -> int:
+def cancel_unsent_to_non_members(post: Post) -> int:
     """Cancel the post's unsent emails to news subscribers who represent no active member, and return how many.
 
     Call it when the post has become members-only.
     """
-    mails = mails_about(post).filter(announcement=Announcement.NEWS).alias(address=Lower("to"))
-    return recall_and_free_keys(mails.exclude(address__in=members_addresses()))
+    mails = emails_announcing_post(post).filter(announcement=Announcement.NEWS).alias(address=Lower("to"))
+    return _cancel_unsent_and_free_keys(mails.exclude(address__in=addresses_with_member_access()))
 
 
-def recall_and_free_keys(mails: OutgoingMailQuerySet) -> int:
+def _cancel_unsent_and_free_keys(mails: OutgoingMailQuerySet) -> int:
     """Cancel those of the given emails that are still unsent, and return how many.
 
     Their deduplication keys are released, so the same emails can be queued again later.
     """
     count = mails.recall()
-    _delete_personal_bodies(mails)
+    _delete_cancelled_invitation_bodies(mails)
     mails.filter(status=OutgoingMail.Status.DISCARDED).free_keys()
     return count
 
 
-def _delete_personal_bodies(mails: OutgoingMailQuerySet) -> None:
+def _delete_cancelled_invitation_bodies(mails: OutgoingMailQuerySet) -> None:
     """Delete the bodies of the cancelled invitations among these emails. Each has its own copy of the post's text."""
     cancelled = mails.filter(status=OutgoingMail.Status.DISCARDED, confidential=True)
     cancelled.delete_bodies()

@@ -13,8 +13,8 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.mail.models import Announcement, OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import Recipient, deliverable_recipients
-from members.mailing_recipients import Reach, reach_among
-from members.mailings import people_by_member
+from members.mailing_recipients import MailingRecipients, find_recipients_and_left_out
+from members.mailings import recipients_by_member
 from members.models import Member
 from news.mail import audiences, emails
 from news.models import Post
@@ -30,10 +30,10 @@ class InvitationsSent(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Unanswered:
+class UnansweredInvitees:
     """The invited people who have not responded and can be invited again."""
 
-    members: Reach
+    members: MailingRecipients
     # News subscribers, and the guests from the waiting list of an earlier event.
     others: list[Recipient]
 
@@ -43,39 +43,39 @@ class Unanswered:
         return self.members.recipients + self.others
 
 
-def invitations(post: Post) -> OutgoingMailQuerySet:
+def invitation_emails(post: Post) -> OutgoingMailQuerySet:
     """Return the post's first and repeated invitations. They are its only announcements with a personal link."""
-    return emails.mails_about(post).filter(confidential=True)
+    return emails.emails_announcing_post(post).filter(confidential=True)
 
 
-def invitations_sent(post: Post) -> InvitationsSent:
+def summarise_sent_invitations(post: Post) -> InvitationsSent:
     """Return how many people were invited and when, with one query. Cancelled emails do not count."""
-    mails = invitations(post).exclude(status=Status.DISCARDED)
+    mails = invitation_emails(post).exclude(status=Status.DISCARDED)
     return InvitationsSent(**mails.aggregate(people=Count(Lower("to"), distinct=True), last_at=Max("created_at")))
 
 
 def latest_invitation_id(post: Post) -> int:
     """Return the primary key of the post's latest invitation, or 0. It changes whenever somebody is invited."""
-    return invitations(post).aggregate(latest=Max("pk"))["latest"] or 0
+    return invitation_emails(post).aggregate(latest=Max("pk"))["latest"] or 0
 
 
 def uninvited_subscribers(post: Post) -> list[Recipient]:
     """Return the news subscribers who have not been emailed about the post, and have not responded to it."""
-    responded = audiences.addresses_of(Member.objects.filter(pk__in=audiences.members_not_to_invite(post)))
-    subscribers = _wanting_news(post, audiences.subscribers(post).people, responded)
-    invited, others = audiences.split_by_email(post, subscribers)
+    responded = audiences.addresses_of_members(Member.objects.filter(pk__in=audiences.members_not_to_invite(post)))
+    subscribers = _exclude_opted_out_or_registered(post, audiences.subscriber_audience(post).people, responded)
+    invited, others = audiences.split_invitees_from_readers(post, subscribers)
     return invited + others
 
 
-def unanswered(post: Post, members: QuerySet[Member]) -> Unanswered:
+def people_to_invite_again(post: Post, members: QuerySet[Member]) -> UnansweredInvitees:
     """Return who can be invited again among the people of `members`, the subscribers and an earlier waiting list.
 
     A member has responded once it has answered the call, or one of its people is on the event's list. A person who
     cancelled has responded for themselves only. Everybody is invited again on the same grounds as the first time, so
     that the same opt-out applies.
     """
-    grounds = dict(invitations(post).values_list(Lower("to"), "announcement"))
-    unsent = invitations(post).filter(status__in=[Status.QUEUED, Status.SENDING])
+    grounds = dict(invitation_emails(post).values_list(Lower("to"), "announcement"))
+    unsent = invitation_emails(post).filter(status__in=[Status.QUEUED, Status.SENDING])
     on_the_way = set(unsent.values_list(Lower("to"), flat=True))
     registered = audiences.registered_addresses(post)
     responded = audiences.members_not_to_invite(post)
@@ -91,28 +91,32 @@ def unanswered(post: Post, members: QuerySet[Member]) -> Unanswered:
         return ""
 
     invited_people = {}
-    for member, people in people_by_member(members).items():
+    for member, people in recipients_by_member(members).items():
         invited = [person for person in people if grounds.get(person.email.lower()) == Announcement.MAILINGS]
         if invited:
             invited_people[member] = invited
-    reach = reach_among(invited_people, Announcement.MAILINGS, excluded=responded, also_refuse=reason_to_skip)
+    reach = find_recipients_and_left_out(
+        invited_people, Announcement.MAILINGS, excluded=responded, also_refuse=reason_to_skip
+    )
 
-    skipped = on_the_way | audiences.addresses_of(Member.objects.filter(pk__in=responded))
-    others = audiences.subscribers(post).people
+    skipped = on_the_way | audiences.addresses_of_members(Member.objects.filter(pk__in=responded))
+    others = audiences.subscriber_audience(post).people
     if post.waiting_list_of:
-        others += audiences.left_waiting(post.waiting_list_of)
+        others += audiences.recipients_left_on_waiting_list(post.waiting_list_of)
     others = [person for person in others if grounds.get(person.email.lower()) == Announcement.NEWS]
-    return Unanswered(reach, audiences.who_may_respond(post, _wanting_news(post, others, skipped)))
+    return UnansweredInvitees(
+        reach, audiences.who_may_respond(post, _exclude_opted_out_or_registered(post, others, skipped))
+    )
 
 
-def invite_again(post: Post, people: Unanswered) -> None:
+def invite_again(post: Post, people: UnansweredInvitees) -> None:
     """Queue another invitation for the people who have not responded."""
     key = f"{post.kind.invitation_key}:after:{latest_invitation_id(post)}"
     emails.queue_invitations(post, people.members.recipients, Announcement.MAILINGS, key=key)
     emails.queue_invitations(post, people.others, Announcement.NEWS, key=key)
 
 
-def _wanting_news(post: Post, people: list[Recipient], skipped: set[str]) -> list[Recipient]:
+def _exclude_opted_out_or_registered(post: Post, people: list[Recipient], skipped: set[str]) -> list[Recipient]:
     """Return the people who have neither opted out of the news nor registered, except the addresses `skipped`."""
     skipped = skipped | audiences.registered_addresses(post)
     return [one for one in deliverable_recipients(Announcement.NEWS, people) if one.email.lower() not in skipped]

@@ -5,16 +5,22 @@ from django.http import HttpRequest, HttpResponseBase
 from django.shortcuts import render
 from django.utils.translation import gettext
 
-from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, by_emailed_link, lead_on, only_for
+from cluster_portal.base.requests.emailed_links import (
+    NOT_VALID,
+    OPEN_AGAIN,
+    moves_url_token_to_cookie,
+    redirect_with_new_token,
+    refuse_other_user,
+)
 from news.models import Post
-from news.permissions import may_use_link
+from news.permissions import may_use_emailed_link
 from news.respondents import Respondent, read_token
 
 CLOSED_LINK_TEMPLATE = "news/closed_link.html"
 
 
-@by_emailed_link
-def by_link(request: HttpRequest, token: str) -> HttpResponseBase:
+@moves_url_token_to_cookie
+def respond_by_link_view(request: HttpRequest, token: str) -> HttpResponseBase:
     """Let the holder of a signed token register for an event or answer a call.
 
     The invitation and all later emails link here. A GET changes nothing, because mail programs open links by
@@ -30,11 +36,11 @@ def by_link(request: HttpRequest, token: str) -> HttpResponseBase:
     if post is None or not post.kind.invitation_template:
         why = gettext("This event or partner search is no longer announced.")
         return render(request, CLOSED_LINK_TEMPLATE, {"why": why, "typed": typed}, status=410)
-    if not may_use_link(person, post):
+    if not may_use_emailed_link(person, post):
         why = gettext("This link no longer works: the post is for members only, and your email address has no access.")
         return render(request, CLOSED_LINK_TEMPLATE, {"why": why, "typed": typed}, status=410)
     if account := person.account():
-        only_for(account, request, typed)
+        refuse_other_user(account, request, typed)
     # The next page gets a token without the person's name. Otherwise its form would offer that name again.
     token_without_name = Respondent(person.email).token(post)
-    return post.kind.respond(request, person, lead_on(request, "events:link", token_without_name))
+    return post.kind.respond(request, person, redirect_with_new_token(request, "events:link", token_without_name))

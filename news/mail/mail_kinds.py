@@ -11,7 +11,12 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.text import plain
 from cluster_portal.mail.kinds import GAVE_ADDRESS, SUBSCRIBED, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
-from cluster_portal.mail.placeholders import context_value, link_placeholder, main_link, text_placeholder
+from cluster_portal.mail.placeholders import (
+    context_value_getter,
+    link_placeholder,
+    main_link_placeholder,
+    text_placeholder,
+)
 from cluster_portal.mail.topics import Topics
 from cluster_portal.mail.words import LongText
 from news import text
@@ -19,10 +24,10 @@ from news.mail import email_text
 from news.mail.confirmations import LINK_VALID
 from news.models import Post
 
-LINK = context_value("link")
+LINK = context_value_getter("link")
 
 
-def _source_line(post: Post) -> str:
+def _proposed_by_line(post: Post) -> str:
     """Return the line that names the member that proposed the post, or an empty string for the cluster's own post.
 
     The email comes from the cluster, so without this line a member's "we" would be read as the cluster's.
@@ -41,7 +46,7 @@ def post_summary(context: Context) -> str:
     """
     post = context["post"]
     summary = post.summary or post.beginning
-    if source_line := _source_line(post):
+    if source_line := _proposed_by_line(post):
         summary = f"{source_line}\n\n{summary}"
     if post.members_only:
         summary += "\n\n" + gettext("For members only. To read it all, log in with this email address.")
@@ -62,23 +67,29 @@ def invitation_text(context: Context) -> str:
     files_line = ""
     if context.get("has_files"):
         files_line = gettext("Files to download are on the portal")
-    return _long_text(post.summary, post.lead, post.body, post.emailed_link(), files_line, _source_line(post))
+    return _render_full_post_text(
+        post.summary, post.lead, post.body, post.emailed_link(), files_line, _proposed_by_line(post)
+    )
 
 
 @lru_cache(maxsize=4)
-def _long_text(summary: str, lead: str, body: str, page_url: str, files_line: str, source_line: str) -> LongText:
+def _render_full_post_text(
+    summary: str, lead: str, body: str, page_url: str, files_line: str, source_line: str
+) -> LongText:
     """Render a post's lead and its Markdown `body` for an email, and then any `files_line` as a link to its page.
 
     The result is cached, because every invitation is rendered separately for the sake of its personal link.
     """
-    body_html = text.as_html(body)
+    body_html = text.markdown_to_html(body)
     whole = f"<p>{escape(lead)}</p>{body_html}"
     if source_line:
         whole = f"<p>{escape(source_line)}</p>{whole}"
     if files_line:
         whole += format_html('<p><a href="{}">{}</a></p>', page_url, files_line)
-    html = email_text.as_html(whole, page_url)
-    return LongText(summary or plain.beginning(body_html), text=plain.for_email(html), html=mark_safe(html))
+    html = email_text.simplify_html_for_email(whole, page_url)
+    return LongText(
+        summary or plain.opening_excerpt(body_html), text=plain.html_to_email_text(html), html=mark_safe(html)
+    )
 
 
 # Texts that staff have saved use the name {summary}.
@@ -99,7 +110,7 @@ KINDS = [
     EmailKind(
         "news/emails/confirm_subscription",
         _("News: confirm the subscription"),
-        (main_link(_("link: confirms the subscription"), LINK),),
+        (main_link_placeholder(_("link: confirms the subscription"), LINK),),
         reason=GAVE_ADDRESS,
         urgent=True,
         valid_for=timedelta(seconds=LINK_VALID),

@@ -11,8 +11,8 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.csrf import csrf_exempt
 
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.requests.emailed_links import OPEN_AGAIN, by_emailed_link
-from cluster_portal.base.requests.rate_limits import client
+from cluster_portal.base.requests.emailed_links import OPEN_AGAIN, moves_url_token_to_cookie
+from cluster_portal.base.requests.rate_limits import client_ip
 from cluster_portal.mail.models import Announcement, Subscription
 from news.mail import confirmations
 
@@ -35,7 +35,7 @@ def subscribe(request: HttpRequest) -> HttpResponse:
     """
     form = SubscribeForm(request.POST if request.method == "POST" else None)
     if form.is_valid():
-        if confirmations.allow_confirmation_request(client(request)):
+        if confirmations.count_and_allow_confirmation(client_ip(request)):
             confirmations.ask_to_confirm_subscription(form.cleaned_data["email"], get_language())
             return redirect(f"{reverse('news:subscribe')}?asked=1")
         form.add_error(None, _("Too many people are subscribing just now. Please try again in an hour."))
@@ -45,7 +45,7 @@ def subscribe(request: HttpRequest) -> HttpResponse:
 
 # The signed token authorises the request.
 @csrf_exempt
-@by_emailed_link
+@moves_url_token_to_cookie
 def confirm(request: HttpRequest, token: str) -> HttpResponse:
     """Confirm a subscription by its emailed link. Only a POST subscribes, because email clients prefetch links."""
     try:

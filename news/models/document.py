@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.uploads.kept import KeptFile
-from cluster_portal.country.lt.search import Found, array
+from cluster_portal.country.lt.search import Found, text_array_expression
 
 
 class DocumentQuerySet(models.QuerySet):
@@ -29,7 +29,7 @@ class DocumentQuerySet(models.QuerySet):
         if not words:
             return self.none()
         words_of_name = Func(F("name"), function="words_of", output_field=SearchVectorField())
-        query = Func(array(words), function="member_query", output_field=SearchQueryField())
+        query = Func(text_array_expression(words), function="member_query", output_field=SearchQueryField())
         return self.filter(Found(words_of_name, query))
 
 

@@ -100,9 +100,9 @@ class EventDetails(models.Model):
         start = timezone.localtime(self.starts_at)
         end = timezone.localtime(self.ends_at)
         if start.date() == end.date():
-            period = f"{day_and_hour(start)}–{end:%H:%M}"
+            period = f"{format_date_and_time(start)}–{end:%H:%M}"
         else:
-            period = f"{day_and_hour(start)} – {day_and_hour(end)}"
+            period = f"{format_date_and_time(start)} – {format_date_and_time(end)}"
         return gettext("%(time)s (Lithuanian time)") % {"time": period}
 
     @property
@@ -152,6 +152,6 @@ class EventDetails(models.Model):
         return " ".join(sentences)
 
 
-def day_and_hour(moment: datetime) -> str:
+def format_date_and_time(moment: datetime) -> str:
     """Format a local time as a date in the current language, followed by hours and minutes."""
     return f"{date_format(moment, 'DATE_FORMAT')}, {moment:%H:%M}"

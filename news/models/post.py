@@ -19,10 +19,10 @@ from cluster_portal.base.dates import day_or_moment_to_come
 from cluster_portal.base.slugs import PageSlugField, free_slug
 from cluster_portal.base.text import plain
 from cluster_portal.base.text.bilingual import Bilingual
-from cluster_portal.base.text.cleaning import LineField, LongTextField, bare_words
+from cluster_portal.base.text.cleaning import LineField, LongTextField, unaccented_lower_words
 from cluster_portal.base.uploads.files import RowFileField
 from members.models import Member, User
-from members.people.represented import represented_by
+from members.people.represented import members_represented_by
 from news import text
 from news.kinds import PostKind, kind_of
 from news.models.call import CallDetails
@@ -186,17 +186,17 @@ class Post(EventDetails, CallDetails, PageDetails):
     @property
     def html(self) -> SafeString:
         """Return the text in the current language as sanitised HTML."""
-        return mark_safe(text.as_html(self.body))
+        return mark_safe(text.markdown_to_html(self.body))
 
     def render_ahead(self) -> None:
         """Render both texts before a lock is taken, so that the code under the lock finds them cached."""
         for body in (self.body_lt, self.body_en):
-            text.FULL.as_words(body)
+            text.FULL.strip_markup(body)
 
     @property
     def page_html(self) -> SafeString:
         """Return the post's text as HTML for its own page, with responsive pictures and scrollable tables."""
-        return mark_safe(text.for_page(self.kind.text_html()))
+        return mark_safe(text.make_html_responsive(self.kind.text_html()))
 
     @property
     def first_picture(self) -> text.ShownPicture | None:
@@ -206,7 +206,7 @@ class Post(EventDetails, CallDetails, PageDetails):
     @property
     def beginning(self) -> str:
         """Return the first words of the text as plain text, for use as a description."""
-        return plain.beginning(self.html)
+        return plain.opening_excerpt(self.html)
 
     @property
     def lead(self) -> str:
@@ -214,8 +214,8 @@ class Post(EventDetails, CallDetails, PageDetails):
 
         For example, the text of a post about a new member repeats its summary.
         """
-        words = " ".join(bare_words(self.summary))
-        return "" if words in " ".join(bare_words(self.body)) else self.summary
+        words = " ".join(unaccented_lower_words(self.summary))
+        return "" if words in " ".join(unaccented_lower_words(self.body)) else self.summary
 
     @property
     def is_hidden(self) -> bool:
@@ -258,7 +258,7 @@ class Post(EventDetails, CallDetails, PageDetails):
         """Return the person who proposed the post, or None unless they still have access on behalf of its member."""
         if self.author is None or self.member_id is None or not self.author.is_active:
             return None
-        if not represented_by(self.author.email).filter(pk=self.member_id).exists():
+        if not members_represented_by(self.author.email).filter(pk=self.member_id).exists():
             return None
         return self.author
 

@@ -12,7 +12,7 @@ from cluster_portal.country.lt.search import SearchQuerySet
 from cluster_portal.desk.permissions import DeskArea, works_on
 from members.models import Member, User
 from members.permissions import may_read_for_members
-from news.kinds import flag_fields, registered_kinds
+from news.kinds import kind_flag_field_names, registered_kinds
 from news.models.registration import Registration
 
 TEXTS = [f"{part}_{language}" for part in ("title", "summary", "body") for language in ("lt", "en")]
@@ -117,7 +117,7 @@ class PostQuerySet(SearchQuerySet):
             "cancelled_at",
         )
         posts = self.for_reader(is_for_member=is_for_member)
-        return posts.in_news().filter(member=member).only(*fields, *flag_fields())[:POSTS_ON_MEMBER_PAGE]
+        return posts.in_news().filter(member=member).only(*fields, *kind_flag_field_names())[:POSTS_ON_MEMBER_PAGE]
 
     def open_calls(self) -> "PostQuerySet":
         """Return the calls that still take answers, ordered by their last day."""

@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.text.bilingual import text_language
 from members.directory import schema_org
 from news.kinds import PostKind
-from news.pages.logos import mark_logos
+from news.pages.logos import add_css_class_to_logos
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -40,7 +40,7 @@ class PageKind(PostKind):
             "summary_lt": gettext("Optional. Shown below the title and in search results."),
             "members_only": gettext("Only members’ representatives see the page and the link to it, after logging in."),
             "picture_alt_lt": gettext("Needed with a picture. If it has the word “logo”, the picture is shown small."),
-            "position": _position_hint(post),
+            "position": _menu_position_help_text(post),
             "short_title_lt": gettext("For the menu or the footer, if the title is long."),
         }
 
@@ -105,7 +105,7 @@ class PageKind(PostKind):
 
     def text_html(self) -> str:
         """Return the page's text with its logos marked."""
-        return mark_logos(self.post.html)
+        return add_css_class_to_logos(self.post.html)
 
     def linked_data(self) -> list[dict[str, object]]:
         """Return the schema.org objects of the page and of its breadcrumbs. Unlike an article, it has no dates."""
@@ -115,12 +115,12 @@ class PageKind(PostKind):
             "@id": settings.SITE_URL + post.get_absolute_url(),
             "name": post.title,
             "inLanguage": text_language(post, "title"),
-            "publisher": schema_org.cluster(),
+            "publisher": schema_org.cluster_json_ld(),
         }
-        return [web_page, schema_org.breadcrumbs((post.title, ""))]
+        return [web_page, schema_org.breadcrumbs_json_ld((post.title, ""))]
 
 
-def _position_hint(post: "Post") -> str:
+def _menu_position_help_text(post: "Post") -> str:
     """Return the HTML that explains the position, and lists the numbers of the other pages in the menu and footer."""
     sentences = [gettext("Lower numbers come first, starting from 0. With equal numbers, the older page is first.")]
     others = type(post).objects.pages().exclude(pk=post.pk).exclude(position=None)

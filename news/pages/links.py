@@ -45,16 +45,20 @@ class PageLinks:
         return sum(GAP + len(link.title) for link in self.menu) <= ROOM_IN_BAR
 
 
-def links_from(rows: Iterable[Mapping[str, object]], current_path: str, *, is_for_member: bool) -> PageLinks:
+def build_page_links(rows: Iterable[Mapping[str, object]], current_path: str, *, is_for_member: bool) -> PageLinks:
     """Turn the `LINK_FIELDS` of pages into links. Those to pages for members only need `is_for_member`."""
     readable = [row for row in rows if is_for_member or not row["members_only"]]
     return PageLinks(
-        menu=tuple(_link(row, current_path) for row in readable if row["linked_from"] == Post.LinkedFrom.MENU),
-        footer=tuple(_link(row, current_path) for row in readable if row["linked_from"] == Post.LinkedFrom.FOOTER),
+        menu=tuple(
+            _build_page_link(row, current_path) for row in readable if row["linked_from"] == Post.LinkedFrom.MENU
+        ),
+        footer=tuple(
+            _build_page_link(row, current_path) for row in readable if row["linked_from"] == Post.LinkedFrom.FOOTER
+        ),
     )
 
 
-def _link(row: Mapping[str, object], current_path: str) -> PageLink:
+def _build_page_link(row: Mapping[str, object], current_path: str) -> PageLink:
     """Return the link to one page, in the current language as far as the page is translated."""
     fields = TITLE_FIELDS.get(get_language(), TITLE_FIELDS["lt"])
     field = next((name for name in fields if row[name]), "title_lt")

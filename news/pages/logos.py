@@ -11,12 +11,12 @@ CALLED_A_LOGO = re.compile(r'alt="[^"]*\b(logos?|emblems?|logotipas|logotipai|em
 STRIP_RATIO = 3
 
 
-def mark_logos(html: str) -> str:
+def add_css_class_to_logos(html: str) -> str:
     """Give the class "text-logo" to each picture of the sanitised HTML that is described or shaped like a logo."""
-    return IMAGE.sub(_marked, html)
+    return IMAGE.sub(_add_css_class_if_logo, html)
 
 
-def _marked(image: re.Match[str]) -> str:
+def _add_css_class_if_logo(image: re.Match[str]) -> str:
     """Return the `img` tag, with the class if it shows a logo."""
     attributes = image[1]
     size = PICTURE.search(attributes)

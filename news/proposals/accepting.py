@@ -4,13 +4,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.forms.changes import values
-from cluster_portal.base.forms.editing import digests
+from cluster_portal.base.forms.changes import snapshot_field_values
+from cluster_portal.base.forms.editing import hash_field_values
 from members.models import Member, Representative
-from news.kinds import flag_fields, registered_kinds
+from news.kinds import kind_flag_field_names, registered_kinds
 from news.models import TEXTS, Post, Proposal
 from news.pictures import insert_picture
-from news.proposals.discarding import discard
+from news.proposals.discarding import delete_proposals
 from news.proposals.permissions import own_proposals
 
 # These fields have the same name and meaning on a proposal and on a post.
@@ -26,17 +26,19 @@ def find_proposal(pk: int, *, lock: bool = False) -> Proposal | None:
     proposals = Proposal.objects.filter(pk=pk)
     if lock:
         if unlocked := proposals.first():
-            draft_of(unlocked).render_ahead()
+            build_draft_post(unlocked).render_ahead()
         lock_table(Member)
         lock_table(Representative)
         proposals = proposals.select_for_update()
     return proposals.first()
 
 
-def fingerprint(proposal: Proposal) -> str:
+def proposal_content_hash(proposal: Proposal) -> str:
     """Return a hash that changes whenever the author changes what would be published."""
-    content = values(draft_of(proposal), ["member", *TEXTS, *flag_fields(), *SHARED_FIELDS])
-    return digests({"content": content})["content"]
+    content = snapshot_field_values(
+        build_draft_post(proposal), ["member", *TEXTS, *kind_flag_field_names(), *SHARED_FIELDS]
+    )
+    return hash_field_values({"content": content})["content"]
 
 
 def author_has_access(proposal: Proposal) -> bool:
@@ -59,7 +61,7 @@ def why_not_acceptable(proposal: Proposal) -> str:
     return ""
 
 
-def draft_of(proposal: Proposal) -> Post:
+def build_draft_post(proposal: Proposal) -> Post:
     """Return the unsaved draft that the proposal would become, without a slug.
 
     A post must have a Lithuanian title and text, so an English proposal fills the fields of both languages.
@@ -84,9 +86,9 @@ def accept(proposal: Proposal) -> Post:
 
     The caller must have locked the proposal with `find_proposal`, and checked `why_not_acceptable`.
     """
-    post = draft_of(proposal)
+    post = build_draft_post(proposal)
     lock_table(Post)
     post.slug = Post.free_slug(post.title_lt)
     post.save()
-    discard(Proposal.objects.filter(pk=proposal.pk))
+    delete_proposals(Proposal.objects.filter(pk=proposal.pk))
     return post

@@ -8,20 +8,20 @@ from django.db.models.functions import Lower
 from django.utils.translation import ngettext
 
 from members.models import Member
-from members.people.access import Loss
+from members.people.access import AccessLoss
 from news.models import Post, Proposal
 from news.models.proposal import ProposalQuerySet
-from news.proposals.discarding import discard
+from news.proposals.discarding import delete_proposals
 
 
-def preview(loss: Loss) -> list[str]:
+def describe_affected_proposals(loss: AccessLoss) -> list[str]:
     """Return the sentence that says what a loss of access does to proposals, or no sentence if it affects none.
 
     The sentence gives no titles, because it is also shown to colleagues and to staff who do not work on the news.
     """
     if not loss.is_whole_membership:
-        return describe_deletion_for_author(_concerned(loss))
-    count = _concerned(loss).count()
+        return describe_deletion_for_author(_affected_proposals(loss))
+    count = _affected_proposals(loss).count()
     if not count:
         return []
     if loss.member_leaves:
@@ -39,7 +39,7 @@ def preview(loss: Loss) -> list[str]:
     return [sentence % {"count": count}]
 
 
-def preview_of_events(loss: Loss) -> list[str]:
+def describe_events_left_published(loss: AccessLoss) -> list[str]:
     """Return the sentence that says that a leaving member's coming events stay published, if it proposed any."""
     if not loss.member_leaves:
         return []
@@ -67,23 +67,23 @@ def describe_deletion_for_author(proposals: ProposalQuerySet) -> list[str]:
     return [sentence % {"count": count}]
 
 
-def carry_out(loss: Loss) -> None:
+def delete_affected_proposals(loss: AccessLoss) -> None:
     """Delete the proposals of those who lose access for good.
 
     A contact person who only gets a new email address keeps them, and sees them again once their account has it.
     """
     is_suspension = loss.is_whole_membership and not loss.member_leaves
     if not is_suspension and not loss.new_address:
-        discard(_concerned(loss))
+        delete_proposals(_affected_proposals(loss))
 
 
 def discard_if_merged_into_former(kept: Member, other: Member) -> None:
     """Before two members are merged, delete the proposals that would otherwise move to a member that has left."""
     if kept.status == Member.Status.FORMER:
-        discard(Proposal.objects.filter(member=other))
+        delete_proposals(Proposal.objects.filter(member=other))
 
 
-def _concerned(loss: Loss) -> ProposalQuerySet:
+def _affected_proposals(loss: AccessLoss) -> ProposalQuerySet:
     """Return the member's proposals whose authors lose access."""
     proposals = Proposal.objects.filter(member=loss.member)
     if loss.is_whole_membership:

@@ -5,11 +5,11 @@ from django.db import transaction
 from cluster_portal.mail.models import OutgoingMail
 from news.models import Picture, Proposal
 from news.models.proposal import ProposalQuerySet
-from news.pictures import remove_unshown
+from news.pictures import delete_pictures_no_longer_used
 
 
 @transaction.atomic
-def discard(proposals: ProposalQuerySet) -> int:
+def delete_proposals(proposals: ProposalQuerySet) -> int:
     """Delete the proposals and those of their pictures that no post shows, and return the number of proposals.
 
     When a proposal is accepted, save its post first, so that the picture stays.
@@ -20,7 +20,7 @@ def discard(proposals: ProposalQuerySet) -> int:
     file_names = list(pictures.values_list("file", flat=True))
     _erase_mails(locked)
     Proposal.objects.filter(pk__in=[proposal.pk for proposal in locked]).delete()
-    remove_unshown(file_names)
+    delete_pictures_no_longer_used(file_names)
     return len(locked)
 
 

@@ -12,25 +12,25 @@ from django.db.models.functions import Cast, Concat
 from cluster_portal.mail.models import OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import queue_mails, queue_notification
 from cluster_portal.mail.placeholders import lazy_url
-from members.emails import to_people
+from members.emails import users_as_recipients
 from news.models import Post, PostQuerySet, Proposal
 
 ACCEPTED = "proposal:post:"
 
 
-def topic_of_accepted(post: Post) -> str:
+def _accepted_post_email_topic(post: Post) -> str:
     """Return the topic of the emails that tell the author what became of the post that they proposed."""
     return f"{ACCEPTED}{post.pk}"
 
 
-def tell_of_return(proposal: Proposal, note: str, put: Callable[..., None] = queue_mails) -> None:
+def notify_author_of_return(proposal: Proposal, note: str, put: Callable[..., None] = queue_mails) -> None:
     """Email the author the coordinator's note, with the link to correct the proposal.
 
     Pass a `MailPreview` as `put` to render the email without queuing it.
     """
     queue_notification(
         "news/emails/proposal_returned",
-        to_people([proposal.author]),
+        users_as_recipients([proposal.author]),
         {"title": proposal.title, "note": note, "link": lazy_url("proposals:edit", proposal.pk)},
         topic=proposal.topic,
         series=proposal.topic,
@@ -38,30 +38,30 @@ def tell_of_return(proposal: Proposal, note: str, put: Callable[..., None] = que
     )
 
 
-def with_untold_author() -> PostQuerySet:
+def posts_with_unnotified_author() -> PostQuerySet:
     """Return the proposed posts whose author has not been emailed that they have appeared."""
     topic = Concat(Value(ACCEPTED), Cast(OuterRef("pk"), CharField()))
     return Post.objects.filter(~Exists(_emails_with_topic(topic)), author__isnull=False)
 
 
-def author_awaits_news(post: Post) -> bool:
+def has_author_to_notify(post: Post) -> bool:
     """Return whether the post has an author who has access and has not been told that it has appeared."""
-    return post.acting_author() is not None and not _emails_with_topic(topic_of_accepted(post)).exists()
+    return post.acting_author() is not None and not _emails_with_topic(_accepted_post_email_topic(post)).exists()
 
 
-def tell_of_publication(post: Post) -> None:
+def notify_author_of_publication(post: Post) -> None:
     """Email the author that the post has appeared. A post that appears for a second time sends nothing."""
-    _tell_once(post, "news/emails/proposal_published")
+    _notify_author_once(post, "news/emails/proposal_published")
 
 
-def tell_of_deletion(post: Post) -> None:
+def notify_author_of_deletion(post: Post) -> None:
     """Email the author that the draft will not be published, unless it had appeared. Call it before the deletion."""
-    _tell_once(post, "news/emails/proposal_dropped")
+    _notify_author_once(post, "news/emails/proposal_dropped")
 
 
-def recall_news_of_publication(post: Post) -> int:
+def cancel_publication_email(post: Post) -> int:
     """Cancel the unsent email which says that the post has appeared, and return how many emails that was."""
-    return OutgoingMail.objects.filter(topic=topic_of_accepted(post)).recall()
+    return OutgoingMail.objects.filter(topic=_accepted_post_email_topic(post)).recall()
 
 
 def _emails_with_topic(topic: str | Concat) -> OutgoingMailQuerySet:
@@ -69,11 +69,11 @@ def _emails_with_topic(topic: str | Concat) -> OutgoingMailQuerySet:
     return OutgoingMail.objects.filter(topic=topic).exclude(status=OutgoingMail.Status.DISCARDED)
 
 
-def _tell_once(post: Post, template: str) -> None:
+def _notify_author_once(post: Post, template: str) -> None:
     """Queue the email for the post's author, if they still wait to hear of it. The caller must lock the post's row."""
-    if post.author is None or not author_awaits_news(post):
+    if post.author is None or not has_author_to_notify(post):
         return
-    topic = topic_of_accepted(post)
+    topic = _accepted_post_email_topic(post)
     # The title is read when the email is rendered, so that it is in the author's language.
     context = {"title": lambda: post.title, "link": post.emailed_link}
-    queue_notification(template, to_people([post.author]), context, topic=topic, series=topic)
+    queue_notification(template, users_as_recipients([post.author]), context, topic=topic, series=topic)

@@ -18,18 +18,18 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.forms.changes import comparable, own_field
-from cluster_portal.base.forms.editing import EditForm, digests
+from cluster_portal.base.forms.changes import get_forward_field, normalise_for_comparison
+from cluster_portal.base.forms.editing import EditForm, hash_field_values
 from cluster_portal.base.forms.editor import EditorField
-from cluster_portal.base.requests.rate_limits import HOUR, count_and_allow
+from cluster_portal.base.requests.rate_limits import HOUR, count_and_check_limit
 from cluster_portal.base.text.cleaning import clean_text
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from members.models import Member, User
 from members.organisation.forms import TagsField
 from news import text
-from news.calls.desk.validation import call_faults
+from news.calls.desk.validation import call_field_errors
 from news.desk.forms import DAY_AND_TIME
-from news.events.desk.validation import event_faults
+from news.events.desk.validation import event_field_errors
 from news.models import Picture, Post, Proposal
 from news.models.proposal import BODY_LENGTH
 from news.pictures import resize_upload
@@ -54,7 +54,7 @@ def read_picture(upload: UploadedFile | None, user: User) -> Picture | Validatio
     """
     if upload is None:
         return None
-    if not count_and_allow("proposed pictures", str(user.pk), amount=PICTURES_AN_HOUR, seconds=HOUR):
+    if not count_and_check_limit("proposed pictures", str(user.pk), amount=PICTURES_AN_HOUR, seconds=HOUR):
         message = gettext("You have sent many pictures in a short time. Try again in an hour, or do without a picture.")
         return ValidationError(message, code="too_many")
     try:
@@ -63,9 +63,9 @@ def read_picture(upload: UploadedFile | None, user: User) -> Picture | Validatio
         return refusal
 
 
-def check_texts_ahead(data: QueryDict, stored: Proposal | None) -> None:
+def precompute_text_checks(data: QueryDict, stored: Proposal | None) -> None:
     """Render and check the form's texts before a lock is taken, so that the form finds the results cached."""
-    texts = [_PROFILE.submitted(data, "body").strip(), data.get("picture_description", "").strip()]
+    texts = [_PROFILE.submitted_markdown(data, "body").strip(), data.get("picture_description", "").strip()]
     if stored:
         texts.append(stored.body)
     for markdown in texts:
@@ -83,8 +83,8 @@ def _has_pictures(markdown: str) -> bool:
     """
     html = _PROFILE.as_html(markdown)
     all_characters = BeautifulSoup(html, "html.parser").get_text()
-    readings = [markdown, clean_text(unescape(markdown)), html, all_characters, _PROFILE.as_words(markdown)]
-    return "<img" in html or bool(text.pictures_in(readings))
+    readings = [markdown, clean_text(unescape(markdown)), html, all_characters, _PROFILE.strip_markup(markdown)]
+    return "<img" in html or bool(text.picture_names_in(readings))
 
 
 @lru_cache(maxsize=16)
@@ -176,7 +176,7 @@ class ProposalForm(EditForm):
         super().__init__(*args, **kwargs)
         self.members = members
         self.upload = upload
-        self._offer_members()
+        self._limit_member_choices()
         if not self.instance.answer_by:
             self.initial["answer_by"] = timezone.localdate() + _TIME_TO_ANSWER
         if self.instance.picture:
@@ -184,7 +184,7 @@ class ProposalForm(EditForm):
         if self.instance.pk:
             # The page also shows whether the proposal has been returned, so a change of that makes it out of date.
             self.stored["returned_at"] = self.instance.returned_at
-            self.initial["seen"] = json.dumps(digests(self.stored))
+            self.initial["seen"] = json.dumps(hash_field_values(self.stored))
         megabytes = {"max": settings.PICTURE_MAX_BYTES // 1024**2}
         self.fields["picture_file"].help_text = gettext("JPEG, PNG or WebP, up to %(max)d MB.") % megabytes
         # `upload_size.js` reads these attributes to refuse an upload that is too large before it is sent.
@@ -194,7 +194,7 @@ class ProposalForm(EditForm):
             "data-too-much": too_large,
         }
 
-    def _offer_members(self) -> None:
+    def _limit_member_choices(self) -> None:
         """Limit the choice to the author's members, and hide it if there is only one.
 
         The choice stays visible if the page was filled in for a member that the author no longer acts for. Otherwise
@@ -241,8 +241,8 @@ class ProposalForm(EditForm):
         If the coordinator returned the proposal after the page was opened, show the form again with the note. The next
         submission is then accepted.
         """
-        self._ignore_other_kinds()
-        for name, message in self._faults_of_kind().items():
+        self._clear_fields_of_other_kinds()
+        for name, message in self._kind_specific_errors().items():
             if name not in self.errors:
                 self.add_error(name, message)
         self._check_picture()
@@ -255,16 +255,16 @@ class ProposalForm(EditForm):
             raise ValidationError(message, code="returned")
         return super().clean()
 
-    def _ignore_other_kinds(self) -> None:
+    def _clear_fields_of_other_kinds(self) -> None:
         """Empty the fields that the page hides for the chosen kind, and drop their errors."""
         for kind, names in _FIELDS_OF_KIND.items():
             if kind == self.cleaned_data.get("kind"):
                 continue
             for name in names:
                 self.errors.pop(name, None)
-                self.cleaned_data[name] = own_field(Proposal, name).get_default()
+                self.cleaned_data[name] = get_forward_field(Proposal, name).get_default()
 
-    def _faults_of_kind(self) -> dict[str, str]:
+    def _kind_specific_errors(self) -> dict[str, str]:
         """Return error messages by field name for the fields of an event or a partner search.
 
         The desk's rules for a new post apply. Unlike the coordinator, a member cannot record what is already past.
@@ -280,12 +280,12 @@ class ProposalForm(EditForm):
                 faults["venue"] = gettext("Enter the venue.")
             times = {"starts_at": start, "ends_at": self.cleaned_data.get("ends_at")}
             registration = {"last_day": None, "admits_guests": False, "places": None}
-            faults |= event_faults({"is_event": True, **times, **registration}, Post())
+            faults |= event_field_errors({"is_event": True, **times, **registration}, Post())
         if kind == Proposal.Kind.CALL:
             day = self.cleaned_data.get("answer_by")
             if day and day < timezone.localdate():
                 faults["answer_by"] = gettext("This day has passed. Choose a later one.")
-            faults |= call_faults({"is_call": True, "answer_by": day}, Post())
+            faults |= call_field_errors({"is_call": True, "answer_by": day}, Post())
         return faults
 
     def _check_picture(self) -> None:
@@ -314,7 +314,7 @@ class ProposalForm(EditForm):
             picture.alt_lt = self.cleaned_data["picture_description"]
         return picture
 
-    def shows_picture(self) -> bool:
+    def is_picture_section_open(self) -> bool:
         """Return whether the page unfolds the fields of the picture, because they have content or errors."""
         return bool(self.instance.picture or self.upload or self["picture_description"].value())
 
@@ -322,7 +322,11 @@ class ProposalForm(EditForm):
         """Leave out the changes that this form would make too, so that a double press is not taken for a conflict."""
         # Sending a proposal always makes it wait again.
         sent = {**self.cleaned_data, "returned_at": None}
-        return [name for name in super().changed_meanwhile() if comparable(sent.get(name)) != self.stored[name]]
+        return [
+            name
+            for name in super().changed_meanwhile()
+            if normalise_for_comparison(sent.get(name)) != self.stored[name]
+        ]
 
     def last_editor(self) -> User:
         """Return the author, because nobody else can change a proposal's content."""

@@ -1,11 +1,11 @@
 """Who may see and change a proposal outside the desk."""
 
 from members.models import User
-from members.people.represented import represented_by
+from members.people.represented import members_represented_by
 from news.models import Proposal
 from news.models.proposal import ProposalQuerySet
 
 
 def own_proposals(user: User) -> ProposalQuerySet:
     """Return the proposals that the user wrote for members on whose behalf they still have access."""
-    return Proposal.objects.filter(author=user, member__in=represented_by(user.email))
+    return Proposal.objects.filter(author=user, member__in=members_represented_by(user.email))

@@ -9,17 +9,17 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.erased import FORGOTTEN
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.mail.outbox import forget_mails
+from cluster_portal.mail.outbox import anonymise_emails
 from cluster_portal.operations.retention import Rule
 from members.models import User
-from members.privacy.table_types import Excerpt, PersonalDataTable
+from members.privacy.table_types import DownloadTable, PersonalDataTable
 from news.models import Post, PostQuerySet, Proposal
 from news.models.proposal import ProposalQuerySet
 from news.proposals.access import describe_deletion_for_author
-from news.proposals.discarding import discard
+from news.proposals.discarding import delete_proposals
 
 
-def _effects_on_posts(user: User) -> list[str]:
+def _describe_posts_after_erasure(user: User) -> list[str]:
     """Return the sentence that says what remains of the user's accepted proposals after an erasure, or no sentence."""
     if not Post.objects.filter(author=user).exists():
         return []
@@ -37,7 +37,7 @@ def _old_proposals(period: timedelta) -> ProposalQuerySet:
     return Proposal.objects.filter(sent_at__lt=cutoff).exclude(returned_at__gte=cutoff)
 
 
-def _old_posts(period: timedelta) -> PostQuerySet:
+def _old_posts_with_author(period: timedelta) -> PostQuerySet:
     """Return the posts that still have an author, although nothing has happened to them within the period.
 
     The period of a partner search counts from its last day, because its author gets the answers until then.
@@ -47,19 +47,19 @@ def _old_posts(period: timedelta) -> PostQuerySet:
     return posts.exclude(is_call=True, answer_by__gte=timezone.localdate(cutoff))
 
 
-def _count_old(period: timedelta) -> int:
+def _count_old_proposals_and_authors(period: timedelta) -> int:
     """Return how many proposals and authors of posts are older than the period."""
-    return _old_proposals(period).count() + _old_posts(period).count()
+    return _old_proposals(period).count() + _old_posts_with_author(period).count()
 
 
-def _erase_old(period: timedelta) -> int:
+def _erase_old_proposals_and_authors(period: timedelta) -> int:
     """Delete the old proposals, remove the authors from old posts, and return how many there were of both.
 
     The recipients of equally old emails about proposals are erased too, because they would reveal the author.
     """
-    count = discard(_old_proposals(period)) + _old_posts(period).update(author=None)
+    count = delete_proposals(_old_proposals(period)) + _old_posts_with_author(period).update(author=None)
     mails = OutgoingMail.objects.filter(topic__startswith="proposal:", created_at__lt=timezone.now() - period)
-    forget_mails(mails, FORGOTTEN)
+    anonymise_emails(mails, FORGOTTEN)
     return count
 
 
@@ -72,7 +72,7 @@ TABLES = [
         fields="created_at member__name title_lt",
         of="author",
         erase=lambda user: Post.objects.filter(author=user).update(author=None),
-        effects=_effects_on_posts,
+        effects=_describe_posts_after_erasure,
     ),
     PersonalDataTable(
         key="proposals",
@@ -81,20 +81,20 @@ TABLES = [
         fields="sent_at member__name kind language title body picture__file picture__alt_lt members_only starts_at"
         " ends_at venue places answer_by offers returned_at note",
         of="author",
-        erase=lambda user: discard(Proposal.objects.filter(author=user)),
+        erase=lambda user: delete_proposals(Proposal.objects.filter(author=user)),
         effects=lambda user: describe_deletion_for_author(Proposal.objects.filter(author=user)),
     ),
 ]
 OF_MEMBER = [
     # A main representative learns that these exist. What they say is only for their author and the desk.
-    Excerpt(
+    DownloadTable(
         key="proposals",
         model="news.Proposal",
         title=_("Proposed posts that have not been published"),
         fields="sent_at kind returned_at",
         of="member",
     ),
-    Excerpt(
+    DownloadTable(
         key="proposed_posts",
         model="news.Post",
         title=_("Published posts that the member proposed"),
@@ -113,7 +113,7 @@ RULES = [
         days=365,
         least=90,
         most=1095,
-        count=_count_old,
-        erase=_erase_old,
+        count=_count_old_proposals_and_authors,
+        erase=_erase_old_proposals_and_authors,
     )
 ]

@@ -8,10 +8,10 @@ from cluster_portal.base.database import lock_for_share, lock_table
 from cluster_portal.desk.permissions import keeps_rights
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative, User
-from members.people.represented import represented_by
+from members.people.represented import members_represented_by
 from news.models import Picture, Proposal
 from news.models.proposal import WAITING_MAX
-from news.pictures import remove_unshown
+from news.pictures import delete_pictures_no_longer_used
 from news.proposals.accepting import SHARED_FIELDS
 
 # Two proposals are the same if they agree in these fields and have the same picture.
@@ -31,7 +31,7 @@ def lock_members_of(author: User) -> QuerySet[Member]:
     lock_for_share(Representative.objects.filter(user=author))
     if not keeps_rights(author):
         return Member.objects.none()
-    return represented_by(author.email)
+    return members_represented_by(author.email)
 
 
 def members_at_limit(members: QuerySet[Member]) -> QuerySet[Member]:
@@ -58,7 +58,7 @@ def send_proposal(proposal: Proposal, picture: Picture | None) -> None:
     A new proposal that repeats a waiting one, as after a double press, is not saved. The caller must have called
     `lock_members_of`, and must hold the row lock of a stored proposal. Raises TooManyWaiting.
     """
-    if proposal.pk is None and _is_repeated(proposal, picture):
+    if proposal.pk is None and _is_duplicate_proposal(proposal, picture):
         return
     waiting = Proposal.objects.waiting().filter(member=proposal.member)
     is_counted_already = waiting.filter(pk=proposal.pk).exists()
@@ -75,10 +75,10 @@ def send_proposal(proposal: Proposal, picture: Picture | None) -> None:
     # An unsent email that says that the proposal was returned is no longer true.
     OutgoingMail.objects.filter(topic=proposal.topic).recall()
     if former_picture and former_picture != picture:
-        remove_unshown([former_picture.name])
+        delete_pictures_no_longer_used([former_picture.name])
 
 
-def _is_repeated(proposal: Proposal, picture: Picture | None) -> bool:
+def _is_duplicate_proposal(proposal: Proposal, picture: Picture | None) -> bool:
     """Return whether the author already has a waiting proposal with the same content."""
     content = {name: getattr(proposal, name) for name in _CONTENT}
     same_text = Proposal.objects.waiting().filter(author=proposal.author, **content)

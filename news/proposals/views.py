@@ -9,16 +9,16 @@ from django.utils.translation import get_language
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.database import count_of
+from cluster_portal.base.database import count_subquery
 from cluster_portal.base.forms import unsent
 from members.models import Member, User
-from members.people.represented import represented_by
-from members.permissions import has_member_access, members_only_refusal, signed_in
+from members.people.represented import members_represented_by
+from members.permissions import has_member_access, logged_in_user_or_403, render_members_only_403
 from news import text
 from news.models import CallAnswer, Post, Proposal
 from news.models.proposal import BODY_LENGTH, ProposalQuerySet
-from news.proposals.discarding import discard
-from news.proposals.forms import ProposalForm, check_texts_ahead, read_picture
+from news.proposals.discarding import delete_proposals
+from news.proposals.forms import ProposalForm, precompute_text_checks, read_picture
 from news.proposals.permissions import own_proposals
 from news.proposals.sending import TooManyWaiting, limit_message, lock_members_of, members_at_limit, send_proposal
 
@@ -26,13 +26,13 @@ from news.proposals.sending import TooManyWaiting, limit_message, lock_members_o
 @require_safe
 def proposal_list(request: HttpRequest) -> HttpResponse:
     """List the user's proposals, and the posts that the accepted ones have become."""
-    author = signed_in(request)
+    author = logged_in_user_or_403(request)
     if not has_member_access(author):
-        return members_only_refusal(request)
-    members = represented_by(author.email)
+        return render_members_only_403(request)
+    members = members_represented_by(author.email)
     proposals = own_proposals(author).select_related("member").order_by("-sent_at", "-pk")
     posts = Post.objects.filter(author=author, member__in=members).select_related("member")
-    answer_count = count_of(CallAnswer.objects.for_author().filter(post=OuterRef("pk")))
+    answer_count = count_subquery(CallAnswer.objects.for_author().filter(post=OuterRef("pk")))
     at_limit = members_at_limit(members)
     context = {
         "returned": proposals.returned(),
@@ -46,39 +46,41 @@ def proposal_list(request: HttpRequest) -> HttpResponse:
     return render(request, "news/proposals/list.html", context)
 
 
-@unsent.keeps_typed
+@unsent.preserves_unsent_input
 def write_proposal(request: HttpRequest, pk: int | None = None) -> HttpResponse:
     """Show or send the form for a new proposal, or for correcting the user's proposal with this primary key."""
-    typed_before = unsent.typed(request)
+    typed_before = unsent.recover_unsent_input(request)
     if request.method == "POST":
-        return _send(request, pk)
-    author = signed_in(request)
+        return _submit_posted_proposal(request, pk)
+    author = logged_in_user_or_403(request)
     if not has_member_access(author):
-        return members_only_refusal(request)
-    proposal = _find(own_proposals(author), pk)
+        return render_members_only_403(request)
+    proposal = _find_proposal_or_none(own_proposals(author), pk)
     is_gone = pk is not None and proposal is None
     if is_gone and typed_before is None:
-        return _redirect_from_gone(request)
-    form = ProposalForm(typed_before, instance=proposal or _new_proposal(author), members=represented_by(author.email))
-    return _form_page(request, form, is_gone=is_gone)
+        return _redirect_from_missing_proposal(request)
+    form = ProposalForm(
+        typed_before, instance=proposal or _new_proposal(author), members=members_represented_by(author.email)
+    )
+    return _render_proposal_form(request, form, is_gone=is_gone)
 
 
 def withdraw_proposal(request: HttpRequest, pk: int) -> HttpResponse:
     """Ask whether to withdraw the user's proposal, and on POST delete it."""
-    author = signed_in(request)
+    author = logged_in_user_or_403(request)
     if not has_member_access(author):
-        return members_only_refusal(request)
+        return render_members_only_403(request)
     matching = own_proposals(author).filter(pk=pk)
     if request.method == "POST":
-        if discard(matching):
+        if delete_proposals(matching):
             messages.success(request, _("The proposal has been withdrawn and deleted."))
             return redirect("proposals:list")
     elif proposal := matching.first():
         return render(request, "news/proposals/withdraw.html", {"proposal": proposal})
-    return _redirect_from_gone(request)
+    return _redirect_from_missing_proposal(request)
 
 
-def _find(proposals: ProposalQuerySet, pk: int | None) -> Proposal | None:
+def _find_proposal_or_none(proposals: ProposalQuerySet, pk: int | None) -> Proposal | None:
     """Return the proposal that the URL names, or None if it names none or one that is not among `proposals`."""
     if pk is None:
         return None
@@ -90,18 +92,18 @@ def _new_proposal(author: User) -> Proposal:
     return Proposal(author=author, language=get_language())
 
 
-def _send(request: HttpRequest, pk: int | None) -> HttpResponse:
+def _submit_posted_proposal(request: HttpRequest, pk: int | None) -> HttpResponse:
     """Send the posted proposal to the coordinator, or show what was typed with the reason why it was not sent."""
-    author = signed_in(request)
+    author = logged_in_user_or_403(request)
     if not has_member_access(author):
-        return _refusal_page(request)
+        return _render_access_lost_page(request)
     upload = read_picture(request.FILES.get("picture_file"), author)
-    check_texts_ahead(request.POST, _find(own_proposals(author), pk))
+    precompute_text_checks(request.POST, _find_proposal_or_none(own_proposals(author), pk))
     with transaction.atomic():
         members = lock_members_of(author)
         if not members:
-            return _refusal_page(request)
-        proposal = _find(own_proposals(author).select_for_update(of=["self"]), pk)
+            return _render_access_lost_page(request)
+        proposal = _find_proposal_or_none(own_proposals(author).select_for_update(of=["self"]), pk)
         is_gone = pk is not None and proposal is None
         instance = proposal or _new_proposal(author)
         form = ProposalForm(request.POST, request.FILES, instance=instance, members=members, upload=upload)
@@ -113,10 +115,10 @@ def _send(request: HttpRequest, pk: int | None) -> HttpResponse:
             else:
                 messages.success(request, _("Sent to the coordinator. We will email you the answer."))
                 return redirect("proposals:list")
-    return _form_page(request, form, is_gone=is_gone)
+    return _render_proposal_form(request, form, is_gone=is_gone)
 
 
-def _form_page(request: HttpRequest, form: ProposalForm, *, is_gone: bool) -> HttpResponse:
+def _render_proposal_form(request: HttpRequest, form: ProposalForm, *, is_gone: bool) -> HttpResponse:
     """Render the form. If the proposal that was being corrected `is_gone`, the form sends its text as a new one."""
     proposal = form.instance
     at_limit: list[Member] = []
@@ -135,17 +137,17 @@ def _form_page(request: HttpRequest, form: ProposalForm, *, is_gone: bool) -> Ht
     return render(request, "news/proposals/form.html", context)
 
 
-def _refusal_page(request: HttpRequest) -> HttpResponse:
+def _render_access_lost_page(request: HttpRequest) -> HttpResponse:
     """Return a 403 page with the posted text, for a user who has lost their access while they were writing."""
-    body = text.FULL.submitted(request.POST, "body").strip()
+    body = text.FULL.submitted_markdown(request.POST, "body").strip()
     # Anybody with an account can reach this page, so it renders no more than a proposal may have.
     if len(body) <= BODY_LENGTH:
-        body = text.FULL.as_words(body)
+        body = text.FULL.strip_markup(body)
     context = {"title": request.POST.get("title", ""), "body": body}
     return render(request, "news/proposals/refused.html", context, status=403)
 
 
-def _redirect_from_gone(request: HttpRequest) -> HttpResponse:
+def _redirect_from_missing_proposal(request: HttpRequest) -> HttpResponse:
     """Redirect from a proposal that is gone to the user's list. Another person's proposal gets the same answer."""
     messages.info(request, _("That proposal is no longer here: it has been accepted or withdrawn."))
     return redirect("proposals:list")

@@ -3,7 +3,7 @@
 from django import template
 from django.template import Context
 
-from news.desk.emails_tab import count_rows, rows_about
+from news.desk.emails_tab import count_rows, email_rows_for_post
 from news.models import Post
 from news.tasks import posts_to_mail
 
@@ -20,7 +20,7 @@ def count_emails_about(context: Context, post: Post) -> int:
 def emails_about(context: Context, post: Post) -> dict[str, object]:
     """Render the card that lists the emails about the post."""
     areas = context["areas"]
-    rows = rows_about(post, links_to_outbox="settings" in areas, with_members="members" in areas)
+    rows = email_rows_for_post(post, links_to_outbox="settings" in areas, with_members="members" in areas)
     return {
         "post": post,
         "areas": areas,

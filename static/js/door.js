@@ -74,7 +74,7 @@
     });
   }
 
-  // This matches `bare_words` on the server: lower case, and no diacritics.
+  // This matches `unaccented_lower_words` on the server: lower case, and no diacritics.
   const bareWords = (text) =>
     text
       .toLowerCase()

@@ -22,7 +22,7 @@ def counted(positions: dict[str, int], quorum: Fraction, threshold: str | Fracti
     """Return the portal's tally for the given number of founders in each position."""
     positions = Counter(positions)
     threshold, share = (SHARE, threshold) if isinstance(threshold, Fraction) else (threshold, counting.ALL)
-    return counting.count(
+    return counting.tally_votes(
         positions.total(),
         [choice for choice in reference_count.CAST for _founder in range(positions[choice])],
         quorum,
@@ -59,11 +59,11 @@ def agrees(positions: dict[str, int], quorum: Fraction, threshold: str | Fractio
     ],
 )
 def test_a_simple_majority_of_five_with_a_quorum_of_half(choices, outcome):
-    assert counting.count(5, choices.split(), HALF, MAJORITY).outcome == outcome
+    assert counting.tally_votes(5, choices.split(), HALF, MAJORITY).outcome == outcome
 
 
 def test_two_of_five_votes_closed_now_have_no_quorum():
-    assert counting.count(5, ["for", "for"], HALF, MAJORITY).if_closed_now == Result.INQUORATE
+    assert counting.tally_votes(5, ["for", "for"], HALF, MAJORITY).if_closed_now == Result.INQUORATE
 
 
 def test_half_of_four_is_two_and_half_of_five_is_three():
@@ -72,16 +72,16 @@ def test_half_of_four_is_two_and_half_of_five_is_three():
 
 @pytest.mark.parametrize(("recused", "needed"), [(0, 3), (1, 2), (2, 2), (3, 1), (4, 1)])
 def test_a_recusal_leaves_the_quorums_denominator(recused, needed):
-    assert counting.count(5, [], HALF, MAJORITY, recused=recused).needed == needed
+    assert counting.tally_votes(5, [], HALF, MAJORITY, recused=recused).needed == needed
 
 
 def test_a_recusal_can_make_a_quorum_out_of_votes_that_were_too_few():
-    assert counting.count(5, ["for", "for"], HALF, MAJORITY).if_closed_now == Result.INQUORATE
-    assert counting.count(5, ["for", "for"], HALF, MAJORITY, recused=1).if_closed_now == Result.APPROVED
+    assert counting.tally_votes(5, ["for", "for"], HALF, MAJORITY).if_closed_now == Result.INQUORATE
+    assert counting.tally_votes(5, ["for", "for"], HALF, MAJORITY, recused=1).if_closed_now == Result.APPROVED
 
 
 def test_a_tie_rejects():
-    assert counting.count(4, ["for", "for", "against", "against"], HALF, MAJORITY).outcome == Result.REJECTED
+    assert counting.tally_votes(4, ["for", "for", "against", "against"], HALF, MAJORITY).outcome == Result.REJECTED
 
 
 @pytest.mark.parametrize(
@@ -96,13 +96,13 @@ def test_a_tie_rejects():
     ],
 )
 def test_two_thirds_are_of_the_votes_for_and_against(choices, outcome):
-    assert counting.count(5, choices.split(), HALF, TWO_THIRDS).outcome == outcome
+    assert counting.tally_votes(5, choices.split(), HALF, TWO_THIRDS).outcome == outcome
 
 
 def test_unanimity_is_of_the_entitled_not_of_those_who_voted():
-    assert counting.count(5, ["for"] * 4, HALF, UNANIMITY).if_closed_now == Result.REJECTED
-    assert counting.count(5, ["for"] * 4, HALF, UNANIMITY, recused=1).outcome == Result.APPROVED
-    assert counting.count(5, [*["for"] * 3, "abstain"], HALF, UNANIMITY).outcome == Result.REJECTED
+    assert counting.tally_votes(5, ["for"] * 4, HALF, UNANIMITY).if_closed_now == Result.REJECTED
+    assert counting.tally_votes(5, ["for"] * 4, HALF, UNANIMITY, recused=1).outcome == Result.APPROVED
+    assert counting.tally_votes(5, [*["for"] * 3, "abstain"], HALF, UNANIMITY).outcome == Result.REJECTED
 
 
 @pytest.mark.parametrize(
@@ -115,13 +115,13 @@ def test_unanimity_is_of_the_entitled_not_of_those_who_voted():
     ],
 )
 def test_a_share_of_all_is_of_the_entitled_founders(choices, outcome):
-    found = counting.count(5, choices.split(), Fraction(0), SHARE, share=Fraction(2, 3))
+    found = counting.tally_votes(5, choices.split(), Fraction(0), SHARE, share=Fraction(2, 3))
     assert found.outcome == outcome
-    assert counting.count(5, ["for"] * 3, HALF, SHARE, share=Fraction(2, 3), recused=1).outcome == Result.APPROVED
+    assert counting.tally_votes(5, ["for"] * 3, HALF, SHARE, share=Fraction(2, 3), recused=1).outcome == Result.APPROVED
 
 
 def test_recorded_votes_count_but_do_not_end_a_ballot_early():
-    recorded = counting.count(5, [], HALF, MAJORITY, recorded=["for"] * 5)
+    recorded = counting.tally_votes(5, [], HALF, MAJORITY, recorded=["for"] * 5)
     assert (recorded.outcome, recorded.if_closed_now) == (Result.OPEN, Result.APPROVED)
     assert (recorded.for_, recorded.missing) == (5, 0)
 
@@ -130,13 +130,13 @@ def test_recorded_votes_count_but_do_not_end_a_ballot_early():
 @pytest.mark.parametrize("quorum", [Fraction(0), HALF, Fraction(1)])
 @pytest.mark.parametrize("founders", [1, 5, 7])
 def test_all_founders_recused_decide_nothing(founders, quorum, threshold):
-    found = counting.count(founders, [], quorum, threshold, recused=founders)
+    found = counting.tally_votes(founders, [], quorum, threshold, recused=founders)
     assert (found.outcome, found.all_recused, found.can_change) == (Result.INQUORATE, True, False)
-    assert not counting.count(founders, [], quorum, threshold, recused=founders - 1).all_recused
+    assert not counting.tally_votes(founders, [], quorum, threshold, recused=founders - 1).all_recused
 
 
 def test_nobody_entitled_decides_nothing():
-    found = counting.count(0, [], HALF, UNANIMITY)
+    found = counting.tally_votes(0, [], HALF, UNANIMITY)
     assert (found.outcome, found.all_recused) == (Result.INQUORATE, False)
 
 

@@ -15,9 +15,9 @@ from applications.workflow import admission, balloting, closing, joining, voting
 from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
 from members import emails
 from members.models import Departure, MembershipStep, Representative
-from members.people.invitations import owner_of
+from members.people.invitations import find_active_user_by_email
 from members.people.roles import set_roles
-from news.mail.audiences import subscribers
+from news.mail.audiences import subscriber_audience
 from news.mail.emails import send_post
 from news.models import Post
 from tests.support import factories
@@ -38,7 +38,7 @@ def follow() -> Callable[[], None]:
         for mail in OutgoingMail.objects.filter(pk__gt=last).order_by("pk"):
             last = mail.pk
             client = Client()
-            person = owner_of(mail.to)
+            person = find_active_user_by_email(mail.to)
             if person:
                 client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
             for link in re.findall(rf"{re.escape(settings.SITE_URL)}(/\S*)", mail.text):
@@ -80,7 +80,7 @@ def test_the_emails_of_an_admission_lead_where_each_recipient_may_go(applicant, 
         voting.cast_vote(application, founder.voter, "for")
     admission.admit(Application.objects.get(pk=application.pk), coordinator)
     post = Post.objects.get()
-    send_post(post, subscribers(post))
+    send_post(post, subscriber_audience(post))
     follow()
     admitted = OutgoingMail.objects.filter(key__startswith="post:")
     assert {mail.to for mail in admitted} == {
@@ -118,9 +118,9 @@ def test_the_emails_about_a_founders_people_and_membership_do_too(coordinator, f
     for person, role in ((owner, "owner"), (editor, "editor")):
         Representative.objects.create(member=founder, user=person, role=role)
     leaving = Departure.objects.create(member=founder, asked_by=owner, day=timezone.localdate(), reason="Jungiamės.")
-    emails.departure(leaving)
+    emails.email_departure_notice(leaving)
     day = timezone.localdate() + timedelta(days=9)
-    emails.membership_step(
+    emails.email_membership_changed(
         MembershipStep(member=founder, kind="end", day=day, reason="Paprašė.", made_at=timezone.now())
     )
     follow()

@@ -11,7 +11,7 @@ from lxml import html
 from applications.desk.steps import STEPS, next_steps
 from applications.models import Application, Status
 from applications.vote_links import VoteLink
-from applications.workflow.transitions import guard_lifted
+from applications.workflow.transitions import allow_ballot_writes
 from tests.support import factories
 from tests.support.applications.desk import url
 from tests.support.applications.verbs import LEADS_TO
@@ -76,7 +76,7 @@ def test_amber_marks_exactly_the_applications_that_wait_for_the_coordinator(desk
 def test_an_overdue_answer_waits_for_a_new_date(desk, standing):
     application = standing[Status.INFORMATION_REQUESTED]
     assert "status decide" not in markup(desk.get(url(application)))
-    with guard_lifted():
+    with allow_ballot_writes():
         Application.objects.filter(pk=application.pk).update(answer_by=timezone.localdate() - timedelta(days=1))
     page = desk.get(url(application))
     assert offered(page, FILLED_BUTTON) == ["request_information"]

@@ -18,17 +18,17 @@ from django.utils import timezone, translation
 from hypothesis import HealthCheck, given, settings, strategies
 from PIL import Image
 
-from applications.minutes import LANGUAGES, LAYOUT, checked_pdf, rendered
-from applications.minutes_text import at, on, words_of
+from applications.minutes import LANGUAGES, LAYOUT, render_minutes_pdf, stored_pdf_if_intact
+from applications.minutes_text import build_minutes_text, format_iso_date, format_iso_datetime
 from applications.models import Application, DecisionRule, Minutes, Status
 from applications.vote_links import VoteLink
 from applications.workflow import admission, balloting, joining, voting
 from applications.workflow.transitions import VERBS, Actor, HistoryLine, verb
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.cleaning import clean_line, clean_text
 from cluster_portal.identity.models import Identity
 from cluster_portal.reports import glyphs
-from cluster_portal.reports.documents import fonts, look
+from cluster_portal.reports.documents import fonts, pdf_branding
 from members.models import Member, Municipality, User
 from tests.support import factories
 
@@ -149,8 +149,8 @@ def test_the_content_holds_the_whole_decision_in_no_language(decided, founders):
 
 def test_the_words_are_lithuanian_in_one_and_english_in_the_other(decided):
     record = decided.minutes.get()
-    lithuanian = everything(words_of(record, "lt"))
-    english = everything(words_of(record, "en"))
+    lithuanian = everything(build_minutes_text(record, "lt"))
+    english = everything(build_minutes_text(record, "en"))
     assert f"Klasterio steigėjų balsavimo protokolas Nr.\xa0{record.number}" in lithuanian
     assert "Nuspręsta: pritarti prašymui tapti klasterio nariu." in lithuanian
     assert "Kvorumas yra: balsavo 4 iš 4 balso teisę turinčių steigėjų, reikėjo bent 2." in lithuanian
@@ -167,14 +167,14 @@ def test_the_words_are_lithuanian_in_one_and_english_in_the_other(decided):
 def test_comments_stand_in_the_minutes_even_where_founders_do_not_read_them_in_the_portal(decided):
     assert not decided.ballot.rule.comments_shown
     for language in LANGUAGES:
-        assert "Pritariame.\nLaukiame." in everything(words_of(decided.minutes.get(), language))
+        assert "Pritariame.\nLaukiame." in everything(build_minutes_text(decided.minutes.get(), language))
 
 
 def test_an_objection_is_told_and_its_vote_is_not_counted(application, coordinator, founders, clock):
     voting.record_votes(application, coordinator, {founders[0]: "against"}, date(2026, 1, 5), "Raštas Nr. 3")
     voting.object_to_vote(application, founders[0].voter, "Rašto nesiuntėme.")
     close_at_deadline(application, clock)
-    words = everything(words_of(application.minutes.get(), "lt"))
+    words = everything(build_minutes_text(application.minutes.get(), "lt"))
     assert "Neskaičiuojamas" in words
     assert ": Rašto nesiuntėme." in words
     assert "Sprendimas nepriimtas: nebuvo kvorumo." in words
@@ -183,12 +183,12 @@ def test_an_objection_is_told_and_its_vote_is_not_counted(application, coordinat
 
 def test_moments_are_those_of_vilnius_across_the_clock_change():
     with translation.override("lt"):
-        assert at("2026-10-24T20:59:59+00:00") == "2026\xa0m. spalio\xa024\xa0d. 23:59"
-        assert at("2026-10-25T21:59:59+00:00") == "2026\xa0m. spalio\xa025\xa0d. 23:59"
-        assert at("2026-03-29T01:30:00+00:00") == "2026\xa0m. kovo\xa029\xa0d. 04:30"
-        assert on("2026-12-31T23:30:00+00:00") == "2027\xa0m. sausio\xa01\xa0d."
+        assert format_iso_datetime("2026-10-24T20:59:59+00:00") == "2026\xa0m. spalio\xa024\xa0d. 23:59"
+        assert format_iso_datetime("2026-10-25T21:59:59+00:00") == "2026\xa0m. spalio\xa025\xa0d. 23:59"
+        assert format_iso_datetime("2026-03-29T01:30:00+00:00") == "2026\xa0m. kovo\xa029\xa0d. 04:30"
+        assert format_iso_date("2026-12-31T23:30:00+00:00") == "2027\xa0m. sausio\xa01\xa0d."
     with translation.override("en"):
-        assert at("2026-11-24T12:05:00+00:00") == "24 November 2026, 14:05"
+        assert format_iso_datetime("2026-11-24T12:05:00+00:00") == "24 November 2026, 14:05"
 
 
 def test_an_extension_after_a_lapse_is_told_and_the_earlier_minutes_are_superseded(
@@ -199,10 +199,10 @@ def test_an_extension_after_a_lapse_is_told_and_the_earlier_minutes_are_supersed
     balloting.extend_voting(application, coordinator, 7, "Trūko balsų.")
     for founder in founders[:3]:
         voting.cast_vote(application, founder.voter, "for")
-    decision = required(application.minutes.last())
+    decision = require_not_none(application.minutes.last())
     assert [event["event"] for event in decision.content["course"]] == ["closed", "extend_voting"]
     assert decision.content["supersedes"] == [{"number": lapsed.number, "issued_at": lapsed.issued_at.isoformat()}]
-    words = everything(words_of(decision, "lt"))
+    words = everything(build_minutes_text(decision, "lt"))
     assert "Balsavimas baigtas nesusidarius kvorumui." in words
     assert "Priežastis: Trūko balsų." in words
     assert f"protokolą Nr.\xa0{lapsed.number} dėl to paties prašymo" in words
@@ -217,7 +217,7 @@ def test_a_reminder_is_no_extension(application, coordinator, founders, clock):
     balloting.remind_voters(application, coordinator)
     for founder in founders[:3]:
         voting.cast_vote(application, founder.voter, "for")
-    assert [event["event"] for event in required(application.minutes.last()).content["course"]] == [
+    assert [event["event"] for event in require_not_none(application.minutes.last()).content["course"]] == [
         "closed",
         "extend_voting",
     ]
@@ -242,13 +242,13 @@ def test_a_new_verb_that_sets_a_new_deadline_is_told_as_it_declares(application,
         pause_voting(application, coordinator)
         for founder in founders[:3]:
             voting.cast_vote(application, founder.voter, "for")
-        (event,) = required(application.minutes.last()).content["course"]
-        words = everything(words_of(required(application.minutes.last()), "en"))
+        (event,) = require_not_none(application.minutes.last()).content["course"]
+        words = everything(build_minutes_text(require_not_none(application.minutes.last()), "en"))
     finally:
         del VERBS["pause_voting"]
     assert (event["event"], event["reason"]) == ("pause_voting", "Šventės.")
     with translation.override("en"):
-        assert f"Paused until {at(event['until'])}.\nReason: Šventės." in words
+        assert f"Paused until {format_iso_datetime(event['until'])}.\nReason: Šventės." in words
 
 
 def test_a_decision_reopened_until_the_same_deadline_is_told(applicant, coordinator, founders, clock):
@@ -257,7 +257,7 @@ def test_a_decision_reopened_until_the_same_deadline_is_told(applicant, coordina
     before = application.ballot.closes_at
     assert balloting.reopen_voting(application, coordinator, 14, "Naujos žinios.").ballot.closes_at == before
     close_at_deadline(Application.objects.get(pk=application.pk), clock)
-    assert [event["event"] for event in required(application.minutes.last()).content["course"]] == [
+    assert [event["event"] for event in require_not_none(application.minutes.last()).content["course"]] == [
         "closed",
         "reopen_voting",
     ]
@@ -291,7 +291,7 @@ def test_when_all_founders_recuse_themselves_the_minutes_say_that_the_decision_i
     application.refresh_from_db()
     if application.status == Status.VOTING:
         close_at_deadline(application, clock)
-    words = everything(words_of(application.minutes.get(), "lt"))
+    words = everything(build_minutes_text(application.minutes.get(), "lt"))
     assert "visi steigėjai nusišalino. Sprendimas priimamas ne portale." in words
     assert "Kvorumo negali būti" in words
 
@@ -306,19 +306,19 @@ def test_admission_adds_a_second_edition_and_leaves_the_first_as_it_was(decided,
     assert second.content == {
         **first.content,
         "admission": {
-            "member": required(admitted.member).number,
-            "on": required(required(admitted.member).joined_on).isoformat(),
+            "member": require_not_none(admitted.member).number,
+            "on": require_not_none(require_not_none(admitted.member).joined_on).isoformat(),
         },
     }
-    words = everything(words_of(second, "lt"))
-    assert f"nario numeris – {required(admitted.member).number}." in words
+    words = everything(build_minutes_text(second, "lt"))
+    assert f"nario numeris – {require_not_none(admitted.member).number}." in words
     assert "Ši redakcija papildyta įrašu apie priėmimą" in words
     assert "Aedilis Nova" not in words
 
 
 def test_an_example_says_that_it_is_one(applicant, coordinator, founders):
     application = factories.approved(applicant, coordinator, founders, is_example=True)
-    assert words_of(application.minutes.get(), "lt")["example"].startswith("Pavyzdys")
+    assert build_minutes_text(application.minutes.get(), "lt")["example"].startswith("Pavyzdys")
 
 
 # The PDF
@@ -336,13 +336,17 @@ def test_the_pdf_is_archivable_accessible_and_in_its_language(decided):
 
 def test_the_same_content_gives_the_same_bytes(decided):
     record = decided.minutes.get()
-    assert rendered(record, "lt") == bytes(record.pdf_lt)
-    assert rendered(record, "en") == bytes(record.pdf_en)
+    assert render_minutes_pdf(record, "lt") == bytes(record.pdf_lt)
+    assert render_minutes_pdf(record, "en") == bytes(record.pdf_en)
 
 
 def test_a_long_name_of_the_cluster_stays_within_the_margins(decided):
     Identity.objects.update(name_lt="ir ne tik " * 12)
-    data = {**words_of(decided.minutes.get(), "lt"), **look(), "cluster": Identity.objects.get().name_lt}
+    data = {
+        **build_minutes_text(decided.minutes.get(), "lt"),
+        **pdf_branding(),
+        "cluster": Identity.objects.get().name_lt,
+    }
     sheets = typst.compile(
         LAYOUT.read_bytes(), format="png", ppi=72, ignore_system_fonts=True, sys_inputs={"data": json.dumps(data)}
     )
@@ -372,7 +376,7 @@ def test_no_text_stops_a_decision(text, application, coordinator, founders):
 def test_a_sign_that_the_font_lacks_is_marked_and_explained_and_kept_in_the_content(applicant, coordinator, founders):
     application = factories.approved(applicant, coordinator, founders, name="Žalia 漢 ūkis")
     record = application.minutes.get()
-    words = words_of(record, "lt")
+    words = build_minutes_text(record, "lt")
     assert words["sections"][0]["facts"][0][1] == "Žalia □ ūkis"
     assert "Ženklas □ žymi rašmenį" in words["sections"][-1]["sentences"][-1]
     assert record.content["applicant"]["name"] == "Žalia 漢 ūkis"
@@ -381,7 +385,7 @@ def test_a_sign_that_the_font_lacks_is_marked_and_explained_and_kept_in_the_cont
 @pytest.mark.slow
 def test_the_fonts_have_every_character_that_is_taken_for_covered():
     everyday = map(chr, (*range(0x2C00), *range(0x1F000, 0x1FB00)))
-    characters = [character for character in everyday if glyphs.shown(character) == character]
+    characters = [character for character in everyday if glyphs.character_or_fallback(character) == character]
     assert len(characters) > 2300
     assert set("AĄBCČDEĘĖFGHIĮYJKLMNOPRSŠTUŲŪVZŽaąbcčdeęėfghiįyjklmnoprsštuųūvzž„“–€№🚀🙂✅☎") < set(characters)
     source = """
@@ -405,15 +409,18 @@ def test_the_fonts_have_every_character_that_is_taken_for_covered():
 @given(strategies.text(max_size=300))
 @settings(max_examples=300, deadline=None, derandomize=True, suppress_health_check=list(HealthCheck))
 def test_what_is_set_consists_of_characters_that_the_font_has(text):
-    shown = glyphs.settable(text)
-    assert all(character in f"\n\u200b{glyphs.MARK}" or glyphs.shown(character) == character for character in shown)
+    shown = glyphs.prepare_for_typst(text)
+    assert all(
+        character in f"\n\u200b{glyphs.MARK}" or glyphs.character_or_fallback(character) == character
+        for character in shown
+    )
     assert not any(unicodedata.category(character) == "Cc" for character in shown.replace("\n", ""))
 
 
 def test_a_run_without_blanks_may_be_broken_and_ordinary_words_are_left_alone():
-    assert glyphs.settable("x" * 31) == "\u200b".join("x" * 31)
-    assert glyphs.settable("nebeprisikiškiakopūsteliaujant") == "nebeprisikiškiakopūsteliaujant"
-    assert glyphs.settable("vardenis.pavardenis@example.org"[:30]) == "vardenis.pavardenis@example.org"[:30]
+    assert glyphs.prepare_for_typst("x" * 31) == "\u200b".join("x" * 31)
+    assert glyphs.prepare_for_typst("nebeprisikiškiakopūsteliaujant") == "nebeprisikiškiakopūsteliaujant"
+    assert glyphs.prepare_for_typst("vardenis.pavardenis@example.org"[:30]) == "vardenis.pavardenis@example.org"[:30]
 
 
 # Numbering
@@ -430,7 +437,7 @@ def test_the_year_is_that_of_vilnius(applicant, coordinator, founders, clock):
         voting.cast_vote(other, founder.voter, "for")
     assert (application.minutes.get().number, other.minutes.get().number) == ("2036-01", "2037-01")
     clock(datetime(2037, 1, 4, 8, 0, tzinfo=UTC))
-    assert required(admission.admit(application, coordinator).minutes.last()).number == "2036-01"
+    assert require_not_none(admission.admit(application, coordinator).minutes.last()).number == "2036-01"
 
 
 # Immutability
@@ -453,7 +460,7 @@ def test_the_database_refuses_every_change(statement, setting, decided):
             cursor.execute(statement)
     kept = Minutes.objects.get()
     assert (kept.sequence, kept.content["outcome"]) == (1, "approved")
-    assert checked_pdf(kept, "lt") == bytes(kept.pdf_lt)
+    assert stored_pdf_if_intact(kept, "lt") == bytes(kept.pdf_lt)
 
 
 # Downloads

@@ -13,15 +13,15 @@ from django.urls import reverse
 from django.utils import timezone, translation
 
 from applications.exceptions import NotEntitled
-from applications.minutes_text import words_of
+from applications.minutes_text import build_minutes_text
 from applications.models import Vote
 from applications.vote_links import VoteLink
 from applications.workflow import voting
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative, User
-from members.people.voters import AT_ONCE, tell_of_changes
-from members.permissions import waits_until
+from members.people.voters import AT_ONCE, notify_of_voter_changes
+from members.permissions import voter_waiting_period_end
 from tests.support import factories
 from tests.support.members.admin_forms import sent_back
 
@@ -40,7 +40,7 @@ def sql(statement: str, *values: Any) -> None:
 
 
 def waits(person: User) -> bool:
-    until = waits_until(person)
+    until = voter_waiting_period_end(person)
     return until is not None and timedelta(hours=23) < until - timezone.now() <= DAY
 
 
@@ -111,12 +111,12 @@ def test_a_waiting_voter_with_another_address_waits_again(founders):
     Representative.objects.filter(pk=role.pk).update(votes_from=soon)
     sql("SET LOCAL session_replication_role = origin")
     User.objects.filter(pk=person.pk).update(first_name="Ona")
-    assert waits_until(person) == soon
+    assert voter_waiting_period_end(person) == soon
     User.objects.filter(pk=person.pk).update(email="kitas@example.org")
     assert waits(person)
     old = founders[1].voter
     User.objects.filter(pk=old.pk).update(email="naujas@example.org")
-    assert waits_until(old) is None
+    assert voter_waiting_period_end(old) is None
 
 
 def test_after_a_day_the_voter_votes(founders, applicant, coordinator, clock):
@@ -131,7 +131,8 @@ def mails() -> dict[str, str]:
     """Return the text of the latest email to each recipient."""
     with translation.override(None):
         return {
-            mail.to: required(mail.content).text for mail in OutgoingMail.objects.exclude(content=None).order_by("pk")
+            mail.to: require_not_none(mail.content).text
+            for mail in OutgoingMail.objects.exclude(content=None).order_by("pk")
         }
 
 
@@ -143,13 +144,13 @@ def test_the_founders_are_told_who_votes_and_who_no_longer_does(founders, client
     Representative.objects.create(
         member=factories.member(), user=factories.person("kitas@example.org"), role=Role.OWNER
     )
-    assert tell_of_changes() == 0  # The initial voters are not announced.
+    assert notify_of_voter_changes() == 0  # The initial voters are not announced.
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     address = reverse("admin:members_member_change", args=[first.pk])
     data = sent_back(client.get(address))
     (row,) = (name for name, value in data.items() if value == first.voter.pk and name.endswith("-user"))
     assert client.post(address, {**data, row: coordinator.pk}).status_code == 302
-    assert tell_of_changes() == 1
+    assert notify_of_voter_changes() == 1
     letters = mails()
     assert set(letters) == {owner.email, coordinator.email, *(founder.voter.email for founder in founders)}
     english = letters[owner.email]
@@ -160,7 +161,7 @@ def test_the_founders_are_told_who_votes_and_who_no_longer_does(founders, client
     assert "Naujas balsuotojas: " in lithuanian
     assert "balsuoti gali nuo " in lithuanian
     assert "Jums suteikta teisė balsuoti" in letters[coordinator.email]
-    assert (tell_of_changes(), len(mails())) == (0, len(letters))
+    assert (notify_of_voter_changes(), len(mails())) == (0, len(letters))
 
 
 def close_account(founder: Any, desk: Client) -> None:
@@ -186,7 +187,7 @@ def close_account(founder: Any, desk: Client) -> None:
 def test_of_a_removal_the_founders_are_told_in_whatever_way_it_was_done(way, founders, client, coordinator):
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     way(founders[0], client)
-    assert tell_of_changes() >= 1
+    assert notify_of_voter_changes() >= 1
     assert any(f"Nebebalsuoja: {founders[0].voter.email}." in text for text in mails().values())
 
 
@@ -253,7 +254,7 @@ def test_the_minutes_name_whoever_was_appointed_or_removed_during_the_ballot(fou
         ("lt", "vardu balsuoti paskirtas naujas asmuo: Vardenė Naujoji."),
         ("en", "Vardenė Naujoji was appointed to vote for the founder “Aedilis”."),
     ):
-        course = str(words_of(minutes, language)["sections"][2])
+        course = str(build_minutes_text(minutes, language)["sections"][2])
         assert expected in course
         assert founders[1].voter.email in course
         assert "Pašalinė" not in course

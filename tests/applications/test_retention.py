@@ -32,7 +32,7 @@ def night(clock):
     def come(days: int = 0) -> None:
         moment = timezone.localtime() + timedelta(days=days)
         clock.set(moment.year, moment.month, moment.day, 3, 0)
-        retention.carry_out_when_due()
+        retention.run_due_retention_rules()
 
     return come
 
@@ -82,7 +82,7 @@ def test_the_coordinator_sets_the_times_within_bounds_and_may_try_them_first(cli
     age(draft, 100)
     Application.objects.filter(pk=draft.pk).update(expiry_told_at=timezone.now() - timedelta(days=8))
     page = reverse("admin:retention")
-    typed = {name: days for name, days in retention.periods().items()}
+    typed = {name: days for name, days in retention.retention_days_by_rule().items()}
     assert "ištrintas 1 įrašas" not in client.get(page).content.decode()
     assert "ištrintas 1 įrašas" in client.post(page, {**typed, "drafts": 90, "_try": ""}).content.decode()
     assert not RetentionPeriod.objects.exists()
@@ -91,7 +91,7 @@ def test_the_coordinator_sets_the_times_within_bounds_and_may_try_them_first(cli
         assert answer.status_code == 422
         assert f'value="{wrong}"' in answer.content.decode() or not wrong
     assert client.post(page, {**typed, "drafts": 90}).status_code == 302
-    assert retention.periods()["drafts"] == 90
+    assert retention.retention_days_by_rule()["drafts"] == 90
     assert RetentionPeriod.objects.get().events.count() == 1
 
 
@@ -110,7 +110,7 @@ def test_a_rule_that_fails_holds_up_no_other_and_is_reported(night, clock, appli
     assert "the disk is full" in caplog.text
     assert (erasing().state, "email-texts" in erasing().found) == (State.WARNING, True)
     monkeypatch.setitem(retention.RULES, "email-texts", whole)
-    retention.carry_out_when_due()
+    retention.run_due_retention_rules()
     assert erasing().state == State.OK
 
 
@@ -118,5 +118,5 @@ def test_a_rule_that_fails_holds_up_no_other_and_is_reported(night, clock, appli
 def test_of_two_workers_at_once_one_erases(monkeypatch):
     monkeypatch.setattr(retention, "HOUR", 0)
     monkeypatch.setattr(retention, "RULES", {"only": replace(retention.RULES["drafts"], erase=lambda period: 1)})
-    after(retention.carry_out_when_due, retention.carry_out_when_due)
+    after(retention.run_due_retention_rules, retention.run_due_retention_rules)
     assert RetentionRun.objects.get().count == 1

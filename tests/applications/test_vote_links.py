@@ -11,7 +11,7 @@ from applications.exceptions import LinkSpent, NotEntitled, Refused, VotingClose
 from applications.models import Application, Status
 from applications.vote_links import VoteLink, signer
 from applications.workflow import balloting, voting
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative
 from members.people.voters import create_voter
@@ -39,7 +39,7 @@ def record(application, coordinator, founder, choice="against"):
 
 
 def test_a_link_is_read_as_it_was_made(link, founders):
-    read = required(VoteLink.read(link.token))
+    read = require_not_none(VoteLink.from_token(link.token))
     assert (read.ballot_id, read.round, read.founder_id, read.person_id) == (
         link.ballot_id,
         1,
@@ -65,7 +65,7 @@ def test_a_link_is_read_as_it_was_made(link, founders):
     ],
 )
 def test_what_we_have_not_signed_is_no_link(token):
-    assert VoteLink.read(token) is None
+    assert VoteLink.from_token(token) is None
 
 
 def test_a_link_changed_in_one_letter_is_no_link(link):
@@ -75,13 +75,13 @@ def test_a_link_changed_in_one_letter_is_no_link(link):
             changed = token[:place] + other + token[place + 1 :]
             # The last base64 character has unused bits. Changing them is detected too, as signatures are compared as
             # text.
-            assert letter == other or VoteLink.read(changed) is None, place
+            assert letter == other or VoteLink.from_token(changed) is None, place
 
 
 def test_a_link_signed_by_another_key_is_no_link(link, settings):
     token = link.token
     settings.SECRET_KEY = "another-key-" + "y" * 50
-    assert VoteLink.read(token) is None
+    assert VoteLink.from_token(token) is None
 
 
 def test_a_used_link_votes_no_second_time(application, link, founders):
@@ -228,9 +228,9 @@ def test_the_link_of_the_extension_changes_a_vote_once(application, coordinator,
     newer = VoteLink.make(application.ballot, founders[0], founders[0].voter)
     with pytest.raises(LinkSpent):
         voting.cast_vote(application, founders[0].voter, "against", link=link)
-    voting.cast_vote(application, founders[0].voter, "against", link=VoteLink.read(newer.token))
+    voting.cast_vote(application, founders[0].voter, "against", link=VoteLink.from_token(newer.token))
     with pytest.raises(LinkSpent):
-        voting.cast_vote(application, founders[0].voter, "for", link=VoteLink.read(newer.token))
+        voting.cast_vote(application, founders[0].voter, "for", link=VoteLink.from_token(newer.token))
 
 
 def test_a_link_ends_with_the_round(application, coordinator, link, founders):
@@ -333,7 +333,7 @@ def test_the_workflow_itself_refuses_a_person_without_the_right(application, lin
 
 def read_from(address):
     """Return the vote link that a word from an email encodes, or None."""
-    return VoteLink.read(address.rstrip("/").rpartition("/")[2])
+    return VoteLink.from_token(address.rstrip("/").rpartition("/")[2])
 
 
 def test_emails_with_a_link_are_for_their_recipient_alone(client, application, applicant, coordinator, founders):
@@ -373,7 +373,7 @@ def test_emails_with_a_link_are_for_their_recipient_alone(client, application, a
 
 
 def test_the_salt_keeps_links_apart_from_other_signed_words(link):
-    assert VoteLink.read(signing.Signer(salt="another").sign_object([1, 1, 1, 1, 1])) is None
+    assert VoteLink.from_token(signing.Signer(salt="another").sign_object([1, 1, 1, 1, 1])) is None
     assert signer().unsign_object(link.token)[0] == link.ballot_id
     with pytest.raises(signing.BadSignature):
         signing.Signer(salt="another").unsign_object(link.token)

@@ -7,7 +7,7 @@ from django.db import connection
 from django.test import Client, override_settings
 from django.utils import timezone
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.models import Identity, SecondFactor
 from members.models import Fee, Member, Representative, User, YearlyFigures
 from members.people.voters import create_voter
@@ -45,7 +45,7 @@ def session_key(user: User) -> str:
     """Log the user in, and return the value of their session cookie."""
     client = Client()
     client.force_login(user, backend="django.contrib.auth.backends.ModelBackend")
-    return required(client.session.session_key)
+    return require_not_none(client.session.session_key)
 
 
 def create_fees() -> None:

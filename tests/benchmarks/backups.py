@@ -15,7 +15,7 @@ import django
 from django.core.files.base import ContentFile
 
 from cluster_portal.local_services.folder import ROOT
-from cluster_portal.local_services.processes import server_program
+from cluster_portal.local_services.processes import find_server_binary
 from tests.benchmarks.bench import Bench
 from tests.benchmarks.figures import Figure
 
@@ -34,7 +34,7 @@ def prepare(bench: Bench) -> str:
 def measure(bench: Bench) -> Iterator[Figure]:
     """Time one backup and one restore, including Django's start-up and reading the archive back."""
     members, files = bench.effort.large, bench.effort.files
-    dump = server_program("pg_dump")
+    dump = find_server_binary("pg_dump")
     environment = bench.environment(DATABASE, PATH=f"{os.environ['PATH']}{os.pathsep}{dump.parent}")
 
     def seconds(*command: str | Path) -> float:

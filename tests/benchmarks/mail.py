@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from statistics import median
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.local_services.folder import ROOT
 from cluster_portal.local_services.processes import Child, port_is_free, stop, wait_until
 from tests.benchmarks.bench import Bench, Effort, memory
@@ -120,7 +120,7 @@ class Mailroom:
     def work(self, does: str, count: int) -> float:
         """Give `mail_work` the action `does` and return the number that it prints. Exit if it fails."""
         print(does, count, file=self.django.stdin, flush=True)
-        answer = required(self.django.stdout).readline()
+        answer = require_not_none(self.django.stdout).readline()
         if not answer:
             sys.exit(f"The mail could not be measured ({does}).")
         return float(answer)

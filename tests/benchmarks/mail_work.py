@@ -13,7 +13,7 @@ import time
 
 import django
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 
 TIMEOUT = 600  # Delivery may take at most this many seconds.
 
@@ -30,7 +30,7 @@ def announce(count: int, occasion: str) -> None:
     from members.models import Member
     from news.models import Post
 
-    post = required(Post.objects.published().first())
+    post = require_not_none(Post.objects.published().first())
     queue_mails(
         key=f"bench:{occasion}",
         recipients=[Recipient(f"atstovas{n}@example.org", ("lt", "en")[n % 2]) for n in range(count)],

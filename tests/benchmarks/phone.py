@@ -11,7 +11,7 @@ import brotli
 import django
 from playwright.sync_api import Browser, Request
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from tests.benchmarks.prepare import copy, use
 from tests.support import photographs
 
@@ -65,7 +65,7 @@ def visit_by_phone(browser: Browser, url: str, density: int, *, is_compressed: b
 
 def _bytes_of(request: Request, is_compressed: bool) -> int:
     """Return the size of the response to a request, including its headers."""
-    response = required(request.response())
+    response = require_not_none(request.response())
     sizes = request.sizes()
     if is_compressed or not response.headers["content-type"].startswith(("text/", "image/svg")):
         return sizes["responseHeadersSize"] + sizes["responseBodySize"]
@@ -77,7 +77,7 @@ def add_pictures() -> None:
     from cluster_portal.base.uploads.photos import resize_photo
     from cluster_portal.identity.models import Identity
     from members.models import Member
-    from members.organisation.logo import small_png
+    from members.organisation.logo import resize_to_png
     from news.models import Post
     from news.pictures import insert_picture, resize_upload
 
@@ -90,7 +90,7 @@ def add_pictures() -> None:
         text = insert_picture("Tekstas", picture, "Cechas")
         Post.objects.create(slug=f"cechas-{number}", title_lt="Atidarytas cechas", body_lt=text, status="published")
     for number, member in enumerate(Member.objects.public()[:LOGOS]):
-        member.logo = small_png(photographs.logo(number))
+        member.logo = resize_to_png(photographs.logo(number))
         member.save()
 
 

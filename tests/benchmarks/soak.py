@@ -184,7 +184,7 @@ def create_records(members: int, seconds: float) -> dict[str, list[tuple[str, st
     from django.utils import timezone, translation
 
     from applications.models import Application
-    from cluster_portal.base.required import required
+    from cluster_portal.base.required import require_not_none
     from cluster_portal.mail.models import Subscription
     from members.models import Member, Representative
     from news.models import Post
@@ -231,7 +231,7 @@ def create_records(members: int, seconds: float) -> dict[str, list[tuple[str, st
         (session_key(one.user), reverse("edit-organisation", args=[one.member.slug]))
         for one in Representative.objects.filter(role="owner").select_related("user", "member")[:50]
     ]
-    voter = session_key(required(Member.objects.founders().first()).representatives.get().user)
+    voter = session_key(require_not_none(Member.objects.founders().first()).representatives.get().user)
     ballots = [
         reverse("ballots:list"),
         *(reverse("ballots:detail", args=[one.pk]) for one in Application.objects.all()),

@@ -77,7 +77,7 @@ def portal(transactional_db, monkeypatch, settings):
         for name in ("copy", "use"):
             monkeypatch.setattr(module, name, lambda *databases: None, raising=False)
     monkeypatch.setattr(django, "setup", lambda: None)
-    monkeypatch.setattr(outbox, "wake_up", delivery.deliver_due)
+    monkeypatch.setattr(outbox, "trigger_delivery", delivery.deliver_due)
     call_command("seed_cluster")
     call_command("make_members", 4)
     with smtp_server(Inbox()) as url:

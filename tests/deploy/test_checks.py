@@ -48,9 +48,9 @@ def test_a_machine_that_will_not_do_is_refused(name, value, words, monkeypatch):
 
 
 def test_a_name_that_cannot_be_is_refused_and_one_that_dns_does_not_know_is_told(capsys):
-    assert "no host name" in refusal(checks.check_names, "https://klasteris.example.org", "ona@example.org")
-    assert "no email address" in refusal(checks.check_names, HOST, "ona")
-    checks.check_names("klasteris.invalid", "ona@example.org")
+    assert "no host name" in refusal(checks.validate_host_and_email, "https://klasteris.example.org", "ona@example.org")
+    assert "no email address" in refusal(checks.validate_host_and_email, HOST, "ona")
+    checks.validate_host_and_email("klasteris.invalid", "ona@example.org")
     assert "DNS does not know klasteris.invalid" in capsys.readouterr().out
 
 
@@ -82,12 +82,12 @@ def test_a_redis_that_takes_no_write_is_refused(tmp_path):
 
 
 def test_a_clusters_file_that_cannot_be_read_is_refused(tmp_path):
-    assert "No such file" in refusal(checks.check_cluster, tmp_path / "none.toml")
+    assert "No such file" in refusal(checks.check_cluster_file, tmp_path / "none.toml")
     (tmp_path / "wrong.toml").write_text("key = ")
-    assert "Invalid value" in refusal(checks.check_cluster, tmp_path / "wrong.toml")
+    assert "Invalid value" in refusal(checks.check_cluster_file, tmp_path / "wrong.toml")
     (tmp_path / "wrong.toml").write_text("\n# Žąsis", "cp1257")
     assert "Line 2 of the cluster’s file is in another encoding. Save it as UTF-8." in refusal(
-        checks.check_cluster, tmp_path / "wrong.toml"
+        checks.check_cluster_file, tmp_path / "wrong.toml"
     )
 
 
@@ -99,7 +99,7 @@ def test_the_mail_server_is_logged_in_to_before_anything_is_installed(tmp_path):
 
     def log_in(port: int, password: str) -> dict[str, str]:
         file.write_text(f"HOST=127.0.0.1\nPORT={port}\nUSER=portal@example.org\nPASSWORD={password}\n")
-        return checks.mail_settings(file)
+        return checks.read_and_test_mail_settings(file)
 
     server = MailServer(None)
     server.SMTP_kwargs |= {"authenticator": authenticate, "auth_require_tls": False}
@@ -107,11 +107,11 @@ def test_the_mail_server_is_logged_in_to_before_anything_is_installed(tmp_path):
     try:
         settings = log_in(server.port, "r@ght")
         assert settings["EMAIL_URL"] == f"smtp://portal%40example.org:r%40ght@127.0.0.1:{server.port}"
-        assert environment.wrong(settings) == {}
+        assert environment.invalid_variables(settings) == {}
         assert "refuses the log-in of portal@example.org" in refusal(log_in, server.port, "wrong")
         assert "Letters such as" in refusal(log_in, server.port, "ąžuolas")
     finally:
         server.stop(no_assert=True)
     assert "cannot be used" in refusal(log_in, server.port, "r@ght")
     assert "PORT= (a number)" in refusal(log_in, 0, "\nPORT=smtp")
-    assert "cannot be read" in refusal(checks.mail_settings, tmp_path / "none.env")
+    assert "cannot be read" in refusal(checks.read_and_test_mail_settings, tmp_path / "none.env")

@@ -14,7 +14,7 @@ from threading import Event, Thread
 import pytest
 import requests
 
-from cluster_portal.base.requests.masking import SLASH, TOKEN, masked
+from cluster_portal.base.requests.masking import SLASH, TOKEN, mask_link_tokens
 from tests.deploy.machine import PATH
 from tests.support.processes import eventually, free_port, web_server
 
@@ -59,8 +59,8 @@ def test_no_token_of_a_link_is_logged():
             f"/log-in/?next=%2F{word.replace('/', '%2F')}%2Fk3y-Abc%2F",
             f"/log-in/?next=%252F{word.replace('/', '%252F')}%252Fk3y-Abc%252F",
         ):
-            assert "k3y" not in masked(address)
-            assert logged(address) == masked(address)
+            assert "k3y" not in mask_link_tokens(address)
+            assert logged(address) == mask_link_tokens(address)
     assert logged("/nariai/?q=a") == "/nariai/?q=a"
 
 

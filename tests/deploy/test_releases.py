@@ -47,7 +47,7 @@ def commit(home) -> str:
     (home / "code/deploy/environment").chmod(0o755)
     for words in (["init"], ["add", "--all"], ["commit", "--message=Now"], ["remote", "add", "origin", "nowhere"]):
         git(home / "code", *words)
-    releases.keep_repository(home / "code")
+    releases.ensure_bare_repository(home / "code")
     return git(home / "code", "rev-parse", "HEAD")
 
 
@@ -69,7 +69,7 @@ def test_a_release_gets_its_packages_again_when_debian_has_brought_another_pytho
     release = releases.make_release(commit)
     before = (release / ".venv").resolve()
     monkeypatch.setattr(releases, "sys", SimpleNamespace(version_info=(3, 99)))
-    releases.give_environment(release)
+    releases.link_virtualenv(release)
     assert (release / ".venv").resolve() != before
     assert (release / ".venv/bin/python").exists()
 
@@ -79,7 +79,7 @@ def test_what_nobody_goes_back_to_is_deleted(home):
         (home / "releases" / release).mkdir(parents=True)
         (home / "environments" / environment).mkdir(parents=True, exist_ok=True)
         (home / "releases" / release / ".venv").symlink_to(home / "environments" / environment)
-    releases.remove_others(home / "releases/1.3", home / "releases/1.1")
+    releases.delete_other_releases(home / "releases/1.3", home / "releases/1.1")
     assert sorted(folder.name for folder in home.glob("*/*")) == ["1.1", "1.3", "a", "c"]
 
 

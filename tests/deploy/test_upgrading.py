@@ -15,7 +15,7 @@ from types import SimpleNamespace
 import pytest
 
 from deploy import processes, releases, upgrading
-from deploy.server import Refusal, link
+from deploy.server import Refusal, symlink_atomically
 
 OLD = "1.0-aaaaaaaaaa"
 NEW = "1.1-bbbbbbbbbb"
@@ -49,7 +49,7 @@ class Server:
             units.mkdir(parents=True)
             (units / "portal-web.service").touch()
             (home / "releases" / release / ".venv").symlink_to(home / "environments/one")
-        link(self.current, home / "releases" / OLD)
+        symlink_atomically(self.current, home / "releases" / OLD)
 
     def run(self, command: list[str | Path], **options: object) -> SimpleNamespace:
         """Simulate `subprocess.run`."""

@@ -8,7 +8,7 @@ from schemathesis import GenerationMode
 from schemathesis.core.result import Ok
 from schemathesis.specs.openapi.checks import negative_data_rejection, positive_data_acceptance
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from members.models import Area
 from news.models import Post
 from tests.support import factories
@@ -34,7 +34,7 @@ HEADER = st.text(st.characters(min_codepoint=32, max_codepoint=255, exclude_char
 def test_every_answer_is_as_described(live_server, settings):
     settings.SITE_URL = live_server.url
     member = factories.member("Alfa", municipality_id="LT-25", offers=["optika"], joined_on="2021-03-05")
-    member.areas.add(required(Area.objects.first()))
+    member.areas.add(require_not_none(Area.objects.first()))
     Post.objects.create(slug="alfa", title_lt="Alfa", body_lt="Tekstas", status="published", member=member)
     schema = schemathesis.openapi.from_url(f"{live_server.url}/api/v1/openapi.json")
     operations = list(schema.get_all_operations())

@@ -27,12 +27,12 @@ from django.urls import NoReverseMatch, get_resolver, reverse
 from hypothesis import given
 from hypothesis import strategies as st
 
-from applications.workflow.transitions import guard_lifted
+from applications.workflow.transitions import allow_ballot_writes
 from cluster_portal.base.text.cleaning import LineField, LongTextField
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Tag, TagName, User
-from members.models.tags import tag_key
+from members.models.tags import normalised_name_expression
 from tests.support import factories
 from tests.support.hostile_values import ANYTHING, MARK, encoded, tries
 from tests.support.malformed_files import FILES
@@ -79,12 +79,12 @@ def write_markup_everywhere() -> None:
             if isinstance(field, LineField | LongTextField):
                 text = Concat(Value(MARK), F(field.name))
                 try:
-                    with transaction.atomic(), guard_lifted():
+                    with transaction.atomic(), allow_ballot_writes():
                         model._base_manager.update(**{field.name: Left(text, field.max_length or 10_000)})
                 except Error:
                     pass
     # Renaming a tag also stores its new name. Each save of a member would otherwise do so, and rework the vocabulary.
-    names = [TagName(key=tag_key(tag.name_lt), tag=tag) for tag in Tag.objects.all()]
+    names = [TagName(key=normalised_name_expression(tag.name_lt), tag=tag) for tag in Tag.objects.all()]
     TagName.objects.bulk_create(names, ignore_conflicts=True)
 
 

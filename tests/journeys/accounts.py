@@ -2,7 +2,7 @@
 
 import re
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 
 
@@ -24,5 +24,5 @@ def plug_in_a_device(page) -> None:
 def link_to(email: str) -> str:
     """Return the path of the latest invitation sent to this email address."""
     mails = OutgoingMail.objects.filter(to=email, key__regex="^(memberinvitation|colleague):")
-    mail = required(mails.order_by("pk").last())
-    return required(re.search(r"https?://[^/]+(\S*/(kvietimas|invitation)/\S+/)", mail.text))[1]
+    mail = require_not_none(mails.order_by("pk").last())
+    return require_not_none(re.search(r"https?://[^/]+(\S*/(kvietimas|invitation)/\S+/)", mail.text))[1]

@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from applications.models import Vote
 from applications.workflow.voting import cast_vote
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 from tests.journeys.audit import faults
 from tests.support import factories
@@ -25,8 +25,10 @@ def application(applicant, coordinator, founders, settings, live_server):
 
 def link_to(person, subject: str = "") -> str:
     """Return the voting link in the person's latest email whose subject contains `subject`."""
-    mail = required(OutgoingMail.objects.filter(to=person.email, subject__contains=subject).order_by("pk").last())
-    return required(re.search(r"https?://\S+/balsavimai/nuoroda/\S+", mail.text))[0]
+    mail = require_not_none(
+        OutgoingMail.objects.filter(to=person.email, subject__contains=subject).order_by("pk").last()
+    )
+    return require_not_none(re.search(r"https?://\S+/balsavimai/nuoroda/\S+", mail.text))[0]
 
 
 def test_a_director_votes_on_a_phone_by_the_link_in_the_mail(person, application, founders):

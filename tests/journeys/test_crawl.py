@@ -16,11 +16,11 @@ from django.urls import Resolver404, resolve, reverse
 from django.utils import translation
 
 from applications.models import Application, Colleague, Status
-from applications.workflow.transitions import guard_lifted
+from applications.workflow.transitions import allow_ballot_writes
 from cluster_portal.desk.navigation import Subject
 from members.models import Member, MemberInvitation, RecordChange, User, YearlyConfirmation
-from members.organisation.yearly_confirmation import link
-from members.people.invitations import ask_for_access, invite, token_of
+from members.organisation.yearly_confirmation import signed_confirmation_url
+from members.people.invitations import make_invitation_token, request_member_access, save_and_send_invitation
 from news.models import CallAnswer, Document, Post, Proposal, Registration
 from news.respondents import Respondent
 from tests.journeys.audit import AXE, Fault, faults, note_complaints, wide
@@ -53,7 +53,7 @@ def create_records() -> None:
         "website": f"https://www.{ADDRESS}",
     }
     Member.objects.update(**texts, email=f"info@{ADDRESS}")
-    with transaction.atomic(), guard_lifted():
+    with transaction.atomic(), allow_ballot_writes():
         Application.objects.update(
             **texts, applicant=applicant, motivation=WORD * 4, contact_name=WORD * 3, contact_email=f"info@{ADDRESS}"
         )
@@ -79,16 +79,16 @@ def create_records() -> None:
         member=member, asked_by=owner, before={"name": member.name}, after={"name": "Kita gamykla"}
     )
     YearlyConfirmation.objects.create(member=member)
-    ask_for_access(applicant, member, "301844044", WORD * 5)
-    invite(MemberInvitation(organisation=member, email=f"info@{ADDRESS}", role="successor"), owner)
+    request_member_access(applicant, member, "301844044", WORD * 5)
+    save_and_send_invitation(MemberInvitation(organisation=member, email=f"info@{ADDRESS}", role="successor"), owner)
     draft = Application.objects.get(status=Status.DRAFT)
-    invite(Colleague(organisation=draft, email=f"info@{ADDRESS}", role="viewer"), applicant)
+    save_and_send_invitation(Colleague(organisation=draft, email=f"info@{ADDRESS}", role="viewer"), applicant)
 
 
 def beginnings() -> dict[str, list[str]]:
     """Return each user's start URLs in the current language, including unlinked pages and variants of a page."""
     members, applications = reverse("members:list"), Application.objects.order_by("pk")
-    invitation = reverse("invitation", args=[token_of(MemberInvitation.objects.get())])
+    invitation = reverse("invitation", args=[make_invitation_token(MemberInvitation.objects.get())])
     owner = User.objects.get(email="member@example.org")
     today = Post.objects.get(slug="suvirinimas-robotu")
     training = Post.objects.get(slug="taupiosios-gamybos-mokymai")
@@ -125,7 +125,7 @@ def beginnings() -> dict[str, list[str]]:
             reverse("for-members"),
             reverse("my-organisation"),
             invitation,
-            link(YearlyConfirmation.objects.get(), owner),
+            signed_confirmation_url(YearlyConfirmation.objects.get(), owner),
             call.get_absolute_url(),
             reverse("events:answer", args=[call.slug]),
             for_members.get_absolute_url(),

@@ -5,7 +5,7 @@ import re
 import pytest
 from playwright.sync_api import expect
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from members.models import Area
 from tests.support import factories
 
@@ -14,7 +14,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(trans
 
 @pytest.fixture
 def members(transactional_db):
-    area = required(Area.objects.first())
+    area = require_not_none(Area.objects.first())
     for number in range(20):
         factories.member(f"Alfa {number}", offers=["LED"], municipality_id="LT-25").areas.add(area)
     factories.member("Beta", kind="institution", offers=["optika"], seeks=["LED"], municipality_id="LT-15")

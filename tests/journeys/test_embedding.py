@@ -7,7 +7,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from tests.support import factories
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
@@ -42,7 +42,9 @@ class HostServer(ThreadingHTTPServer):
 def test_the_snippet_works_in_another_site_under_its_policy(page, path, browser, live_server, settings, client):
     settings.SITE_URL = live_server.url
     factories.member("Alfa")
-    snippet = unescape(required(re.search(r"<textarea[^>]*>(.*?)</textarea>", client.get(page).content.decode()))[1])
+    snippet = unescape(
+        require_not_none(re.search(r"<textarea[^>]*>(.*?)</textarea>", client.get(page).content.decode()))[1]
+    )
     server = HostServer(snippet, live_server.url)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     context = browser.new_context()

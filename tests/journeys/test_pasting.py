@@ -52,7 +52,9 @@ class OpenEditor:
         return self.stored()
 
     def stored(self):
-        return self.profile.submitted({"text_html": self.page.locator("[name=text_html]").input_value()}, "text")
+        return self.profile.submitted_markdown(
+            {"text_html": self.page.locator("[name=text_html]").input_value()}, "text"
+        )
 
     def read(self):
         """Return what the reader of the stored text takes for valid, on one line."""

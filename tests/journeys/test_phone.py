@@ -11,8 +11,8 @@ from applications.models import Recusal
 from applications.vote_links import VoteLink
 from applications.workflow import joining
 from members.models import User, YearlyConfirmation
-from members.organisation.yearly_confirmation import link
-from members.people.invitations import ask_for_access
+from members.organisation.yearly_confirmation import signed_confirmation_url
+from members.people.invitations import request_member_access
 from tests.journeys.accounts import link_to
 from tests.journeys.pictures import SVG
 from tests.support import factories
@@ -224,9 +224,9 @@ def test_my_organisation(visitor):
     alfa, owner = factories.member("Alfa"), factories.person("ona@example.org")
     alfa.representatives.create(user=owner, role="owner")
     alfa.representatives.create(user=factories.person(first_name="Petras"), role="editor")
-    ask_for_access(factories.person("nauja@example.org"), alfa, CODE)
+    request_member_access(factories.person("nauja@example.org"), alfa, CODE)
     way = visitor()
-    way.open(link(YearlyConfirmation.objects.create(member=alfa), owner))
+    way.open(signed_confirmation_url(YearlyConfirmation.objects.create(member=alfa), owner))
     way.press("Viskas teisinga")
     way.reads("Patvirtinta, ačiū")
 

@@ -8,7 +8,7 @@ from django.conf import settings as django_settings
 from django.db import connection
 from playwright.sync_api import expect
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.local_services.postgres import RUNTIME_ROLE
 from tests.support.factories import company_code
 from tests.support.members.accounts import code_in
@@ -65,7 +65,7 @@ def test_from_application_to_announcement(person, inbox, founders, coordinator, 
     page.wait_for_url(re.compile(r"/prasymai/\d+/$"))
     status_page = page.url
     expect(page.locator(".status-submitted")).to_be_visible()
-    pk = required(re.search(r"(\d+)/$", status_page))[1]
+    pk = require_not_none(re.search(r"(\d+)/$", status_page))[1]
 
     # The coordinator asks for one clarification, and the applicant answers.
     desk = person(coordinator.email)
@@ -79,7 +79,7 @@ def test_from_application_to_announcement(person, inbox, founders, coordinator, 
 
     # One founder votes on a phone by the emailed link, and the others log in. The third vote in favour decides.
     call = eventually(lambda: inbox.to(founders[0].voter.email))[-1].get_body(("plain",)).get_content()
-    by_link = required(re.search(r"https?://\S+/ballots/link/\S+", call))[0]
+    by_link = require_not_none(re.search(r"https?://\S+/ballots/link/\S+", call))[0]
     for number, founder in enumerate(founders[:3]):
         ballot = person(founder.voter.email if number else "", 1280 if number else 360)
         ballot.goto(f"/balsavimai/{pk}/" if number else by_link)

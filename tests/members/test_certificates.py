@@ -11,8 +11,8 @@ from django.urls import reverse
 from django.utils import timezone
 from pypdf import PdfReader
 
-from members.certificates import issue
-from members.desk.steps import take_step
+from members.certificates import issue_certificate
+from members.desk.steps import apply_step_by_kind
 from members.models import Certificate, Member
 from tests.support import factories
 
@@ -47,14 +47,14 @@ def test_a_certificate_is_issued_and_read_and_its_code_says_whether_it_is_valid(
 def test_a_new_one_revokes_the_one_before_and_numbers_go_on(desk, coordinator):
     member = factories.member()
     other = factories.member()
-    first, second, third = (issue(one, coordinator) for one in (member, other, member))
+    first, second, third = (issue_certificate(one, coordinator) for one in (member, other, member))
     first.refresh_from_db()
     assert [first.is_valid, second.is_valid, third.is_valid] == [False, True, True]
     assert [one.sequence for one in (first, second, third)] == [1, 2, 3]
 
 
 def test_a_certificate_is_revoked_once(desk, coordinator):
-    certificate = issue(factories.member(), coordinator)
+    certificate = issue_certificate(factories.member(), coordinator)
     page = reverse("admin:members_certificate_revoke", args=[certificate.pk])
     assert "is-final" in desk.get(page).content.decode()
     assert "atšauktas" in desk.post(page, follow=True).content.decode()
@@ -72,7 +72,7 @@ def test_who_is_no_member_gets_none(desk):
 def test_owners_download_their_own(client, coordinator):
     member = factories.member()
     owner = factories.person()
-    certificate = issue(member, coordinator)
+    certificate = issue_certificate(member, coordinator)
     member.representatives.create(user=owner, role="owner")
     client.force_login(owner)
     page = client.get(reverse("edit-organisation", args=[member.slug])).content.decode()
@@ -83,11 +83,11 @@ def test_one_from_before_the_member_left_and_came_back_is_not_valid(client, coor
     member = factories.member(joined_on=date(2020, 1, 1))
     owner = factories.person()
     member.representatives.create(user=owner, role="owner")
-    certificate = issue(member, coordinator)
+    certificate = issue_certificate(member, coordinator)
     today = timezone.localdate()
     Certificate.objects.update(issued_at=timezone.now() - timedelta(days=60))
-    take_step(member, "end", day=today - timedelta(days=30), reason="Išstojo.")
-    take_step(member, "readmit", day=today)
+    apply_step_by_kind(member, "end", day=today - timedelta(days=30), reason="Išstojo.")
+    apply_step_by_kind(member, "readmit", day=today)
     page = client.get(certificate.get_absolute_url()).content.decode()
     assert "Pažymėjimas negalioja" in page
     assert "ankstesnės narystės metu" in page

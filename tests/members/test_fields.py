@@ -13,7 +13,7 @@ from django.contrib.admin.utils import flatten_fieldsets
 from members.desk import merging
 from members.directory.api import MemberDetailOut
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
-from members.import_export.rows import Cells
+from members.import_export.rows import CellParser
 from members.models import Member
 from members.organisation.forms import ProfileForm, RecordForm
 from members.organisation.views import TEXTS
@@ -105,7 +105,7 @@ def places() -> dict[str, tuple]:
         ),
         "members/directory/export.py: CSV_COLUMNS or PRIVATE_COLUMNS": ([*CSV_COLUMNS, *PRIVATE_COLUMNS], NOT_IN_FILES),
         "members/import_export/rows.py: Cells.readers, unless a cell is taken as it is": (
-            Cells(False).readers,
+            CellParser(False).readers,
             {"legal_name", "address", "contact_name", *SUMMARIES, *DESCRIPTIONS, *NOT_IN_FILES},
         ),
         "members/privacy/member_tables.py: OF_MEMBER, record": ([*download["record"], "areas"], {"takes_messages"}),

@@ -5,9 +5,9 @@ from django.db import transaction
 from django.utils import translation
 from django.utils.html import escape
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from members.models import Area, Member, Tag
-from news.announcement import announce, titles
+from news.announcement import new_member_post_titles, publish_new_member_post
 from news.models import Post
 from tests.support import factories
 
@@ -58,17 +58,17 @@ NAMES = [
 
 @pytest.mark.parametrize(("name", "legal_name", "kind", "subject", "noun"), NAMES, ids=[row[0] for row in NAMES])
 def test_the_lithuanian_title_has_the_gender_and_quotation_marks_of_the_name(name, legal_name, kind, subject, noun):
-    title, _english = titles(Member(name=name, legal_name=legal_name, kind=kind))
+    title, _english = new_member_post_titles(Member(name=name, legal_name=legal_name, kind=kind))
     assert title == f"{subject} tapo Gamybos inovacijų slėnio klasterio {noun}"
 
 
 def test_the_english_title_gives_the_bare_name():
-    title = titles(Member(name="Marijampolės LEZ"))[1]
+    title = new_member_post_titles(Member(name="Marijampolės LEZ"))[1]
     assert title == "Marijampolės LEZ joins the Production Innovation Valley cluster"
 
 
 def test_announce_publishes_the_facts_in_both_languages(db):
-    area = required(Area.objects.order_by("pk").first())
+    area = require_not_none(Area.objects.order_by("pk").first())
     member = factories.member(
         "Marijampolės LEZ",
         joined_on="2021-03-05",
@@ -78,7 +78,7 @@ def test_announce_publishes_the_facts_in_both_languages(db):
     )
     member.areas.add(area)
     member.refresh_from_db()
-    post = announce(member)
+    post = publish_new_member_post(member)
     assert list(Post.objects.published()) == [post]
     assert (post.slug, post.member) == ("marijampoles-lez-tapo-nare", member)
     with translation.override("lt"):
@@ -95,7 +95,9 @@ def test_announce_publishes_the_facts_in_both_languages(db):
 
 def test_offers_and_needs_have_their_english_names_or_are_marked_as_lithuanian(db):
     Tag.introduce({"lazerinis pjovimas": "laser cutting"})
-    post = announce(factories.member("Beta", offers=["lazerinis pjovimas", "sklypai"], seeks=["gamintojai"]))
+    post = publish_new_member_post(
+        factories.member("Beta", offers=["lazerinis pjovimas", "sklypai"], seeks=["gamintojai"])
+    )
     shown = {}
     for language in ("lt", "en"):
         with translation.override(language):
@@ -107,7 +109,7 @@ def test_offers_and_needs_have_their_english_names_or_are_marked_as_lithuanian(d
 
 def test_a_name_is_shown_letter_for_letter(db):
     name = "A*b*_c_ [x](http://e.lt) <b>&amp; #1"
-    post = announce(factories.member(name, legal_name="1. `UAB`\n\n# X"))
+    post = publish_new_member_post(factories.member(name, legal_name="1. `UAB`\n\n# X"))
     for language in ("lt", "en"):
         with translation.override(language):
             html = post.html
@@ -118,24 +120,27 @@ def test_a_name_is_shown_letter_for_letter(db):
 
 def test_a_plain_text_stands_in_the_post_without_backslashes(db):
     summary = "Gamina stakles (ir dalis) Alytuje, Kaune & Rygoje. Dirba 5-ioms šalims!"
-    assert summary in announce(factories.member("Alfa-Beta", summary_lt=summary)).body_lt
+    assert summary in publish_new_member_post(factories.member("Alfa-Beta", summary_lt=summary)).body_lt
 
 
 @pytest.mark.parametrize(
     "summary", ["1. Stalai", "2) Kėdės", "# Stalai", "- Stalai", "+ Stalai", "> Stalai", "---", "~~~", "==="]
 )
 def test_a_text_that_begins_with_a_sign_is_a_paragraph(db, summary):
-    html = announce(factories.member("Alfa", summary_lt=summary)).html
+    html = publish_new_member_post(factories.member("Alfa", summary_lt=summary)).html
     assert f"<p>{escape(summary)}</p>" in html
 
 
 def test_announcements_of_namesakes_get_addresses_of_their_own(db):
     member = factories.member("Aedilis")
-    assert [announce(member).slug, announce(member).slug] == ["aedilis-tapo-nare", "aedilis-tapo-nare-2"]
+    assert [publish_new_member_post(member).slug, publish_new_member_post(member).slug] == [
+        "aedilis-tapo-nare",
+        "aedilis-tapo-nare-2",
+    ]
 
 
 def test_an_announcement_goes_with_the_transaction_that_made_it(db):
     with transaction.atomic():
-        announce(factories.member("Aedilis"))
+        publish_new_member_post(factories.member("Aedilis"))
         transaction.set_rollback(True)
     assert Post.objects.count() == 0

@@ -9,9 +9,9 @@ from django.utils import timezone
 
 from cluster_portal.base.models import ChosenFile
 from cluster_portal.base.tasks import forget_expired
-from cluster_portal.base.uploads.attachments import checked
+from cluster_portal.base.uploads.attachments import validate_attachment
 from cluster_portal.base.uploads.inspection import OFFICE_KINDS, OLD_OFFICE
-from members.import_export.downloads import workbook
+from members.import_export.downloads import build_workbook
 from news.models import Document, Post
 from tests.support import factories
 from tests.support.forms import filled_in
@@ -35,7 +35,7 @@ def post(db):
 def test_files_are_named_by_their_content_and_only_a_pdf_opens_in_the_browser(desk, client, post):
     contents = {
         "pdf": PDF,
-        "xlsx": workbook([["Darbas"]]),
+        "xlsx": build_workbook([["Darbas"]]),
         "docx": open_xml(OFFICE_KINDS["docx"]),
         "pptx": open_xml(OFFICE_KINDS["pptx"], **{f"ppt/slides/{number}.xml": "" for number in range(300)}),
         "odt": zipped({"mimetype": OFFICE_KINDS["odt"], "Basic/": ""}),
@@ -66,7 +66,7 @@ ORDINARY = {
 
 @pytest.mark.parametrize("name", ORDINARY)
 def test_an_ordinary_document_is_taken(name):
-    assert checked(SimpleUploadedFile(name, ORDINARY[name]), takes_office=True).name == name
+    assert validate_attachment(SimpleUploadedFile(name, ORDINARY[name]), takes_office=True).name == name
 
 
 def test_a_name_with_quotation_marks_is_shown_and_downloaded_as_it_was_saved(desk, client, post):

@@ -15,7 +15,7 @@ from django.utils import timezone, translation
 
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import Member, Representative, User
-from members.people.represented import members_addresses
+from members.people.represented import addresses_with_member_access
 from news.events.registering import register
 from news.models import Picture, Post
 from news.respondents import Respondent
@@ -154,10 +154,10 @@ def test_its_readers_are_the_people_of_active_members_contact_persons_too(alfa):
 
 def test_a_representative_who_was_removed_is_out_though_still_the_contact_person(alfa):
     Member.objects.update(contact_email="Alfa@example.org", email="info@example.org")
-    assert members_addresses() == {"alfa@example.org"}
+    assert addresses_with_member_access() == {"alfa@example.org"}
     alfa.representatives.all().delete()
     assert logged_in("alfa").get(secret().get_absolute_url()).status_code == 404
-    assert members_addresses() == {"info@example.org"}
+    assert addresses_with_member_access() == {"info@example.org"}
 
 
 def test_saving_a_stale_page_again_does_not_make_it_public(desk):

@@ -20,7 +20,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative, User
 from news.events.registering import register
 from news.models import CallAnswer, Document, Picture, Post, Proposal, Registration
-from news.proposals.emails import tell_of_return
+from news.proposals.emails import notify_author_of_return
 from news.respondents import Respondent
 from tests.support import factories
 from tests.support.news.access import represent
@@ -134,7 +134,7 @@ def create_portal():
 
     secret_proposal(alfa, author, "waiting", KEYS[0])
     returned = secret_proposal(alfa, author, "returned", KEYS[1])
-    tell_of_return(returned, returned.note)
+    notify_author_of_return(returned, returned.note)
     secret_proposal(suspended, of_suspended, "returned", KEYS[2])
     answered_call(alfa, author, answerer, "alfa", pk=KEYS[0])
     answered_call(alfa, still_contact, answerer, "pasalinto")

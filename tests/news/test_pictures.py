@@ -14,10 +14,10 @@ from django.utils import timezone
 from PIL import Image
 
 from cluster_portal.base.uploads import photos
-from cluster_portal.base.uploads.storages import file_storage
+from cluster_portal.base.uploads.storages import storage_settings
 from cluster_portal.operations import seals
 from news.models import Picture, Post
-from news.pictures import remove_unshown
+from news.pictures import delete_pictures_no_longer_used
 from news.tasks import remove_abandoned_pictures
 from tests.support import factories
 from tests.support.malformed_files import png
@@ -140,7 +140,7 @@ def test_a_picture_without_words_or_from_elsewhere_is_refused(desk, text, words)
 @pytest.mark.slow
 def test_a_picture_in_a_bucket_is_shown_by_the_portal_and_its_post_can_be_saved_again(desk, settings, tmp_path):
     with s3_bucket() as bucket:
-        settings.STORAGES = {**settings.STORAGES, "default": file_storage(bucket, tmp_path / "media")}
+        settings.STORAGES = {**settings.STORAGES, "default": storage_settings(bucket, tmp_path / "media")}
         send(desk)
         post = Post.objects.get()
         url = f"/media/{Picture.objects.get().name}"
@@ -174,13 +174,13 @@ def test_a_text_with_a_bucket_url_keeps_its_picture_and_is_repaired_without_brea
     text = f"![Salė]({url})\n\nTekstas (ir {foreign})"
     post = Post.objects.create(slug="a", title_lt="A", body_lt=text, body_en=f'![Hall](<{url}> "Title")')
     seals.make_seal()
-    remove_unshown([text])
+    delete_pictures_no_longer_used([text])
     repair_texts(apps, None)
     post.refresh_from_db()
     assert post.body_lt == f"![Salė](/media/{NAME})\n\nTekstas (ir {foreign})"
     assert post.body_en == f'![Hall](</media/{NAME}> "Title")'
     assert post.events.earliest("pgh_id").body_lt == text
-    assert seals.broken() == []
+    assert seals.broken_seal_times() == []
 
 
 def test_a_picture_uploaded_in_the_editor_is_private_until_its_post_is_published(desk):
@@ -224,14 +224,14 @@ def test_the_editor_is_told_why_an_upload_is_refused(desk):
 
 
 def test_a_portal_that_is_too_busy_for_the_small_copy_says_so_and_keeps_the_text(desk, monkeypatch):
-    redrawn = photos.redrawn
+    redrawn = photos.reencode_in_sandbox
 
     def busy_for_small_copy(content, bytes_max, side, quality):
         if side == photos.SMALL_SIDE:
             raise ValidationError("Užimta", "busy")
         return redrawn(content, bytes_max, side, quality)
 
-    monkeypatch.setattr(photos, "redrawn", busy_for_small_copy)
+    monkeypatch.setattr(photos, "reencode_in_sandbox", busy_for_small_copy)
     form = send(desk).context["adminform"].form
     assert (form.errors, form["body_lt"].value()) == ({"picture": ["Užimta"]}, "Tekstas")
     assert desk.post(UPLOAD, {"file": upload(), "description": "Salė"}).json() == {"error": "Užimta"}

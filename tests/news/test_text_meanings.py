@@ -7,10 +7,10 @@ from bs4 import BeautifulSoup
 from django.core.exceptions import ValidationError
 from lxml import etree
 
-from cluster_portal.base.forms.changes import in_words, own_field
+from cluster_portal.base.forms.changes import format_field_value, get_forward_field
 from news.mail.mail_kinds import post_summary
 from news.models import Post
-from news.text import as_html
+from news.text import markdown_to_html
 from tests.support import factories
 from tests.support.news.posts import invitation
 from tests.support.text_meanings import MEANINGS, Meaning, as_read
@@ -60,7 +60,7 @@ def test_a_post_means_the_same_in_every_output(client, meaning):
         # The inbox's preview repeats the plain text, and must not make up for a fault in the body.
         "HTML invitation": as_read(mail.html.partition("</div>")[2]),
         "email to subscribers": post_summary({"post": event}),
-        "history": in_words(own_field(Post, "body_lt"), event.body_lt),
+        "history": format_field_value(get_forward_field(Post, "body_lt"), event.body_lt),
     }
     assert {name: faults for name, text in outputs.items() if (faults := meaning.faults_in(text))} == {}
     excerpt = element(client.get("/paieska/", {"q": "žiūrėkite"}), "mark").parent.text
@@ -92,18 +92,18 @@ def test_the_url_of_a_post_joins_no_digits():
 
 
 def test_italics_may_end_before_the_ending_of_a_word():
-    assert as_html("*Word*e: **L*d*D**") == "<p><em>Word</em>e: <strong>L*d*D</strong></p>"
-    assert as_html("*Momentas 40 N*m*") == "<p><em>Momentas 40 N*m</em></p>"
-    assert as_html("*ilgis*aukštis, mm*") == "<p><em>ilgis*aukštis, mm</em></p>"
-    assert as_html("*MS Excel*iui") == "<p><em>MS Excel</em>iui</p>"
-    assert as_html("*Klampa 5 mPa*s") == "<p>*Klampa 5 mPa*s</p>"
+    assert markdown_to_html("*Word*e: **L*d*D**") == "<p><em>Word</em>e: <strong>L*d*D</strong></p>"
+    assert markdown_to_html("*Momentas 40 N*m*") == "<p><em>Momentas 40 N*m</em></p>"
+    assert markdown_to_html("*ilgis*aukštis, mm*") == "<p><em>ilgis*aukštis, mm</em></p>"
+    assert markdown_to_html("*MS Excel*iui") == "<p><em>MS Excel</em>iui</p>"
+    assert markdown_to_html("*Klampa 5 mPa*s") == "<p>*Klampa 5 mPa*s</p>"
 
 
 @pytest.mark.parametrize(
     "url", ["https://example.org/", "/apie/", "apie/", "<tel:+37061234567>", "\n#programa", "../5/"]
 )
 def test_a_link_may_refer_to_a_url_below_it(url):
-    assert as_read(as_html(f"[Čia][1]\n\n[1]: {url}")).strip() == "Čia"
+    assert as_read(markdown_to_html(f"[Čia][1]\n\n[1]: {url}")).strip() == "Čia"
 
 
 @pytest.mark.parametrize(

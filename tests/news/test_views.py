@@ -6,7 +6,7 @@ import pytest
 from django.urls import reverse
 from django.utils import translation
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from news.models import Post
 from tests.support import factories
 from tests.support.markup import markup
@@ -86,9 +86,9 @@ def test_the_feed_is_valid_atom_of_published_posts_with_absolute_addresses(clien
     with translation.override(language):
         assert entry.findtext("a:title", namespaces=ATOM) == post.title
         address = "https://klasteris.example" + reverse("news:detail", args=["a"])
-    assert required(entry.find("a:link", ATOM)).get("href") == address
+    assert require_not_none(entry.find("a:link", ATOM)).get("href") == address
     assert entry.findtext("a:id", namespaces=ATOM) == f"tag:klasteris.example,2026:news/{language}/{post.pk}"
-    assert 'href="https://klasteris.example/' in required(entry.findtext("a:summary", namespaces=ATOM))
+    assert 'href="https://klasteris.example/' in require_not_none(entry.findtext("a:summary", namespaces=ATOM))
     assert entry.findtext("a:updated", namespaces=ATOM) == post.updated_at.isoformat()
     links = {link.get("rel"): link.get("href") for link in feed.findall("a:link", ATOM)}
     assert links["self"] == f"https://klasteris.example{path}"

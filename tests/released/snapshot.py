@@ -17,7 +17,7 @@ from django.db.migrations.executor import MigrationExecutor
 from django.db.migrations.loader import MigrationLoader
 
 from cluster_portal.local_services.backing import BackingServices
-from cluster_portal.local_services.processes import server_program
+from cluster_portal.local_services.processes import find_server_binary
 from cluster_portal.operations.snapshot import SNAPSHOT
 
 # These lines of a dump are commands for psql, settings that would outlast the transaction or that older servers lack,
@@ -59,7 +59,7 @@ def dump(database_url: str, *options: str) -> str:
     """Return the database as an SQL script that the owner of an empty database can run in one transaction."""
     # The server of a given DATABASE_URL may be older than ours, and is then read by its own pg_dump.
     program = shutil.which(f"/usr/lib/postgresql/{connection.pg_version // 10_000}/bin/pg_dump")
-    command = [program or server_program("pg_dump"), "--no-owner", "--no-acl", "--inserts", *options, database_url]
+    command = [program or find_server_binary("pg_dump"), "--no-owner", "--no-acl", "--inserts", *options, database_url]
     script = subprocess.check_output(command, encoding="utf-8", env={**os.environ, "PGTZ": "UTC"})
     return PREAMBLE + UNWANTED_LINES.sub("", script)
 

@@ -15,24 +15,24 @@ from django.test import Client
 from django.utils import translation
 from lxml import html
 
-from applications.minutes_text import words_of
+from applications.minutes_text import build_minutes_text
 from applications.models import Minutes
 from cluster_portal.base.requests.emailed_links import NOT_VALID
-from cluster_portal.desk.permissions import DeskArea, is_lead
+from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator
 from cluster_portal.mail.models import Content, OutgoingMail
 from cluster_portal.operations.backup import restoring
-from cluster_portal.operations.backup.archive import DUMP, checked
+from cluster_portal.operations.backup.archive import DUMP, verify_archive
 from cluster_portal.operations.backup.database import postgres_major
-from cluster_portal.operations.backup.files import uploads
-from cluster_portal.operations.checks import CHECKS, OF_DATABASE, findings, work
+from cluster_portal.operations.backup.files import upload_storages
+from cluster_portal.operations.checks import CHECKS, OF_DATABASE, run_health_checks, work
 from cluster_portal.operations.checks.finding import State
 from members.accounts.second_factor import SecondFactorAdapter
-from members.fees.statements.matching import match
+from members.fees.statements.matching import match_entries
 from members.models import Member, Tag, User
 from members.vocabulary.reading import DEFAULT_FILE, read_vocabulary
 from news.calls import emails as call_emails
-from news.events.emails import mails_to_registered
-from news.mail.emails import mails_about
+from news.events.emails import emails_to_participants
+from news.mail.emails import emails_announcing_post
 from news.models import Post
 from tests.support.fees import factories as fees
 from tests.support.fees.camt_files import read
@@ -193,7 +193,7 @@ def _check_that_the_vocabulary_came(before: dict[str, list[dict]], now: dict[str
 
 def _check_that_fees_can_be_charged() -> None:
     """Check that the lead coordinator switches fees on, and that an earlier member is charged and pays."""
-    assert is_lead(User.objects.get(email="coordinator@example.org"))
+    assert is_lead_coordinator(User.objects.get(email="coordinator@example.org"))
     desk = _client_of("coordinator")
     desk.post("/admin/fees/settings/", {"payee": "A", "iban": fees.IBAN, "days_to_pay": 30, "class-0-amount": "600"})
     fee = fees.fee(Member.objects.get(slug="pavyzdine-gamykla"))
@@ -215,18 +215,18 @@ def _check_what_came_with_1_1_0(version: str) -> None:
     assert [outsider.get(path).status_code for path in (FOR_MEMBERS, PICTURE, FILE)] == [404, 404, 404]
 
     call = Post.objects.get(slug="bendras-stendas")
-    to_interested = OutgoingMail.objects.filter(series=call_emails.key_of(call))
-    assert Counter(mail.status for mail in mails_about(event)) == {"sent": 8}
-    assert Counter(mail.status for mail in mails_about(call)) == {"sent": 8}
+    to_interested = OutgoingMail.objects.filter(series=call_emails.call_series_key(call))
+    assert Counter(mail.status for mail in emails_announcing_post(event)) == {"sent": 8}
+    assert Counter(mail.status for mail in emails_announcing_post(call)) == {"sent": 8}
     # The emails that waited in the archive of 1.1.0 were delivered while the next archive was made.
     later = "queued" if version == "1.1.0" else "sent"
-    assert Counter(mail.status for mail in mails_to_registered(event)) == Counter(["sent"] * 3 + [later] * 5)
+    assert Counter(mail.status for mail in emails_to_participants(event)) == Counter(["sent"] * 3 + [later] * 5)
     assert Counter(mail.status for mail in to_interested) == Counter(["sent"] * 3 + [later] * 3)
 
 
 def _check_what_came_with_1_2_0() -> None:
     """Check that a recorded bank statement is still recognised, and that an issued notice still has its PDF."""
-    again = match(read(STATEMENT.read_bytes()).entries)
+    again = match_entries(read(STATEMENT.read_bytes()).entries)
     assert (again.recorded, again.preselected()) == (4, [])
 
     member = _client_of("member")
@@ -238,17 +238,17 @@ def _check_what_came_with_1_2_0() -> None:
 @pytest.mark.parametrize("released", ARCHIVES, ids=lambda path: path.name)
 def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tmp_path, monkeypatch):
     version = released.name.removesuffix(".tar.xz")
-    archive, before, load = tmp_path / "released.tar", {}, restoring.load
+    archive, before, load = tmp_path / "released.tar", {}, restoring.load_database_dump
     archive.write_bytes(lzma.decompress(released.read_bytes()))
     with archive.open("rb") as file:
-        manifest = checked(file)
+        manifest = verify_archive(file)
     assert {table for table, rows in manifest.rows.items() if not rows} <= EMPTY.keys()
 
     def load_and_look(*arguments):
         load(*arguments)
         before.update(contents())
 
-    monkeypatch.setattr(restoring, "load", load_and_look)
+    monkeypatch.setattr(restoring, "load_database_dump", load_and_look)
     # The desk offers only the reports of recent years, and the archives' years stay the same.
     monkeypatch.setattr("cluster_portal.reports.permissions.YEARS", 100)
     with django_db_blocker.unblock():
@@ -263,13 +263,15 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             _expect_newer_wordings(before["members_tag"], now["members_tag"])
             assert {table: rows for table in before if (rows := lost(before[table], now[table]))} == {}
             _check_that_the_vocabulary_came(before, now)
-            files = {name: sha256(uploads().read(name) or b"").hexdigest() for name in manifest.parts if name != DUMP}
+            files = {
+                name: sha256(upload_storages().read(name) or b"").hexdigest() for name in manifest.parts if name != DUMP
+            }
             assert files == {name: manifest.parts[name][1] for name in files}
             assert [*lacking(version), *refused_links()] == []
             if version != "1.0.0":  # Each archive is made from the one before it.
                 _check_what_came_with_1_1_0(version)
             assert all(
-                words_of(minutes, "lt") for minutes in Minutes.objects.all()
+                build_minutes_text(minutes, "lt") for minutes in Minutes.objects.all()
             )  # An admission renders the minutes again, so old ones must still render.
             if version in BEFORE_FEES:
                 _check_that_fees_can_be_charged()
@@ -278,4 +280,4 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             second_factors = Authenticator.objects.filter(type=Authenticator.Type.TOTP)
             assert [SecondFactorAdapter().decrypt(app.data["secret"]) for app in second_factors] != []
             checks = {*CHECKS, *OF_DATABASE} - {work.backup}  # The last backup is as old as the archive.
-            assert [found for found in findings(checks) if found.state == State.FAULT] == []
+            assert [found for found in run_health_checks(checks) if found.state == State.FAULT] == []

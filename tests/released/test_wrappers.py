@@ -8,10 +8,10 @@ from django.utils import timezone, translation
 
 from applications.models import Application, DecisionRule
 from applications.workflow import joining, voting
-from cluster_portal.country.lt.search import array
+from cluster_portal.country.lt.search import text_array_expression
 from cluster_portal.identity.current import identity
 from cluster_portal.identity.models import Identity
-from members.import_export.desk import check
+from members.import_export.desk import dry_run_and_store_outcome
 from members.models import Area, Departure, Member, RecordChange, Transfer, Upload, User, YearlyConfirmation
 from members.tasks import UPLOADS_KEPT, take_up_uploads
 from news.models import Post
@@ -56,13 +56,16 @@ def test_matching_finds_members_with_all_the_words_and_ranks_names_first():
     by_description = factories.member("Alfa", description_lt="Gaminame metalo detales.")
     by_name = factories.member("Metalo detalės")
     factories.member("Metalo laužas")
-    assert list(Member.objects.matching(words=array(["metalo", "detalės"]))) == [by_name, by_description]
+    assert list(Member.objects.matching(words=text_array_expression(["metalo", "detalės"]))) == [
+        by_name,
+        by_description,
+    ]
 
 
 def test_matching_finds_posts():
     fair = factories.event("paroda", title_lt="Paroda Hanoveryje")
     factories.event("mokymai")
-    assert list(Post.objects.matching(array(["parodoje"]))) == [fair]
+    assert list(Post.objects.matching(text_array_expression(["parodoje"]))) == [fair]
 
 
 def test_the_constants_have_their_values():
@@ -117,7 +120,7 @@ def _upload(person: User, state: str) -> Upload:
     upload = Upload(person=person, name="nariai.csv", titles=["name"], columns=["name"], rows=[[2, ["Alfa"]]])
     if state == Upload.State.IMPORTING:
         with translation.override(person.language):
-            check(upload)
+            dry_run_and_store_outcome(upload)
     upload.state = state
     upload.save()
     return upload

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 import redis
 
-from cluster_portal.local_services.processes import server_program
+from cluster_portal.local_services.processes import find_server_binary
 from tests.support.processes import eventually, free_port
 
 REFUSALS = ("out of memory", "read-only", "full disk")
@@ -32,7 +32,7 @@ class Broker:
         self.stop()
 
     def start(self) -> None:
-        binary = server_program("valkey-server")
+        binary = find_server_binary("valkey-server")
         self.process = subprocess.Popen(
             [binary, "--port", str(self.port), "--bind", "127.0.0.1", "--save", "", "--dir", str(self.folder)],
             stdout=subprocess.DEVNULL,

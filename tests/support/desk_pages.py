@@ -6,7 +6,7 @@ from django.contrib.admin import site
 from django.test import Client, RequestFactory
 from django.urls import reverse
 
-from cluster_portal.desk.navigation import navigation
+from cluster_portal.desk.navigation import build_menu
 from cluster_portal.desk.rows import Row
 from cluster_portal.desk.to_do import ToDo
 from members.models import User
@@ -18,7 +18,7 @@ def listed_pages(person: User) -> list[str]:
     """Return the URLs of the start page, its housekeeping, the help page and every page in the user's navigation."""
     request = RequestFactory().get(reverse("admin:index"))
     request.user = person
-    pages = [page.url for entry in navigation(request, site._registry) for page in entry.pages]
+    pages = [page.url for entry in build_menu(request, site._registry) for page in entry.pages]
     return [reverse("admin:index"), HOUSEKEEPING, reverse("admin:help"), *pages]
 
 

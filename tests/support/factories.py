@@ -14,9 +14,9 @@ from django.utils.text import slugify
 
 from applications.models import Application, Ballot, DecisionRule, Scan, Status
 from applications.workflow import admission, balloting, closing, joining
-from applications.workflow.transitions import guard_lifted
+from applications.workflow.transitions import allow_ballot_writes
 from applications.workflow.voting import cast_vote, record_votes
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.permissions import DeskArea
 from members.models import Area, Member, Municipality, Representative, User, VoterEvent, VoterNotice
 from members.people.voters import AT_ONCE, create_voter
@@ -184,7 +184,7 @@ def scanned_vote(application: Application, coordinator: User, founder: Member, c
     """Record a founder's vote from a scanned document and return the scan."""
     file = ("protokolas.pdf", "application/pdf", ContentFile(b"%PDF"))
     [vote] = record_votes(application, coordinator, {founder: choice}, timezone.localdate(), "Protokolas Nr. 9", file)
-    return required(vote.scan)
+    return require_not_none(vote.scan)
 
 
 def approved(applicant: User, coordinator: User, founders: list[Any], **fields) -> Application:
@@ -210,7 +210,7 @@ def past_deadline(application: Application) -> None:
 
     The application is locked first, so that the deadline falls after any action that is in progress.
     """
-    with transaction.atomic(), guard_lifted():
+    with transaction.atomic(), allow_ballot_writes():
         Application.objects.select_for_update().get(pk=application.pk)
         now = timezone.now()
         Ballot.objects.filter(application=application, closed_at=None).update(

@@ -14,7 +14,13 @@ from news.mail import mail_kinds
 from news.proposals import forms
 
 LOCKING = re.compile(r"^LOCK TABLE| FOR (NO KEY )?UPDATE")
-CACHES = (text._rendered, editor._converted, mail_kinds._long_text, forms._has_pictures, forms._has_hidden_words)
+CACHES = (
+    text._render_with_oversize_fallback,
+    editor._html_to_markdown,
+    mail_kinds._render_full_post_text,
+    forms._has_pictures,
+    forms._has_hidden_words,
+)
 
 
 def forget_texts(**_signal):

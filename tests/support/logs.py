@@ -12,7 +12,7 @@ from django.conf import settings
 from django.urls import Resolver404, resolve
 from django.utils import translation
 
-from cluster_portal.base.requests.masking import masked
+from cluster_portal.base.requests.masking import mask_link_tokens
 
 ADDRESS = re.compile(r"https?://[^\s\"'<>]+")
 WORD = re.compile(r"[\w.:=-]+")
@@ -58,5 +58,5 @@ def leaks(folders: Iterable[Path], tokens: set[str]) -> Iterator[str]:
     for log in sorted({log for folder in folders for log in folder.rglob("*.log")}):
         for number, line in enumerate(log.read_text(errors="replace").splitlines(), 1):
             words = {word.strip(".:=-") for word in WORD.findall(unquote(unquote(line)))}
-            if masked(line) != line or not tokens.isdisjoint(words):
+            if mask_link_tokens(line) != line or not tokens.isdisjoint(words):
                 yield f"{log}:{number}: {line[:300]}"

@@ -26,9 +26,9 @@ from aiosmtpd.smtp import SMTP
 from django.conf import settings
 from django.db import connection, transaction
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.local_services.postgres import RUNTIME_ROLE
-from deploy.commands import process_line
+from deploy.commands import procfile_command
 from tests.support import logs
 
 T = TypeVar("T")
@@ -43,7 +43,7 @@ class Inbox:
     async def handle_DATA(self, server, session, envelope) -> str:
         message = message_from_bytes(envelope.content, policy=policy.default)
         self.mails += [(recipient, message) for recipient in envelope.rcpt_tos]
-        logs.remember(required(message.get_body()).get_content())
+        logs.remember(require_not_none(message.get_body()).get_content())
         return "250 kept"
 
     def to(self, recipient: str) -> list[EmailMessage]:
@@ -157,7 +157,13 @@ def s3_bucket():
 
 def in_procfile(name: str, *options: str) -> list[str]:
     """Return the command that starts the Procfile's process `name`, with `options` appended."""
-    return ["sh", "-c", f'PATH="{Path(sys.executable).parent}:$PATH"; exec {process_line(name)} "$@"', name, *options]
+    return [
+        "sh",
+        "-c",
+        f'PATH="{Path(sys.executable).parent}:$PATH"; exec {procfile_command(name)} "$@"',
+        name,
+        *options,
+    ]
 
 
 class Worker:

@@ -16,11 +16,11 @@ from django.db import connection
 from django.test import override_settings
 
 from applications.models import Attachment
-from cluster_portal.base.database import connected_with
+from cluster_portal.base.database import override_connection_settings
 from cluster_portal.local_services.postgres import RUNTIME_ROLE
-from cluster_portal.local_services.processes import server_program
+from cluster_portal.local_services.processes import find_server_binary
 from cluster_portal.operations import seals
-from cluster_portal.operations.backup.files import named_files, uploads
+from cluster_portal.operations.backup.files import referenced_file_paths, upload_storages
 from members.vocabulary.loading import load_vocabulary
 from tests.support import factories
 from tests.support.applications.guarded_tables import create_records
@@ -38,12 +38,17 @@ def state() -> dict[str, str]:
         for table in set(connection.introspection.table_names(cursor)) - OF_OPERATIONS:
             cursor.execute(f"SELECT md5(coalesce(string_agg(t::text, '|' ORDER BY t::text), '')) FROM {table} t")
             found[table] = cursor.fetchone()[0]
-    return found | {name: hashlib.md5(uploads().read(name) or b"").hexdigest() for name in named_files()}
+    return found | {
+        name: hashlib.md5(upload_storages().read(name) or b"").hexdigest() for name in referenced_file_paths()
+    }
 
 
 def on_server(*statements: str) -> list[str]:
     """Run the statements as the PostgreSQL superuser and return the first column of the last result."""
-    with connected_with(NAME=None, USER=urlsplit(os.environ["DATABASE_URL"]).username), connection.cursor() as cursor:
+    with (
+        override_connection_settings(NAME=None, USER=urlsplit(os.environ["DATABASE_URL"]).username),
+        connection.cursor() as cursor,
+    ):
         for statement in statements:
             cursor.execute(statement)
         return [row[0] for row in cursor.fetchall()] if cursor.description else []
@@ -106,7 +111,7 @@ def restorable(folder: Path, archive: Path | None = None) -> Iterator[Portal]:
         "STORAGES": copy.storages,
     }
     with pytest.MonkeyPatch.context() as patch:
-        patch.setenv("PATH", f"{os.environ['PATH']}{os.pathsep}{server_program('pg_dump').parent}")
+        patch.setenv("PATH", f"{os.environ['PATH']}{os.pathsep}{find_server_binary('pg_dump').parent}")
         on_server(
             f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '{usual['NAME']}' AND usesysid IS"
             " NOT NULL",
@@ -114,7 +119,7 @@ def restorable(folder: Path, archive: Path | None = None) -> Iterator[Portal]:
             f'CREATE DATABASE "{name}" TEMPLATE "{usual["NAME"]}" OWNER "{owner}"',
         )
         try:
-            with override_settings(STORAGES=settings["STORAGES"]), connected_with(NAME=name):
+            with override_settings(STORAGES=settings["STORAGES"]), override_connection_settings(NAME=name):
                 with connection.cursor() as cursor:
                     cursor.execute("DROP SCHEMA IF EXISTS as_migrated CASCADE")  # Only the test suite uses this schema.
                     # The owner role needs this until it owns the tables.
@@ -124,7 +129,7 @@ def restorable(folder: Path, archive: Path | None = None) -> Iterator[Portal]:
                 else:
                     fill(copy)
             patch.setitem(usual, "USER", RUNTIME_ROLE)
-            with override_settings(**settings), connected_with(NAME=name):
+            with override_settings(**settings), override_connection_settings(NAME=name):
                 call_command("restore", copy.archive, "--replace")
                 ContentType.objects.clear_cache()  # The archive's content types have different primary keys.
                 yield copy

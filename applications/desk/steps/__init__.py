@@ -15,7 +15,7 @@ from applications.desk.steps.questions import RecordAnswer, RequestInformation
 from applications.desk.steps.recording import RecordVotes
 from applications.models import Application
 
-__all__ = ["IN_ORDER", "STEPS", "ApplicationStep", "next_steps", "offered_steps"]
+__all__ = ["IN_ORDER", "STEPS", "ApplicationStep", "grouped_step_links", "next_steps"]
 
 # All steps, in the order of their buttons. Those that end an application come last.
 IN_ORDER: list[type[ApplicationStep]] = [
@@ -59,7 +59,7 @@ def next_steps(application: Application) -> list[type[ApplicationStep]]:
     return [step for step in IN_ORDER if step.verb.refusal(application) is None]
 
 
-def offered_steps(application: Application) -> OfferedSteps:
+def grouped_step_links(application: Application) -> OfferedSteps:
     """Return links to the next steps, grouped as the overview shows them. Of several usual steps, the first counts."""
     offered = OfferedSteps()
     for step in next_steps(application):

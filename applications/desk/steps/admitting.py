@@ -18,14 +18,14 @@ from cluster_portal.mail.editor import WordingField
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.outbox import Letter, MailPreview
-from cluster_portal.mail.words import Words, current, faults
+from cluster_portal.mail.words import Words, current_wording, wording_errors
 from members.fees.joining import FirstFees
 from members.fees.permissions import sees_fees
-from members.mailing_recipients import Reach, reach_among
-from members.mailings import people_by_member
+from members.mailing_recipients import MailingRecipients, find_recipients_and_left_out
+from members.mailings import recipients_by_member
 from members.models import Member
-from news.announcement import announcement
-from news.mail.audiences import subscribers
+from news.announcement import build_new_member_post
+from news.mail.audiences import subscriber_audience
 from news.mail.emails import send_post
 from news.models import Post
 
@@ -69,7 +69,7 @@ class Admit(ApplicationStep):
         self.announcement = KINDS["applications/emails/member_announcement"]
         self.add_announcement_fields("lt", gettext("in Lithuanian"))
         self.add_announcement_fields("en", gettext("in English"))
-        self.prompt_fields()
+        self.customise_field_messages()
 
     def adapt_to(self, user: Account) -> None:
         """Note whether the user may see the fees that the admission proposes."""
@@ -77,7 +77,7 @@ class Admit(ApplicationStep):
 
     def add_announcement_fields(self, language: str, label_suffix: str) -> None:
         """Add the subject and text fields of the announcement email in one language, prefilled with the usual text."""
-        usual = current(self.announcement, language)
+        usual = current_wording(self.announcement, language)
         subject_label = gettext("Subject")
         text_label = gettext("Text")
         # The subject is a text area too, because pressing Enter in a text input would submit the admission.
@@ -93,7 +93,7 @@ class Admit(ApplicationStep):
         )
 
     @property
-    def announced(self) -> list[forms.BoundField]:
+    def announcement_fields(self) -> list[forms.BoundField]:
         """Return the bound fields for the subject and text of the announcement email."""
         return [field for field in self.visible_fields() if field.name != "outside_decision"]
 
@@ -106,11 +106,11 @@ class Admit(ApplicationStep):
         super().clean()
         words = {}
         for language, _name in settings.LANGUAGES:
-            usual = current(self.announcement, language)
+            usual = current_wording(self.announcement, language)
             subject = self.cleaned_data.get(f"subject_{language}", "")
             text = self.cleaned_data.get(f"text_{language}", "")
             chosen = Words(subject or usual.subject, text.strip() or usual.text)
-            for fault in faults(self.announcement, *chosen):
+            for fault in wording_errors(self.announcement, *chosen):
                 self.add_error(f"text_{language}", fault)
             words[language] = chosen
         return {"words": words, "outside_decision": self.cleaned_data.get("outside_decision", "")}
@@ -136,20 +136,20 @@ class Admit(ApplicationStep):
             sentences += FirstFees(member, application.employees).sentences()
         return Preview(sentences, letters=self.letters())
 
-    def reaches(self) -> list[tuple[str, Reach]]:
+    def reaches(self) -> list[tuple[str, MailingRecipients]]:
         """Work out which members will get the email that announces the new member, for the confirmation page.
 
-        The result is always a list of one pair: a heading, and a `Reach` that says which members can and cannot be
-        emailed.
+        The result is always a list of one pair: a heading, and a `MailingRecipients` that says which members can and
+        cannot be emailed.
         """
-        reach = reach_among(people_by_member(Member.objects.public()), Announcement.MEMBERS)
+        reach = find_recipients_and_left_out(recipients_by_member(Member.objects.public()), Announcement.MEMBERS)
         return [(gettext("The announcement to members"), reach)]
 
     @cached_property
     def unsaved_member_and_post(self) -> tuple[Member, Post]:
         """Return the member and the news post that the admission would create, without saving them."""
-        member = admission.member_to_be(self.record)
-        return member, announcement(member)
+        member = admission.build_unsaved_member(self.record)
+        return member, build_new_member_post(member)
 
     def letters(self) -> list[Letter]:
         """Return a preview of every email that the admission would send.
@@ -161,8 +161,8 @@ class Admit(ApplicationStep):
         member, post = self.unsaved_member_and_post
         preview = MailPreview()
         words = None
-        if self.is_bound and not any(field.errors for field in self.announced):
+        if self.is_bound and not any(field.errors for field in self.announcement_fields):
             words = self.cleaned_data.get("words")
-        emails.member_admitted(self.record, member, post, words, put=preview)
-        send_post(post, subscribers(post), put=preview)
+        emails.notify_of_admission(self.record, member, post, words, put=preview)
+        send_post(post, subscriber_audience(post), put=preview)
         return preview.letters

@@ -9,20 +9,20 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications import emails
-from applications.desk.steps.base import ApplicationStep, words_field
+from applications.desk.steps.base import ApplicationStep, textarea_field
 from applications.models import Ballot, DecisionRule, Status
 from applications.workflow import balloting
 from cluster_portal.desk.steps import Preview
-from cluster_portal.mail.outbox import without_repeats
+from cluster_portal.mail.outbox import deduplicate_recipients
 from members.models import Member
 
 
-def without_voter(founders: list[Member]) -> list[str]:
+def _describe_founders_without_voter(founders: list[Member]) -> list[str]:
     """Return a warning that names the founders for which no user can vote, so that no ballot email reaches them.
 
     The result is a list with that one sentence, or an empty list if every founder has a voter.
     """
-    with_voter = {role.member for role in emails.voters(founders)}
+    with_voter = {role.member for role in emails.voting_representatives(founders)}
     names = [str(founder) for founder in founders if founder not in with_voter]
     if not names:
         return []
@@ -49,11 +49,11 @@ class OpenVoting(ApplicationStep):
         return Preview(
             [
                 _("These founders may vote: %(founders)s.") % {"founders": ", ".join(map(str, founders))},
-                *without_voter(founders),
+                *_describe_founders_without_voter(founders),
                 *rule.in_words(len(founders)),
                 _("Voting ends on %(day)s.") % {"day": formats.date_format(closes, "DATE_FORMAT")},
             ],
-            emails.people_of(founders),
+            emails.voter_recipients(founders),
         )
 
 
@@ -72,10 +72,10 @@ class RemindVoters(ApplicationStep):
         return Preview(
             [
                 _("These founders have not voted: %(founders)s.") % {"founders": ", ".join(map(str, missing))},
-                *without_voter(missing),
+                *_describe_founders_without_voter(missing),
                 _("Each of their voters gets a link that opens the ballot without a password."),
             ],
-            emails.people_of(missing),
+            emails.voter_recipients(missing),
         )
 
 
@@ -94,7 +94,7 @@ class ExtendVoting(ApplicationStep):
     }
 
     days = forms.IntegerField(label=_("How many days longer?"), min_value=1, max_value=90, initial=7)
-    reason = words_field(_("Reason"), _("The founders read exactly these words."), max_length=2000, rows=4)
+    reason = textarea_field(_("Reason"), _("The founders read exactly these words."), max_length=2000, rows=4)
 
     def preview(self) -> Preview:
         """Describe from which day the extra voting days are counted, and list who will be emailed."""
@@ -106,7 +106,7 @@ class ExtendVoting(ApplicationStep):
                 % {"day": formats.date_format(start, "DATE_FORMAT")},
                 _("Votes already cast stay and may be changed."),
             ],
-            emails.people_of(ballot.voting),
+            emails.voter_recipients(ballot.voting),
         )
 
 
@@ -128,7 +128,7 @@ class CloseVoting(ApplicationStep):
                 _("The votes are counted now: %(outcome)s.") % {"outcome": outcome.label},
                 _("The minutes will be issued; founders will no longer be able to vote or object."),
             ],
-            without_repeats([*emails.staff(), *emails.people_of(ballot.entitled.all())]),
+            deduplicate_recipients([*emails.staff_recipients(), *emails.voter_recipients(ballot.entitled.all())]),
         )
 
 
@@ -162,5 +162,5 @@ class ReopenVoting(ExtendVoting):
                 _("Recusals stay."),
                 _("Emails about the reversed decision that have not been sent yet are discarded."),
             ],
-            emails.people_of(self.record.ballot.voting),
+            emails.voter_recipients(self.record.ballot.voting),
         )

@@ -7,11 +7,11 @@ from django import forms
 from django.utils.functional import cached_property
 from django.utils.translation import gettext_lazy as _
 
-from applications.desk.dossier import Event, history
+from applications.desk.dossier import HistoryEntry, history_entries
 from applications.models import Application, Status
 from applications.workflow import balloting
 from applications.workflow.transitions import Verb
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.steps import Step
 from members.models import User
@@ -52,15 +52,17 @@ class ApplicationStep(Step[Application]):
         return refusal.message
 
     @cached_property
-    def happened(self) -> list[Event]:
+    def happened(self) -> list[HistoryEntry]:
         """Return the events in the application's history, oldest first, except reminders to vote.
 
         The form counts them to detect that the application has changed since the page was opened. Reminders change
         nothing, and a scheduled task may send one at any time. Founders' votes are included only if `watches_votes` is
         set.
         """
-        reminded = str(required(balloting.remind_voters.history_line).words)
-        return [event for event in history(self.record, with_votes=self.watches_votes) if event.what != reminded]
+        reminded = str(require_not_none(balloting.remind_voters.history_line).words)
+        return [
+            event for event in history_entries(self.record, with_votes=self.watches_votes) if event.what != reminded
+        ]
 
     def state(self) -> str:
         """Return the number of events in the application's history, as a version marker for the form.
@@ -88,7 +90,7 @@ class ApplicationStep(Step[Application]):
         return self.done
 
 
-def words_field(
+def textarea_field(
     label: "StrOrPromise", help_text: "StrOrPromise", max_length: int = 5000, rows: int = 6, **options: Any
 ) -> forms.CharField:
     """Return a form field for free text, shown as a text area."""
@@ -96,6 +98,6 @@ def words_field(
     return forms.CharField(label=label, help_text=help_text, max_length=max_length, widget=widget, **options)
 
 
-def day_field(**options: Any) -> forms.DateField:
+def date_picker_field(**options: Any) -> forms.DateField:
     """Return a date field that uses the browser's date picker."""
     return forms.DateField(widget=forms.DateInput(attrs={"type": "date"}, format="%Y-%m-%d"), **options)

@@ -8,13 +8,13 @@ from django.utils import formats, timezone
 from django.utils.translation import gettext_lazy as _
 
 from applications import emails
-from applications.desk.steps.base import ApplicationStep, day_field, words_field
+from applications.desk.steps.base import ApplicationStep, date_picker_field, textarea_field
 from applications.models import Application, ClosingReason, Status
 from applications.models.application import TIME_TO_REOPEN
 from applications.workflow import closing, joining
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.desk.steps import Preview
-from cluster_portal.mail.outbox import without_repeats
+from cluster_portal.mail.outbox import deduplicate_recipients
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -33,7 +33,7 @@ class Reject(ApplicationStep):
 
     prompts = {"reason": _("Write the reason; the applicant will read it.")}
 
-    reason = words_field(_("Reason"), _("The applicant reads exactly these words."))
+    reason = textarea_field(_("Reason"), _("The applicant reads exactly these words."))
 
     def preview(self) -> Preview:
         """Warn that the rejection is final, and list who will be emailed."""
@@ -44,7 +44,7 @@ class Reject(ApplicationStep):
         else:
             effect = _("The application will be rejected. This cannot be undone.")
         sentences = [effect, _("The applicant is notified of the decision and your reason.")]
-        return Preview(sentences, recipients=emails.applicant(self.record))
+        return Preview(sentences, recipients=emails.applicant_recipients(self.record))
 
 
 class Close(ApplicationStep):
@@ -61,7 +61,7 @@ class Close(ApplicationStep):
     reason = forms.ChoiceField(
         label=_("Why is it closed?"), choices=ClosingReason.choices, widget=forms.RadioSelect(attrs={"class": "radio"})
     )
-    words = words_field(_("Explanation (optional)"), _("The applicant reads exactly these words."), required=False)
+    words = textarea_field(_("Explanation (optional)"), _("The applicant reads exactly these words."), required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Offer only the closing reasons that are allowed for this application."""
@@ -104,7 +104,7 @@ class WithdrawForApplicant(ApplicationStep):
         "reference": _("Enter where the applicant’s letter or email can be found."),
     }
 
-    requested_on = day_field(label=_("Date of the applicant’s letter or email"), validators=[day_until_now])
+    requested_on = date_picker_field(label=_("Date of the applicant’s letter or email"), validators=[day_until_now])
     reference = forms.CharField(
         label=_("Where can it be found?"),
         help_text=_("For example, “email to the coordinator”. The applicant reads it too."),
@@ -116,11 +116,13 @@ class WithdrawForApplicant(ApplicationStep):
         application = self.record
         voters = []
         if application.status == Status.VOTING:
-            voters = emails.people_of(application.ballot.entitled.all())
+            voters = emails.voter_recipients(application.ballot.entitled.all())
         sentences = [_("The application will be withdrawn. This cannot be undone; the organisation may apply again.")]
         if voters:
             sentences.append(_("The vote ends without a decision."))
-        return Preview(sentences, recipients=without_repeats([*emails.applicant(application), *voters]))
+        return Preview(
+            sentences, recipients=deduplicate_recipients([*emails.applicant_recipients(application), *voters])
+        )
 
 
 class Reopen(ApplicationStep):
@@ -134,8 +136,8 @@ class Reopen(ApplicationStep):
     def preview(self) -> Preview:
         """Describe what reopening will do. Raise Refused if the application cannot be reopened."""
         application = self.record
-        closing.refuse_reopening(application)
-        status = closing.status_before(application)
+        closing.check_may_reopen(application)
+        status = closing.status_before_closing(application)
         sentences = [_("The status becomes “%(status)s” again.") % {"status": status.label}]
         if status == Status.INFORMATION_REQUESTED:
             day = formats.date_format(timezone.localdate() + timedelta(days=joining.DAYS_TO_ANSWER), "DATE_FORMAT")
@@ -144,4 +146,4 @@ class Reopen(ApplicationStep):
             )
         elif application.closing_reason == ClosingReason.SPAM:
             return Preview([*sentences, _("The applicant was not told that it was closed, and gets no email now.")])
-        return Preview(sentences, emails.applicant(application))
+        return Preview(sentences, emails.applicant_recipients(application))

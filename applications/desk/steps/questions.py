@@ -8,7 +8,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from applications import emails
-from applications.desk.steps.base import ApplicationStep, day_field, words_field
+from applications.desk.steps.base import ApplicationStep, date_picker_field, textarea_field
 from applications.models import Application, Section, Status
 from applications.workflow import joining
 from cluster_portal.desk.steps import Preview
@@ -28,7 +28,7 @@ class RequestInformation(ApplicationStep):
         "answer_by": _("Enter the last day for the answer."),
     }
 
-    question = words_field(_("What should the applicant clarify?"), _("The applicant reads exactly these words."))
+    question = textarea_field(_("What should the applicant clarify?"), _("The applicant reads exactly these words."))
 
     section = forms.ChoiceField(
         label=_("Which section is it about?"),
@@ -36,14 +36,14 @@ class RequestInformation(ApplicationStep):
         choices=[("", _("The whole application")), *Section.choices],
         required=False,
     )
-    answer_by = day_field(
+    answer_by = date_picker_field(
         label=_("Until when may the applicant answer?"),
         help_text=_(
             "Reminders are sent one week before and again one day before. If you set no date, the applicant has two"
             " weeks."
         ),
         required=False,
-        validators=[joining.validate_answer_date],
+        validators=[joining.validate_answer_deadline],
     )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -67,7 +67,7 @@ class RequestInformation(ApplicationStep):
                 "The status becomes “information requested”; the applicant can change the application and answer."
             )
         sentences = [effect, _("Voting can be opened once the answer has arrived.")]
-        return Preview(sentences, recipients=emails.applicant(self.record))
+        return Preview(sentences, recipients=emails.applicant_recipients(self.record))
 
 
 class RecordAnswer(ApplicationStep):
@@ -81,7 +81,7 @@ class RecordAnswer(ApplicationStep):
 
     prompts = {"answer": _("Write what the applicant answered.")}
 
-    answer = words_field(_("What did the applicant answer by email or phone?"), _("The founders read it too."))
+    answer = textarea_field(_("What did the applicant answer by email or phone?"), _("The founders read it too."))
 
     def preview(self) -> Preview:
         """Describe the change of status that recording the answer causes."""

@@ -11,12 +11,12 @@ from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
 from applications import emails
-from applications.desk.steps.base import ApplicationStep, day_field
+from applications.desk.steps.base import ApplicationStep, date_picker_field
 from applications.models import Vote
 from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, FoundersVote
 from applications.workflow import voting
 from cluster_portal.base.dates import day_until_now
-from cluster_portal.base.uploads.attachments import CheckedFileField, checked_files, size_limit
+from cluster_portal.base.uploads.attachments import CheckedFileField, format_size_limit, validate_attachments
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.models import BadAddress
 from members.models import Member
@@ -40,7 +40,7 @@ class RecordVotes(ApplicationStep):
         "reference": _("Enter where the document or the minutes of the meeting can be found."),
     }
 
-    decided_on = day_field(label=_("Date of the document or meeting"), validators=[day_until_now])
+    decided_on = date_picker_field(label=_("Date of the document or meeting"), validators=[day_until_now])
     reference = forms.CharField(
         label=_("Document reference"), help_text=_("For example, “Minutes of the meeting no. 7”."), max_length=200
     )
@@ -57,7 +57,7 @@ class RecordVotes(ApplicationStep):
         super().__init__(*args, **kwargs)
         self.fields["scan"].help_text = gettext(
             "PDF, picture or signed document, at most %(size)s. The coordinator and the founders can open it."
-        ) % {"size": size_limit()}
+        ) % {"size": format_size_limit()}
         self.stands: list[FoundersVote] = []
         # A stale page may be submitted for an application that has no ballot.
         if hasattr(self.record, "ballot"):
@@ -83,7 +83,7 @@ class RecordVotes(ApplicationStep):
 
         Checking is slow, so it happens before the application is locked.
         """
-        return checked_files(files)
+        return validate_attachments(files)
 
     @property
     def lines(self) -> Iterator[tuple[FoundersVote, forms.BoundField | None, str]]:
@@ -93,13 +93,13 @@ class RecordVotes(ApplicationStep):
         founder's voters, and is otherwise empty.
         """
         voter_emails: dict[Member, list[str]] = {stand.founder: [] for stand in self.stands}
-        for role in emails.voters(voter_emails):
+        for role in emails.voting_representatives(voter_emails):
             voter_emails[role.member].append(role.user.email.lower())
         undeliverable = set(BadAddress.objects.values_list("address", flat=True))
         for stand in self.stands:
             name = vote_field_name(stand.founder)
             if name in self.fields:
-                yield stand, self[name], delivery_warning(voter_emails[stand.founder], undeliverable)
+                yield stand, self[name], _unreachable_voters_warning(voter_emails[stand.founder], undeliverable)
             else:
                 yield stand, None, ""
 
@@ -167,7 +167,7 @@ def vote_field_name(founder: Member) -> str:
     return f"vote_{founder.pk}"
 
 
-def delivery_warning(voter_emails: list[str], undeliverable: set[str]) -> str:
+def _unreachable_voters_warning(voter_emails: list[str], undeliverable: set[str]) -> str:
     """Return a warning if a founder has no voters or one of their email addresses is undeliverable, or else ""."""
     if not voter_emails:
         return gettext("It has no voter, so nobody will hear of the vote or be able to object.")

@@ -22,26 +22,26 @@ from django.utils import timezone
 from applications.models import Application, Ballot
 from applications.vote_links import VoteLink
 from applications.workflow import balloting, closing, joining, voting
-from applications.workflow.transitions import Verb, guard_lifted
-from cluster_portal.base.numbering import next_number
-from cluster_portal.base.required import required
-from cluster_portal.base.uploads.reencoding import drawn
+from applications.workflow.transitions import Verb, allow_ballot_writes
+from cluster_portal.base.numbering import lock_and_get_next_number
+from cluster_portal.base.required import require_not_none
+from cluster_portal.base.uploads.reencoding import render_svg_as_png
 from cluster_portal.country.lt.codes import company_code_is_valid
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.identity.cluster_file import OWN_FILE, File, read_file, record_of
+from cluster_portal.identity.cluster_file import OWN_FILE, File, loaded_record_pk, read_file
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.reports.models import ReportIntroduction
-from members.demo_drawings import drawing_files
-from members.fees.demo import example_fees
-from members.figures.demo import example_figures
+from members.demo_drawings import drawing_as_photo_files
+from members.fees.demo import create_example_fees
+from members.figures.demo import create_example_figures
 from members.figures.disclosure import published_totals
 from members.models import Area, Mailing, Member, MemberPhoto, Representative, User
 from members.organisation.logo import LOGO_SIDE
 from members.people.voters import create_voter
-from members.permissions import founder_of
-from news.demo import example_letter, example_news
+from members.permissions import founder_user_votes_for
+from news.demo import create_demo_news, send_demo_mailing
 
 PASSWORD = "klasteris-2020"
 # The phone number of the example people. The voters of the real founders get none.
@@ -82,11 +82,11 @@ class Command(BaseCommand):
         call_command("load_cluster", file, stdout=self.stderr, stderr=self.stderr)
         with transaction.atomic():
             if not User.objects.filter(is_demo=True).exists():
-                load(read_file(file))
-        self.stdout.write(log_ins())
+                _create_demo_data(read_file(file))
+        self.stdout.write(_describe_demo_accounts())
 
 
-def load(file: File) -> None:
+def _create_demo_data(file: File) -> None:
     """Create the demo data: user accounts, example members with news, and example applications in several statuses.
 
     `file` is the parsed file that describes the cluster, whose founders must already be in the database. Each founder
@@ -100,18 +100,18 @@ def load(file: File) -> None:
         )
     # Hashing is slow by design, so all accounts share one hash.
     hashed = make_password(PASSWORD)
-    coordinator = demo_user("coordinator", hashed, "Koordinatorė", is_staff=True, desk_areas=DeskArea.values)
-    founders = [Member.objects.get(pk=required(record_of("founders", key))) for key in accounts]
+    coordinator = _build_demo_user("coordinator", hashed, "Koordinatorė", is_staff=True, desk_areas=DeskArea.values)
+    founders = [Member.objects.get(pk=require_not_none(loaded_record_pk("founders", key))) for key in accounts]
     voters = []
     for number, (local_part, founder) in enumerate(zip(accounts.values(), founders, strict=True), start=1):
         language = "en" if number == ENGLISH else "lt"
-        voters.append(demo_user(local_part, hashed, founder.name, language=language))
-    owner = demo_user("member", hashed, "Ona", job_title="Gamybos vadovė", phone=PHONE)
+        voters.append(_build_demo_user(local_part, hashed, founder.name, language=language))
+    owner = _build_demo_user("member", hashed, "Ona", job_title="Gamybos vadovė", phone=PHONE)
     applicants = [
-        demo_user(f"example{number}", hashed, "Tadas", job_title="Direktorius", phone=PHONE)
+        _build_demo_user(f"example{number}", hashed, "Tadas", job_title="Direktorius", phone=PHONE)
         for number in range(1, len(EXAMPLES) + 1)
     ]
-    people = [coordinator, demo_user("applicant", hashed, "Pareiškėja"), *voters, owner, *applicants]
+    people = [coordinator, _build_demo_user("applicant", hashed, "Pareiškėja"), *voters, owner, *applicants]
     User.objects.bulk_create(people)
     EmailAddress.objects.bulk_create(
         EmailAddress(user=each, email=each.email, verified=True, primary=True) for each in people
@@ -119,15 +119,15 @@ def load(file: File) -> None:
     for founder, voter in zip(founders, voters, strict=True):
         create_voter(founder, voter)
     examples = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
-    example_members(examples, owner, coordinator)
-    example_home_page(examples)
+    _create_demo_members(examples, owner, coordinator)
+    fill_demo_home_page(examples)
     for (stage, (name, code)), applicant in zip(EXAMPLES.items(), applicants, strict=True):
-        application = example(applicant, name, code)
-        for step in steps_to(stage, applicant, coordinator, voters):
-            run_step(application, *step)
+        application = _create_demo_application(applicant, name, code)
+        for step in _verbs_to_reach_stage(stage, applicant, coordinator, voters):
+            _run_workflow_verb(application, *step)
 
 
-def log_ins() -> str:
+def _describe_demo_accounts() -> str:
     """Return the text that lists the demo accounts and their roles.
 
     The applicants of the example applications are left out, because they have nothing to do. So are the people in the
@@ -135,11 +135,11 @@ def log_ins() -> str:
     """
     accounts = User.objects.filter(is_demo=True, is_active=True).exclude(email__startswith="example").order_by("pk")
     accounts = accounts.exclude(password__startswith=UNUSABLE_PASSWORD_PREFIX)
-    lines = [f"  {account.email:26} {position(account)}" for account in accounts]
+    lines = [f"  {account.email:26} {_describe_account_role(account)}" for account in accounts]
     return "\n".join([f"Demo log-ins, all with the password {PASSWORD}:", *lines])
 
 
-def position(account: User) -> str:
+def _describe_account_role(account: User) -> str:
     """Describe the role of a demo account in a few words."""
     if account.is_staff:
         return "coordinator, works in /admin/"
@@ -147,7 +147,7 @@ def position(account: User) -> str:
     return "; ".join(roles) or "applicant"
 
 
-def demo_user(local_part: str, password_hash: str, first_name: str, **fields: Any) -> User:
+def _build_demo_user(local_part: str, password_hash: str, first_name: str, **fields: Any) -> User:
     """Return an unsaved demo user with the email address `<local_part>@example.org`."""
     return User(
         email=f"{local_part}@example.org",
@@ -159,7 +159,7 @@ def demo_user(local_part: str, password_hash: str, first_name: str, **fields: An
     )
 
 
-def example_members(examples: dict[str, Any], owner: User, coordinator: User) -> None:
+def _create_demo_members(examples: dict[str, Any], owner: User, coordinator: User) -> None:
     """Create the example members with their people, news, fees and figures, and the coordinator's emails and notes.
 
     `examples` is the data in `seed_demo.toml`. `owner` becomes the main representative of the first member, with which
@@ -171,43 +171,43 @@ def example_members(examples: dict[str, Any], owner: User, coordinator: User) ->
         drawings = {name: examples["drawings"][name] for name in entry.pop("drawings")}
         member = Member.objects.create(
             slug=slug,
-            number=next_number(Member),
+            number=lock_and_get_next_number(Member),
             joined_on=timezone.localdate() - timedelta(days=entry.pop("days_ago")),
-            logo=ContentFile(drawn(entry.pop("logo").encode(), LOGO_SIDE), name=f"{slug}.png"),
+            logo=ContentFile(render_svg_as_png(entry.pop("logo").encode(), LOGO_SIDE), name=f"{slug}.png"),
             website=f"https://{slug}.example.org",
             is_example=True,
             **entry,
         )
         members[slug] = member
-        example_photos(member, drawings)
+        _create_demo_photos(member, drawings)
         first_area = index % len(areas)
         member.areas.set(areas[first_area : first_area + 2])
     first = next(iter(members.values()))
     Representative.objects.create(member=first, user=owner, role=Representative.Role.OWNER)
-    example_contacts(examples["contacts"], members)
-    example_news(examples, members, owner)
-    example_letter(examples["letter"], coordinator)
+    _create_demo_contacts(examples["contacts"], members)
+    create_demo_news(examples, members, owner)
+    send_demo_mailing(examples["letter"], coordinator)
     ReportIntroduction.objects.get_or_create(year=timezone.localdate().year, defaults=examples["introduction"])
-    example_dealings(examples["dealings"], first, coordinator)
-    example_fees(members, coordinator)
-    example_figures(list(members.values()))
+    _create_demo_notes_task_and_email(examples["dealings"], first, coordinator)
+    create_example_fees(members, coordinator)
+    create_example_figures(list(members.values()))
 
 
-def example_photos(member: Member, drawings: dict[str, dict[str, str]]) -> None:
+def _create_demo_photos(member: Member, drawings: dict[str, dict[str, str]]) -> None:
     """Give the member these drawings as its photographs. `drawings` maps their names to their descriptions."""
     for position, (name, descriptions) in enumerate(drawings.items()):
-        files = drawing_files(name)
+        files = drawing_as_photo_files(name)
         MemberPhoto.objects.create(
             member=member, file=files.large, small=files.small, position=position, **descriptions
         )
 
 
-def example_home_page(examples: dict[str, Any]) -> None:
+def fill_demo_home_page(examples: dict[str, Any]) -> None:
     """Give the home page a picture, a person to call and last year's totals, except where the cluster has its own."""
     home = examples["home"]
     cluster = Identity.objects.get()
     if not cluster.picture:
-        files = drawing_files(home["drawing"])
+        files = drawing_as_photo_files(home["drawing"])
         descriptions = examples["drawings"][home["drawing"]]
         cluster.picture = files.large
         cluster.small_picture = files.small
@@ -224,20 +224,20 @@ def example_home_page(examples: dict[str, Any]) -> None:
     cluster.save()
 
 
-def example_contacts(contacts: dict[str, dict[str, str]], members: dict[str, Member]) -> None:
+def _create_demo_contacts(contacts: dict[str, dict[str, str]], members: dict[str, Member]) -> None:
     """Give some of the example `members` a main representative who has agreed to be listed in the contacts.
 
     Both dictionaries are keyed by the members' slugs.
     """
     for slug, entry in contacts.items():
         member = members[slug]
-        person = demo_user(slug, make_password(None), phone=member.contact_phone, in_contacts=True, **entry)
+        person = _build_demo_user(slug, make_password(None), phone=member.contact_phone, in_contacts=True, **entry)
         person.save()
         EmailAddress.objects.create(user=person, email=person.email, verified=True, primary=True)
         Representative.objects.create(member=member, user=person, role=Representative.Role.OWNER)
 
 
-def example_dealings(dealings: dict[str, Any], member: Member, coordinator: User) -> None:
+def _create_demo_notes_task_and_email(dealings: dict[str, Any], member: Member, coordinator: User) -> None:
     """Create the coordinator's notes and task about the member, and the record of an email to it."""
     now = timezone.now()
     for entry in dealings["notes"]:
@@ -251,7 +251,7 @@ def example_dealings(dealings: dict[str, Any], member: Member, coordinator: User
     mailing.members.add(member)
 
 
-def example(applicant: User, name: str, code: str) -> Application:
+def _create_demo_application(applicant: User, name: str, code: str) -> Application:
     """Create and return an example draft application that is ready to submit."""
     draft = Application.objects.create(
         applicant=applicant,
@@ -275,7 +275,7 @@ def example(applicant: User, name: str, code: str) -> Application:
     return draft
 
 
-def steps_to(stage: str, applicant: User, coordinator: User, voters: list[User]) -> list[tuple[Any, ...]]:
+def _verbs_to_reach_stage(stage: str, applicant: User, coordinator: User, voters: list[User]) -> list[tuple[Any, ...]]:
     """Return the workflow actions that bring a demo draft to `stage`, each as (action, user, *other arguments).
 
     `stage` is a status such as "voting" or "approved". Together the stages produce every kind of application email.
@@ -283,7 +283,7 @@ def steps_to(stage: str, applicant: User, coordinator: User, voters: list[User])
     demo.
     """
     last, objecting, *others = reversed(voters)
-    founder = required(founder_of(objecting))
+    founder = require_not_none(founder_user_votes_for(objecting))
 
     def votes(*choices: str, by: list[User] | None = None) -> list[tuple[Any, ...]]:
         """Return a `cast_vote` step for each choice, paired with the voters in order. Extra choices are dropped."""
@@ -343,7 +343,7 @@ def steps_to(stage: str, applicant: User, coordinator: User, voters: list[User])
     return [(joining.submit, applicant), *steps[stage]]
 
 
-def run_step(application: Application, verb: Verb[Any, ..., Any], by: User | None, *args: Any) -> None:
+def _run_workflow_verb(application: Application, verb: Verb[Any, ..., Any], by: User | None, *args: Any) -> None:
     """Run the workflow action `verb` on a demo application as the user `by`, without waiting for real time to pass.
 
     The application's queued emails are first marked as sent. Before a ballot is closed, its end is moved to now.
@@ -356,10 +356,10 @@ def run_step(application: Application, verb: Verb[Any, ..., Any], by: User | Non
     kwargs = {}
     if verb is voting.cast_vote and by:
         # The example votes are cast through emailed links.
-        kwargs["link"] = VoteLink.make(ballots.get(), required(founder_of(by)), by)
+        kwargs["link"] = VoteLink.make(ballots.get(), require_not_none(founder_user_votes_for(by)), by)
     if verb is balloting.close_voting:
         # Move the early closing time, or else the deadline, to now, so that the ballot can be closed.
-        with guard_lifted():
+        with allow_ballot_writes():
             closes_early = ballots.filter(closes_early_at__isnull=False).update(closes_early_at=now)
             if not closes_early:
                 ballots.update(opened_at=now - timedelta(days=14), closes_at=now)

@@ -26,7 +26,7 @@ from cluster_portal.base.text.typed_lists import listed
 CONTEXT_LENGTH = 60
 
 
-def own_field(model: models.Model | type[models.Model], name: str) -> models.Field:
+def get_forward_field(model: models.Model | type[models.Model], name: str) -> models.Field:
     """Return the model's field of this name. Raises FieldDoesNotExist if it is missing or is a reverse relation."""
     field = model._meta.get_field(name)
     if not isinstance(field, models.Field):
@@ -34,7 +34,7 @@ def own_field(model: models.Model | type[models.Model], name: str) -> models.Fie
     return field
 
 
-def values(record: models.Model, names: Iterable[str]) -> dict[str, Any]:
+def snapshot_field_values(record: models.Model, names: Iterable[str]) -> dict[str, Any]:
     """Return the record's current values by field name, for later comparison.
 
     Related objects are given as primary keys, and files as their names.
@@ -44,17 +44,17 @@ def values(record: models.Model, names: Iterable[str]) -> dict[str, Any]:
 
 def _snapshot_value(record: models.Model, name: str) -> object:
     """Return a field's value in a form that can be compared later: related objects as primary keys, files as names."""
-    field = own_field(record, name)
+    field = get_forward_field(record, name)
     if field.many_to_many:
         if not record.pk:
             return []
         return sorted(item.pk for item in getattr(record, name).all())
     if isinstance(field, models.FileField):
         return getattr(record, name).name or ""
-    return comparable(getattr(record, field.attname))
+    return normalise_for_comparison(getattr(record, field.attname))
 
 
-def comparable(value: object) -> object:
+def normalise_for_comparison(value: object) -> object:
     """Normalise a model or form value so that the two can be compared. Model instances become primary keys."""
     if isinstance(value, models.Model):
         return value.pk
@@ -93,17 +93,17 @@ class Change:
         """Return the previous value as readable text, or "" for a picture."""
         if self.is_picture:
             return ""
-        return in_words(self.field, self.before)
+        return format_field_value(self.field, self.before)
 
     @property
     def new(self) -> str:
         """Return the new value as readable text, or a short notice for a picture."""
         if self.is_picture:
-            return self.logo_notice
-        return in_words(self.field, self.after)
+            return self.logo_change_text
+        return format_field_value(self.field, self.after)
 
     @property
-    def logo_notice(self) -> str:
+    def logo_change_text(self) -> str:
         """Return "New logo" or "Logo removed", which is shown instead of the old and new values of a picture field."""
         return _("New logo") if self.after else _("Logo removed")
 
@@ -121,13 +121,13 @@ class Change:
         return isinstance(self.field, models.ImageField) or str(self.after).startswith("<svg ")
 
     @property
-    def difference(self) -> tuple[str, str]:
+    def shortened_old_and_new(self) -> tuple[str, str]:
         """Return the changed field's old and new text, replacing most of a long common beginning with "…".
 
         Lists truncate long texts, which would otherwise hide the change.
         """
-        old = plain.on_one_line(self.old)
-        new = plain.on_one_line(self.new)
+        old = plain.join_into_one_line(self.old)
+        new = plain.join_into_one_line(self.new)
         common_length = _common_prefix_length(old, new)
         start = word_start(old, common_length - CONTEXT_LENGTH)
         if start == 0:
@@ -135,7 +135,7 @@ class Change:
         return f"… {old[start:]}", f"… {new[start:]}"
 
     @property
-    def sides(self) -> dict[str, list[Passage]]:
+    def word_diff(self) -> dict[str, list[Passage]]:
         """Compare the field's old and new text word by word, and return {"old": passages, "new": passages}.
 
         Each passage is a run of words, with a flag for whether it differs. Long unchanged passages are shortened.
@@ -149,7 +149,7 @@ class Change:
                 if not text:
                     continue
                 if operation == "equal":
-                    sides[side].append(Passage(shortened(text), differs=False))
+                    sides[side].append(Passage(_truncate_middle(text), differs=False))
                 else:
                     sides[side].append(Passage(text, differs=True))
         return sides
@@ -163,7 +163,7 @@ def _common_prefix_length(first: str, second: str) -> int:
     return min(len(first), len(second))
 
 
-def shortened(text: str) -> str:
+def _truncate_middle(text: str) -> str:
     """Replace the middle of a long text with an ellipsis, cutting between words."""
     if len(text) <= 3 * CONTEXT_LENGTH:
         return text
@@ -172,19 +172,19 @@ def shortened(text: str) -> str:
     return f"{beginning} … {end}"
 
 
-def changes(model: type[models.Model], before: dict[str, Any], after: dict[str, Any]) -> list[Change]:
+def diff_field_values(model: type[models.Model], before: dict[str, Any], after: dict[str, Any]) -> list[Change]:
     """Return a `Change` for each field whose value differs between the dictionaries `before` and `after`.
 
     All falsy values, such as None, "" and 0, count as equal.
     """
     return [
-        Change(own_field(model, name), old, after[name])
+        Change(get_forward_field(model, name), old, after[name])
         for name, old in before.items()
         if (old or "") != (after[name] or "")
     ]
 
 
-def in_words(field: Any, value: Any) -> str:
+def format_field_value(field: Any, value: Any) -> str:
     """Format a model field's value as readable text. An empty value gives "".
 
     Related objects may be given as primary keys, or as instances to save queries.

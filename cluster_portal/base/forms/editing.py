@@ -15,16 +15,24 @@ from django.utils.datastructures import MultiValueDict
 from django.utils.functional import Promise, cached_property
 from django.utils.translation import gettext
 
-from cluster_portal.base.forms.changes import Change, changes, comparable, in_words, last_editor, own_field, values
+from cluster_portal.base.forms.changes import (
+    Change,
+    diff_field_values,
+    format_field_value,
+    get_forward_field,
+    last_editor,
+    normalise_for_comparison,
+    snapshot_field_values,
+)
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.shortening import shorten
 
 # The number of characters of a stored value that the message about an edit conflict quotes.
 QUOTED_LENGTH = 200
 
 
-class SeenField(forms.CharField):
+class ShownStateField(forms.CharField):
     """A hidden field that carries the record's state at the time when the page was rendered."""
 
     widget = forms.HiddenInput
@@ -34,7 +42,7 @@ class SeenField(forms.CharField):
         return False
 
 
-class SeenForm(Prompts, forms.Form):
+class OptimisticLockForm(Prompts, forms.Form):
     """A form that rejects the first submit if `state` has changed since the page was rendered.
 
     The caller must lock the record before computing `state`.
@@ -43,7 +51,7 @@ class SeenForm(Prompts, forms.Form):
     # The error message for a stale page. It says what has changed and what to do.
     stale: str | Promise
 
-    seen = SeenField(label="", required=False)
+    seen = ShownStateField(label="", required=False)
 
     def __init__(self, *args: Any, state: str, **kwargs: Any) -> None:
         """Put `state`, a fingerprint of the displayed data, into a hidden field to detect concurrent changes."""
@@ -65,12 +73,12 @@ class SeenForm(Prompts, forms.Form):
         if self.data.get("seen", current_state) != current_state:
             message = self.why_stale()
             # The page is shown again with the current state, so that a second submit is accepted.
-            self.data = copy_with(self.data, "seen", current_state)
+            self.data = copy_data_with_value(self.data, "seen", current_state)
             raise forms.ValidationError(message, code="stale")
         return cleaned
 
 
-class OpenedForm(Prompts, forms.ModelForm):
+class OptimisticLockModelForm(Prompts, forms.ModelForm):
     """A model form whose hidden field `seen` carries a fingerprint of each value that the page displayed.
 
     The caller must lock the record, and load it after taking the lock.
@@ -79,20 +87,20 @@ class OpenedForm(Prompts, forms.ModelForm):
     # True if an unsaved instance is already in effect (a default), so that it can be stale too.
     holds_unsaved: ClassVar[bool] = False
 
-    seen = SeenField(label="", required=False)
+    seen = ShownStateField(label="", required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Remember the record's stored values, and put their hashes into a hidden field to detect concurrent edits."""
         super().__init__(*args, **kwargs)
-        model_field_names = {field.name for field in model_fields(self.instance)}
+        model_field_names = {field.name for field in writable_model_fields(self.instance)}
         self.names = [name for name in self.fields if name in model_field_names]
         # The stored values are copied first, because validation writes the submitted ones into the instance.
         self.stored: dict[str, Any] = {}
         if self.instance.pk or self.holds_unsaved:
-            self.stored = values(self.instance, self.names)
-        self.initial["seen"] = json.dumps(digests(self.stored))
+            self.stored = snapshot_field_values(self.instance, self.names)
+        self.initial["seen"] = json.dumps(hash_field_values(self.stored))
 
-    def fingerprints(self) -> dict[str, str]:
+    def shown_value_hashes(self) -> dict[str, str]:
         """Return the hashes of the values that the page displayed, by field name, from the hidden field `seen`.
 
         Return {} if that field is missing or malformed.
@@ -105,45 +113,45 @@ class OpenedForm(Prompts, forms.ModelForm):
 
     def changed_meanwhile(self) -> list[str]:
         """Return the names of the fields whose stored value has changed since the page was rendered."""
-        seen = self.fingerprints()
-        return [name for name, current in digests(self.stored).items() if seen.get(name, current) != current]
+        seen = self.shown_value_hashes()
+        return [name for name, current in hash_field_values(self.stored).items() if seen.get(name, current) != current]
 
-    def leave_to_others(self) -> None:
+    def drop_unedited_stale_fields(self) -> None:
         """Remove from `cleaned_data` the fields that someone else has changed and this user has not edited.
 
         Two people who edit different fields then both keep their changes.
         """
         for name in self.changed_meanwhile():
-            if name in self.cleaned_data and self.is_as_shown(name, self.cleaned_data[name]):
+            if name in self.cleaned_data and self.matches_shown_value(name, self.cleaned_data[name]):
                 del self.cleaned_data[name]
 
-    def is_as_shown(self, name: str, sent: object) -> bool:
+    def matches_shown_value(self, name: str, sent: object) -> bool:
         """Return whether the submitted value of a field equals the value that the page displayed."""
-        return digests({name: comparable(sent)})[name] == self.fingerprints()[name]
+        return hash_field_values({name: normalise_for_comparison(sent)})[name] == self.shown_value_hashes()[name]
 
-    def seen_once_saved(self, stored: dict[str, Any]) -> str:
+    def value_hashes_after_save(self, stored: dict[str, Any]) -> str:
         """Return the new value for the hidden field `seen`, for a page that stays open after saving.
 
         That field detects concurrent edits: it is JSON with a hash of each displayed value. The saved fields get new
         hashes from `stored`, the record's values after saving. The other fields keep their hashes, because the page
         still displays their old values.
         """
-        saved = digests({name: stored[name] for name in self.names if name in self.cleaned_data})
-        return json.dumps({**self.fingerprints(), **saved})
+        saved = hash_field_values({name: stored[name] for name in self.names if name in self.cleaned_data})
+        return json.dumps({**self.shown_value_hashes(), **saved})
 
     def show_as_seen(self, stored: dict[str, Any]) -> None:
         """Update the hidden field that detects concurrent edits, so that the next submit is not rejected as stale.
 
         `stored` has the record's current values by field name.
         """
-        self.data = copy_with(self.data, self.add_prefix("seen"), json.dumps(digests(stored)))
+        self.data = copy_data_with_value(self.data, self.add_prefix("seen"), json.dumps(hash_field_values(stored)))
 
     def stored_in_words(self, name: str) -> str:
         """Return the stored value of a field as readable text."""
-        return in_words(own_field(self.instance, name), self.stored[name])
+        return format_field_value(get_forward_field(self.instance, name), self.stored[name])
 
 
-class EditForm(OpenedForm):
+class EditForm(OptimisticLockModelForm):
     """A model form that does not silently overwrite what someone else has saved since the page was rendered.
 
     A stale page is rejected once. The user's input is preserved, the error says who changed what, and a second submit
@@ -169,7 +177,7 @@ class EditForm(OpenedForm):
             submitted = field.clean(self[name].data)
         except forms.ValidationError:
             return True
-        return not self.is_as_shown(name, submitted)
+        return not self.matches_shown_value(name, submitted)
 
     def clean(self) -> dict[str, Any]:
         """Reject the form once if someone else changed the record while this user was editing it.
@@ -214,10 +222,10 @@ class EditForm(OpenedForm):
 
     def edits(self) -> list[Change]:
         """Return the changes that `save` has made to the record. Call it after saving."""
-        return changes(type(self.instance), self.stored, values(self.instance, self.names))
+        return diff_field_values(type(self.instance), self.stored, snapshot_field_values(self.instance, self.names))
 
 
-def copy_with(data: Mapping[str, Any], name: str, value: str) -> Mapping[str, Any]:
+def copy_data_with_value(data: Mapping[str, Any], name: str, value: str) -> Mapping[str, Any]:
     """Return a copy of a form's submitted data with one value replaced."""
     if isinstance(data, MultiValueDict):
         # Unlike the original, the copy of a QueryDict is mutable.
@@ -227,12 +235,12 @@ def copy_with(data: Mapping[str, Any], name: str, value: str) -> Mapping[str, An
     return {**data, name: value}
 
 
-def model_fields(record: Model | type[Model]) -> list[Field]:
+def writable_model_fields(record: Model | type[Model]) -> list[Field]:
     """Return the concrete and many-to-many fields of a model, which are the ones that a form can write."""
     return [*record._meta.concrete_fields, *record._meta.many_to_many]
 
 
-def digests(stored: dict[str, Any]) -> dict[str, str]:
+def hash_field_values(stored: dict[str, Any]) -> dict[str, str]:
     """Return a short hash of each value in the dictionary, under the same key."""
     return {name: sha256(repr(value).encode()).hexdigest()[:16] for name, value in stored.items()}
 
@@ -241,7 +249,7 @@ def digests(stored: dict[str, Any]) -> dict[str, str]:
 MORE_ROWS = 100
 
 
-class RecordRows(forms.BaseModelFormSet):
+class RecordFormSet(forms.BaseModelFormSet):
     """A model formset that tolerates records which someone else has deleted since the page was rendered.
 
     Their rows are dropped, and the formset is rejected once with a message that says so.
@@ -261,7 +269,7 @@ class RecordRows(forms.BaseModelFormSet):
     def drop_deleted_rows(self) -> bool:
         """Remove the rows of deleted records from the submitted data, and return whether there were any."""
         existing_pks = {str(record.pk) for record in self.get_queryset()}
-        pk_name = required(required(self.model)._meta.pk).name
+        pk_name = require_not_none(require_not_none(self.model)._meta.pk).name
         # Django caps this count at `absolute_max`, whatever the request claims.
         total = self.total_form_count()
         initial = min(self.initial_form_count(), total)
@@ -281,7 +289,7 @@ class RecordRows(forms.BaseModelFormSet):
     def _renumbered_data(self, rows: list[int]) -> QueryDict:
         """Return a mutable copy of the submitted data that has only these rows, renumbered from 0."""
         new_indexes = {str(row): index for index, row in enumerate(rows)}
-        row_field = re.compile(rf"{re.escape(required(self.prefix))}-(?P<row>\d+)-(?P<field>.+)")
+        row_field = re.compile(rf"{re.escape(require_not_none(self.prefix))}-(?P<row>\d+)-(?P<field>.+)")
         data = copy(self.data)
         renamed = {}
         for name, submitted in self.data.lists():

@@ -22,7 +22,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.text import plain, rendering
 from cluster_portal.base.text.cleaning import LongTextField, clean_text
 from cluster_portal.base.text.converting import FullConverter, SimpleConverter, UnfitHtml
-from cluster_portal.base.text.tabbed_rows import with_outer_cells
+from cluster_portal.base.text.tabbed_rows import fill_empty_outer_cells
 
 # A refused text may be of any length. Beyond this one it is shown as it is, because rendering it would take too long.
 RENDERED_LENGTH_MAX = 100_000
@@ -44,7 +44,7 @@ TOOLS = {
 
 
 @dataclass(frozen=True)
-class Profile:
+class EditorProfile:
     """The formatting that one kind of text may have, and its conversion in both directions."""
 
     # The keys of `TOOLS` that the toolbar offers. The editor accepts no other formatting, even if it is pasted.
@@ -63,33 +63,33 @@ class Profile:
             return mark_safe(linebreaks(text, autoescape=True))
         return mark_safe(self.render(text))
 
-    def as_words(self, text: str) -> str:
+    def strip_markup(self, text: str) -> str:
         """Return a text without its markup."""
-        return plain.as_lines(self.as_html(text))
+        return plain.html_to_text_lines(self.as_html(text))
 
-    def submitted(self, data: Mapping[str, Any], name: str) -> str:
+    def submitted_markdown(self, data: Mapping[str, Any], name: str) -> str:
         """Return the Markdown that a form's `data` has for the field `name`, whether from the editor or as typed."""
         html = data.get(f"{name}_html")
         if html is None:
-            return with_outer_cells(data.get(name) or "")
-        return _converted(html, self)
+            return fill_empty_outer_cells(data.get(name) or "")
+        return _html_to_markdown(html, self)
 
     def render_ahead(self, data: Mapping[str, object], name: str) -> None:
         """Convert and render a submitted text before a lock is taken, so that its form finds the results cached."""
-        self.as_words(self.submitted(data, name).strip())
+        self.strip_markup(self.submitted_markdown(data, name).strip())
 
 
 @lru_cache(maxsize=8)
-def _converted(html: str, profile: Profile) -> str:
+def _html_to_markdown(html: str, profile: EditorProfile) -> str:
     """Return the editor's HTML as Markdown, or only its words if the HTML is refused."""
     try:
         return clean_text(profile.converter().markdown(html))
     except UnfitHtml:
-        return _Unformatted(profile.converter().unformatted(html))
+        return _Unformatted(profile.converter().html_to_plain_paragraphs(html))
 
 
 # For emails and descriptions.
-SIMPLE = Profile(("bullets", "numbers", "link", "undo"), rendering.as_html, SimpleConverter)
+SIMPLE = EditorProfile(("bullets", "numbers", "link", "undo"), rendering.as_html, SimpleConverter)
 
 
 class _Unformatted(str):
@@ -101,7 +101,7 @@ class Editor(forms.Textarea):
 
     template_name = "includes/editor.html"
 
-    def __init__(self, profile: Profile, attrs: dict[str, Any] | None = None) -> None:
+    def __init__(self, profile: EditorProfile, attrs: dict[str, Any] | None = None) -> None:
         """Set up an editor with the tools of `profile`."""
         super().__init__(attrs)
         self.profile = profile
@@ -125,7 +125,7 @@ class Editor(forms.Textarea):
 
     def value_from_datadict(self, data: Mapping[str, Any], files: object, name: str) -> str:
         """Return the submitted text as Markdown."""
-        return self.profile.submitted(data, name)
+        return self.profile.submitted_markdown(data, name)
 
     def value_omitted_from_data(self, data: Mapping[str, Any], files: object, name: str) -> bool:
         """Return whether the request has the text in neither format."""
@@ -151,7 +151,7 @@ class EditorField(forms.CharField):
 
     bound_field_class = EditedText
 
-    def __init__(self, *, profile: Profile = SIMPLE, **kwargs: Any) -> None:
+    def __init__(self, *, profile: EditorProfile = SIMPLE, **kwargs: Any) -> None:
         """Build the field with an `Editor`. Of a `widget` that is passed, only the attributes are used."""
         attrs = getattr(kwargs.pop("widget", None), "attrs", None)
         super().__init__(widget=Editor(profile, attrs), strip=False, **kwargs)
@@ -174,4 +174,4 @@ class FormattedField(LongTextField):
 
     def in_words(self, text: str) -> str:
         """Return the text without its markup, for a history or a message about conflicting edits."""
-        return self.profile.as_words(text)
+        return self.profile.strip_markup(text)

@@ -31,9 +31,9 @@ class Prompts(forms.BaseForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Build the form, then replace its fields' generic error messages with ones that say what to enter."""
         super().__init__(*args, **kwargs)
-        self.prompt_fields()
+        self.customise_field_messages()
 
-    def prompt_fields(self) -> None:
+    def customise_field_messages(self) -> None:
         """Give every field specific error messages, a label for its blank choice and a clearer length check.
 
         The messages come from the form's `prompts`. A form that adds fields in `__init__` must call this again.
@@ -58,11 +58,11 @@ def set_error_messages(name: str, field: forms.Field, prompt: str | Promise | No
     that the field declares itself are kept, except a phone field's error for an invalid number.
     """
     messages: dict[str, Any] = field.error_messages
-    if messages["required"] == default_message(field, "required"):
+    if messages["required"] == _default_error_message(field, "required"):
         messages["required"] = prompt or format_lazy(_("Fill in “{label}”."), label=field.label or pretty_name(name))
     if prompt and isinstance(field, STRICT_FIELDS):
         for code in INVALID_VALUE_CODES:
-            if messages.get(code) == default_message(field, code):
+            if messages.get(code) == _default_error_message(field, code):
                 messages[code] = prompt
     if isinstance(field, PhoneNumberField):
         messages["invalid"] = WRITE_THE_NUMBER
@@ -118,7 +118,7 @@ def allow_overlong_input(field: forms.Field) -> None:
     field.validators = validators
 
 
-def default_message(field: forms.Field, code: str) -> str | Promise | None:
+def _default_error_message(field: forms.Field, code: str) -> str | Promise | None:
     """Return the default error message of the field's class for this error code, or None if it has none."""
     for cls in type(field).__mro__:
         messages: Mapping[str, str | Promise] = vars(cls).get("default_error_messages", {})

@@ -20,7 +20,7 @@ from django.utils import timezone
 from django.utils.crypto import get_random_string
 
 from cluster_portal.base.models import UnsentForm
-from cluster_portal.base.requests.rate_limits import client, count_and_allow
+from cluster_portal.base.requests.rate_limits import client_ip, count_and_check_limit
 
 View = TypeVar("View", bound=Callable[..., HttpResponseBase])
 COOKIE = f"{settings.COOKIE_PREFIX}unsent"
@@ -33,22 +33,22 @@ OF_ONE_CLIENT = 20
 OF_ALL = 200
 
 
-def keeps_typed(view: View) -> View:
+def preserves_unsent_input(view: View) -> View:
     """Mark a view so that form input posted to it after the session expired is stored instead of being lost.
 
-    After the user has logged in again, the view gets the input back by calling `typed`.
+    After the user has logged in again, the view gets the input back by calling `recover_unsent_input`.
     """
-    vars(view)["keeps_typed"] = True
+    vars(view)["preserves_unsent_input"] = True
     return view
 
 
-def keep(request: HttpRequest, view: Callable[..., HttpResponseBase], response: HttpResponseBase) -> bool:
+def store_unsent_input(request: HttpRequest, view: Callable[..., HttpResponseBase], response: HttpResponseBase) -> bool:
     """Store a rejected POST's form input so that it can be restored after a log-in, and return whether it was stored.
 
     A cookie with its key is set on `response`. Nothing is stored if the request is not a POST, `view` is not marked
-    with `keeps_typed`, or a size or rate limit is exceeded. Files are never stored.
+    with `preserves_unsent_input`, or a size or rate limit is exceeded. Files are never stored.
     """
-    if request.method != "POST" or not getattr(view, "keeps_typed", False):
+    if request.method != "POST" or not getattr(view, "preserves_unsent_input", False):
         return False
     fields = {
         name: values
@@ -58,7 +58,7 @@ def keep(request: HttpRequest, view: Callable[..., HttpResponseBase], response: 
     text = json.dumps(fields, ensure_ascii=False)
     if len(text.encode()) > BYTES_MAX:
         return False
-    if not count_and_allow("unsent", client(request), amount=OF_ONE_CLIENT, seconds=SECONDS):
+    if not count_and_check_limit("unsent", client_ip(request), amount=OF_ONE_CLIENT, seconds=SECONDS):
         return False
     key = get_random_string(32)
     # Each browser has at most one stored form.
@@ -70,12 +70,12 @@ def keep(request: HttpRequest, view: Callable[..., HttpResponseBase], response: 
     return True
 
 
-def an_hour_ago() -> datetime:
+def expiry_cutoff() -> datetime:
     """Return the time before which stored forms have expired."""
     return timezone.now() - timedelta(seconds=SECONDS)
 
 
-def typed(request: HttpRequest, path: str = "") -> QueryDict | None:
+def recover_unsent_input(request: HttpRequest, path: str = "") -> QueryDict | None:
     """Return the input that the user posted to this page after their session had expired, to refill the form.
 
     Return None if none is stored. Pass `path` to get the input of another page. If this request submits the form again,
@@ -84,7 +84,7 @@ def typed(request: HttpRequest, path: str = "") -> QueryDict | None:
     key = request.COOKIES.get(COOKIE)
     if not key:
         return None
-    stored = UnsentForm.objects.filter(key=key, kept_at__gt=an_hour_ago()).first()
+    stored = UnsentForm.objects.filter(key=key, kept_at__gt=expiry_cutoff()).first()
     if stored is None:
         return None
     fields = QueryDict(mutable=True)

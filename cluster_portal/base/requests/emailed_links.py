@@ -5,7 +5,7 @@ therefore moves the token into a cookie that is limited to that page. It then re
 reference, which grants no access by itself. A GET changes no data, so email scanners do no harm.
 
 A link belongs to one person but may have been forwarded. A view that acts or shows data in that person's name must call
-`only_for`.
+`refuse_other_user`.
 """
 
 import re
@@ -26,7 +26,7 @@ from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.cache import never_cache
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 
 View = TypeVar("View", bound=Callable[..., HttpResponseBase])
 SALT = "cluster_portal.emailed_links"
@@ -42,12 +42,12 @@ OPEN_AGAIN = _(
 )
 
 
-def reference(token: str) -> str:
+def public_token_hash(token: str) -> str:
     """Return a short, non-secret hash of an emailed link's token, which replaces the token in URLs."""
     return salted_hmac(SALT, token, algorithm="sha256").hexdigest()[:16]
 
 
-class ForAnother(Exception):
+class LinkForAnotherUser(Exception):
     """The logged-in user is not the person to whom the link was sent."""
 
     def __init__(self, typed: str) -> None:
@@ -56,17 +56,17 @@ class ForAnother(Exception):
         self.typed = typed
 
 
-def only_for(person: AbstractBaseUser, request: HttpRequest, typed: str = "") -> None:
+def refuse_other_user(person: AbstractBaseUser, request: HttpRequest, typed: str = "") -> None:
     """Raise ForAnother if someone other than the link's owner, `person`, is logged in.
 
     The error page explains how to continue, and displays `typed` so that the user's input is not lost. Anonymous
     visitors are allowed, because the link itself authenticates them.
     """
     if request.user.is_authenticated and request.user != person:
-        raise ForAnother(typed)
+        raise LinkForAnotherUser(typed)
 
 
-def by_emailed_link(view: View) -> View:
+def moves_url_token_to_cookie(view: View) -> View:
     """Decorate a view that is opened by an emailed link, so that its token moves from the URL into a cookie.
 
     The view needs no log-in and is never cached. It receives the real token, or "" if the cookie is missing or has
@@ -84,13 +84,13 @@ def by_emailed_link(view: View) -> View:
         """
         is_reference = REFERENCE.fullmatch(token) is not None
         if not is_reference and request.method != "POST":
-            return redirect_with_cookie(path_with_reference(request, token), request, token)
+            return _redirect_with_token_cookie(_path_with_token_hash(request, token), request, token)
         if is_reference:
             token = token_in_cookie(request, token)
         try:
             response = view(request, token, **kwargs)
-        except ForAnother as refusal:
-            context = {"page": path_with_reference(request, token), "typed": refusal.typed}
+        except LinkForAnotherUser as refusal:
+            context = {"page": _path_with_token_hash(request, token), "typed": refusal.typed}
             response = render(request, "another_account.html", context, status=403)
         if is_reference and token:
             set_token_cookies(response, request, token)
@@ -99,26 +99,26 @@ def by_emailed_link(view: View) -> View:
     return cast(View, wrapper)
 
 
-def lead_on(request: HttpRequest, view_name: str, token: str) -> HttpResponseBase:
+def redirect_with_new_token(request: HttpRequest, view_name: str, token: str) -> HttpResponseBase:
     """Redirect to the view `view_name` as if the user had opened an emailed link with the new secret `token`.
 
     The token is stored in cookies, and the URL has only its hash. Use this after an action has used up the previous
     token. The new one must be for the same kind of link as the current page.
     """
-    return redirect_with_cookie(reverse(view_name, kwargs={"token": reference(token)}), request, token)
+    return _redirect_with_token_cookie(reverse(view_name, kwargs={"token": public_token_hash(token)}), request, token)
 
 
-def redirect_with_cookie(url: str, request: HttpRequest, token: str) -> HttpResponseBase:
+def _redirect_with_token_cookie(url: str, request: HttpRequest, token: str) -> HttpResponseBase:
     """Return a redirect to `url` that also stores the secret token of an emailed link in cookies."""
     response = HttpResponseRedirect(url)
     set_token_cookies(response, request, token)
     return response
 
 
-def path_with_reference(request: HttpRequest, token: str) -> str:
+def _path_with_token_hash(request: HttpRequest, token: str) -> str:
     """Return the requested page's path in the current language, with the secret token replaced by its public hash."""
-    match = required(request.resolver_match)
-    return reverse(match.view_name, kwargs={**match.kwargs, "token": reference(token)})
+    match = require_not_none(request.resolver_match)
+    return reverse(match.view_name, kwargs={**match.kwargs, "token": public_token_hash(token)})
 
 
 def cookie_name(link: str) -> str:
@@ -135,11 +135,11 @@ def set_token_cookies(response: HttpResponseBase, request: HttpRequest, token: s
 
     The page has a different path in each language, so each language gets its own cookie.
     """
-    link = reference(token)
+    link = public_token_hash(token)
     for language, _name in settings.LANGUAGES:
         with translation.override(language):
             name = cookie_name(link)
-            path = path_with_reference(request, token).partition(link)[0] + f"{link}/"
+            path = _path_with_token_hash(request, token).partition(link)[0] + f"{link}/"
         response.set_cookie(
             name,
             signing.dumps(token, salt=SALT + link),

@@ -12,7 +12,7 @@ WELL_FORMED = re.compile(r"[\w.-]{8,64}", re.ASCII)
 request_id: ContextVar[str] = ContextVar("request_id", default="-")
 
 
-def begin_request(given: str | None = None) -> str:
+def set_request_id(given: str | None = None) -> str:
     """Set and return the request ID for the following log lines of this thread.
 
     `given` is used if it is well-formed, which lets a task log under the ID of the request that caused it. Otherwise a

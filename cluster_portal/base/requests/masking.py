@@ -14,7 +14,7 @@ TOKEN = re.compile(
 )
 
 
-def masked(text: str) -> str:
+def mask_link_tokens(text: str) -> str:
     """Return the text with the token of every emailed link in it replaced by "***"."""
     return TOKEN.sub(r"\1***", text)
 
@@ -24,19 +24,19 @@ class TokenFilter(logging.Filter):
 
     def filter(self, record: logging.LogRecord) -> bool:
         """Mask the secret tokens of emailed links in the log record's message and traceback. No record is dropped."""
-        record.msg = masked(record.getMessage())
+        record.msg = mask_link_tokens(record.getMessage())
         record.args = None
         if record.exc_info and not record.exc_text:
-            record.exc_text = masked(logging.Formatter().formatException(record.exc_info))
+            record.exc_text = mask_link_tokens(logging.Formatter().formatException(record.exc_info))
         return True
 
 
-def masked_event(event: Any, _hint: Any = None) -> Any:
+def mask_sentry_event(event: Any, _hint: Any = None) -> Any:
     """Return a Sentry event with the secret tokens of emailed links masked. This is the `before_send` hook."""
     if isinstance(event, str):
-        return masked(event)
+        return mask_link_tokens(event)
     if isinstance(event, dict):
-        return {name: masked_event(value) for name, value in event.items()}
+        return {name: mask_sentry_event(value) for name, value in event.items()}
     if isinstance(event, list | tuple):
-        return [masked_event(value) for value in event]
+        return [mask_sentry_event(value) for value in event]
     return event

@@ -20,7 +20,7 @@ _results: ContextVar[dict[Hashable, object] | None] = ContextVar("results of thi
 
 
 def memo_middleware(get_response: Callable[[HttpRequest], HttpResponseBase]) -> Callable:
-    """Return middleware that gives each GET or HEAD request an empty memo for `once_per_page`."""
+    """Return middleware that gives each GET or HEAD request an empty memo for `cache_per_request`."""
 
     def middleware(request: HttpRequest) -> HttpResponseBase:
         """Handle the request, and forget whatever was remembered for it."""
@@ -35,7 +35,7 @@ def memo_middleware(get_response: Callable[[HttpRequest], HttpResponseBase]) -> 
     return middleware
 
 
-def once_per_page(function: Callable[[Argument], Result]) -> Callable[[Argument], Result]:
+def cache_per_request(function: Callable[[Argument], Result]) -> Callable[[Argument], Result]:
     """Decorate a function of one argument so that a GET or HEAD request calls it only once for each value.
 
     The result is shared, so callers must not modify it.

@@ -7,7 +7,7 @@ from django.contrib.messages.storage.cookie import CookieStorage
 from django.contrib.messages.storage.fallback import FallbackStorage
 from django.contrib.messages.storage.session import SessionStorage
 
-from cluster_portal.base.text.cleaning import single_marks
+from cluster_portal.base.text.cleaning import collapse_doubled_quotes
 
 COOKIE = f"{settings.COOKIE_PREFIX}messages"
 
@@ -25,4 +25,4 @@ class Messages(FallbackStorage):
 
     def add(self, level: int, message: Any, extra_tags: str | None = "") -> None:
         """Queue a message for the user, after replacing each doubled quotation mark in it with a single one."""
-        super().add(level, single_marks(message), extra_tags)
+        super().add(level, collapse_doubled_quotes(message), extra_tags)

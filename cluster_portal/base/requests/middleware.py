@@ -17,7 +17,7 @@ from django.views.defaults import bad_request
 from pghistory import middleware as pghistory_middleware
 
 from cluster_portal.base.forms import unsent
-from cluster_portal.base.requests.masking import masked
+from cluster_portal.base.requests.masking import mask_link_tokens
 
 METHODS = ("GET", "HEAD", "POST", "OPTIONS")
 # The names of the URL parameters that carry a secret from an emailed link.
@@ -60,7 +60,7 @@ class LogInMiddleware(LoginRequiredMiddleware):
         response = super().handle_no_permission(request, view_func)
         if request.method != "POST":
             return response
-        if unsent.keep(request, view_func, response):
+        if unsent.store_unsent_input(request, view_func, response):
             message = _(
                 "You were logged out in the meantime, so nothing is saved yet. Log in: what you typed has been kept."
             )
@@ -107,4 +107,4 @@ class HistoryMiddleware(pghistory_middleware.HistoryMiddleware):
     def get_context(self, request: HttpRequest) -> dict[str, Any]:
         """Return the user and URL to store in the change history, with secret tokens in the URL masked."""
         context = super().get_context(request)
-        return {**context, "url": masked(context["url"])}
+        return {**context, "url": mask_link_tokens(context["url"])}

@@ -24,7 +24,7 @@ from django.http import HttpRequest
 from django.http.response import HttpResponseBase
 from django.utils.deprecation import MiddlewareMixin
 
-from cluster_portal.base.requests.rate_limits import client, count_and_allow
+from cluster_portal.base.requests.rate_limits import client_ip, count_and_check_limit
 
 STAFF_IDLE_SECONDS = 12 * 3600
 ANONYMOUS_SECONDS = 3600
@@ -37,7 +37,7 @@ LAST_USE_UPDATE_SECONDS = 600
 
 
 @receiver(user_logged_in)
-def start_session(request: HttpRequest, **_context: Any) -> None:
+def _record_login_and_set_expiry(request: HttpRequest, **_context: Any) -> None:
     """Record the time of the log-in in the session, and make it end with the browser if the user chose that."""
     request.session["began"] = request.session["used"] = time.time()
     if request.session.pop(ENDS_WITH_BROWSER, False):
@@ -81,8 +81,8 @@ class SessionEndMiddleware(MiddlewareMixin):
         if not session.modified or session.is_empty() or auth.SESSION_KEY in session:
             return response
         is_new = session.session_key is None
-        if is_new and not count_and_allow(
-            "sessions", client(request), amount=STRANGERS_OF_ONE_CLIENT, seconds=ANONYMOUS_SECONDS
+        if is_new and not count_and_check_limit(
+            "sessions", client_ip(request), amount=STRANGERS_OF_ONE_CLIENT, seconds=ANONYMOUS_SECONDS
         ):
             session.clear()
             return respond_429(request)

@@ -58,7 +58,7 @@ class Timeouts:
             if not poller.poll(1000 * timeout):
                 if is_cancelled:
                     raise OperationalError("the connection to PostgreSQL is lost")
-                if is_new or not server_responds(connection):
+                if is_new or not _is_database_responding(connection):
                     self.given_up_until = monotonic() + 2 * SILENCE
                     raise OperationalError("PostgreSQL does not answer")
             if self.seconds and not is_cancelled and monotonic() - begun > self.seconds:
@@ -67,7 +67,7 @@ class Timeouts:
         self.given_up_until = 0.0
 
 
-def server_responds(connection: Any) -> bool:
+def _is_database_responding(connection: Any) -> bool:
     """Return whether the server behind this psycopg2 connection answers on a new socket."""
     with socket.socket(fileno=os.dup(connection.fileno())) as existing, socket.socket(existing.family) as probe:
         probe.settimeout(GREETING)

@@ -6,7 +6,7 @@ from django.utils.safestring import SafeString
 
 from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.base.uploads.light_copies import LOGO_SUFFIX
-from cluster_portal.base.uploads.photos import source_attributes
+from cluster_portal.base.uploads.photos import img_tag_attributes
 
 register = template.Library()
 # A phone has three or four pixels where a computer has one, and would choose the large file for any photograph. It is
@@ -22,7 +22,7 @@ def photo(file_name: str, alt: str, sizes: str = "100vw", is_lazy: bool = True, 
     not give the photograph `width: auto`.
     """
     loading = "lazy" if is_lazy else "eager"
-    source = source_attributes(cached_reverse("media", file_name), f"{ON_PHONES}, {sizes}")
+    source = img_tag_attributes(cached_reverse("media", file_name), f"{ON_PHONES}, {sizes}")
     return format_html('<img {} alt="{}" loading="{}" class="{}">', source, alt, loading, classes)
 
 

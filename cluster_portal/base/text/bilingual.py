@@ -21,7 +21,7 @@ class Bilingual:
         """Return the instance's text in the current language, or in the other language if that text is empty."""
         if instance is None:
             return self
-        preferred, fallback = field_order(self.name)
+        preferred, fallback = fields_current_language_first(self.name)
         return getattr(instance, preferred) or getattr(instance, fallback)
 
 
@@ -32,12 +32,12 @@ class BilingualF(F):
 
     def resolve_expression(self, *args: Any, **kwargs: Any) -> Any:
         """Resolve to the field of the current language, or to the other one where that is empty."""
-        preferred, fallback = field_order(self.name)
+        preferred, fallback = fields_current_language_first(self.name)
         text = Coalesce(NullIf(preferred, Value("")), fallback, output_field=TextField())
         return text.resolve_expression(*args, **kwargs)
 
 
-def field_order(name: str) -> tuple[str, str]:
+def fields_current_language_first(name: str) -> tuple[str, str]:
     """Return the field names `<name>_lt` and `<name>_en`, with that of the current language first."""
     if get_language() == "en":
         return f"{name}_en", f"{name}_lt"
@@ -52,7 +52,7 @@ def text_language(instance: object, name: str) -> str:
     """
     if hasattr(instance, "is_only_in_english") and instance.is_only_in_english(name):
         return "en"
-    preferred, fallback = field_order(name)
+    preferred, fallback = fields_current_language_first(name)
     shown_field = preferred
     if not getattr(instance, preferred) and getattr(instance, fallback):
         shown_field = fallback

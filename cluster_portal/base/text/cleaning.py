@@ -55,7 +55,7 @@ def clean_text(text: str) -> str:
     text = without_invisible(LINE_BREAK.sub("\n", text))
     if "\n" not in text.strip():
         text = BLANKS.sub(" ", text.strip())
-    if not is_visible(text):
+    if not _has_visible_characters(text):
         return ""
     return text
 
@@ -63,7 +63,7 @@ def clean_text(text: str) -> str:
 def clean_line(text: str) -> str:
     """Normalise a name or a search query to one line with single spaces, or to "" if nothing in it is visible."""
     text = " ".join(without_invisible(LINE_BREAK.sub("\n", text)).split())
-    if not is_visible(text):
+    if not _has_visible_characters(text):
         return ""
     return text
 
@@ -83,21 +83,21 @@ def without_invisible(text: str) -> str:
     return unicodedata.normalize("NFC", LOOSE_JOINER.sub("", INVISIBLE.sub("", text)))
 
 
-def bare(text: str) -> str:
+def fold_case_and_accents(text: str) -> str:
     """Return the text in lower case and without diacritics, for comparing names and words."""
     letters = unicodedata.normalize("NFKD", text.lower())
     return "".join(filterfalse(unicodedata.combining, letters))
 
 
-def bare_words(text: str) -> list[str]:
+def unaccented_lower_words(text: str) -> list[str]:
     """Split the text into words, in lower case and without diacritics."""
-    return re.findall(r"[^\W_]+", bare(text))
+    return re.findall(r"[^\W_]+", fold_case_and_accents(text))
 
 
 DOUBLED_MARKS = re.compile("([„“”])(</?a[^>]*>)?\\1")
 
 
-def single_marks(words: str | Promise) -> str:
+def collapse_doubled_quotes(words: str | Promise) -> str:
     """Collapse doubled quotation marks, which appear when a message quotes a name that already ends with one.
 
     A string that is marked as safe HTML stays safe.
@@ -108,7 +108,7 @@ def single_marks(words: str | Promise) -> str:
     return collapsed
 
 
-def is_visible(text: str) -> bool:
+def _has_visible_characters(text: str) -> bool:
     """Return whether the text has a letter, number, punctuation mark or symbol. A lone accent does not count.
 
     Invisible characters must have been removed already.
@@ -116,7 +116,7 @@ def is_visible(text: str) -> bool:
     return any(unicodedata.category(character)[0] in "LNPS" for character in text)
 
 
-def clean_address(address: str) -> str:
+def clean_email_address(address: str) -> str:
     """Return the email address without invisible characters, and with its domain in lower-case Unicode.
 
     The local part keeps its case. Text that is not an email address is only cleaned, and left for validators to reject.
@@ -127,7 +127,7 @@ def clean_address(address: str) -> str:
     return f"{local}@{clean_domain(domain)}"
 
 
-def mailbox(address: str) -> str:
+def canonical_email_address(address: str) -> str:
     """Return the email address in lower case, without a "+tag" or dots in its local part.
 
     Many providers deliver all such variants to the same mailbox.
@@ -162,7 +162,7 @@ def clean_domain(domain: str) -> str:
         return domain
 
 
-def ascii_address(address: str) -> str:
+def punycode_email_address(address: str) -> str:
     """Return the email address with its domain in Punycode, as Django sends it to mail servers."""
     local, at, domain = address.rpartition("@")
     return f"{local}{at}{punycode(domain)}"
@@ -183,16 +183,16 @@ class CleanTextMiddleware(MiddlewareMixin):
         for name in [name for name, value in request.COOKIES.items() if "\0" in value]:
             del request.COOKIES[name]
         if request.META.get("QUERY_STRING"):
-            request.GET = self.cleaned(request.GET, clean_line)
+            request.GET = self.clean_query_dict(request.GET, clean_line)
         if request.method == "POST":
             # If the client has disconnected, Django treats the form as empty from then on.
             with suppress(UnreadablePostError):
-                request.POST = self.cleaned(request.POST, clean_text)
+                request.POST = self.clean_query_dict(request.POST, clean_text)
 
-    def cleaned(self, fields: QueryDict, clean: Callable[[str], str]) -> Any:
+    def clean_query_dict(self, fields: QueryDict, clean: Callable[[str], str]) -> Any:
         """Return an immutable copy of the GET or POST parameters with each value normalised by the function `clean`.
 
-        Passwords are left as typed, and email addresses are normalised by `clean_address` instead.
+        Passwords are left as typed, and email addresses are normalised by `clean_email_address` instead.
         """
         result = QueryDict(mutable=True, encoding=fields.encoding)
         for name, values in fields.lists():
@@ -203,12 +203,12 @@ class CleanTextMiddleware(MiddlewareMixin):
     def clean_value(self, name: str, value: str, clean: Callable[[str], str]) -> str:
         """Return the value of the request parameter `name`, normalised by the function `clean`.
 
-        A password is returned unchanged, and an email address is normalised by `clean_address` instead.
+        A password is returned unchanged, and an email address is normalised by `clean_email_address` instead.
         """
         if self.PASSWORD.search(name):
             return value
         if self.ADDRESS.match(name):
-            return clean_address(value)
+            return clean_email_address(value)
         return clean(value)
 
 
@@ -267,10 +267,10 @@ class LongTextField(CleanField, models.TextField):
 class AddressField(CleanField, models.EmailField):
     """A model field for an email address with a normalised domain."""
 
-    clean_value = staticmethod(clean_address)
+    clean_value = staticmethod(clean_email_address)
 
 
-def refuse_mailbox(url: str) -> None:
+def _reject_email_as_website(url: str) -> None:
     """Reject an email address that was entered as a website's URL. A browser would open its domain."""
     try:
         host = urlsplit(url).netloc
@@ -285,7 +285,7 @@ class WebsiteField(CleanField, models.URLField):
     """A model field for an HTTP or HTTPS URL. Its form field assumes https if no scheme is typed, as Django 6 does."""
 
     clean_value = staticmethod(clean_website)
-    default_validators = [URLValidator(["http", "https"]), refuse_mailbox]
+    default_validators = [URLValidator(["http", "https"]), _reject_email_as_website]
 
     def formfield(self, **kwargs: Any) -> Any:
         """Return a form field that assumes "https" for a URL that is typed without a scheme."""

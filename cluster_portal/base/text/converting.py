@@ -53,7 +53,7 @@ class SimpleConverter(MarkdownConverter):
 
     def markdown(self, html: str) -> str:
         """Return the editor's HTML as Markdown. Raises UnfitHtml if the HTML must not be parsed."""
-        _refuse_unfit(html, self.tags)
+        _validate_editor_html(html, self.tags)
         soup = BeautifulSoup(html, "html.parser")
         for paragraph in soup.select("p, h1, h2, h3, h4, h5, h6"):
             if not paragraph.get_text().strip() and not paragraph.img:
@@ -61,22 +61,24 @@ class SimpleConverter(MarkdownConverter):
         for element in reversed(soup.find_all(["ul", "ol"])):
             _drop_empty_items(element, soup)
         for element in soup.find_all(["ul", "ol"]):
-            _mark_items(element)
+            _set_list_item_markers(element)
         return self.convert_soup(soup).strip()
 
-    def unformatted(self, html: str) -> str:
+    def html_to_plain_paragraphs(self, html: str) -> str:
         """Return only the words of any HTML, as paragraphs of Markdown, without parsing it."""
         lines = OVERLONG_ENTITY.sub("", html)
         for pattern, replacement in WITHOUT_MARKUP:
             lines = re.sub(pattern, replacement, lines)
         words = unescape(re.sub(r"<[^<>]*>", "", lines))[:HTML_LENGTH_MAX]
-        return "\n\n".join(self.as_line(self.escape(line, set())) for line in words.splitlines() if line.strip())
+        return "\n\n".join(
+            self.escape_line_start(self.escape(line, set())) for line in words.splitlines() if line.strip()
+        )
 
     def escape(self, text: str, parent_tags: set[str]) -> str:
         """Return running text on one line. None of its characters needs escaping."""
         return text.replace("\n", " ")
 
-    def as_line(self, text: str) -> str:
+    def escape_line_start(self, text: str) -> str:
         """Keep the start of a line from being read as a marker. This format has no escapes but the no-break space."""
         # An empty box would become the same bullet as a filled one.
         text = re.sub(r"^\s*□", "☐", text)
@@ -88,12 +90,12 @@ class SimpleConverter(MarkdownConverter):
 
     def convert_p(self, element: Tag, text: str, parent_tags: set[str]) -> str:
         """Return a paragraph. Two spaces at the end of a line mark its break as deliberate."""
-        lines = [self.as_line(line) for line in text.split("\n") if line.strip()]
-        return _as_block("  \n".join(lines))
+        lines = [self.escape_line_start(line) for line in text.split("\n") if line.strip()]
+        return _wrap_in_blank_lines("  \n".join(lines))
 
     def convert_ul(self, element: Tag, text: str, parent_tags: set[str]) -> str:
         """Return a list, whose items already have their markers."""
-        return _as_block(text)
+        return _wrap_in_blank_lines(text)
 
     convert_ol = convert_ul
 
@@ -109,18 +111,20 @@ class SimpleConverter(MarkdownConverter):
     def convert_a(self, element: Tag, text: str, parent_tags: set[str]) -> str:
         """Return a link. Only its words remain if it shows its own address, or has one that cannot be rendered."""
         url = str(element.get("href", ""))
-        before, words, after = _split_spaces(text)
-        if url.startswith("tel:") and not self.accepts(url) and not re.search(r"\d{3}", words):
+        before, words, after = _split_outer_whitespace(text)
+        if url.startswith("tel:") and not self.is_allowed_link_url(url) and not re.search(r"\d{3}", words):
             return f"{before}{words} ({self.escape(url.removeprefix('tel:'), parent_tags)}){after}"
-        if not words or not self.accepts(url) or _is_own_address(words, url):
+        if not words or not self.is_allowed_link_url(url) or _would_autolink_to(words, url):
             return text
-        return before + self.link(element, words, re.sub(r'[\s()<>|\\"]', lambda sign: quote(sign[0]), url)) + after
+        return (
+            before + self.format_link(element, words, re.sub(r'[\s()<>|\\"]', lambda sign: quote(sign[0]), url)) + after
+        )
 
-    def accepts(self, url: str) -> bool:
+    def is_allowed_link_url(self, url: str) -> bool:
         """Return whether a link to this URL can be rendered."""
         return EXTERNAL_URL.match(url) is not None
 
-    def link(self, element: Tag, words: str, url: str) -> str:
+    def format_link(self, element: Tag, words: str, url: str) -> str:
         """Return the Markdown of a link. A square bracket in its words would end them, so it becomes a round one."""
         label = words.translate(str.maketrans("[]\n", "() "))
         return f"[{label}]({url})"
@@ -143,7 +147,7 @@ class FullConverter(SimpleConverter):
         """Return running text on one line, with every character that could be syntax escaped."""
         return self.SIGNS.sub(r"\\\g<0>", text).replace("<", "&lt;").replace("\n", " ")
 
-    def as_line(self, text: str) -> str:
+    def escape_line_start(self, text: str) -> str:
         """Keep the start of a paragraph from being read as a marker."""
         text = self.LINE_START.sub(r"\g<0>\\", text.strip())
         if BULLET.match(text):
@@ -156,20 +160,20 @@ class FullConverter(SimpleConverter):
 
     def convert_p(self, element: Tag, text: str, parent_tags: set[str]) -> str:
         """Return a paragraph."""
-        return _as_block(self.as_line(text))
+        return _wrap_in_blank_lines(self.escape_line_start(text))
 
     def convert_hN(self, level: int, element: Tag, text: str, parent_tags: set[str]) -> str:
         """Return a heading. An unescaped "#" at its end would be dropped."""
-        return _as_block("#" * level + " " + re.sub("#$", r"\\#", text.strip()))
+        return _wrap_in_blank_lines("#" * level + " " + re.sub("#$", r"\\#", text.strip()))
 
     def convert_strong(self, element: Tag, text: str, parent_tags: set[str]) -> str:
         """Return bold or italic text. Markdown would not recognise "**Venue:**Kaunas", so that is written as HTML."""
-        before, words, after = _split_spaces(text)
+        before, words, after = _split_outer_whitespace(text)
         if not words:
             return text
         is_outermost = element.parent is not None and element.parent.name in ("p", "h2", "h3")
-        starts_word = before or _is_gap(element.previous_sibling, r"\s$")
-        ends_word = after or _is_gap(element.next_sibling, r"^[\s.,;:!?]")
+        starts_word = before or _is_absent_or_matching_text(element.previous_sibling, r"\s$")
+        ends_word = after or _is_absent_or_matching_text(element.next_sibling, r"^[\s.,;:!?]")
         if is_outermost and starts_word and ends_word:
             sign = {"strong": "**", "em": "*"}[element.name]
             return f"{before}{sign}{words}{sign}{after}"
@@ -197,14 +201,14 @@ class FullConverter(SimpleConverter):
             return f'<span lang="{element["lang"]}">{text}</span>'
         return text
 
-    def accepts(self, url: str) -> bool:
+    def is_allowed_link_url(self, url: str) -> bool:
         """Accept also phone numbers, and URLs without a scheme, which lead to the portal's own pages."""
         has_scheme = re.match("[^/?#]*:", url) is not None
         if has_scheme:
-            return super().accepts(url.lower()) or url.startswith("tel:")
+            return super().is_allowed_link_url(url.lower()) or url.startswith("tel:")
         return bool(url)
 
-    def link(self, element: Tag, words: str, url: str) -> str:
+    def format_link(self, element: Tag, words: str, url: str) -> str:
         """Return the Markdown of a link, or its HTML after an exclamation mark, which would make it a picture."""
         if element.previous_sibling and element.previous_sibling.get_text().endswith("!"):
             return f'<a href="{escape(url)}">{words}</a>'
@@ -229,13 +233,13 @@ class FullConverter(SimpleConverter):
         """Return a table whose first row is its head. One with merged cells, or with lists in it, stays HTML."""
         rows = [row.find_all(["th", "td"], recursive=False) for row in element.find_all("tr")]
         if not rows:
-            return _as_block(text)
+            return _wrap_in_blank_lines(text)
         is_grid = len({len(cells) for cells in rows}) == 1
         if is_grid and not element.select_one("[rowspan], [colspan], :is(th, td) > :not(p)"):
             head, _newline, body = text.partition("\n")
             # Markdown aligns whole columns. The last row decides, because figures are often aligned unlike their head.
             rulers = " | ".join(self.RULERS.get(str(cell.get("align")), "---") for cell in rows[-1])
-            return _as_block(f"{head}\n| {rulers} |\n{body}")
+            return _wrap_in_blank_lines(f"{head}\n| {rulers} |\n{body}")
         for cell in rows[0]:
             cell.name = "th"
         for paragraph in element.select(":is(th, td, li) > p:only-child"):
@@ -243,7 +247,7 @@ class FullConverter(SimpleConverter):
         return _as_html_block(element)
 
 
-def _refuse_unfit(html: str, tags: frozenset[str]) -> None:
+def _validate_editor_html(html: str, tags: frozenset[str]) -> None:
     """Raise UnfitHtml unless the HTML is within the limits and consists of text and properly nested `tags`."""
     if len(html) > HTML_LENGTH_MAX or html.count("<") > TAGS_MAX:
         raise UnfitHtml
@@ -282,7 +286,7 @@ def _drop_empty_items(element: Tag, soup: BeautifulSoup) -> None:
         element.extract()
 
 
-def _mark_items(element: Tag) -> None:
+def _set_list_item_markers(element: Tag) -> None:
     """Store the bullet or number of each item of a list in its attribute `data-marker`."""
     marker, other_marker = LIST_MARKERS[element.name]
     previous = element.previous_sibling
@@ -293,7 +297,7 @@ def _mark_items(element: Tag) -> None:
         item["data-marker"] = marker.format(number)
 
 
-def _as_block(text: str) -> str:
+def _wrap_in_blank_lines(text: str) -> str:
     """Return the text between blank lines, which markdownify merges with those of its neighbours."""
     return f"\n\n{text.strip()}\n\n"
 
@@ -302,10 +306,10 @@ def _as_html_block(element: Tag) -> str:
     """Return the element as HTML on one line, so that the Markdown parser leaves all of it alone."""
     for marked in element.select("[data-marker]"):
         del marked["data-marker"]
-    return _as_block(str(element).replace("\n", "&#10;"))
+    return _wrap_in_blank_lines(str(element).replace("\n", "&#10;"))
 
 
-def _split_spaces(text: str) -> tuple[str, str, str]:
+def _split_outer_whitespace(text: str) -> tuple[str, str, str]:
     """Return the white space at the start of a text, its words, and the white space at its end."""
     words = text.strip()
     if not words:
@@ -313,14 +317,14 @@ def _split_spaces(text: str) -> tuple[str, str, str]:
     return text.partition(words)
 
 
-def _is_gap(neighbour: PageElement | None, pattern: str) -> bool:
+def _is_absent_or_matching_text(neighbour: PageElement | None, pattern: str) -> bool:
     """Return whether an element has no neighbour on one side, or one that is plain text and matches `pattern`."""
     if neighbour is None:
         return True
     return isinstance(neighbour, str) and re.search(pattern, neighbour) is not None
 
 
-def _is_own_address(words: str, url: str) -> bool:
+def _would_autolink_to(words: str, url: str) -> bool:
     """Return whether the words are an address that is rendered as a link to `url` even without markup."""
     # Word and Outlook add a slash to the address of a website.
     own_urls = (words, f"mailto:{words}", f"http://{words}", f"http://{words}/", f"https://{words}")

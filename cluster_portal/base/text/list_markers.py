@@ -8,7 +8,7 @@ _ROMAN = dict(m=1000, cm=900, d=500, cd=400, c=100, xc=90, l=50, xl=40, x=10, ix
 _ROMAN_MAX = 3999
 
 
-def read_number(attribute: str | None, default: int) -> int:
+def parse_number_attribute(attribute: str | None, default: int) -> int:
     """Read a list's `start` or an item's `value` as leniently as a browser does."""
     if number := re.match(r"\s*([-+]?[0-9]{1,9})", attribute or ""):
         return int(number[1])
@@ -22,25 +22,25 @@ def item_numbers(list_attributes: dict[str, str], values: list[str | None]) -> l
     if "reversed" in list_attributes:
         first = len(values)
         step = -1
-    following = read_number(list_attributes.get("start"), first)
+    following = parse_number_attribute(list_attributes.get("start"), first)
     numbers = []
     for value in values:
-        numbers.append(read_number(value, following))
+        numbers.append(parse_number_attribute(value, following))
         following = numbers[-1] + step
     return numbers
 
 
-def write_number(number: int, list_style: str) -> str:
+def format_list_number(number: int, list_style: str) -> str:
     """Write a number in the style that a CSS `list-style` or a list's attribute `type` names."""
     style = re.search("(lower|upper)-(alpha|latin|roman)", _STYLE_OF_TYPE.get(list_style, list_style))
     if style is None or not 1 <= number <= _ROMAN_MAX:
         return str(number)
     letter_case, system = style.groups()
-    numeral = _in_roman(number) if system == "roman" else _in_letters(number)
+    numeral = _number_to_roman(number) if system == "roman" else _number_to_letters(number)
     return numeral.upper() if letter_case == "upper" else numeral
 
 
-def _in_letters(number: int) -> str:
+def _number_to_letters(number: int) -> str:
     letters = ""
     while number:
         number, index = divmod(number - 1, len(ascii_lowercase))
@@ -48,7 +48,7 @@ def _in_letters(number: int) -> str:
     return letters
 
 
-def _in_roman(number: int) -> str:
+def _number_to_roman(number: int) -> str:
     numerals = ""
     for numeral, value in _ROMAN.items():
         count, number = divmod(number, value)

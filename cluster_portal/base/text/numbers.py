@@ -40,18 +40,18 @@ _NAME_LENGTH_MAX = 30
 _SIGNS_READ_BACK = 50
 
 
-def keep_literal_lines(parser: MarkdownIt) -> None:
+def add_literal_line_rules(parser: MarkdownIt) -> None:
     """Make the parser show as typed the lines whose beginning only looks like markup."""
     # `alt` names the blocks that a rule can end. These are markdown-it's own values.
     ended = ["paragraph", "reference", "blockquote"]
-    parser.block.ruler.at("blockquote", partial(_unless_literal, blockquote), {"alt": [*ended, "list"]})
-    parser.block.ruler.at("list", partial(_unless_literal, list_block), {"alt": ended})
-    parser.block.ruler.at("reference", partial(_unless_literal, reference))
+    parser.block.ruler.at("blockquote", partial(_apply_rule_unless_literal, blockquote), {"alt": [*ended, "list"]})
+    parser.block.ruler.at("list", partial(_apply_rule_unless_literal, list_block), {"alt": ended})
+    parser.block.ruler.at("reference", partial(_apply_rule_unless_literal, reference))
     parser.block.ruler.before("list", "date_ends_list", _date_ends_list, {"alt": ["list"]})
     parser.inline.ruler.before("newline", "break_before_literal", _break_before_literal)
 
 
-def _unless_literal(rule: RuleFuncBlockType, state: StateBlock, start: int, end: int, silent: bool) -> bool:
+def _apply_rule_unless_literal(rule: RuleFuncBlockType, state: StateBlock, start: int, end: int, silent: bool) -> bool:
     """Apply a block rule, except to a literal line. One that is not indented still ends the list item above it."""
     if state.sCount[start] >= state.blkIndent and _LITERAL_LINE.match(getLine(state, start)):
         return False
@@ -105,7 +105,7 @@ def _is_in_italics(state: StateInline) -> bool:
     return waiting % 2 == 1
 
 
-def typed_numbers_rule(state: StateCore) -> None:
+def split_lists_at_number_gaps(state: StateCore) -> None:
     """Start a new list wherever the typed numbers do not count on. Markdown would turn "2019. 2023." into "2019. 2020."
 
     With the parser's option `counts_ones`, a list whose items are all typed as "1." is numbered as usual in Markdown.

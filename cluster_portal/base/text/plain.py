@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from functools import lru_cache
 from html.parser import HTMLParser
 
-from cluster_portal.base.text.list_markers import read_number
+from cluster_portal.base.text.list_markers import parse_number_attribute
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.base.text.tables import CELLS, ROW_GROUPS, Attributes, Grid
 
@@ -32,19 +32,19 @@ _INDENTS_MAX = 10
 _BEGINNING_LENGTH = 200
 
 
-def for_email(html: str) -> str:
+def html_to_email_text(html: str) -> str:
     """Return the text with blank lines between its paragraphs, and each link as `words <URL>`."""
-    text = "\n".join(_TextWriter(shows_urls=True).lines_of(html))
+    text = "\n".join(_TextWriter(shows_urls=True).html_to_lines(html))
     return re.sub(r"\n{3,}", "\n\n", text).strip()
 
 
 @lru_cache(maxsize=64)
-def as_lines(html: str) -> str:
+def html_to_text_lines(html: str) -> str:
     """Return the text with a line for each paragraph, list item and table row."""
-    return "\n".join(line for line in _TextWriter(shows_urls=False).lines_of(html) if line)
+    return "\n".join(line for line in _TextWriter(shows_urls=False).html_to_lines(html) if line)
 
 
-def on_one_line(text: str, separator: str = ";") -> str:
+def join_into_one_line(text: str, separator: str = ";") -> str:
     """Join the lines of a plain text. `separator` keeps apart rows of a table, and numbers that would read as one."""
     parts = []
     previous = ""
@@ -60,13 +60,13 @@ def on_one_line(text: str, separator: str = ";") -> str:
     return "".join(parts).strip()
 
 
-def beginning(html: str) -> str:
+def opening_excerpt(html: str) -> str:
     """Return the first words of the text on one line, for a card or a link preview."""
-    return shorten(on_one_line(as_lines(html)), _BEGINNING_LENGTH)
+    return shorten(join_into_one_line(html_to_text_lines(html)), _BEGINNING_LENGTH)
 
 
 @dataclass
-class _Passage:
+class _TextBuffer:
     """The text so far of the whole document, or of an element that is collected apart from it."""
 
     attributes: Attributes = field(default_factory=list)
@@ -129,14 +129,14 @@ class _TextWriter(HTMLParser):
         """Start outside any table or link."""
         super().__init__()
         self.shows_urls = shows_urls
-        self.passage = _Passage()
-        self.outer_passages: list[_Passage] = []
+        self.passage = _TextBuffer()
+        self.outer_passages: list[_TextBuffer] = []
         self.open_tables: list[Grid] = []
         self.is_preformatted = False
         self.url = ""
         self.line_before_link = ""
 
-    def lines_of(self, html: str) -> list[str]:
+    def html_to_lines(self, html: str) -> list[str]:
         """Read the document and return its lines."""
         self.feed(html)
         self.close()
@@ -149,9 +149,9 @@ class _TextWriter(HTMLParser):
             self.passage.separate_block()
         if tag in _COLLECTED:
             self.outer_passages.append(self.passage)
-            self.passage = _Passage(attrs)
+            self.passage = _TextBuffer(attrs)
         elif tag in LISTS:
-            self.passage.lists.append(_first_number(tag, attrs))
+            self.passage.lists.append(_list_start_number(tag, attrs))
         elif tag == "li":
             self.passage.start_item()
         elif tag == "br":
@@ -161,7 +161,7 @@ class _TextWriter(HTMLParser):
         elif tag == "table":
             self.open_tables.append(Grid())
         elif tag in ROW_GROUPS:
-            self.open_tables[-1].start_group()
+            self.open_tables[-1].start_row_group()
         elif tag == "tr":
             self.open_tables[-1].start_row()
         elif tag == "a":
@@ -173,7 +173,7 @@ class _TextWriter(HTMLParser):
     def handle_endtag(self, tag: str) -> None:
         """Write what was collected for an element, or what comes after its content."""
         if tag in _COLLECTED:
-            self.write_collected(tag)
+            self.flush_element_text(tag)
         elif tag in LISTS:
             self.passage.lists.pop()
         elif tag == "li":
@@ -184,7 +184,7 @@ class _TextWriter(HTMLParser):
                 self.passage.write(line)
                 self.passage.break_line()
         elif tag == "a" and self.shows_urls:
-            self.spell_out_link()
+            self.write_link_url()
         elif tag == "pre":
             self.is_preformatted = False
         if tag in BLOCKS or tag in LISTS:
@@ -197,12 +197,12 @@ class _TextWriter(HTMLParser):
         else:
             self.passage.write_words(data)
 
-    def write_collected(self, tag: str) -> None:
+    def flush_element_text(self, tag: str) -> None:
         """Write the cell or the raised or lowered text that has just ended. Struck-out text is dropped."""
         inner = self.passage
         self.passage = self.outer_passages.pop()
         # On a card, a semicolon within a cell would look like the end of its row.
-        text = on_one_line("\n".join([*inner.lines, inner.line]), separator=" •")
+        text = join_into_one_line("\n".join([*inner.lines, inner.line]), separator=" •")
         if tag in CELLS:
             # A bar within a cell must not look like the start of the next column.
             self.open_tables[-1].add_cell(text.replace("|", "¦"), inner.attributes)
@@ -211,13 +211,13 @@ class _TextWriter(HTMLParser):
         if inner.starts_with_space:
             self.passage.write_words(" ")
         if tag in _SHIFTED:
-            self.passage.write(_shifted(tag, text))
+            self.passage.write(_format_super_or_subscript(tag, text))
         if inner.lines:
             self.passage.break_line()
         elif inner.line.endswith(" "):
             self.passage.write_words(" ")
 
-    def spell_out_link(self) -> None:
+    def write_link_url(self) -> None:
         """Write the URL of the link that has just ended, unless it is the link's own text or that is struck out."""
         target = self.url.removeprefix("mailto:").removeprefix("tel:")
         line = self.passage.line
@@ -225,7 +225,7 @@ class _TextWriter(HTMLParser):
             self.passage.write(f" <{target}>")
 
 
-def _shifted(tag: str, text: str) -> str:
+def _format_super_or_subscript(tag: str, text: str) -> str:
     """Return the content of `sup` or `sub` in raised or lowered characters if all exist, or else in brackets."""
     sign, characters = _SHIFTED[tag]
     if all(character in characters for character in text):
@@ -233,8 +233,8 @@ def _shifted(tag: str, text: str) -> str:
     return f"{sign}({text})"
 
 
-def _first_number(tag: str, attributes: Attributes) -> int | None:
+def _list_start_number(tag: str, attributes: Attributes) -> int | None:
     """Return the number of a list's first item, or None if it has bullets."""
     if tag == "ul":
         return None
-    return read_number(dict(attributes).get("start"), 1)
+    return parse_number_attribute(dict(attributes).get("start"), 1)

@@ -16,8 +16,8 @@ from markdown_it.rules_core import StateCore
 from markdown_it.token import Token
 from markdown_it.utils import EnvType, OptionsDict
 
-from cluster_portal.base.text.numbers import keep_literal_lines, typed_numbers_rule
-from cluster_portal.base.text.tabbed_rows import with_bars
+from cluster_portal.base.text.numbers import add_literal_line_rules, split_lists_at_number_gaps
+from cluster_portal.base.text.tabbed_rows import separate_cells_with_bars
 
 # A list marker pasted from Word: a bullet, or else a dash, a letter from a symbol font or a number that is followed by
 # a tab or several spaces. Before a number, "Ø" is a diameter and "§" a section.
@@ -43,10 +43,10 @@ LINK = re.compile(r"\[([^\[\]]+)\]\(((?:[^()]|\([^()]*\))*)\)")
 EXTERNAL_URL = re.compile(r"(?:https?://(?:[^/?#]*@)?|mailto:)([^/?#]+)")
 
 
-def as_markdown(text: str) -> str:
+def typed_text_to_markdown(text: str) -> str:
     """Convert the lists, paragraphs and deliberate line breaks of typed or pasted text to Markdown syntax."""
-    text = BULLET.sub(lambda item: f"{item[1]}{item[2] or '-'} ", with_bars(text))
-    if is_wrapped(text):
+    text = BULLET.sub(lambda item: f"{item[1]}{item[2] or '-'} ", separate_cells_with_bars(text))
+    if _is_hard_wrapped(text):
         return text
     return LINE_END.sub(with_markdown_break, text)
 
@@ -65,7 +65,7 @@ def with_markdown_break(match: re.Match[str]) -> str:
     return f"{line}  \n"
 
 
-def is_wrapped(text: str) -> bool:
+def _is_hard_wrapped(text: str) -> bool:
     """Return whether the text was wrapped at a fixed width, that is, most of its lines end within a sentence."""
     line_ends = LINE_END.findall(text)
     within_sentence = sum(sentence_continues(line, next_character) for line, next_character in line_ends)
@@ -100,13 +100,13 @@ def autolink(text: str, markdown: MarkdownIt) -> str:
     # The pattern has one group, so every second part is a URL or an email address.
     for index, part in enumerate(ADDRESS.split(text)):
         if index % 2:
-            html.append(link_to(part, markdown))
+            html.append(_render_link(part, markdown))
         else:
             html.append(escape(part))
     return "".join(html)
 
 
-def link_to(target: str, markdown: MarkdownIt) -> SafeString:
+def _render_link(target: str, markdown: MarkdownIt) -> SafeString:
     """Return an HTML link for a typed URL or email address, adding the scheme if it is missing."""
     if "://" in target:
         url = target
@@ -117,7 +117,7 @@ def link_to(target: str, markdown: MarkdownIt) -> SafeString:
     return format_html('<a href="{}">{}</a>', markdown.normalizeLink(url), target)
 
 
-def with_addresses(markdown: MarkdownIt) -> MarkdownIt:
+def enable_autolinks(markdown: MarkdownIt) -> MarkdownIt:
     """Make the parser turn bare URLs and email addresses into links, and return it."""
     markdown.core.ruler.after("inline", "addresses", autolink_rule)
     return markdown
@@ -130,8 +130,8 @@ class Plain(MarkdownIt):
         """Set up a Markdown parser that recognises only paragraphs, line breaks, lists and links."""
         super().__init__("zero", {"breaks": True}, renderer_cls=renderer)
         self.enable(["newline", "list", "link"])
-        keep_literal_lines(self)
-        self.core.ruler.after("block", "typed_numbers", typed_numbers_rule)
+        add_literal_line_rules(self)
+        self.core.ruler.after("block", "typed_numbers", split_lists_at_number_gaps)
 
     def validateLink(self, url: str) -> bool:
         """Accept only HTTP, HTTPS and mailto URLs."""
@@ -150,13 +150,13 @@ class LinkHostRenderer(RendererHTML):
         return format_html("</a> ({})", target[1])
 
 
-PLAIN = with_addresses(Plain())
-MESSAGE = with_addresses(Plain(LinkHostRenderer))
+PLAIN = enable_autolinks(Plain())
+MESSAGE = enable_autolinks(Plain(LinkHostRenderer))
 
 
 def render(text: str, markdown: MarkdownIt) -> str:
     """Render typed or pasted text as HTML with the given parser. The only markup is what that parser produces."""
-    return markdown.render(as_markdown(text)).strip()
+    return markdown.render(typed_text_to_markdown(text)).strip()
 
 
 def as_html(text: str, markdown: MarkdownIt = PLAIN) -> SafeString:
@@ -177,7 +177,7 @@ def as_text(text: str) -> str:
             return f"{words} <{url}>"
         return link[0]
 
-    return re.sub(r" +\n", "\n", LINK.sub(spell_out, with_bars(text)))
+    return re.sub(r" +\n", "\n", LINK.sub(spell_out, separate_cells_with_bars(text)))
 
 
 def message(text: str) -> SafeString:

@@ -10,7 +10,7 @@ _PIECE = re.compile(rf"(?:{_BETWEEN_TILDES}|{_NUMBER}\S+|(?:[-–−+±<>≤≥~
 _ENDLESS_WORD = re.compile(r"\S{60}")
 
 
-def whole_words(text: str) -> list[str]:
+def split_at_cut_points(text: str) -> list[str]:
     """Split a text wherever it may be cut. Each piece keeps the white space after it."""
     return _PIECE.findall(text)
 
@@ -32,7 +32,7 @@ def shorten(text: str, length: int) -> str:
 
 def first_words(text: str, count: int) -> str:
     """Return the text, or its first `count` words and "…". A number with its unit counts as one word."""
-    words = whole_words(text)
+    words = split_at_cut_points(text)
     if len(words) <= count:
         return text
     return "".join(words[:count]).rstrip() + "…"

@@ -49,9 +49,9 @@ class StyleSheet:
                 selectors = open_blocks.pop()
                 if open_blocks and _ONLY_PRINT.search(open_blocks[0][:_VALUE_LENGTH_MAX]):
                     continue
-                self._add_rule(selectors, _declarations(text), is_conditional=bool(open_blocks))
+                self._add_rule(selectors, _parse_declarations(text), is_conditional=bool(open_blocks))
         # Whether an unread rule may show what another rule hides.
-        self.may_reveal = any(map(_shows, self.unread)) and any(map(hides, self.rules.values()))
+        self.may_reveal = any(map(_is_revealing_style, self.unread)) and any(map(is_hiding_style, self.rules.values()))
 
     def _add_rule(self, selectors: str, style: Style, *, is_conditional: bool) -> None:
         for selector in map(str.strip, selectors.lower().split(",")):
@@ -61,9 +61,9 @@ class StyleSheet:
                 self.unread.append(style)
 
     @property
-    def loses_meaning(self) -> bool:
+    def has_significant_unread_rules(self) -> bool:
         """Whether an unread rule may hide or reveal text, strike it out, raise or lower it, or turn it into symbols."""
-        if self.may_reveal or any(map(hides, self.unread)):
+        if self.may_reveal or any(map(is_hiding_style, self.unread)):
             return True
         return any(_MEANINGFUL_VALUE.search(value) for style in self.unread for value in style.values())
 
@@ -80,19 +80,19 @@ class StyleSheet:
             # Such a text is refused if it is new. An old one keeps all the words with which it was published.
             style.pop("display", None)
             style.pop("visibility", None)
-        return style | _declarations(attributes.get("style", ""))
+        return style | _parse_declarations(attributes.get("style", ""))
 
 
-def hides(style: Style) -> bool:
+def is_hiding_style(style: Style) -> bool:
     """Return whether the style hides its element."""
     return style.get("display") == "none" or style.get("visibility") == "hidden"
 
 
-def _shows(style: Style) -> bool:
+def _is_revealing_style(style: Style) -> bool:
     return style.get("display", "none") != "none" or style.get("visibility") == "visible"
 
 
-def _declarations(css: str) -> Style:
+def _parse_declarations(css: str) -> Style:
     """Return the values of the properties that matter, from the content of a rule or of a `style` attribute."""
     style = {}
     for declaration in _COMMENT.sub("", css).lower().replace("!important", "").split(";"):

@@ -5,19 +5,19 @@ import re
 _UNREADABLE = "[?]"
 
 
-def _from_code(first_code: int, symbols: str) -> dict[str, str]:
+def _map_codes_to_symbols(first_code: int, symbols: str) -> dict[str, str]:
     """Map the characters with consecutive codes to the symbols that are drawn for them."""
     return {chr(code): symbol for code, symbol in enumerate(symbols, first_code)}
 
 
 _SYMBOL = {
-    **_from_code(0x20, " !∀#∃%&∋()*+,-./0123456789:;<=>?"),
-    **_from_code(0x40, "≅ΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ[∴]⊥_"),
-    **_from_code(0x60, "‾αβχδεφγηιϕκλµνοπθρστυϖωξψζ{|}∼"),
-    **_from_code(0xA0, "€ϒ′≤⁄∞ƒ♣♦♥♠↔←↑→↓°±″≥×∝∂•÷≠≡≈…⏐⎯↵"),
-    **_from_code(0xC0, "ℵℑℜ℘⊗⊕∅∩∪⊃⊇⊄⊂⊆∈∉∠∇®©™∏√⋅¬∧∨⇔⇐⇑⇒⇓"),
-    **_from_code(0xE0, "◊⟨®©™∑⎛⎜⎝⎡⎢⎣⎧⎨⎩⎪"),
-    **_from_code(0xF1, "⟩∫⌠⎮⌡⎞⎟⎠⎤⎥⎦⎫⎬⎭"),
+    **_map_codes_to_symbols(0x20, " !∀#∃%&∋()*+,-./0123456789:;<=>?"),
+    **_map_codes_to_symbols(0x40, "≅ΑΒΧΔΕΦΓΗΙϑΚΛΜΝΟΠΘΡΣΤΥςΩΞΨΖ[∴]⊥_"),
+    **_map_codes_to_symbols(0x60, "‾αβχδεφγηιϕκλµνοπθρστυϖωξψζ{|}∼"),
+    **_map_codes_to_symbols(0xA0, "€ϒ′≤⁄∞ƒ♣♦♥♠↔←↑→↓°±″≥×∝∂•÷≠≡≈…⏐⎯↵"),
+    **_map_codes_to_symbols(0xC0, "ℵℑℜ℘⊗⊕∅∩∪⊃⊇⊄⊂⊆∈∉∠∇®©™∏√⋅¬∧∨⇔⇐⇑⇒⇓"),
+    **_map_codes_to_symbols(0xE0, "◊⟨®©™∑⎛⎜⎝⎡⎢⎣⎧⎨⎩⎪"),
+    **_map_codes_to_symbols(0xF1, "⟩∫⌠⎮⌡⎞⎟⎠⎤⎥⎦⎫⎬⎭"),
 }
 _FONTS = {
     "symbol": _SYMBOL,
@@ -28,7 +28,7 @@ _FONTS = {
 _OTHER_SYMBOL_FONTS = re.compile("(wing|web)dings|dingbats|^mtextra|^marlett|^monotypesorts|^(aig|am)?gdt$")
 
 
-def with_real_symbols(text: str, font_family: str) -> str:
+def symbol_font_to_unicode(text: str, font_family: str) -> str:
     """Return the text as it looks in the first font of a CSS `font-family`, in characters that need no such font."""
     font = re.sub(r"[\"'\s]", "", font_family.partition(",")[0].lower())
     if font not in _FONTS and not _OTHER_SYMBOL_FONTS.search(font):

@@ -27,13 +27,13 @@ _BAR = "\xa0| "
 _DOT = "\xa0• "
 
 
-def with_bars(text: str) -> str:
+def separate_cells_with_bars(text: str) -> str:
     """Write the text's tables with a bar between the cells, and a dash for each empty cell."""
     if "\t" not in text:
         return text
     written: list[str] = []
     has_markdown_table = _DELIMITER_ROW.search(text) is not None
-    for lines in _runs(text):
+    for lines in _group_row_and_text_lines(text):
         is_markdown = has_markdown_table and all("|" in line for line in lines)
         if _is_table(lines) and not is_markdown:
             written += _table_with_bars(lines, starts_text=not written)
@@ -42,7 +42,7 @@ def with_bars(text: str) -> str:
     return "\n".join(written)
 
 
-def with_outer_cells(text: str) -> str:
+def fill_empty_outer_cells(text: str) -> str:
     """Write a dash in a table's empty cell at either end of the text, which a form would strip as white space."""
     words = text.strip()
     if not words:
@@ -51,18 +51,18 @@ def with_outer_cells(text: str) -> str:
     trimmed = before.rpartition("\n")[2] + words + after.partition("\n")[0]
     first_cell = last_cell = ""
     may_have_corner = trimmed.startswith("\t") and not _INDENTED_SENTENCE.match(trimmed)
-    if may_have_corner and _is_table(_runs(trimmed[:_CHARACTERS_READ])[0]):
+    if may_have_corner and _is_table(_group_row_and_text_lines(trimmed[:_CHARACTERS_READ])[0]):
         first_cell = EMPTY_CELL
     if trimmed.endswith("\t"):
-        last_run = _runs(trimmed[-_CHARACTERS_READ:])[-1]
-        if _is_table(last_run) and not _is_lined_up(last_run):
+        last_run = _group_row_and_text_lines(trimmed[-_CHARACTERS_READ:])[-1]
+        if _is_table(last_run) and not _is_aligned_with_extra_tabs(last_run):
             last_cell = EMPTY_CELL
     if first_cell or last_cell:
         return first_cell + trimmed + last_cell
     return text
 
 
-def _runs(text: str) -> list[list[str]]:
+def _group_row_and_text_lines(text: str) -> list[list[str]]:
     """Split the text into runs of lines that may be rows, and the runs of other lines between them."""
     readings = [pattern.findall(text + "\n") for pattern in (_LINE, _LINE_WITH_DITTO)]
     # The wrong reading joins or splits rows, which then differ in width from their neighbours.
@@ -92,14 +92,14 @@ def _is_table(lines: list[str]) -> bool:
 
 
 def _table_with_bars(lines: list[str], *, starts_text: bool) -> list[str]:
-    is_lined_up = _is_lined_up(lines)
+    is_lined_up = _is_aligned_with_extra_tabs(lines)
     written: list[str] = []
     for line in lines:
         cells = [_cell_text(cell) for cell in line.split("\t")]
         separator = _BAR
         if is_lined_up or not any(cells):
             cells = [cell for cell in cells if cell]
-        elif starts_text and not written and _may_have_lost_corner(lines):
+        elif starts_text and not written and _may_lack_top_left_cell(lines):
             # The columns of this row are unknown, so it claims none.
             separator = _DOT
         # Two spaces end the line.
@@ -107,7 +107,7 @@ def _table_with_bars(lines: list[str], *, starts_text: bool) -> list[str]:
     return written
 
 
-def _is_lined_up(lines: list[str]) -> bool:
+def _is_aligned_with_extra_tabs(lines: list[str]) -> bool:
     """Return whether the writer pressed Tab as often as each gap needed. A spreadsheet gives all rows equally many."""
     rows = [line for line in lines if line.strip()]
     return _count_width_changes(rows) > 0 and len(set(map(_tab_stops_of_cells, rows))) == 1
@@ -124,7 +124,7 @@ def _tab_stops_of_cells(row: str) -> tuple[int, ...]:
     return tuple(stops)
 
 
-def _may_have_lost_corner(lines: list[str]) -> bool:
+def _may_lack_top_left_cell(lines: list[str]) -> bool:
     return not lines[0].startswith(("\t", f"{EMPTY_CELL}\t")) and lines[0].count("\t") < lines[1].count("\t")
 
 

@@ -41,7 +41,7 @@ class Grid:
         """The number of cells once short rows are padded."""
         return len(self.rows) * self.width
 
-    def start_group(self) -> None:
+    def start_row_group(self) -> None:
         """Start the table's head or body, into which no earlier cell reaches."""
         self._above = {}
 
@@ -56,9 +56,9 @@ class Grid:
         first = self._next_column
         while first in row:
             first += 1
-        self._next_column = first + (_span(attributes, "colspan") or 1)
+        self._next_column = first + (_parse_cell_span(attributes, "colspan") or 1)
         # A `rowspan` of 0 means all remaining rows.
-        last_row = len(self.rows) + (_span(attributes, "rowspan") or CELLS_MAX) - 1
+        last_row = len(self.rows) + (_parse_cell_span(attributes, "rowspan") or CELLS_MAX) - 1
         repeated = shorten(text, _REPEATED_LENGTH)
         for column in range(first, self._next_column):
             row[column] = repeated
@@ -72,7 +72,7 @@ class Grid:
         return [" | ".join(row.get(column) or EMPTY_CELL for column in range(self.width)) for row in filled_rows]
 
 
-def _span(attributes: Attributes, name: str) -> int:
+def _parse_cell_span(attributes: Attributes, name: str) -> int:
     """Read a cell's `colspan` or `rowspan` as leniently as a browser does. Five digits are enough to pass the limit."""
     number = re.match(r"\s*\+?0*([0-9]{1,5})", dict(attributes).get(name) or "")
     if number is None:
@@ -80,7 +80,7 @@ def _span(attributes: Attributes, name: str) -> int:
     return int(number[1])
 
 
-def whole_table_rule(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+def parse_table_with_extra_cells(state: StateBlock, start: int, end: int, silent: bool) -> bool:
     """Read a table that is as wide as its longest row. markdown-it's own rule drops the cells beyond the head's."""
     first_token = len(state.tokens)
     is_table = table(state, start, end, silent)
@@ -91,7 +91,7 @@ def whole_table_rule(state: StateBlock, start: int, end: int, silent: bool) -> b
     head_width = sum(token.type == "th_open" for token in tokens)
     if not lines[0].startswith("|"):
         lines = [_with_empty_first_cell(line, head_width) for line in lines]
-    rows = [_typed_cells(line) for line in lines]
+    rows = [_split_markdown_row(line) for line in lines]
     width = max(head_width, *map(len, rows))
     del state.tokens[first_token:]
     for token in tokens:
@@ -101,7 +101,7 @@ def whole_table_rule(state: StateBlock, start: int, end: int, silent: bool) -> b
         elif token.type == "inline":
             token.content = cells.pop(0)
         elif token.type == "tr_close":
-            _continue_row(state, cells)
+            _append_cell_tokens(state, cells)
         # `append` would count this token's cell towards the limit a second time.
         state.tokens.extend([token])
     return True
@@ -114,7 +114,7 @@ def _with_empty_first_cell(line: str, width: int) -> str:
     return line
 
 
-def _typed_cells(line: str) -> list[str]:
+def _split_markdown_row(line: str) -> list[str]:
     """Return the cells of a row of Markdown, up to the last one that is filled."""
     cells = [cell.strip() for cell in escapedSplit(line.removeprefix("|"))]
     while cells and not cells[-1]:
@@ -122,7 +122,7 @@ def _typed_cells(line: str) -> list[str]:
     return cells
 
 
-def _continue_row(state: StateBlock, cells: list[str]) -> None:
+def _append_cell_tokens(state: StateBlock, cells: list[str]) -> None:
     """Add cells of the same kind as the one with which the parser's output ends."""
     tag = state.tokens[-1].tag
     for cell in cells:
@@ -174,7 +174,7 @@ class _CellCounter(HTMLParser):
         grid = self.open_tables[-1]
         size_before = grid.size
         if tag in ROW_GROUPS:
-            grid.start_group()
+            grid.start_row_group()
         elif tag == "tr":
             grid.start_row()
         elif tag in CELLS:

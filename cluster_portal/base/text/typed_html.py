@@ -12,10 +12,10 @@ from html.parser import HTMLParser
 
 import nh3
 
-from cluster_portal.base.text.list_markers import item_numbers, read_number, write_number
+from cluster_portal.base.text.list_markers import format_list_number, item_numbers, parse_number_attribute
 from cluster_portal.base.text.plain import STRUCK
-from cluster_portal.base.text.styles import Style, StyleSheet, hides
-from cluster_portal.base.text.symbol_fonts import with_real_symbols
+from cluster_portal.base.text.styles import Style, StyleSheet, is_hiding_style
+from cluster_portal.base.text.symbol_fonts import symbol_font_to_unicode
 from cluster_portal.base.text.tables import CELLS, ROW_GROUPS, Attributes
 
 _DROPPED_ATTRIBUTES = {"style", "class", "id", "hidden", "face", "type", "reversed", "value"}
@@ -29,12 +29,12 @@ _TABLE_PARTS = {*CELLS, *ROW_GROUPS, "tfoot", "tr"}
 _VOID = {"area", "br", "col", "hr", "img", "wbr"}
 
 
-def may_lose_meaning(html: str) -> bool:
+def may_have_meaningful_styles(html: str) -> bool:
     """Return whether the HTML may have styles or attributes that the sanitiser drops and the reader needs."""
     return _DROPPED_MARKUP.search(html) is not None
 
 
-def well_formed(html: str) -> str:
+def make_well_formed(html: str) -> str:
     """Return the HTML with those attributes, and with every element closed where a browser would close it."""
     return nh3.clean(
         html,
@@ -43,7 +43,7 @@ def well_formed(html: str) -> str:
     )
 
 
-def apply_styles(html: str, sheet: StyleSheet) -> str:
+def convert_styles_to_tags(html: str, sheet: StyleSheet) -> str:
     """Express the styles and attributes of well-formed HTML as tags and characters. The result is not yet sanitised."""
     writer = _HtmlWriter(sheet)
     writer.feed(html)
@@ -102,7 +102,7 @@ class _HtmlWriter(HTMLParser):
             return
         self.parts.append(self.get_starttag_text() or "")
         element.ending = f"</{tag}>"
-        if tag in _SHIFTABLE and (shift := _shift_tag(style)):
+        if tag in _SHIFTABLE and (shift := _sup_or_sub_tag(style)):
             self.parts.append(f"<{shift}>")
             element.ending = f"</{shift}></{tag}>"
         if tag == "li":
@@ -118,28 +118,28 @@ class _HtmlWriter(HTMLParser):
         element.end = len(self.parts)
         self.parts.append(element.ending)
         if tag == "ol":
-            self.write_out_unusual_markers(element)
+            self.flatten_irregular_list(element)
 
     def handle_data(self, data: str) -> None:
         """Copy a piece of text. Each is struck out by itself, because an `s` cannot hold rows or cells."""
         element = self.open_elements[-1]
         if element.is_hidden:
             return
-        text = escape(with_real_symbols(data, element.font_family))
+        text = escape(symbol_font_to_unicode(data, element.font_family))
         if element.is_struck and text.strip():
             text = f"<s>{text}</s>"
         elif text.strip():
             element.has_valid_content = True
         self.parts.append(text)
 
-    def write_out_unusual_markers(self, numbered: _Element) -> None:
+    def flatten_irregular_list(self, numbered: _Element) -> None:
         """Turn a list that does not simply count up into lines that begin with its markers, as the editor does."""
         numbers = item_numbers(numbered.attributes, [item.attributes.get("value") for item in numbered.items])
         markers = [
-            write_number(number, item.list_style or numbered.list_style)
+            format_list_number(number, item.list_style or numbered.list_style)
             for number, item in zip(numbers, numbered.items, strict=True)
         ]
-        first = read_number(numbered.attributes.get("start"), 1)
+        first = parse_number_attribute(numbered.attributes.get("start"), 1)
         if all(marker == str(number) for number, marker in enumerate(markers, first)):
             return
         for element in [numbered, *numbered.items]:
@@ -147,9 +147,9 @@ class _HtmlWriter(HTMLParser):
             self.parts[element.end] = "</div>"
         for marker, item in zip(markers, numbered.items, strict=True):
             written = f"{marker}. " if item.has_valid_content else f"<s>{marker}. </s>"
-            self.parts[self.first_line_of(item)] += written
+            self.parts[self.item_start_tag_index(item)] += written
 
-    def first_line_of(self, item: _Element) -> int:
+    def item_start_tag_index(self, item: _Element) -> int:
         """Return the index of the start tag of the paragraph with which an item begins, or else of the item's own."""
         first_content = next(index for index in range(item.start + 1, item.end + 1) if self.parts[index].strip())
         if re.match(r"<p\b", self.parts[first_content]):
@@ -162,12 +162,12 @@ def _is_hidden(attributes: dict[str, str], style: Style) -> bool:
     return (
         "hidden" in attributes
         or _PRIVATE_CLASS.search(attributes.get("class", "")) is not None
-        or hides(style)
+        or is_hiding_style(style)
         or style.get("mso-element", "").startswith("comment")
     )
 
 
-def _shift_tag(style: Style) -> str | None:
+def _sup_or_sub_tag(style: Style) -> str | None:
     """Return "sup" or "sub" if the style raises or lowers text."""
     by_alignment = _TAG_OF_SHIFT.get(style.get("vertical-align", ""))
     return by_alignment or _TAG_OF_SHIFT.get(style.get("font-variant-position", ""))

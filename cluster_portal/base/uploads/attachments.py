@@ -16,9 +16,9 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads import inspection
 from cluster_portal.base.uploads.chosen import KeepsFiles
-from cluster_portal.base.uploads.names import with_extension
-from cluster_portal.base.uploads.pictures import HEIC_PHOTO, is_heic, is_picture, redrawn
-from cluster_portal.base.uploads.sandbox import read_by
+from cluster_portal.base.uploads.names import clean_name_with_extension
+from cluster_portal.base.uploads.pictures import HEIC_PHOTO, is_heic, is_picture, reencode_in_sandbox
+from cluster_portal.base.uploads.sandbox import run_in_sandbox
 
 # The content type and the file extensions of each picture format, by its first bytes.
 PICTURES = {
@@ -33,7 +33,7 @@ ACCEPT = {"accept": ".pdf,.png,.jpg,.jpeg,.webp,.asice,.sce,.adoc"}
 PDF_MARK_WITHIN = 1024
 
 
-def size_limit() -> str:
+def format_size_limit() -> str:
     """Return the maximum size of one attachment as display text, such as "10 MB"."""
     return f"{floatformat(settings.ATTACHMENT_MAX_BYTES / 1024**2, -1)}\N{NO-BREAK SPACE}MB"
 
@@ -74,7 +74,7 @@ _OFFICE_REFUSALS = {
 }
 
 
-def checked(upload: UploadedFile, takes_office: bool = False) -> CheckedFile:
+def validate_attachment(upload: UploadedFile, takes_office: bool = False) -> CheckedFile:
     """Validate an upload by its size and content, and return it ready to be stored. Pictures are re-encoded.
 
     PDFs, pictures and digitally signed containers (ASiC-E, ADOC) are accepted. Office documents are accepted only with
@@ -85,50 +85,58 @@ def checked(upload: UploadedFile, takes_office: bool = False) -> CheckedFile:
     if not upload.size:
         raise ValidationError(_("The file is empty."))
     if upload.size > settings.ATTACHMENT_MAX_BYTES:
-        raise ValidationError(_("The file is too large: at most %(size)s.") % {"size": size_limit()})
+        raise ValidationError(_("The file is too large: at most %(size)s.") % {"size": format_size_limit()})
     content = upload.read()
     if is_picture(content):
-        content = redrawn(content, settings.ATTACHMENT_MAX_BYTES)
+        content = reencode_in_sandbox(content, settings.ATTACHMENT_MAX_BYTES)
         content_type, extensions = next(kind for magic, kind in PICTURES.items() if content.startswith(magic))
-        return CheckedFile(with_extension(name, extensions), content_type, ContentFile(content), inner_files=[])
+        return CheckedFile(
+            clean_name_with_extension(name, extensions), content_type, ContentFile(content), inner_files=[]
+        )
     if content.startswith((*inspection.ZIP, inspection.OLD_OFFICE)):
-        return _inspected(name, content, takes_office)
+        return _validate_signed_or_office_file(name, content, takes_office)
     if b"%PDF-" in content[:PDF_MARK_WITHIN]:
         _check_pdf(content)
-        return CheckedFile(with_extension(name, ["pdf"]), "application/pdf", ContentFile(content), inner_files=[])
+        return CheckedFile(
+            clean_name_with_extension(name, ["pdf"]), "application/pdf", ContentFile(content), inner_files=[]
+        )
     if is_heic(content):
         raise ValidationError(HEIC_PHOTO)
-    raise _refusal(name, inspection.UNKNOWN, takes_office)
+    raise _rejected_file_error(name, inspection.UNKNOWN, takes_office)
 
 
 def _check_pdf(content: bytes) -> None:
     """Raise ValidationError if the PDF lacks its end-of-file marker or needs a password."""
     if b"%%EOF" not in content:
         raise ValidationError(_("The PDF is damaged or incomplete. Save it again and try once more."))
-    if b"/Encrypt" in content and read_by(inspection.__file__, content).returncode == inspection.LOCKED:
+    if b"/Encrypt" in content and run_in_sandbox(inspection.__file__, content).returncode == inspection.LOCKED:
         raise ValidationError(
             _("The PDF is locked with a password. Save a copy without the password and attach that copy.")
         )
 
 
-def _inspected(name: str, content: bytes, takes_office: bool) -> CheckedFile:
+def _validate_signed_or_office_file(name: str, content: bytes, takes_office: bool) -> CheckedFile:
     """Return the validated file if it is a digitally signed container (ASiC-E, ADOC), or raise ValidationError.
 
     With `takes_office`, an office document is accepted too.
     """
-    result = read_by(inspection.__file__, content)
+    result = run_in_sandbox(inspection.__file__, content)
     if result.returncode == inspection.SIGNED:
         inner_files = [clean_line(inner)[:200] for inner in json.loads(result.stdout)]
-        return CheckedFile(with_extension(name, ["asice", "sce", "adoc"]), SIGNED, ContentFile(content), inner_files)
+        return CheckedFile(
+            clean_name_with_extension(name, ["asice", "sce", "adoc"]), SIGNED, ContentFile(content), inner_files
+        )
     if result.returncode == inspection.OFFICE and takes_office:
         extensions = json.loads(result.stdout)
         if extensions:
             content_type = inspection.OFFICE_KINDS[extensions[0]]
-            return CheckedFile(with_extension(name, extensions), content_type, ContentFile(content), inner_files=[])
-    raise _refusal(name, result.returncode, takes_office)
+            return CheckedFile(
+                clean_name_with_extension(name, extensions), content_type, ContentFile(content), inner_files=[]
+            )
+    raise _rejected_file_error(name, result.returncode, takes_office)
 
 
-def _refusal(name: str, status: int, takes_office: bool) -> ValidationError:
+def _rejected_file_error(name: str, status: int, takes_office: bool) -> ValidationError:
     """Return the error that tells the user why a file is rejected. `status` is the exit status of `inspection.py`."""
     if status in _REFUSALS:
         message = _REFUSALS[status]
@@ -141,7 +149,7 @@ def _refusal(name: str, status: int, takes_office: bool) -> ValidationError:
     return ValidationError(message % {"name": clean_line(name)})
 
 
-def checked_files(files: Mapping[str, Any]) -> dict[str, Any]:
+def validate_attachments(files: Mapping[str, Any]) -> dict[str, Any]:
     """Validate each uploaded attachment, and map its field name to the resulting CheckedFile or ValidationError.
 
     Office documents are rejected. This is slow, so call it before taking any lock.
@@ -149,14 +157,14 @@ def checked_files(files: Mapping[str, Any]) -> dict[str, Any]:
     results: dict[str, CheckedFile | ValidationError] = {}
     for name, upload in files.items():
         try:
-            results[name] = checked(upload)
+            results[name] = validate_attachment(upload)
         except ValidationError as error:
             results[name] = error
     return results
 
 
 class CheckedFileField(forms.FileField):
-    """A file field for a form that is bound to the result of `checked_files`. It cleans to a CheckedFile or None."""
+    """A file field for a form bound to the result of `validate_attachments`. It cleans to a CheckedFile or None."""
 
     widget: forms.FileInput = KeepsFiles(attrs=ACCEPT)
 

@@ -60,13 +60,17 @@ class KeepsFiles(forms.FileInput):
         """
         context = super().get_context(name, value, attrs)
         context["widget"]["kept"] = [
-            {"name": file.name, "token": f"{_store(file.content)}/{file.name}", "preview": self.preview(file.content)}
+            {
+                "name": file.name,
+                "token": f"{_store_pending_upload(file.content)}/{file.name}",
+                "preview": self.preview(file.content),
+            }
             for file in self._accepted
         ]
         return context
 
 
-def _store(content: bytes) -> str:
+def _store_pending_upload(content: bytes) -> str:
     """Store an upload's content temporarily in the database, and return an unguessable key for it.
 
     Equal content is stored once. The oldest uploads are deleted if too many are stored.
@@ -90,10 +94,10 @@ class ChosenFilesMiddleware(MiddlewareMixin):
         if sum(map(len, tokens.values())) > settings.DATA_UPLOAD_MAX_NUMBER_FILES:
             raise TooManyFilesSent("Too many kept files.")
         for name in tokens:
-            _restore(request, name.removesuffix("-kept"))
+            _restore_pending_uploads(request, name.removesuffix("-kept"))
 
 
-def _restore(request: HttpRequest, field: str) -> None:
+def _restore_pending_uploads(request: HttpRequest, field: str) -> None:
     """Put the files uploaded to this form field in an earlier submit back into `request.FILES`.
 
     Files that the user chose to leave out are skipped. A new upload replaces a stored file of the same name. New
@@ -106,12 +110,12 @@ def _restore(request: HttpRequest, field: str) -> None:
     for token in dict.fromkeys(request.POST.getlist(f"{field}-kept")):
         parts = _TOKEN.fullmatch(token)
         if parts and token not in dropped and parts["name"] not in new_names:
-            kept.append(_upload(parts["key"], parts["name"]))
+            kept.append(_load_pending_upload(parts["key"], parts["name"]))
     if kept:
         request.FILES.setlist(field, [*kept, *new])
 
 
-def _upload(key: str, name: str) -> UploadedFile:
+def _load_pending_upload(key: str, name: str) -> UploadedFile:
     """Return the stored file as an upload. If it has expired, reading the upload raises ValidationError."""
     stored = ChosenFile.objects.filter(key=key).first()
     if stored is None:

@@ -8,7 +8,7 @@ from django.core.files.uploadedfile import UploadedFile
 
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads import inspection
-from cluster_portal.base.uploads.attachments import ACCEPT, CheckedFile, checked
+from cluster_portal.base.uploads.attachments import ACCEPT, CheckedFile, validate_attachment
 from cluster_portal.base.uploads.chosen import KeepsFiles
 
 if TYPE_CHECKING:
@@ -37,9 +37,9 @@ class DocumentsField(forms.FileField):
         errors = []
         for upload in data or []:
             try:
-                files.append(checked(upload, takes_office=True))
+                files.append(validate_attachment(upload, takes_office=True))
             except ValidationError as error:
-                errors += messages_naming_file(error, clean_line(upload.name or ""))
+                errors += errors_with_file_name(error, clean_line(upload.name or ""))
         for file in files:
             self.widget.keep(file.name, file.content)
         if errors:
@@ -51,7 +51,7 @@ class DocumentsField(forms.FileField):
         return bool(data)
 
 
-def messages_naming_file(error: ValidationError, file_name: str) -> list[str]:
+def errors_with_file_name(error: ValidationError, file_name: str) -> list[str]:
     """Return the error's messages with the file's name in each, so that the user knows which upload was refused."""
     messages = []
     for message in error.messages:

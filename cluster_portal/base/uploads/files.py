@@ -21,7 +21,7 @@ from django.http.response import HttpResponseBase
 from django.utils.deprecation import MiddlewareMixin
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.cleaning import PlainInMigrations
 
 logger = logging.getLogger(__name__)
@@ -31,7 +31,7 @@ class NoStorage(Exception):
     """The disk is full or read-only, or the bucket is unreachable. A failed write leaves no partial file."""
 
 
-class FollowsRow(PlainInMigrations):
+class FileCleanupMixin(PlainInMigrations):
     """A file field mixin that deletes the stored file once its replacement, or the row's deletion, is committed.
 
     This works for `save` and `delete`, including cascades. `QuerySet.update()` does not touch any file.
@@ -51,13 +51,13 @@ class FollowsRow(PlainInMigrations):
             old_name = stored_row.values_list(self.attname, flat=True).first()
         file = super().pre_save(model_instance, add)
         if old_name and old_name != file.name:
-            transaction.on_commit(partial(drop_file, file.storage, old_name))
+            transaction.on_commit(partial(_delete_file_or_log, file.storage, old_name))
         return file
 
     def delete_file_on_commit(self, instance: models.Model, **kwargs: Any) -> None:
         """Schedule the deletion of a deleted row's file for after the commit."""
         if file := getattr(instance, self.attname):
-            transaction.on_commit(partial(drop_file, file.storage, file.name))
+            transaction.on_commit(partial(_delete_file_or_log, file.storage, file.name))
 
 
 class Written(FieldFile):
@@ -70,9 +70,9 @@ class Written(FieldFile):
         except Exception as error:  # Each storage backend raises its own exceptions.
             logger.exception("the file %s could not be stored", name)
             # This removes a partial file. No other file has this name.
-            drop_file(self.storage, self.field.generate_filename(self.instance, name))
+            _delete_file_or_log(self.storage, self.field.generate_filename(self.instance, name))
             raise NoStorage from error
-        drop_unless_committed(self.storage, required(self.name))
+        _delete_file_on_rollback(self.storage, require_not_none(self.name))
         if save:
             self.instance.save()
 
@@ -81,19 +81,19 @@ class WrittenImage(Written, ImageFieldFile):
     """The image variant of `Written`."""
 
 
-class RowFileField(FollowsRow, models.FileField):
+class RowFileField(FileCleanupMixin, models.FileField):
     """A FileField whose file is stored or deleted only if the row's transaction commits."""
 
     attr_class = Written
 
 
-class RowImageField(FollowsRow, models.ImageField):
+class RowImageField(FileCleanupMixin, models.ImageField):
     """An ImageField whose file is stored or deleted only if the row's transaction commits."""
 
     attr_class = WrittenImage
 
 
-def drop_unless_committed(storage: Storage, name: str) -> None:
+def _delete_file_on_rollback(storage: Storage, name: str) -> None:
     """Delete the stored file if the current transaction or savepoint is rolled back.
 
     Django has no rollback hook. It only discards the `on_commit` callbacks. So a finalizer watches a callback, and
@@ -105,11 +105,11 @@ def drop_unless_committed(storage: Storage, name: str) -> None:
         """Cancel the deletion of the file, because the transaction has been committed."""
         undo.detach()
 
-    undo = weakref.finalize(committed, drop_file, storage, name)
+    undo = weakref.finalize(committed, _delete_file_or_log, storage, name)
     transaction.on_commit(committed)
 
 
-def drop_file(storage: Storage, name: str) -> None:
+def _delete_file_or_log(storage: Storage, name: str) -> None:
     """Delete a file from the storage, and log any failure instead of raising it.
 
     The caller must be sure that no database row refers to the file.

@@ -71,15 +71,15 @@ def inspect_document(content: bytes) -> Finding:
     signed container, or the extension of an acceptable office document.
     """
     if content.startswith(OLD_OFFICE):
-        return _compound_file(content), []
+        return _classify_ole_file(content), []
     try:
         with ZipFile(io.BytesIO(content)) as file:
-            return _zip_file(file, len(content))
+            return _classify_zip_file(file, len(content))
     except Exception:  # Each compression method raises its own exceptions.
         return DAMAGED, []
 
 
-def _compound_file(content: bytes) -> int:
+def _classify_ole_file(content: bytes) -> int:
     """Classify an OLE file: UNKNOWN for an Outlook email, LOCKED for an encrypted document, or else OLD_FORMAT."""
     if "__substg1.0_".encode("utf-16-le") in content:
         return UNKNOWN
@@ -88,7 +88,7 @@ def _compound_file(content: bytes) -> int:
     return OLD_FORMAT
 
 
-def _zip_file(file: ZipFile, size: int) -> Finding:
+def _classify_zip_file(file: ZipFile, size: int) -> Finding:
     """Identify a ZIP file of `size` bytes as an office document, a digitally signed container or a plain archive.
 
     Return a status code and a list with the office document's extension or the signed documents' names, if any.
@@ -97,17 +97,17 @@ def _zip_file(file: ZipFile, size: int) -> Finding:
     if any(entry.flag_bits & 1 for entry in file.infolist()):
         return ARCHIVE, []
     if "[Content_Types].xml" in file.namelist():
-        return _open_xml(file)
-    manifest = _text(file, "META-INF/manifest.xml")
-    kind = _text(file, "mimetype").strip() or _kind_in(manifest)
+        return _inspect_ooxml_file(file)
+    manifest = _read_zip_entry_text(file, "META-INF/manifest.xml")
+    kind = _read_zip_entry_text(file, "mimetype").strip() or _manifest_media_type(manifest)
     if kind.startswith("application/vnd.oasis.opendocument"):
-        return _open_document(file, kind, manifest)
+        return _inspect_odf_file(file, kind, manifest)
     if kind in MIMETYPES:
-        return _signed_container(file, size)
+        return _inspect_signed_container(file, size)
     return ARCHIVE, []
 
 
-def _text(file: ZipFile, name: str) -> str:
+def _read_zip_entry_text(file: ZipFile, name: str) -> str:
     """Return the text of a ZIP entry, or "" if it is missing. Zero bytes are dropped to make UTF-16 readable."""
     if name not in file.namelist():
         return ""
@@ -115,7 +115,7 @@ def _text(file: ZipFile, name: str) -> str:
         return html.unescape(entry.read(4 * 1024**2).replace(b"\0", b"").decode(errors="ignore"))
 
 
-def _kind_in(manifest: str) -> str:
+def _manifest_media_type(manifest: str) -> str:
     """Return the media type that an OpenDocument-style manifest declares for the whole file, or ""."""
     root = _ROOT_ENTRY.search(manifest)
     if root is None:
@@ -139,10 +139,10 @@ def _content_types_in_use(file: ZipFile) -> str:
             return declaration[0]
         return ""
 
-    return _DEFAULT_TYPE.sub(drop_if_unused, _text(file, "[Content_Types].xml"))
+    return _DEFAULT_TYPE.sub(drop_if_unused, _read_zip_entry_text(file, "[Content_Types].xml"))
 
 
-def _open_xml(file: ZipFile) -> Finding:
+def _inspect_ooxml_file(file: ZipFile) -> Finding:
     """Check an Office Open XML document (DOCX, XLSX, PPTX), and return a status code and a list.
 
     The result is `(OFFICE, [extension])` for an acceptable one. The list is empty if the document is of an unknown
@@ -154,13 +154,13 @@ def _open_xml(file: ZipFile) -> Finding:
         return MACROS, []
     for extension, kind in OFFICE_KINDS.items():
         if f"{kind}.main+xml" in types:
-            return _office_document(file, extension)
+            return _check_office_unpacked_size(file, extension)
     if "macroenabled" in types.lower():
         return MACRO_FORMAT, []
     return OFFICE, []
 
 
-def _open_document(file: ZipFile, kind: str, manifest: str) -> Finding:
+def _inspect_odf_file(file: ZipFile, kind: str, manifest: str) -> Finding:
     """Check an OpenDocument file of the media type `kind`, and return a status code and a list.
 
     The result is `(OFFICE, [extension])` for an acceptable one. The list is empty if the document is of an unknown
@@ -172,18 +172,18 @@ def _open_document(file: ZipFile, kind: str, manifest: str) -> Finding:
         return LOCKED, []
     for extension, known in OFFICE_KINDS.items():
         if kind == known:
-            return _office_document(file, extension)
+            return _check_office_unpacked_size(file, extension)
     return OFFICE, []
 
 
-def _office_document(file: ZipFile, extension: str) -> Finding:
+def _check_office_unpacked_size(file: ZipFile, extension: str) -> Finding:
     """Return the status OFFICE with the extension, or the status HUGE if the document unpacks to an excessive size."""
     if _unpacked_size(file) > UNPACKED_MAX:
         return HUGE, []
     return OFFICE, [extension]
 
 
-def _signed_container(file: ZipFile, size: int) -> Finding:
+def _inspect_signed_container(file: ZipFile, size: int) -> Finding:
     """Return the status SIGNED with the names of the documents in a digitally signed ZIP container of `size` bytes.
 
     Return the status TOO_MUCH if it has too many entries or unpacks to an excessive size.
@@ -199,7 +199,7 @@ def _unpacked_size(file: ZipFile) -> int:
     return sum(entry.file_size for entry in file.infolist())
 
 
-def is_locked(content: bytes) -> bool:
+def _is_password_protected_pdf(content: bytes) -> bool:
     """Return whether a PDF needs a password to be opened.
 
     Many PDFs that only restrict printing are encrypted too, but open without a password.
@@ -219,7 +219,7 @@ if __name__ == "__main__":
     if upload.startswith((*ZIP, OLD_OFFICE)):
         status, names = inspect_document(upload)
     else:
-        status = LOCKED if is_locked(upload) else 0
+        status = LOCKED if _is_password_protected_pdf(upload) else 0
         names = []
     print(json.dumps(names))
     sys.exit(status)

@@ -13,7 +13,7 @@ from django.core.files.storage import default_storage
 from PIL import Image
 
 from cluster_portal.base.uploads.photos import QUALITY, SMALL_BYTES, SMALL_ENDING
-from cluster_portal.base.uploads.reencoding import FORMATS, webp_within
+from cluster_portal.base.uploads.reencoding import FORMATS, encode_webp_within_size
 
 # The name of a logo's light copy is that of the logo with this suffix.
 LOGO_SUFFIX = ".webp"
@@ -29,30 +29,30 @@ def open_picture(name: str) -> IO[bytes]:
         # The copy in memory must not outlive a deleted logo.
         if not default_storage.exists(logo):
             raise FileNotFoundError(logo)
-        return BytesIO(_light_logo(logo))
+        return BytesIO(_compress_logo(logo))
     file = default_storage.open(name)
     if name.endswith(SMALL_ENDING) and file.size > SMALL_BYTES:
         file.close()
-        return BytesIO(_light_photo(name))
+        return BytesIO(_compress_photo(name))
     return file
 
 
 @lru_cache(maxsize=512)
-def _light_logo(name: str) -> bytes:
+def _compress_logo(name: str) -> bytes:
     """Return a stored logo as a small WebP. It is put on white, as on every page, because transparency is heavy."""
-    logo = _decoded(name)
+    logo = _decode_stored_picture(name)
     logo.thumbnail(LOGO_BOX)
     on_white = Image.alpha_composite(Image.new("RGBA", logo.size, "white"), logo)
-    return webp_within(on_white, LOGO_BYTES, QUALITY)
+    return encode_webp_within_size(on_white, LOGO_BYTES, QUALITY)
 
 
 @lru_cache(maxsize=512)
-def _light_photo(name: str) -> bytes:
+def _compress_photo(name: str) -> bytes:
     """Return the stored small copy of a photograph within the bytes that a new one may have."""
-    return webp_within(_decoded(name), SMALL_BYTES, QUALITY)
+    return encode_webp_within_size(_decode_stored_picture(name), SMALL_BYTES, QUALITY)
 
 
-def _decoded(name: str) -> Image.Image:
+def _decode_stored_picture(name: str) -> Image.Image:
     """Return the pixels of a stored picture."""
     with default_storage.open(name) as file:
         return Image.open(file, formats=FORMATS).convert("RGBA")

@@ -24,7 +24,7 @@ _STEM_MAX = 190
 _EXTENSION = re.compile(r"\.([a-z][a-z0-9]{0,4})$", re.IGNORECASE)
 
 
-def with_extension(name: str, extensions: Sequence[str]) -> str:
+def clean_name_with_extension(name: str, extensions: Sequence[str]) -> str:
     """Return the cleaned and truncated file name, making sure that it ends in one of `extensions`.
 
     If its extension is missing or not listed, it gets the first one of the list instead.
@@ -52,7 +52,7 @@ class _Parser(MultiPartParser):
         return super().sanitize_file_name(html.escape(clean_line(decoded)))
 
 
-def _parse(
+def _parse_multipart_body(
     request: HttpRequest, meta: dict[str, str], body: BytesIO | HttpRequest
 ) -> tuple[QueryDict, MultiValueDict[str, UploadedFile]]:
     """Parse a multipart body like `HttpRequest.parse_file_upload`, but keep special characters in file names."""
@@ -67,4 +67,4 @@ class FileNamesMiddleware(MiddlewareMixin):
 
     def process_request(self, request: HttpRequest) -> None:
         """Make the request parse uploads with a parser that keeps special characters in file names."""
-        vars(request)["parse_file_upload"] = partial(_parse, request)
+        vars(request)["parse_file_upload"] = partial(_parse_multipart_body, request)

@@ -16,8 +16,8 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.required import required
-from cluster_portal.base.uploads.pictures import redrawn
+from cluster_portal.base.required import require_not_none
+from cluster_portal.base.uploads.pictures import reencode_in_sandbox
 from cluster_portal.base.uploads.reencoding import QUALITY_MIN
 
 # A photograph whose longer side has more pixels than this also gets a small copy.
@@ -46,32 +46,32 @@ def resize_photo(upload: UploadedFile) -> PhotoFiles:
     Raises ValidationError with a message for the user if the file is too large or is not a valid picture, or if the
     portal is too busy to read it.
     """
-    if required(upload.size) > settings.PICTURE_MAX_BYTES:
+    if require_not_none(upload.size) > settings.PICTURE_MAX_BYTES:
         raise ValidationError(
             _("The file is larger than %(max)d MB."),
             code="too_big",
             params={"max": settings.PICTURE_MAX_BYTES // 1024**2},
         )
-    large = redrawn(upload.read(), LARGE_BYTES, LARGE_SIDE, QUALITY)
+    large = reencode_in_sandbox(upload.read(), LARGE_BYTES, LARGE_SIDE, QUALITY)
     width, height = get_image_dimensions(ContentFile(large))
-    name = new_photo_name(required(width), required(height))
-    if max(required(width), required(height)) > SMALL_SIDE:
-        small = redrawn(large, SMALL_BYTES, SMALL_SIDE, QUALITY)
-        return PhotoFiles(ContentFile(large, name=name), ContentFile(small, name=small_copy(name)))
+    name = new_photo_name(require_not_none(width), require_not_none(height))
+    if max(require_not_none(width), require_not_none(height)) > SMALL_SIDE:
+        small = reencode_in_sandbox(large, SMALL_BYTES, SMALL_SIDE, QUALITY)
+        return PhotoFiles(ContentFile(large, name=name), ContentFile(small, name=small_copy_name(name)))
     if len(large) > SMALL_BYTES:
-        large = _lightened(large)
+        large = _compress_small_picture(large)
     return PhotoFiles(ContentFile(large, name=name), None)
 
 
-def _lightened(only_file: bytes) -> bytes:
+def _compress_small_picture(only_file: bytes) -> bytes:
     """Return the only file of a small picture, which phones get too, as light as a small copy if it stays sharp.
 
     It may show text, and there is no large file to read that in. It is therefore never softened.
     """
-    lightest_sharp = redrawn(only_file, LARGE_BYTES, SMALL_SIDE, QUALITY_MIN)
+    lightest_sharp = reencode_in_sandbox(only_file, LARGE_BYTES, SMALL_SIDE, QUALITY_MIN)
     if len(lightest_sharp) > SMALL_BYTES:
         return lightest_sharp
-    return redrawn(only_file, SMALL_BYTES, SMALL_SIDE, QUALITY)
+    return reencode_in_sandbox(only_file, SMALL_BYTES, SMALL_SIDE, QUALITY)
 
 
 def new_photo_name(width: int, height: int) -> str:
@@ -79,34 +79,36 @@ def new_photo_name(width: int, height: int) -> str:
     return f"{uuid4().hex[:16]}-{width}x{height}.webp"
 
 
-def small_copy(name: str) -> str:
+def small_copy_name(name: str) -> str:
     """Return the file name or URL of a large photograph's small copy."""
     return name.replace(".webp", SMALL_ENDING)
 
 
-def large_file(name: str) -> str:
+def large_file_name(name: str) -> str:
     """Return the name of a photograph's large file, given that of either of its files."""
     return name.replace(SMALL_ENDING, ".webp")
 
 
-def size_of(name: str) -> tuple[int, int]:
+def dimensions_from_name(name: str) -> tuple[int, int]:
     """Return the width and the height of the photograph with this file name or URL."""
-    match = required(SIZE_IN_NAME.search(name))
+    match = require_not_none(SIZE_IN_NAME.search(name))
     return int(match[1]), int(match[2])
 
 
-def source_attributes(url: str, sizes: str, height_max: int | None = None) -> SafeString:
+def img_tag_attributes(url: str, sizes: str, height_max: int | None = None) -> SafeString:
     """Return the attributes of an `img` tag that name a photograph's files and reserve its place in the layout.
 
     `sizes` tells the browser how wide the photograph is shown, so that it can choose a file. A photograph that is
     higher than `height_max` gets a smaller place of the same shape.
     """
-    width, height = size_of(url)
+    width, height = dimensions_from_name(url)
     longer_side = max(width, height)
     srcset = ""
     if longer_side > SMALL_SIDE:
         small_width = width * SMALL_SIDE // longer_side
-        srcset = format_html(' srcset="{} {}w, {} {}w" sizes="{}"', small_copy(url), small_width, url, width, sizes)
+        srcset = format_html(
+            ' srcset="{} {}w, {} {}w" sizes="{}"', small_copy_name(url), small_width, url, width, sizes
+        )
     if height_max and height > height_max:
         width = max(1, round(width * height_max / height))
         height = height_max

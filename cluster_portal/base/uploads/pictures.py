@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.uploads import reencoding
 from cluster_portal.base.uploads.chosen import KeepsFiles
-from cluster_portal.base.uploads.sandbox import read_by
+from cluster_portal.base.uploads.sandbox import run_in_sandbox
 
 NO_PICTURE = gettext_lazy("This is not a PNG, JPEG or WebP picture.")
 HEIC_PHOTO = gettext_lazy(
@@ -40,7 +40,7 @@ class KeepsPicture(KeepsFiles):
         kind = "webp"
         if content.startswith(b"\x89PNG"):
             kind = "png"
-        elif reencoding.is_drawing(content):
+        elif reencoding.is_svg(content):
             kind = "svg+xml"
         return f"data:image/{kind};base64,{b64encode(content).decode()}"
 
@@ -57,7 +57,7 @@ def is_heic(content: bytes) -> bool:
     return content[4:12] in HEIC
 
 
-def redrawn(content: bytes, bytes_max: int, side: int = 0, quality: int = 0) -> bytes:
+def reencode_in_sandbox(content: bytes, bytes_max: int, side: int = 0, quality: int = 0) -> bytes:
     """Re-encode an uploaded picture in a restricted subprocess, and return the new file.
 
     The arguments choose the result:
@@ -76,22 +76,22 @@ def redrawn(content: bytes, bytes_max: int, side: int = 0, quality: int = 0) -> 
         accepts_svg = side and not quality
         if not accepts_svg:
             raise ValidationError(NO_PICTURE, code="kind")
-        if not reencoding.is_drawing(content):
+        if not reencoding.is_svg(content):
             raise ValidationError(_("This is not an SVG, PNG, JPEG or WebP picture."), code="kind")
-    result = read_by(reencoding.__file__, content, side, bytes_max, quality)
+    result = run_in_sandbox(reencoding.__file__, content, side, bytes_max, quality)
     if result.returncode == reencoding.REFUSED:
         reason, *numbers = result.stdout.decode().split()
         if numbers:
             width, height, pixels_max = map(int, numbers)
-            raise too_large(width, height, pixels_max)
+            raise too_many_pixels_error(width, height, pixels_max)
         raise ValidationError(REFUSALS[reason], code=reason)
     if result.returncode:
-        kind = "drawing" if reencoding.is_drawing(content) else "picture"
+        kind = "drawing" if reencoding.is_svg(content) else "picture"
         raise ValidationError(REFUSALS[kind], code="broken")
     return result.stdout
 
 
-def too_large(width: int, height: int, pixels_max: int) -> ValidationError:
+def too_many_pixels_error(width: int, height: int, pixels_max: int) -> ValidationError:
     """Return the error for a picture with too many pixels. It tells the user to what size to scale it down."""
     shrink = sqrt(pixels_max / (width * height))
     return ValidationError(

@@ -4,8 +4,8 @@
 
     reencoding.py SIDE BYTES_MAX QUALITY < upload > picture
 
-`redrawn` explains the arguments. If the picture is rejected, the script prints the reason (see `NotRedrawn`) and exits
-with the status REFUSED.
+`reencode_picture` explains the arguments. If the picture is rejected, the script prints the reason (see
+`PictureRejected`) and exits with the status REFUSED.
 """
 
 import io
@@ -56,7 +56,7 @@ DRAWING = b"""
 """
 
 
-class NotRedrawn(Exception):
+class PictureRejected(Exception):
     """The picture is rejected. The message is one of these reasons:
 
     - "pixels WIDTH HEIGHT PIXELS_MAX": it has too many pixels to be decoded.
@@ -65,73 +65,73 @@ class NotRedrawn(Exception):
     """
 
 
-def redrawn(content: bytes, side: int, bytes_max: int, quality: int = 0) -> bytes:
+def reencode_picture(content: bytes, side: int, bytes_max: int, quality: int = 0) -> bytes:
     """Re-encode a picture and return the new file. Raises NotRedrawn if it is rejected.
 
     - If `side` is 0, it keeps its format, and is scaled down only if it would exceed `bytes_max`.
     - With `side`, it becomes a PNG without empty margins that fits a square of that many pixels. It may be an SVG.
     - With `side` and a `quality` from 1 to 100, it becomes a WebP that fits that square and `bytes_max`.
     """
-    if is_drawing(content):
-        content = drawn(content, 2 * side)
+    if is_svg(content):
+        content = render_svg_as_png(content, 2 * side)
     picture, kind = read_picture(content, side)
     if side and quality:
         picture.thumbnail((side, side))
-        return webp_within(picture, bytes_max, quality)
+        return encode_webp_within_size(picture, bytes_max, quality)
     if side:
-        picture = without_margins(picture)
+        picture = _crop_margins(picture)
         picture.thumbnail((side, side))
-        if is_pale(picture):
-            raise NotRedrawn("unseen")
-        return encoded(picture, "PNG", optimize=True)
+        if _is_invisible_on_white(picture):
+            raise PictureRejected("unseen")
+        return encode_picture(picture, "PNG", optimize=True)
     while True:
-        result = encoded(picture, kind, quality=90)
+        result = encode_picture(picture, kind, quality=90)
         if len(result) <= bytes_max:
             return result
         shrink = 0.9 * sqrt(bytes_max / len(result))
         picture = picture.resize((max(1, int(picture.width * shrink)), max(1, int(picture.height * shrink))))
 
 
-def webp_within(picture: Image.Image, bytes_max: int, quality: int) -> bytes:
+def encode_webp_within_size(picture: Image.Image, bytes_max: int, quality: int) -> bytes:
     """Return the best WebP of the picture within `quality` and `bytes_max`, or else the lightest one tried."""
-    result = encoded(picture, "WEBP", quality=quality)
+    result = encode_picture(picture, "WEBP", quality=quality)
     while len(result) > bytes_max and quality > QUALITY_MIN:
         quality = max(quality - QUALITY_STEP, QUALITY_MIN)
-        result = encoded(picture, "WEBP", quality=quality, alpha_quality=quality)
+        result = encode_picture(picture, "WEBP", quality=quality, alpha_quality=quality)
     for radius in SOFTENING:
         if len(result) <= bytes_max:
             break
         softer = picture.filter(ImageFilter.GaussianBlur(radius))
-        result = encoded(softer, "WEBP", quality=quality, alpha_quality=quality)
+        result = encode_picture(softer, "WEBP", quality=quality, alpha_quality=quality)
     return result
 
 
-def is_drawing(content: bytes) -> bool:
+def is_svg(content: bytes) -> bool:
     """Return whether the beginning of the content looks like an SVG file."""
     return content.lstrip(b"\xef\xbb\xbf \t\r\n").startswith(b"<") and b"<svg" in content[:SVG_BEGINS]
 
 
-def drawn(svg: bytes, side: int) -> bytes:
+def render_svg_as_png(svg: bytes, side: int) -> bytes:
     """Render an SVG as a PNG whose longer side has `side` pixels. Raises NotRedrawn if it contains text."""
     # This import is slow, and few uploads need it.
     import typst
 
     drawing = svg.decode("utf-8-sig")
-    if has_text(drawing):
-        raise NotRedrawn("text")
+    if _svg_has_text(drawing):
+        raise PictureRejected("text")
     inputs = {"drawing": drawing, "side": str(side)}
     # Typst's stubs require `root` to have the same type as the source, although it is a path.
     options: dict[str, Any] = {"root": "/dev/null", "ignore_system_fonts": True, "format": "png", "ppi": 72.0}
     return typst.compile(DRAWING, sys_inputs=inputs, **options)
 
 
-def has_text(drawing: str) -> bool:
+def _svg_has_text(drawing: str) -> bool:
     """Return whether the SVG contains text that has not been converted to outlines."""
     elements = ElementTree.fromstring(drawing).iter()
     return any(TEXT.search(one.tag) and "".join(one.itertext()).strip() for one in elements)
 
 
-def without_margins(picture: Image.Image) -> Image.Image:
+def _crop_margins(picture: Image.Image) -> Image.Image:
     """Crop the transparent or white margins of the picture."""
     # Premultiplied alpha makes all fully transparent pixels equal.
     flat = picture.convert("RGBa" if picture.mode == "RGBA" else "RGB")
@@ -144,14 +144,14 @@ def without_margins(picture: Image.Image) -> Image.Image:
     return picture.crop(box)
 
 
-def is_pale(picture: Image.Image) -> bool:
+def _is_invisible_on_white(picture: Image.Image) -> bool:
     """Return whether almost none of the picture's pixels would be visible on a white background."""
     background = Image.new("RGBA", picture.size, "white")
     histogram = Image.alpha_composite(background, picture.convert("RGBA")).convert("L").histogram()
     return sum(histogram[:PALE]) < 0.005 * sum(histogram)
 
 
-def encoded(picture: Image.Image, kind: str, **options: Any) -> bytes:
+def encode_picture(picture: Image.Image, kind: str, **options: Any) -> bytes:
     """Return the picture as a file in the format `kind`. `options` are passed to Pillow's encoder."""
     output = io.BytesIO()
     picture.save(output, kind, **options)
@@ -166,11 +166,11 @@ def read_picture(content: bytes, side: int = 0) -> tuple[Image.Image, str]:
     """
     # Pillow warns about unusual pictures.
     with warnings.catch_warnings(action="ignore"):
-        upright, kind = opened(content, side)
-        return on_screen(upright), kind
+        upright, kind = open_and_orient_picture(content, side)
+        return _to_srgb_without_metadata(upright), kind
 
 
-def opened(content: bytes, side: int) -> tuple[Image.Image, str]:
+def open_and_orient_picture(content: bytes, side: int) -> tuple[Image.Image, str]:
     """Open a picture, rotate it as its EXIF data says, and return it with its format.
 
     A JPEG may be decoded at a reduced size, if it is very large or if the caller needs only `side` pixels (0 means the
@@ -188,7 +188,7 @@ def opened(content: bytes, side: int) -> tuple[Image.Image, str]:
     else:
         pixels_max = JPEG_PIXELS_MAX
     if width * height > pixels_max:
-        raise NotRedrawn(f"pixels {width} {height} {pixels_max}")
+        raise PictureRejected(f"pixels {width} {height} {pixels_max}")
     if kind == "JPEG" and side:
         picture.draft(None, (2 * side, 2 * side))
     elif width * height > PIXELS_MAX:
@@ -202,10 +202,10 @@ def opened(content: bytes, side: int) -> tuple[Image.Image, str]:
     return picture, kind
 
 
-def on_screen(picture: Image.Image) -> Image.Image:
+def _to_srgb_without_metadata(picture: Image.Image) -> Image.Image:
     """Convert the picture to 8-bit sRGB or grey, and drop its metadata (locations, people, thumbnails)."""
     profile = picture.info.get("icc_profile")
-    opacity = opacity_of(picture)
+    opacity = _alpha_channel(picture)
     if picture.mode.startswith("I"):
         # The channel has 16 bits. Pillow's own conversion would clip the values instead of scaling them.
         picture = picture.convert("I").point(lambda value: value * (1 / 257) + 0.5).convert("L")
@@ -213,7 +213,7 @@ def on_screen(picture: Image.Image) -> Image.Image:
         picture = picture.convert("L")
     elif picture.mode not in ("L", "RGB", "CMYK"):
         picture = picture.convert("RGB")
-    picture = in_srgb(picture, profile)
+    picture = _convert_to_srgb(picture, profile)
     if picture.mode == "CMYK" or (opacity and picture.mode == "L"):
         picture = picture.convert("RGB")
     if opacity:
@@ -223,7 +223,7 @@ def on_screen(picture: Image.Image) -> Image.Image:
     return picture
 
 
-def opacity_of(picture: Image.Image) -> Image.Image | None:
+def _alpha_channel(picture: Image.Image) -> Image.Image | None:
     """Return the picture's alpha channel, or None if it has no transparency."""
     if picture.mode.startswith("I"):
         transparent_value = picture.info.get("transparency")
@@ -239,7 +239,7 @@ def opacity_of(picture: Image.Image) -> Image.Image | None:
     return picture.getchannel("A")
 
 
-def in_srgb(picture: Image.Image, profile: bytes | None) -> Image.Image:
+def _convert_to_srgb(picture: Image.Image, profile: bytes | None) -> Image.Image:
     """Convert the picture's colours from its ICC profile to sRGB.
 
     A profile that is damaged or does not match the picture's mode is ignored, as browsers do.
@@ -256,9 +256,9 @@ def in_srgb(picture: Image.Image, profile: bytes | None) -> Image.Image:
 
 
 if __name__ == "__main__":
-    Image.MAX_IMAGE_PIXELS = None  # `opened` checks the size itself.
+    Image.MAX_IMAGE_PIXELS = None  # `open_and_orient_picture` checks the size itself.
     try:
-        sys.stdout.buffer.write(redrawn(sys.stdin.buffer.read(), *map(int, sys.argv[1:])))
-    except NotRedrawn as reason:
+        sys.stdout.buffer.write(reencode_picture(sys.stdin.buffer.read(), *map(int, sys.argv[1:])))
+    except PictureRejected as reason:
         print(reason)
         sys.exit(REFUSED)

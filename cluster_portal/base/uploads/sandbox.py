@@ -20,7 +20,7 @@ SECONDS = 60
 READERS = ConcurrencyLimit(at_once=1, waiting=1)
 
 
-def read_by(program: str, content: bytes, *arguments: int | str) -> subprocess.CompletedProcess[bytes]:
+def run_in_sandbox(program: str, content: bytes, *arguments: int | str) -> subprocess.CompletedProcess[bytes]:
     """Run the Python file `program` in a restricted subprocess with `content` as its input, and return the result.
 
     The subprocess has no environment variables. Raises ValidationError if too many files are being parsed already, or
@@ -30,7 +30,7 @@ def read_by(program: str, content: bytes, *arguments: int | str) -> subprocess.C
     # used, because packages may be installed with `pip install --user`.
     command = ["/bin/sh", "-c", LIMITS, sys.executable, "-EP", program, *map(str, arguments)]
     try:
-        with READERS.slot():
+        with READERS.occupy_slot():
             return subprocess.run(  # noqa: S603 (the program is our own; the upload is only its input)
                 command, input=content, capture_output=True, env={}, timeout=SECONDS
             )

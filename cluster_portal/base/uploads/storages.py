@@ -5,7 +5,7 @@ from typing import Any
 from urllib.parse import parse_qsl, unquote, urlsplit
 
 
-def file_storage(url: str, folder: Path) -> dict[str, Any]:
+def storage_settings(url: str, folder: Path) -> dict[str, Any]:
     """Return the STORAGES entry for one folder of uploads.
 
     The folder is in the bucket that `url` names (`s3://KEY:SECRET@host/bucket`), or on disk if `url` is empty.

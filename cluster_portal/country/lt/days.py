@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable
 from datetime import date, timedelta
 
-from cluster_portal.base.text.cleaning import bare
+from cluster_portal.base.text.cleaning import fold_case_and_accents
 
 # The beginnings of the month names in Lithuanian (without diacritics) and in English.
 MONTHS = (
@@ -51,7 +51,7 @@ def months_come_first(texts: Iterable[str]) -> bool | None:
     return evidence.pop()
 
 
-def possible_days(text: str) -> list[date]:
+def parse_possible_dates(text: str) -> list[date]:
     """Parse a freely written date, and return every date that it can mean, or [] if it is not a complete date.
 
     The day-first reading comes first: 03/04/2020 gives 3 April, then 4 March. Five digits are read as a spreadsheet's
@@ -67,7 +67,7 @@ def possible_days(text: str) -> list[date]:
     if len(parts) != 3:
         return []
     dates = []
-    for year, month, day in _readings(parts, has_dots="." in text):
+    for year, month, day in _year_month_day_candidates(parts, has_dots="." in text):
         candidate = _date_or_none(year, month, day)
         if candidate and candidate not in dates:
             dates.append(candidate)
@@ -76,13 +76,13 @@ def possible_days(text: str) -> list[date]:
 
 def _date_parts(text: str) -> list[str]:
     """Split a written date into its numbers and words, without remarks, filler words and the time of day."""
-    text = REMARKS.sub("", bare(text))
+    text = REMARKS.sub("", fold_case_and_accents(text))
     text = TIME_OF_DAY.sub("", text)
     text = FILLERS.sub(" ", text)
     return re.findall(r"[0-9]+|[a-z]+", text)
 
 
-def _readings(parts: list[str], has_dots: bool) -> list[tuple[str, str | int, str]]:
+def _year_month_day_candidates(parts: list[str], has_dots: bool) -> list[tuple[str, str | int, str]]:
     """Return the ways to read the three parts of a date as (year, month, day), the likeliest first."""
     for index, part in enumerate(parts):
         if part.isalpha():

@@ -92,7 +92,7 @@ IN_QUOTES = re.compile(r"[„“”\"«»]")
 WORD = re.compile(r"[^\W\d_]+")
 
 
-def membership_noun(name: str, legal_name: str, is_company: bool) -> str:
+def gendered_word_for_member(name: str, legal_name: str, is_company: bool) -> str:
     """Return the Lithuanian word for "member" in the gender of the organisation's name: „nare“ or „nariu“.
 
     „Nare“ is feminine and „nariu“ is masculine. The first rule that applies decides:
@@ -109,11 +109,11 @@ def membership_noun(name: str, legal_name: str, is_company: bool) -> str:
         return FEMININE
     for each in names:
         outside = words_outside_quotes(each)
-        if gender := head_gender(outside):
+        if gender := _head_noun_gender(outside):
             return gender
         if OTHER_FORMS & set(outside):
             return FEMININE
-        if gender := head_gender(words(each)):
+        if gender := _head_noun_gender(_lower_case_words(each)):
             return gender
     return FEMININE if is_company else MASCULINE
 
@@ -125,23 +125,23 @@ def quoted_name(name: str, legal_name: str, is_company: bool) -> str:
     end in a noun such as "universitetas". A company's name is always quoted. A name that already has quotation marks
     keeps them.
     """
-    name = one_line(name)
+    name = collapse_whitespace(name)
     if IN_QUOTES.search(name):
         return name
     first, _, rest = name.partition(" ")
     if rest and first.lower() in LEGAL_FORMS:
-        if first.lower() in OTHER_FORMS and is_descriptive(rest):
+        if first.lower() in OTHER_FORMS and _ends_in_organisation_noun(rest):
             return name
         return f"{first} „{rest}“"
     before, comma, last = name.rpartition(", ")
     if comma and last.lower() in LEGAL_FORMS:
         return f"{last} „{before}“"
-    if not is_company and not has_company_form(legal_name) and is_descriptive(name):
+    if not is_company and not has_company_form(legal_name) and _ends_in_organisation_noun(name):
         return name
     return f"„{name}“"
 
 
-def short_and_legal(name: str) -> tuple[str, str]:
+def short_and_legal_names(name: str) -> tuple[str, str]:
     """Return an organisation's short name and legal name: UAB "Alfa" gives the pair Alfa and UAB „Alfa“.
 
     The short name has no legal form or quotation marks. If the name cannot be shortened, the pair is the name and "".
@@ -163,7 +163,7 @@ def without_legal_form(name: str) -> str:
     if comma and last.lower() in LEGAL_FORMS:
         return before
     first, _, rest = name.partition(" ")
-    if first.lower() in LEGAL_FORMS and not is_descriptive(rest):
+    if first.lower() in LEGAL_FORMS and not _ends_in_organisation_noun(rest):
         return rest
     return ""
 
@@ -173,13 +173,13 @@ def has_company_form(name: str) -> bool:
     return not COMPANY_FORMS.isdisjoint(words_outside_quotes(name))
 
 
-def is_descriptive(name: str) -> bool:
+def _ends_in_organisation_noun(name: str) -> bool:
     """Return whether the name ends in a Lithuanian noun that says what kind of organisation it is."""
-    name_words = words(name)
+    name_words = _lower_case_words(name)
     return bool(name_words) and name_words[-1] in HEAD_NOUNS
 
 
-def head_gender(name_words: list[str]) -> str | None:
+def _head_noun_gender(name_words: list[str]) -> str | None:
     """Return the grammatical gender of the last word that names a kind of organisation, such as "institutas".
 
     The result is FEMININE, MASCULINE, or None if there is no such word.
@@ -192,14 +192,14 @@ def head_gender(name_words: list[str]) -> str | None:
 
 def words_outside_quotes(name: str) -> list[str]:
     """Return the lower-case words of the name that are not in quotation marks."""
-    return words(QUOTED.sub(" ", name))
+    return _lower_case_words(QUOTED.sub(" ", name))
 
 
-def words(text: str) -> list[str]:
+def _lower_case_words(text: str) -> list[str]:
     """Split the text into lower-case words that consist only of letters."""
     return WORD.findall(text.lower())
 
 
-def one_line(text: str) -> str:
+def collapse_whitespace(text: str) -> str:
     """Strip the text and replace each run of white space, including line breaks, with one space."""
     return " ".join(text.split())

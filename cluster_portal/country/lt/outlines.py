@@ -20,7 +20,7 @@ SPIT = "LT-28"
 DARKEST_LEVEL = 4
 
 
-def country(names: dict[str, str], counts: dict[str, int], url: Callable[[str], str]) -> dict[str, Any]:
+def member_map_context(names: dict[str, str], counts: dict[str, int], url: Callable[[str], str]) -> dict[str, Any]:
     """Return the context with which `members/map_view.html` draws the map of members.
 
     `names` and `counts` are keyed by municipality code, and `url` returns the URL of the member list for a code. In the

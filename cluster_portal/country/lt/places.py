@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterable
 from typing import Generic, Protocol, TypeVar
 
-from cluster_portal.base.text.cleaning import bare_words
+from cluster_portal.base.text.cleaning import unaccented_lower_words
 
 
 class Named(Protocol):
@@ -43,12 +43,12 @@ def genitive(name: str) -> str:
     return name
 
 
-def town_and_kind(text: str) -> tuple[str, str]:
+def _split_municipality_name(text: str) -> tuple[str, str]:
     """Split a municipality's name into its town and its kind, which is CITY, DISTRICT or "" if it names neither.
 
     The town is returned in lower case and without diacritics.
     """
-    words = [word for word in bare_words(text) if word not in MUNICIPALITY]
+    words = [word for word in unaccented_lower_words(text) if word not in MUNICIPALITY]
     if not words:
         return "", ""
     first, *others = words
@@ -71,9 +71,9 @@ class Places(Generic[Place]):
         # The municipalities by town, then by kind.
         self.named: dict[str, dict[str, Place]] = {}
         for place in municipalities:
-            self.codes[" ".join(bare_words(place.code))] = place
-            lithuanian, kind = town_and_kind(place.name_lt)
-            english, _kind = town_and_kind(place.name_en)
+            self.codes[" ".join(unaccented_lower_words(place.code))] = place
+            lithuanian, kind = _split_municipality_name(place.name_lt)
+            english, _kind = _split_municipality_name(place.name_en)
             towns = [lithuanian, english]
             # A name that includes its kind, such as "Kauno miestas", is already in the genitive.
             if not kind:
@@ -97,11 +97,11 @@ class Places(Generic[Place]):
 
     def _look_up(self, text: str) -> Place | None:
         """Return the municipality whose name or ISO code is the whole text, or None."""
-        town, kind = town_and_kind(text)
+        town, kind = _split_municipality_name(text)
         if town in SEATS:
             town, kind = SEATS[town]
         by_kind = self.named.get(town, {})
         for candidate in (kind, "", CITY, DISTRICT):
             if candidate in by_kind:
                 return by_kind[candidate]
-        return self.codes.get(" ".join(bare_words(text)))
+        return self.codes.get(" ".join(unaccented_lower_words(text)))

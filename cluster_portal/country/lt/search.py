@@ -101,7 +101,7 @@ SHORT_ADJECTIVE = re.compile(r"(?!(?:tek|vir|deg|lyg)in[ao])\w{3}in(?!im|t|[aou]
 SHORTEST_ROOT = 3
 
 
-def searched(text: str) -> tuple[str, str]:
+def clean_query_with_warning(text: str) -> tuple[str, str]:
     """Clean and truncate a search query, and return the pair (query, warning for the user).
 
     The warning is "" unless the query was too long.
@@ -136,7 +136,7 @@ def query_words(query: str) -> list[str]:
     return (specific_words or significant_words or words)[:QUERY_WORDS]
 
 
-def without_vague(words: list[str]) -> list[str]:
+def drop_vague_words(words: list[str]) -> list[str]:
     """Return the words of a query without the vague ones, or all of them if there are no others."""
     return [word for word in words if not VAGUE_WORD.fullmatch(word)] or words
 
@@ -145,10 +145,10 @@ def is_filler(word: str, query: str = "") -> bool:
     """Return whether a word of a query only helps to ask, as „kas“ and "please" do. "CAN" in "CAN bus" does not."""
     if len(word) > 1 and not query.isupper() and word.upper() in re.findall(r"\w+", query):
         return False
-    return bool(FILLER_WORD.fullmatch(texts.bare(word)))
+    return bool(FILLER_WORD.fullmatch(texts.fold_case_and_accents(word)))
 
 
-def process_nouns(words: list[str]) -> dict[str, str]:
+def verbs_to_action_nouns(words: list[str]) -> dict[str, str]:
     """Map the Lithuanian verbs among the words to the bare names of their processes: „nudažyti“ gives "dazymas"."""
     if not words:
         return {}
@@ -162,7 +162,7 @@ def process_nouns(words: list[str]) -> dict[str, str]:
 
 def short_word_forms(words: list[str]) -> dict[str, list[str]]:
     """Map the nouns with the shortest roots to their bare forms. Only those tell „medus“ from „medis“."""
-    short = [word for word in words if len(word) > len(root(word)) == SHORTEST_ROOT]
+    short = [word for word in words if len(word) > len(verb_noun_root(word)) == SHORTEST_ROOT]
     if not short:
         return {}
     with connection.cursor() as cursor:
@@ -170,25 +170,25 @@ def short_word_forms(words: list[str]) -> dict[str, list[str]]:
         return {word: forms for word, forms in cursor.fetchall() if forms}
 
 
-def root(word: str) -> str:
+def verb_noun_root(word: str) -> str:
     """Return the root that a Lithuanian verb shares with its derived noun, without diacritics.
 
     Both "suvirinti" and "suvirinimas" give "suvir".
     """
-    stem = texts.bare(snowballstemmer.stemmer("lithuanian").stemWord(word))
+    stem = texts.fold_case_and_accents(snowballstemmer.stemmer("lithuanian").stemWord(word))
     if SHORT_ADJECTIVE.match(word):
         return stem
-    return SUFFIX.sub("", stem) or texts.bare(word)
+    return SUFFIX.sub("", stem) or texts.fold_case_and_accents(word)
 
 
 @lru_cache(maxsize=4096)
-def shared_root(word: str) -> str:
+def near_match_root(word: str) -> str:
     """Return the root by which a Lithuanian or English word finds near matches, without diacritics.
 
     "suvirinti" gives "suvir", and "welding" gives "weld". A word whose root would be too short is its own root.
     """
-    plain = texts.bare(word)
-    roots = [root(word.lower()), snowballstemmer.stemmer("english").stemWord(plain)]
+    plain = texts.fold_case_and_accents(word)
+    roots = [verb_noun_root(word.lower()), snowballstemmer.stemmer("english").stemWord(plain)]
     return min((found for found in roots if len(found) >= SHORTEST_ROOT), key=len, default=plain)
 
 
@@ -198,14 +198,14 @@ def search_name_field() -> models.GeneratedField:
     It is used for ranking search results.
     """
     return models.GeneratedField(
-        expression=bare(F("name"), Value(" "), F("legal_name")),
+        expression=normalised_text_expression(F("name"), Value(" "), F("legal_name")),
         output_field=models.TextField(),
         db_persist=True,
     )
 
 
-# Legal forms, as `bare` normalises them. An organisation may be registered with the long form and known by the short
-# one.
+# Legal forms, as `normalised_text_expression` normalises them. An organisation may be registered with the long form and
+# known by the short one.
 LEGAL_FORMS = (
     r"\m(uzdaroji akcine bendrove|akcine bendrove|mazoji bendrija|viesoji istaiga|individuali imone|valstybes imone|"
     r"biudzetine istaiga|zemes ukio bendrove|kooperatine bendrove|tikroji ukine bendrija|komanditine ukine bendrija|"
@@ -217,7 +217,7 @@ def key_name_field() -> models.GeneratedField:
     """Return a generated column with the normalised names without legal forms, for finding duplicate organisations."""
     return models.GeneratedField(
         expression=Func(
-            bare("name", "legal_name"),
+            normalised_text_expression("name", "legal_name"),
             Value(LEGAL_FORMS),
             Value(""),
             Value("g"),
@@ -229,7 +229,7 @@ def key_name_field() -> models.GeneratedField:
     )
 
 
-def key_words(names: Collection[str]) -> dict[str, frozenset[str]]:
+def normalised_name_words(names: Collection[str]) -> dict[str, frozenset[str]]:
     """Map each organisation name to its set of words, in lower case and without diacritics or legal forms.
 
     PostgreSQL normalises the names in one query, exactly as for `key_name_field`. They need not be stored in a table.
@@ -246,14 +246,14 @@ def key_words(names: Collection[str]) -> dict[str, frozenset[str]]:
 DOMAIN = r"^(?:[a-z]+://)?(?:[^/@]*@)?(?:www\.)?([^/:?#]+)"
 
 
-def domain(address: str) -> str:
+def domain_of_url_or_email(address: str) -> str:
     """Return the lower-case domain of a URL or an email address without "www.", or "" if there is none."""
     match = re.match(DOMAIN, address.lower())
     return match[1] if match else ""
 
 
-def domain_of(field: str) -> Func:
-    """Return an SQL expression for the domain of the URL or email address in `field`, like `domain`."""
+def domain_expression(field: str) -> Func:
+    """Return an SQL expression for the domain of the URL or email address in `field`, like `domain_of_url_or_email`."""
     return Func(Lower(field), Value(DOMAIN), function="substring", output_field=TextField())
 
 
@@ -265,12 +265,12 @@ class Found(Func):
     output_field = models.BooleanField()
 
 
-def array(words: list[str]) -> Cast:
+def text_array_expression(words: list[str]) -> Cast:
     """Return the words as an SQL expression of the type text[]."""
     return Cast(Value(words), ArrayField(TextField()))
 
 
-def bare(*texts: str | F | Expression) -> Func:
+def normalised_text_expression(*texts: str | F | Expression) -> Func:
     """Return an SQL expression that joins the texts and normalises them for comparison.
 
     The result is in lower case and has no diacritics or punctuation.
@@ -303,14 +303,14 @@ class SearchQuerySet(models.QuerySet):
         """
         if not words:
             return self.none()
-        return self._ranked(array(words), Value(" ".join(words)))
+        return self._ranked_matches(text_array_expression(words), Value(" ".join(words)))
 
     def matching(self, words: Expression) -> Self:
         """Return the rows that contain all the `words` (an SQL text[] expression), best match first."""
         phrase = Func(words, Value(" "), function="array_to_string", output_field=TextField())
-        return self._ranked(words, phrase)
+        return self._ranked_matches(words, phrase)
 
-    def _ranked(self, words: Expression, phrase: Expression) -> Self:
+    def _ranked_matches(self, words: Expression, phrase: Expression) -> Self:
         """Return the rows that contain all the search `words` (an SQL text[] expression), best match first.
 
         `phrase` is the same words as one text. Rows whose title contains it rank higher.
@@ -319,7 +319,7 @@ class SearchQuerySet(models.QuerySet):
         rank = Func(
             F("search_vector"),
             F(self.title_field),
-            bare(phrase),
+            normalised_text_expression(phrase),
             query,
             function="search_rank",
             output_field=FloatField(),
@@ -352,18 +352,22 @@ class SearchQuerySet(models.QuerySet):
         The words are returned unchanged if some public row contains them all. Vague words are left out if only the
         other words find any of these rows.
         """
-        corrected = self._without_typos(words)
-        essential = without_vague(corrected)
-        if essential != corrected and not self._has_all(corrected) and self._has_all(essential):
+        corrected = self._correct_typos(words)
+        essential = drop_vague_words(corrected)
+        if (
+            essential != corrected
+            and not self._has_row_with_all_words(corrected)
+            and self._has_row_with_all_words(essential)
+        ):
             return essential
         return corrected
 
-    def _without_typos(self, words: list[str]) -> list[str]:
+    def _correct_typos(self, words: list[str]) -> list[str]:
         """Return the words as the SQL function `corrections` spells them."""
         with connections[self.db].cursor() as cursor:
             cursor.execute(f"SELECT {self.corrections}(%s::text[])", [words])
             return cursor.fetchone()[0]
 
-    def _has_all(self, words: list[str]) -> bool:
+    def _has_row_with_all_words(self, words: list[str]) -> bool:
         """Return whether any of these rows contains all the words."""
         return self.search_words(words).exists()

@@ -6,7 +6,7 @@ from django.db import models
 from django.db.models import F, Func, TextField, Value
 from django.db.models.functions import Lower, Replace
 
-from cluster_portal.base.text.cleaning import bare
+from cluster_portal.base.text.cleaning import fold_case_and_accents
 
 # Quotation marks are ignored when names are sorted.
 QUOTATION_MARKS = "„“”\"'‘’«»"
@@ -33,7 +33,7 @@ class Joined(Func):
 
 def sort_key(text: str) -> str:
     """Return a key for sorting text in Python by the Lithuanian alphabet, with č, š and ž after c, s and z."""
-    return bare("".join(OWN_LETTER.get(letter, letter) for letter in text.lower()))
+    return fold_case_and_accents("".join(OWN_LETTER.get(letter, letter) for letter in text.lower()))
 
 
 def sort_key_field(source: str, passed_over: Collection[str] = ()) -> models.GeneratedField:

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.forms.changes import Change
-from cluster_portal.base.history import user_key
+from cluster_portal.base.history import acting_user_pk
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.log.trails import Trail
 from cluster_portal.desk.navigation import Subject
@@ -62,7 +62,7 @@ def build_lines(rows: list[tuple[Trail, Any]], admins: Admins, loaded: Sequence[
         words = trail.words(row, row.log_before)
         if words is None or not any(words):
             continue
-        new_line = empty_line(trail, row, admins[trail.record], records)
+        new_line = _line_without_description(trail, row, admins[trail.record], records)
         line = line_of_same_action(lines, new_line)
         if line is None:
             line = new_line
@@ -86,7 +86,7 @@ def line_of_same_action(lines: list[LogLine], older: LogLine) -> LogLine | None:
     return None
 
 
-def empty_line(trail: Trail, row: Any, model_admin: DeskAdmin, records: Records) -> LogLine:
+def _line_without_description(trail: Trail, row: Any, model_admin: DeskAdmin, records: Records) -> LogLine:
     """Return an audit log line with the row's time, user and record. The caller adds the description of the change.
 
     `records` has the preloaded records and users, by model and primary key.
@@ -94,7 +94,7 @@ def empty_line(trail: Trail, row: Any, model_admin: DeskAdmin, records: Records)
     subject = Subject(trail.record, row.log_record)
     record = records[trail.record].get(row.log_record)
     if trail.is_history:
-        user = records[get_user_model()].get(user_key(row))
+        user = records[get_user_model()].get(acting_user_pk(row))
     else:
         user = getattr(row, trail.by)
     name = trail.name(row) if trail.name else historical_name(row, model_admin)
@@ -106,7 +106,7 @@ def empty_line(trail: Trail, row: Any, model_admin: DeskAdmin, records: Records)
     return LogLine(
         at=getattr(row, trail.at),
         by=user,
-        manner=anonymous_origin(trail, row),
+        manner=_describe_anonymous_author(trail, row),
         record=subject,
         kind=str(model_admin.opts.verbose_name),
         name=name,
@@ -127,7 +127,7 @@ def load_related_records(rows: Iterable[tuple[Trail, Any]], loaded: Sequence[Mod
         wanted_pks[trail.record].add(row.log_record)
         user_pks = wanted_pks[get_user_model()]
         if trail.is_history:
-            user_pks.add(user_key(row))
+            user_pks.add(acting_user_pk(row))
         versions = [version for version in (row, row.log_before) if version]
         for row_field in row._meta.concrete_fields:
             if not row_field.is_relation or row_field.name.startswith("pgh_"):
@@ -168,7 +168,7 @@ def historical_name(row: Any, model_admin: DeskAdmin) -> str:
     return model_admin.label(model(**old_values))
 
 
-def anonymous_origin(trail: Trail, row: Model) -> str:
+def _describe_anonymous_author(trail: Trail, row: Model) -> str:
     """Return the text that the audit log shows as the author of a change when nobody was logged in.
 
     It says whether the change came from an anonymous visitor or from outside any web request.

@@ -14,7 +14,7 @@ from django.contrib.admin.models import LogEntry
 from django.db.models import F, Field, Model, Q, QuerySet, TextField, Value
 from django.db.models.functions import Cast
 
-from cluster_portal.base.database import union_of
+from cluster_portal.base.database import fetch_union
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.log.lines import SAME_ACTION_WITHIN, Admins, LogLine, build_lines
 from cluster_portal.desk.log.trails import TRAILS, Trail, admin_log_trail
@@ -30,7 +30,7 @@ PAGE_NUMBER = re.compile(r"[1-9][0-9]{0,5}")
 
 @dataclass(frozen=True)
 class LogPage:
-    """The rows of one page of the log, as `_newest_keys` returns them. The last page has no `next_number`."""
+    """The rows of one page of the log, as `_row_keys_newest_first` returns them. The last page has no `next_number`."""
 
     keys: list[tuple[datetime, int, int]]
     next_number: int | None
@@ -53,8 +53,8 @@ def read_page(
     trails = [admin_log_trail(model) for model in admins]
     trails += [trail for trail in TRAILS if trail.record in admins]
     if hidden:
-        trails = [_without(trail, hidden.get(trail.record)) for trail in trails]
-    page = _page_of(_newest_keys(trails, by=by, of=of, since=since, until=until), number)
+        trails = [_exclude_hidden_records(trail, hidden.get(trail.record)) for trail in trails]
+    page = _page_of(_row_keys_newest_first(trails, by=by, of=of, since=since, until=until), number)
     return page, build_lines(_read_rows(trails, page.keys), admins)
 
 
@@ -73,7 +73,7 @@ def _page_of(keys: QuerySet, asked_for: str | None) -> LogPage:
     return LogPage(found, None)
 
 
-def _without(trail: Trail, hidden: Q | None) -> Trail:
+def _exclude_hidden_records(trail: Trail, hidden: Q | None) -> Trail:
     """Return the trail without its rows about the records that match `hidden`."""
     if not hidden:
         return trail
@@ -97,29 +97,31 @@ def lines_about(
     the lines after that many may be left out.
 
     What the caller knows saves queries. The records in `loaded` are not read again, and `unused_keys` are those of
-    `logged_keys_to` by which no row refers to the record.
+    `log_foreign_keys_to` by which no row refers to the record.
     """
     admins = {model: desk_admin_for(model) for model in [type(record), *also_for]}
     trails = [trail for trail in TRAILS if trail.record in admins]
     trails = [trail for trail in trails if trail.foreign_key_to(type(record)) not in unused_keys]
     subject = Subject(type(record), record.pk)
-    keys = sorted(union_of(_keys_by_trail(trails, by=None, of=subject, since=None, until=None)), reverse=True)
+    keys = sorted(
+        fetch_union(_key_queries_per_trail(trails, by=None, of=subject, since=None, until=None)), reverse=True
+    )
     if at_least is None:
         at_least = len(keys)
     # An action that has nothing to report gives no line. Reading some more usually spares a second round of queries.
-    end = _end_of_actions(keys, 2 * at_least)
+    end = _count_rows_covering_actions(keys, 2 * at_least)
     lines = build_lines(_read_rows(trails, keys[:end]), admins, loaded)
     if len(lines) < at_least:
         lines += build_lines(_read_rows(trails, keys[end:]), admins, loaded)
     return lines
 
 
-def logged_keys_to(model: type[Model]) -> set[Field]:
+def log_foreign_keys_to(model: type[Model]) -> set[Field]:
     """Return the foreign keys by which the audit log's tables refer to the model."""
     return {key for trail in TRAILS if (key := trail.foreign_key_to(model))}
 
 
-def _end_of_actions(keys: list[tuple[datetime, int, int]], count: int) -> int:
+def _count_rows_covering_actions(keys: list[tuple[datetime, int, int]], count: int) -> int:
     """Return how many of the newest `keys` cover `count` actions. The cut is at a pause, so that it splits no line."""
     pauses = [index for index in range(1, len(keys)) if keys[index - 1][0] - keys[index][0] >= SAME_ACTION_WITHIN]
     if len(pauses) <= count:
@@ -127,18 +129,18 @@ def _end_of_actions(keys: list[tuple[datetime, int, int]], count: int) -> int:
     return pauses[count - 1]
 
 
-def _newest_keys(
+def _row_keys_newest_first(
     trails: list[Trail], by: "User | None", of: Subject | None, since: date | None, until: date | None
 ) -> QuerySet:
     """Return one query for the matching rows of all `trails`, newest first, as (time, index of trail, primary key)."""
-    all_rows: QuerySet = LogEntry.objects.none().union(*_keys_by_trail(trails, by, of, since, until), all=True)
+    all_rows: QuerySet = LogEntry.objects.none().union(*_key_queries_per_trail(trails, by, of, since, until), all=True)
     return all_rows.order_by("-log_at", "-log_trail", "-log_key")
 
 
-def _keys_by_trail(
+def _key_queries_per_trail(
     trails: list[Trail], by: "User | None", of: Subject | None, since: date | None, until: date | None
 ) -> list[QuerySet]:
-    """Return the parts of `_newest_keys`: an unordered query for each trail that can have matching rows."""
+    """Return the parts of `_row_keys_newest_first`: an unordered query for each trail that can have matching rows."""
     queries: list[QuerySet] = []
     for index, trail in enumerate(trails):
         if of and of.model not in trail.about:
@@ -150,11 +152,11 @@ def _keys_by_trail(
 
 
 def _read_rows(trails: list[Trail], keys: Iterable[tuple[datetime, int, int]]) -> list[tuple[Trail, Any]]:
-    """Load the rows that `_newest_keys` found, table by table, and return each with its trail, in the same order."""
+    """Load the rows of `_row_keys_newest_first`, table by table, and return each with its trail, in order."""
     pks_by_trail: dict[int, list[int]] = defaultdict(list)
     for _at, index, pk in keys:
         pks_by_trail[index].append(pk)
-    loaded = {index: trails[index].read(pks) for index, pks in pks_by_trail.items()}
+    loaded = {index: trails[index].load_rows(pks) for index, pks in pks_by_trail.items()}
     return [(trails[index], loaded[index][pk]) for _at, index, pk in keys]
 
 

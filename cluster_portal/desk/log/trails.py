@@ -12,14 +12,14 @@ from django.db.models.functions import Cast
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.forms.changes import Change, changes, values
-from cluster_portal.base.history import kept_fields
+from cluster_portal.base.forms.changes import Change, diff_field_values, snapshot_field_values
+from cluster_portal.base.history import tracked_field_names
 
 # The description of a row: a sentence, and the changes to fields.
 Words = tuple[str | Promise, list[Change]]
 
 
-def edited(row: Any, before: Any) -> Words:
+def describe_history_row(row: Any, before: Any) -> Words:
     """Describe a history row for the audit log, as a pair of a text and a list of changed fields.
 
     `before` is the same record's previous history row. An edit gives ("", changes). A deletion, or a row without
@@ -31,9 +31,11 @@ def edited(row: Any, before: Any) -> Words:
         if row.pgh_label == "insert":
             return _("Created"), []
         return _("Changed"), []
-    names = kept_fields(row.pgh_tracked_model)
+    names = tracked_field_names(row.pgh_tracked_model)
     field_changes = []
-    for change in changes(row.pgh_tracked_model, values(before, names), values(row, names)):
+    for change in diff_field_values(
+        row.pgh_tracked_model, snapshot_field_values(before, names), snapshot_field_values(row, names)
+    ):
         if change.field.is_relation:
             # The related objects are already loaded. Primary keys would cost a query each.
             name = change.field.name
@@ -51,7 +53,7 @@ class Trail:
     about: dict[type[Model], str]
     # A function that describes a row. It also gets the record's previous history row, which is None for the first row
     # and for tables that are not histories. It returns None if another row already reports the action.
-    words: Callable[[Any, Any], Words | None] = edited
+    words: Callable[[Any, Any], Words | None] = describe_history_row
     # The lookup paths to the time and to the user.
     at: str = "pgh_created_at"
     by: str = "pgh_context__metadata__user"
@@ -82,7 +84,7 @@ class Trail:
         """Return the foreign key by which a row concerns a record of the model, or None if there is no direct one."""
         return next((key for key in self.table._meta.fields if key.name == self.about.get(model)), None)
 
-    def read(self, keys: Iterable[int]) -> dict[int, Any]:
+    def load_rows(self, keys: Iterable[int]) -> dict[int, Any]:
         """Load the log rows with these primary keys, and return them by primary key.
 
         Each row gets two attributes. `log_record` is the primary key of the record that it concerns. `log_before` is
@@ -109,7 +111,7 @@ class Trail:
         return Subquery(earlier.order_by("-pk").values("pk")[:1])
 
 
-def history_of(model: Any, **more: Any) -> Trail:
+def history_table_trail(model: Any, **more: Any) -> Trail:
     """Return the `Trail` (a source of audit log rows) for the model's django-pghistory event table.
 
     `more` sets other fields of the `Trail`, such as a filter.
@@ -117,7 +119,7 @@ def history_of(model: Any, **more: Any) -> Trail:
     return Trail(model.events.rel.related_model, {model: "pgh_obj"}, **more)
 
 
-def entry_words(entry: LogEntry, before: None) -> Words:
+def describe_admin_log_entry(entry: LogEntry, before: None) -> Words:
     """Describe an entry of Django's admin log, as a pair of its translated message and an empty list of changes.
 
     `before` is unused, because such an entry has no previous version.
@@ -142,7 +144,7 @@ def admin_log_trail(model: type[Model]) -> Trail:
     return Trail(
         LogEntry,
         about={model: "object_id"},
-        words=entry_words,
+        words=describe_admin_log_entry,
         at="action_time",
         by="user",
         only=Q(content_type=ContentType.objects.get_for_model(model)) & ~redundant,

@@ -15,7 +15,7 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.templatetags.lucide import lucide
-from cluster_portal.desk.navigation import Link, way_back
+from cluster_portal.desk.navigation import Link, parent_page_link
 
 register = template.Library()
 STATUS_ICONS = {"good": "check", "neutral": "circle", "decide": "circle-alert", "late": "triangle-alert"}
@@ -61,7 +61,7 @@ def link_back(context: RequestContext) -> Link | None:
     # The page of a step has the URL to go back to, and names its record below the title.
     if url := context.get("back"):
         return Link(_("Back"), url)
-    return way_back(context.request, context.get("navigation") or [], context.get("original"))
+    return parent_page_link(context.request, context.get("navigation") or [], context.get("original"))
 
 
 @register.simple_tag(takes_context=True)

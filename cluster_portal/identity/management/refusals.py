@@ -11,7 +11,7 @@ from cluster_portal.identity.cluster_file import FileRefused
 
 
 @contextmanager
-def faults_printed(command: BaseCommand, file: Path) -> Iterator[None]:
+def print_faults_and_exit(command: BaseCommand, file: Path) -> Iterator[None]:
     """If the block refuses the file, print each error in English and end the command with status 1."""
     with translation.override("en"):
         try:

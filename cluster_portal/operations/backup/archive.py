@@ -48,7 +48,7 @@ class Manifest:
     parts: dict[str, list[Any]]
 
     @property
-    def moment(self) -> datetime:
+    def backup_time(self) -> datetime:
         """Return the time at which the backup was made."""
         return datetime.fromisoformat(self.made_at)
 
@@ -81,7 +81,7 @@ class ArchiveWriter:
         self.tar.addfile(part, content)
         self.parts[name] = [part.size, checksum]
 
-    def finish(self, **manifest_fields: Any) -> None:
+    def write_manifest(self, **manifest_fields: Any) -> None:
         """Add the manifest, the last file of a backup, which describes it and lists the other files' checksums.
 
         The keyword arguments are all fields of `Manifest` except `parts`.
@@ -92,14 +92,14 @@ class ArchiveWriter:
 
 
 @contextmanager
-def written_to(target: IO[bytes]) -> Iterator[ArchiveWriter]:
+def open_archive_for_writing(target: IO[bytes]) -> Iterator[ArchiveWriter]:
     """Open a new backup archive on the stream `target`, and yield the writer that adds files to it."""
     with tarfile.open(fileobj=target, mode="w|", bufsize=BLOCK_SIZE) as tar:
         yield ArchiveWriter(tar)
 
 
 @contextmanager
-def opened(path: Path, identity: str = "", key: IO[bytes] | None = None) -> Iterator[IO[bytes]]:
+def open_archive_for_reading(path: Path, identity: str = "", key: IO[bytes] | None = None) -> Iterator[IO[bytes]]:
     """Open an archive for reading, and decrypt it with `age` if it is encrypted.
 
     `identity` is the path of the file with the private key, or "-" to read the key from the open file `key`.
@@ -111,9 +111,9 @@ def opened(path: Path, identity: str = "", key: IO[bytes] | None = None) -> Iter
             return
     if not identity:
         raise CommandError(f"{path} is encrypted: name the file with its key by --identity.")
-    with running(["age", "--decrypt", "--identity", identity, str(path)], stdin=key, stdout=PIPE) as age:
+    with running_subprocess(["age", "--decrypt", "--identity", identity, str(path)], stdin=key, stdout=PIPE) as age:
         decrypted = cast(BufferedReader, age.stdout)
-        # No output means that `age` has failed, and `running` then raises its error message.
+        # No output means that `age` has failed, and `running_subprocess` then raises its error message.
         if decrypted.peek(1):
             yield decrypted
             # Read the rest, so that `age` can finish normally.
@@ -122,7 +122,7 @@ def opened(path: Path, identity: str = "", key: IO[bytes] | None = None) -> Iter
     raise damaged_error("its beginning")
 
 
-def parts(archive: IO[bytes]) -> Iterator[tuple[tarfile.TarInfo, IO[bytes]]]:
+def iter_archive_files(archive: IO[bytes]) -> Iterator[tuple[tarfile.TarInfo, IO[bytes]]]:
     """Yield the header and content of each file in the archive. Read each content before asking for the next."""
     with tarfile.open(fileobj=archive, mode="r|", bufsize=BLOCK_SIZE) as tar:
         for part in tar:
@@ -137,7 +137,7 @@ def damaged_error(part: str) -> CommandError:
     )
 
 
-def checked(archive: IO[bytes]) -> Manifest:
+def verify_archive(archive: IO[bytes]) -> Manifest:
     """Read the whole archive, verify it against its manifest, and return the manifest.
 
     Raise CommandError, naming the first damaged part, if the archive is truncated or modified.
@@ -147,7 +147,7 @@ def checked(archive: IO[bytes]) -> Manifest:
     # This says how far the reading has come, for the error message.
     position = "its beginning"
     with suppress(tarfile.TarError, EOFError, ValueError):
-        for part, content in parts(archive):
+        for part, content in iter_archive_files(archive):
             position = part.name
             if part.name == MANIFEST:
                 data = content.read()
@@ -165,7 +165,7 @@ def checked(archive: IO[bytes]) -> Manifest:
 
 
 @contextmanager
-def running(command: list[str], **options: Any) -> Iterator[Popen[bytes]]:
+def running_subprocess(command: list[str], **options: Any) -> Iterator[Popen[bytes]]:
     """Run a program (`age` or a PostgreSQL client) during the `with` block, and wait for it at the end.
 
     `options` are passed to `Popen`. Raise CommandError with the program's error message if it fails.

@@ -11,7 +11,7 @@ from django.core.files.storage import Storage, default_storage
 from django.core.management import CommandError
 from django.db import models
 
-from cluster_portal.base.uploads.files import FollowsRow
+from cluster_portal.base.uploads.files import FileCleanupMixin
 
 # These are the folders of the two storages, and the first segment of a file's path in a backup.
 PUBLIC = "media"
@@ -31,14 +31,14 @@ class Uploads:
         """
         self.storages = storages
 
-    def locate(self, path: str) -> tuple[Storage, str]:
+    def storage_and_name(self, path: str) -> tuple[Storage, str]:
         """Split a path such as "media/logos/a.png" into its storage and the name within it, "logos/a.png"."""
         folder, _slash, name = path.partition("/")
         return self.storages[folder], name
 
     def read(self, path: str) -> bytes | None:
         """Return the content of a file, or None if it does not exist."""
-        storage, name = self.locate(path)
+        storage, name = self.storage_and_name(path)
         try:
             with storage.open(name) as file:
                 return file.read()
@@ -47,7 +47,7 @@ class Uploads:
 
     def exists(self, path: str) -> bool:
         """Return whether an uploaded file exists. `path` includes its storage's folder, as in "media/logos/a.png"."""
-        storage, name = self.locate(path)
+        storage, name = self.storage_and_name(path)
         return storage.exists(name)
 
     def put(self, path: str, content: bytes) -> None:
@@ -59,14 +59,14 @@ class Uploads:
             return
         # A file that is there is damaged, or is left over from an interrupted run.
         self.delete(path)
-        storage, name = self.locate(path)
+        storage, name = self.storage_and_name(path)
         storage.save(name, ContentFile(content))
         if self.read(path) != content:
             raise CommandError(f"The file {path} was written and cannot be read back: look at the disk or the bucket.")
 
     def delete(self, path: str) -> None:
         """Delete an uploaded file. `path` starts with its storage's folder, as in "media/logos/a.png"."""
-        storage, name = self.locate(path)
+        storage, name = self.storage_and_name(path)
         storage.delete(name)
 
     def all(self) -> Iterator[str]:
@@ -74,7 +74,7 @@ class Uploads:
         folders = list(self.storages)
         while folders:
             folder = folders.pop()
-            storage, name = self.locate(folder)
+            storage, name = self.storage_and_name(folder)
             try:
                 subfolders, files = storage.listdir(name)
             except FileNotFoundError:
@@ -92,17 +92,17 @@ def file_fields() -> Iterator[tuple[type[models.Model], models.FileField, str]]:
     """
     for model in apps.get_models():
         for field in model._meta.concrete_fields:
-            if isinstance(field, models.FileField) and isinstance(field, FollowsRow):
+            if isinstance(field, models.FileField) and isinstance(field, FileCleanupMixin):
                 folder = PUBLIC if field.storage is default_storage else PRIVATE
                 yield model, field, folder
 
 
-def uploads() -> Uploads:
+def upload_storages() -> Uploads:
     """Return an object that reads, writes and lists the files in the portal's public and private storages."""
     return Uploads({folder: field.storage for _model, field, folder in file_fields()})
 
 
-def named_files() -> set[str]:
+def referenced_file_paths() -> set[str]:
     """Return the paths of all uploaded files that database rows currently refer to."""
     paths: set[str] = set()
     for model, field, folder in file_fields():

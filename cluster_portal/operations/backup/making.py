@@ -21,10 +21,17 @@ from django.db import connection, transaction
 from django.utils import timezone
 
 from cluster_portal import __version__
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.operations.backup import database
-from cluster_portal.operations.backup.archive import DUMP, ArchiveWriter, checked, opened, running, written_to
-from cluster_portal.operations.backup.files import named_files, uploads
+from cluster_portal.operations.backup.archive import (
+    DUMP,
+    ArchiveWriter,
+    open_archive_for_reading,
+    open_archive_for_writing,
+    running_subprocess,
+    verify_archive,
+)
+from cluster_portal.operations.backup.files import referenced_file_paths, upload_storages
 from cluster_portal.operations.models import Backup
 
 NAME = "portal-%Y-%m-%d-%H%M%S.tar"
@@ -34,7 +41,7 @@ DAYS = 7
 WEEKS = 4
 
 
-def make(folder: Path, recipient: str = "") -> tuple[Backup, set[str]]:
+def make_backup_and_prune(folder: Path, recipient: str = "") -> tuple[Backup, set[str]]:
     """Make a backup in the folder, then delete the backups that have become too old.
 
     If `recipient` (a public key of `age`) is given, the archive is encrypted for it. Return the new `Backup`, and the
@@ -64,15 +71,15 @@ def make(folder: Path, recipient: str = "") -> tuple[Backup, set[str]]:
                 file.flush()
                 os.fsync(file.fileno())
                 key.seek(0)
-                with opened(partial_path, identity="-", key=key) as written:
-                    checked(written)
+                with open_archive_for_reading(partial_path, identity="-", key=key) as written:
+                    verify_archive(written)
             partial_path.rename(path)
         finally:
             partial_path.unlink(missing_ok=True)
 
         is_apart = folder.stat().st_dev != settings.DATA_DIR.stat().st_dev
         backup = Backup.objects.create(made_at=now, path=str(path), size=path.stat().st_size, is_apart=is_apart)
-        for old in superseded(folder, now):
+        for old in expired_backups(folder, now):
             old.unlink()
             Backup.objects.filter(path=str(old)).delete()
     return backup, lost
@@ -97,14 +104,14 @@ def write_encrypted_archive(file: IO[bytes], recipient: str, key: IO[bytes]) -> 
     `recipient` is the public key to encrypt for. Its private key is not on this machine. So the backup is also
     encrypted for a throwaway key, which is written to `key`, and with which the caller can verify the backup.
     """
-    with running(["age-keygen"], stdout=key):
+    with running_subprocess(["age-keygen"], stdout=key):
         pass
     key.seek(0)
     throwaway_recipient = re.findall(r"age1\w+", key.read().decode())[0]
     command = ["age", "--recipient", recipient, "--recipient", throwaway_recipient]
-    with running(command, stdin=PIPE, stdout=file) as age:
+    with running_subprocess(command, stdin=PIPE, stdout=file) as age:
         # The unencrypted dump must not touch the backup folder, which may be on another machine.
-        return write_archive(required(age.stdin), temporary_folder=settings.DATA_DIR)
+        return write_archive(require_not_none(age.stdin), temporary_folder=settings.DATA_DIR)
 
 
 def write_archive(target: IO[bytes], temporary_folder: Path) -> set[str]:
@@ -115,14 +122,14 @@ def write_archive(target: IO[bytes], temporary_folder: Path) -> set[str]:
     as lost only if the next round still refers to it. The dump uses the snapshot of the last round.
     """
     lost: set[str] = set()
-    with written_to(target) as archive:
+    with open_archive_for_writing(target) as archive:
         while True:
             with transaction.atomic(), connection.cursor() as cursor:
                 # All queries of this round see the same snapshot, whatever others write.
                 cursor.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ")
                 missing = set()
-                for path in sorted(named_files() - archive.parts.keys()):
-                    content = uploads().read(path)
+                for path in sorted(referenced_file_paths() - archive.parts.keys()):
+                    content = upload_storages().read(path)
                     if content is None:
                         missing.add(path)
                     else:
@@ -144,10 +151,10 @@ def add_database(archive: ArchiveWriter, snapshot: str, temporary_folder: Path) 
     # The dump goes into a temporary file first, because tar needs a part's size before its content.
     with TemporaryFile(dir=temporary_folder) as dump:
         command, environment = database.postgres_command("pg_dump", "--format=custom", f"--snapshot={snapshot}")
-        with running(command, stdout=dump, env=environment):
+        with running_subprocess(command, stdout=dump, env=environment):
             pass
         archive.add(DUMP, dump)
-    archive.finish(
+    archive.write_manifest(
         version=__version__,
         made_at=timezone.localtime().isoformat(),
         cluster=database.cluster_name(),
@@ -157,7 +164,7 @@ def add_database(archive: ArchiveWriter, snapshot: str, temporary_folder: Path) 
     )
 
 
-def superseded(folder: Path, now: datetime) -> list[Path]:
+def expired_backups(folder: Path, now: datetime) -> list[Path]:
     """Return the backup files in the folder that are old enough to be deleted.
 
     The newest backup of each of the last DAYS days and WEEKS weeks that have a backup stays. So do all backups of the

@@ -21,12 +21,19 @@ from django.db.models.functions import Now
 from django.utils import timezone
 
 from cluster_portal import __version__
-from cluster_portal.base.database import connected_with
-from cluster_portal.base.required import required
-from cluster_portal.base.restored import mark_as_copy
+from cluster_portal.base.database import override_connection_settings
+from cluster_portal.base.required import require_not_none
+from cluster_portal.base.restored import mark_database_as_restored
 from cluster_portal.operations.backup import database
-from cluster_portal.operations.backup.archive import DUMP, Manifest, checked, opened, parts, running
-from cluster_portal.operations.backup.files import named_files, uploads
+from cluster_portal.operations.backup.archive import (
+    DUMP,
+    Manifest,
+    iter_archive_files,
+    open_archive_for_reading,
+    running_subprocess,
+    verify_archive,
+)
+from cluster_portal.operations.backup.files import referenced_file_paths, upload_storages
 from cluster_portal.operations.backup.making import folder_lock
 from cluster_portal.operations.models import Heartbeat
 
@@ -52,33 +59,33 @@ def restore(
     """
     with folder_lock(settings.DATA_DIR):
         report("Reading the archive …")
-        with opened(path, identity) as archive:
-            manifest = checked(archive)
-        check_backup_fits(manifest, replace)
+        with open_archive_for_reading(path, identity) as archive:
+            manifest = verify_archive(archive)
+        _check_backup_restorable(manifest, replace)
         check_database_privileges()
         current_name = connection.settings_dict["NAME"]
         new_name = f"{current_name}_restoring"
         replaced_name = f"{current_name}_replaced_{timezone.now():%Y%m%d_%H%M%S_%f}"
         try:
-            report(f"Restoring the database of {manifest.moment:%Y-%m-%d %H:%M} beside the present one …")
-            create_beside(new_name)
-            with connected_with(NAME=new_name):
-                with opened(path, identity) as archive:
-                    load(archive, manifest)
+            report(f"Restoring the database of {manifest.backup_time:%Y-%m-%d %H:%M} beside the present one …")
+            create_empty_database(new_name)
+            with override_connection_settings(NAME=new_name):
+                with open_archive_for_reading(path, identity) as archive:
+                    load_database_dump(archive, manifest)
                 report("Bringing it to this version …")
                 call_command("migrate", verbosity=0)
                 # The restored heartbeats are as old as the backup and would raise a false alarm. Running processes
                 # renew theirs within half a minute.
                 Heartbeat.objects.update(seen_at=Now())
                 if not stood_still:
-                    mark_as_copy(manifest.moment, drill)
-                needed_files = named_files() & manifest.parts.keys()
+                    mark_database_as_restored(manifest.backup_time, drill)
+                needed_files = referenced_file_paths() & manifest.parts.keys()
             report(f"Putting the files in their place: {len(needed_files)} …")
             restore_files(path, identity, needed_files)
 
             def restore_deleted_files() -> None:
                 """Restore again the files that users of the old database deleted before they were disconnected."""
-                restore_files(path, identity, {name for name in needed_files if not uploads().exists(name)})
+                restore_files(path, identity, {name for name in needed_files if not upload_storages().exists(name)})
 
             report("Changing the databases …")
             swap_databases(
@@ -93,7 +100,7 @@ def restore(
     return replaced_name
 
 
-def check_backup_fits(manifest: Manifest, replace: bool) -> None:
+def _check_backup_restorable(manifest: Manifest, replace: bool) -> None:
     """Raise CommandError if the backup that `manifest` describes must not be restored here.
 
     That is so if it comes from a newer version of the portal or of PostgreSQL. It is also so if the database already
@@ -156,16 +163,16 @@ def check_database_privileges() -> None:
             )
 
 
-def create_beside(name: str) -> None:
+def create_empty_database(name: str) -> None:
     """Create an empty database with the same encoding, collation and other options as the current one.
 
     An existing database called `name` is dropped first.
     """
     command, environment = database.postgres_command("pg_dump", "--create", "--schema-only", "--exclude-schema=*")
-    with running(command, stdout=PIPE, env=environment) as pg_dump:
-        script = required(pg_dump.stdout).read().decode()
+    with running_subprocess(command, stdout=PIPE, env=environment) as pg_dump:
+        script = require_not_none(pg_dump.stdout).read().decode()
     options = re.findall(r"^CREATE DATABASE .+? WITH (TEMPLATE .+);$", script, re.M)[0]
-    with connected_with(NAME=None), connection.cursor() as cursor:
+    with override_connection_settings(NAME=None), connection.cursor() as cursor:
         # PostgreSQL finishes the statements of a restore that was killed. The lock waits for them, and then their
         # database can be dropped.
         cursor.execute("SELECT pg_advisory_lock(hashtext(%s))", [name])
@@ -175,20 +182,20 @@ def create_beside(name: str) -> None:
 
 def drop_database(name: str) -> None:
     """Drop the named PostgreSQL database if it exists, terminating all connections to it."""
-    with connected_with(NAME=None), connection.cursor() as cursor:
+    with override_connection_settings(NAME=None), connection.cursor() as cursor:
         cursor.execute(f"DROP DATABASE IF EXISTS {connection.ops.quote_name(name)} WITH (FORCE)")
 
 
-def load(archive: IO[bytes], manifest: Manifest) -> None:
+def load_database_dump(archive: IO[bytes], manifest: Manifest) -> None:
     """Load the backup's database dump into the current, empty database.
 
     Raise CommandError if a table's row count then differs from the one recorded in the backup's `manifest`.
     """
     command, environment = database.postgres_command("pg_restore", "--no-owner", "--no-acl", "--exit-on-error")
-    for part, content in parts(archive):
+    for part, content in iter_archive_files(archive):
         if part.name == DUMP:
-            with running(command, stdin=PIPE, env=environment) as pg_restore:
-                shutil.copyfileobj(content, required(pg_restore.stdin))
+            with running_subprocess(command, stdin=PIPE, env=environment) as pg_restore:
+                shutil.copyfileobj(content, require_not_none(pg_restore.stdin))
     differences = database.row_counts().items() ^ manifest.rows.items()
     if differences:
         tables = sorted({table for table, _count in differences})
@@ -204,9 +211,9 @@ def restore_files(path: Path, identity: str, wanted: set[str]) -> None:
     """
     if not wanted:
         return
-    files = uploads()
-    with opened(path, identity) as archive:
-        for part, content in parts(archive):
+    files = upload_storages()
+    with open_archive_for_reading(path, identity) as archive:
+        for part, content in iter_archive_files(archive):
             if part.name in wanted:
                 files.put(part.name, content.read())
 
@@ -221,7 +228,7 @@ def swap_databases(*, current_name: str, new_name: str, replaced_name: str, befo
     current = connection.ops.quote_name(current_name)
     new = connection.ops.quote_name(new_name)
     replaced = connection.ops.quote_name(replaced_name)
-    with connected_with(NAME=None):
+    with override_connection_settings(NAME=None):
         for attempt in range(1, SWAP_ATTEMPTS + 1):
             try:
                 with transaction.atomic(), connection.cursor() as cursor:
@@ -240,7 +247,7 @@ def swap_databases(*, current_name: str, new_name: str, replaced_name: str, befo
                     raise
 
 
-def drop_replaced() -> None:
+def drop_old_replaced_databases() -> None:
     """Drop the old databases that restores have set aside, once they have been stored for KEEP_REPLACED_FOR."""
     current_name = connection.settings_dict["NAME"]
     # The names end with a timestamp, so they sort by age.

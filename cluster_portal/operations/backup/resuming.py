@@ -69,4 +69,4 @@ def resume(copy: RestoredCopy, discard_backed_up_emails: bool) -> None:
         outbox.discard(held.before_backup)
     outbox.discard(held.expired)
     copy.delete()
-    outbox.wake_up_after_commit()
+    outbox.trigger_delivery_on_commit()

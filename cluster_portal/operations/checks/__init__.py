@@ -51,7 +51,7 @@ WATCHED: list[Check] = [
 ]
 
 
-def findings(checks: Iterable[Check]) -> Iterator[Finding]:
+def run_health_checks(checks: Iterable[Check]) -> Iterator[Finding]:
     """Run the health checks and yield their results. An exception in one becomes a fault, and the others go on.
 
     Before the first check that needs the database, an extra result says whether the database is reachable. If it is
@@ -82,6 +82,6 @@ def run_check(check: Check) -> Finding:
     return fault(f"could not be checked: {reason}", "see to the other faults first")
 
 
-def worst(found: Iterable[Finding]) -> State:
+def worst_state(found: Iterable[Finding]) -> State:
     """Return the most severe state among the findings, or OK if there are none."""
     return max((finding.state for finding in found), default=State.OK)

@@ -9,7 +9,7 @@ from django.conf import settings
 from django.core.checks import run_checks
 
 from cluster_portal.base.environment import UNREAD
-from cluster_portal.operations.checks.finding import Finding, fault, fine, warning
+from cluster_portal.operations.checks.finding import Finding, fault, ok_finding, warning
 
 GB = 1024**3
 
@@ -25,7 +25,7 @@ def environment() -> Finding:
     for name, remedy in UNREAD.items():
         if os.environ.get(name):
             return warning(f"{name} is set, and nothing reads it", remedy)
-    return fine("every variable has a value that can be meant")
+    return ok_finding("every variable has a value that can be meant")
 
 
 def is_local_site() -> bool:
@@ -37,9 +37,9 @@ def purpose() -> Finding:
     """Check that DEBUG and DEMO are off, unless the portal runs on localhost."""
     enabled = [name for name in ("DEBUG", "DEMO") if getattr(settings, name)]
     if not enabled:
-        return fine("neither DEBUG nor DEMO is on")
+        return ok_finding("neither DEBUG nor DEMO is on")
     if is_local_site():
-        return fine("a demo on this machine")
+        return ok_finding("a demo on this machine")
     names = " and ".join(enabled)
     assignments = " and ".join(f"{name}=0" for name in enabled)
     found = f"{names} is on at {settings.SITE_URL}: strangers see its inside, or log in by published passwords"
@@ -51,7 +51,7 @@ def deployment() -> Finding:
     all_messages = run_checks(include_deployment_checks=not is_local_site())
     messages = [message for message in all_messages if not message.is_silenced()]
     if not messages:
-        return fine("Django’s checks find nothing")
+        return ok_finding("Django’s checks find nothing")
     summaries = []
     for message in messages:
         first_sentence = message.msg.strip().partition(". ")[0]
@@ -79,4 +79,4 @@ def disk() -> Finding:
         return fault(found, remedy)
     if usage.free * 10 < usage.total:
         return warning(found, remedy)
-    return fine(found, remedy)
+    return ok_finding(found, remedy)

@@ -5,7 +5,7 @@ import time
 from django.db import Error, connection
 from django.db.migrations.executor import MigrationExecutor
 
-from cluster_portal.operations.checks.finding import Finding, fault, fine, warning
+from cluster_portal.operations.checks.finding import Finding, fault, ok_finding, warning
 
 MAX_CLOCK_SKEW_SECONDS = 5
 # Using more than this share of the server's connections gives a warning.
@@ -22,7 +22,7 @@ def database() -> Finding:
         reason = str(error).strip().partition("\n")[0]
         found = f"does not answer, so nothing in it was checked: {reason}"
         return fault(found, "see that PostgreSQL runs, and correct DATABASE_URL")
-    return fine(f"PostgreSQL {version} answers")
+    return ok_finding(f"PostgreSQL {version} answers")
 
 
 def clock() -> Finding:
@@ -35,7 +35,7 @@ def clock() -> Finding:
         found = f"{abs(skew):.0f} s {direction} PostgreSQL’s"
         remedy = "switch on time synchronisation on both machines: “timedatectl set-ntp true”"
         return fault(f"{found}: deadlines come at the wrong time", remedy)
-    return fine("that of PostgreSQL’s")
+    return ok_finding("that of PostgreSQL’s")
 
 
 def connections() -> Finding:
@@ -50,7 +50,7 @@ def connections() -> Finding:
     remedy = "raise max_connections in PostgreSQL’s configuration, or run fewer processes and threads of the portal"
     if used > MAX_CONNECTION_SHARE * limit:
         return warning(found, remedy)
-    return fine(found, remedy)
+    return ok_finding(found, remedy)
 
 
 def migrations() -> Finding:
@@ -59,4 +59,4 @@ def migrations() -> Finding:
     if missing := executor.migration_plan(executor.loader.graph.leaf_nodes()):
         found = f"{len(missing)} migrations were not applied, the first is {missing[0][0]}"
         return fault(found, "run “portal migrate”")
-    return fine("all are applied")
+    return ok_finding("all are applied")

@@ -27,7 +27,7 @@ class Finding:
         return {"state": self.state.name.lower(), "found": self.found, "remedy": self.remedy}
 
 
-def fine(found: str, remedy: str = "") -> Finding:
+def ok_finding(found: str, remedy: str = "") -> Finding:
     """Return the result of a health check that has passed. `found` describes what the check saw."""
     return Finding(State.OK, found, remedy)
 

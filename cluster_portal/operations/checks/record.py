@@ -7,7 +7,7 @@ from django.db import connection
 from django.utils import timezone
 
 from cluster_portal.operations import retention, seals
-from cluster_portal.operations.checks.finding import Finding, fault, fine, warning
+from cluster_portal.operations.checks.finding import Finding, fault, ok_finding, warning
 from cluster_portal.operations.models import Seal
 
 # Triggers whose names start like this refuse changes to rows.
@@ -25,7 +25,7 @@ def roles() -> Finding:
     if owns:
         found = f"the portal’s database role “{role}” owns the tables: whoever breaks in could rewrite the history"
         return warning(found, "set DATABASE_OWNER_URL to the tables’ owner and run “portal migrate”")
-    return fine(f"the portal’s database role “{role}” can neither alter nor empty a table")
+    return ok_finding(f"the portal’s database role “{role}” can neither alter nor empty a table")
 
 
 def guards() -> Finding:
@@ -44,7 +44,7 @@ def guards() -> Finding:
             "run “portal migrate”; if that does not help, ALTER TABLE … ENABLE TRIGGER ALL, and find out who did it"
         )
         return fault(found, remedy)
-    return fine(f"all {len(wanted)} triggers that record and guard the history are on")
+    return ok_finding(f"all {len(wanted)} triggers that record and guard the history are on")
 
 
 def record() -> Finding:
@@ -54,7 +54,7 @@ def record() -> Finding:
     days is a warning.
     """
     last = Seal.objects.last()
-    if broken := seals.broken():
+    if broken := seals.broken_seal_times():
         days = ", ".join(dict.fromkeys(str(timezone.localdate(sealed_at)) for sealed_at in broken))
         found = f"the history or minutes sealed on {days} were changed afterwards"
         return fault(found, "see “the record was changed” in docs/operations.md")
@@ -64,7 +64,7 @@ def record() -> Finding:
     if timezone.now() - last.sealed_at > timedelta(days=2):
         return warning(f"the history has not been sealed since {timezone.localdate(last.sealed_at)}", remedy)
     found = f"{Seal.objects.count()} seals hold; that of {timezone.localdate(last.sealed_at)} is {last.value}"
-    return fine(found)
+    return ok_finding(found)
 
 
 def erasing() -> Finding:
@@ -79,10 +79,10 @@ def erasing() -> Finding:
         found = f"what is old has not been erased for two days: {', '.join(late)}"
         remedy = "look for “retention” in the log of portal-worker"
         return warning(found, remedy)
-    return fine("what was kept for its time has been erased")
+    return ok_finding("what was kept for its time has been erased")
 
 
-def find_seal(arguments: list[str]) -> Finding:
+def check_seal_exists(arguments: list[str]) -> Finding:
     """Check that a checksum of the history (a seal), copied from a monthly email, is still in the database.
 
     If it is not, the history may have been rewritten. The checksum may be split over several command-line arguments.
@@ -94,6 +94,6 @@ def find_seal(arguments: list[str]) -> Finding:
             f"the value is that of {timezone.localdate(seal.sealed_at)}; “record” says whether all until then still"
             " holds"
         )
-        return fine(found)
+        return ok_finding(found)
     found = "no seal has this value: the history was rewritten, or a part of the value is missing"
     return fault(found, "see “the record was changed” in docs/operations.md")

@@ -15,10 +15,10 @@ from redis.exceptions import RedisError
 
 from cluster_portal.base.uploads.files import NoStorage
 from cluster_portal.mail.backend import EmailBackend
-from cluster_portal.mail.delivery import can_send
+from cluster_portal.mail.delivery import is_sending_configured
 from cluster_portal.mail.microsoft_errors import cause_of
-from cluster_portal.mail.smtp import close, reason
-from cluster_portal.operations.checks.finding import Finding, fault, fine, warning
+from cluster_portal.mail.smtp import close, describe_connection_error
+from cluster_portal.operations.checks.finding import Finding, fault, ok_finding, warning
 
 TIMEOUT_SECONDS = 5
 # These are OpenSSL's verification error codes for a self-signed certificate.
@@ -37,7 +37,7 @@ def redis() -> Finding:
     if policy != "noeviction":
         found = f"its maxmemory-policy is {policy}: it may throw away tasks that wait"
         return warning(found, "set “maxmemory-policy noeviction” in its configuration")
-    return fine("takes writes, and throws nothing away")
+    return ok_finding("takes writes, and throws nothing away")
 
 
 def mail_server() -> Finding:
@@ -45,28 +45,30 @@ def mail_server() -> Finding:
     # An invalid variable counts as not set, so the secret could go to the default token server by mistake.
     if "EMAIL_OAUTH_" in settings.ENVIRONMENT_FAULTS:
         return fault("was not tried, because the variables for the log-in are wrong", "see “environment”")
-    if not can_send():
+    if not is_sending_configured():
         return fault("no email leaves: EMAIL_URL is not set", "set EMAIL_URL and restart")
     if not settings.EMAIL_URL:
-        return fine("none: a demo shows its emails at /demo/mail/")
+        return ok_finding("none: a demo shows its emails at /demo/mail/")
     default_port = 465 if settings.EMAIL_USE_SSL else 25
     place = f"{settings.EMAIL_HOST}:{settings.EMAIL_PORT or default_port}"
     server = EmailBackend()
     try:
         server.open()
     except (OSError, smtplib.SMTPException) as error:
-        return _failed_log_in(place, error)
+        return _smtp_failure_finding(place, error)
     finally:
         close(server)
-    return fine(f"{place} lets the portal in")
+    return ok_finding(f"{place} lets the portal in")
 
 
-def _failed_log_in(place: str, error: Exception) -> Finding:
+def _smtp_failure_finding(place: str, error: Exception) -> Finding:
     """Return the finding for an error in connecting or logging in to the mail server at `place`."""
-    if cause := cause_of(reason(error)):
-        return fault(f"{cause.found}: {reason(error)}", f"{cause.advice()}; restart if you changed a variable")
+    if cause := cause_of(describe_connection_error(error)):
+        return fault(
+            f"{cause.found}: {describe_connection_error(error)}", f"{cause.advice()}; restart if you changed a variable"
+        )
     if isinstance(error, smtplib.SMTPAuthenticationError):
-        found = f"{place} refuses the name or the password in EMAIL_URL: {reason(error)}"
+        found = f"{place} refuses the name or the password in EMAIL_URL: {describe_connection_error(error)}"
         remedy = (
             "correct EMAIL_URL (name and password percent-encoded) and restart, "
             "or ask the provider to allow this mailbox to log in by SMTP with a password"
@@ -78,13 +80,13 @@ def _failed_log_in(place: str, error: Exception) -> Finding:
         remedy = "see that no firewall is between; a server that is slow wants a longer EMAIL_TIMEOUT"
         return warning(found, remedy)
     remedy = "see that EMAIL_URL has its name, port and encryption, and that no firewall is between"
-    return fault(f"{place} cannot be spoken to: {reason(error)}", remedy)
+    return fault(f"{place} cannot be spoken to: {describe_connection_error(error)}", remedy)
 
 
 def bucket() -> Finding:
     """Check that a test file can be written to the storage bucket, read back and deleted. Pass if none is used."""
     if not settings.STORAGE_URL:
-        return fine("none: uploads are in DATA_DIR")
+        return ok_finding("none: uploads are in DATA_DIR")
     # The import is slow, so only installations that use a bucket pay for it.
     from botocore.exceptions import BotoCoreError, ClientError
 
@@ -102,7 +104,7 @@ def bucket() -> Finding:
         return fault(f"keeps no file: {error.__cause__ or error}", remedy)
     if not came_back:
         return fault("gives back another file than it was given", "use another server for it")
-    return fine("keeps files and gives them back")
+    return ok_finding("keeps files and gives them back")
 
 
 def certificate() -> Finding:
@@ -112,7 +114,7 @@ def certificate() -> Finding:
     """
     site = urlsplit(settings.SITE_URL)
     if site.scheme != "https":
-        return fine("none: SITE_URL is not https://")
+        return ok_finding("none: SITE_URL is not https://")
     host_and_port = (site.hostname or "", site.port or 443)
     renew = "renew it (“certbot renew”) and reload the proxy"
     try:
@@ -134,4 +136,4 @@ def certificate() -> Finding:
     found = f"valid until {expires_at:%Y-%m-%d}"
     if expires_at - datetime.now(UTC) < timedelta(days=14):
         return warning(found, renew)
-    return fine(found, renew)
+    return ok_finding(found, renew)

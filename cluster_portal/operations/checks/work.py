@@ -11,7 +11,7 @@ from cluster_portal.mail.claims import queue_age
 from cluster_portal.mail.models import OutgoingMail, Stoppage
 from cluster_portal.mail.outages import MANY_RECIPIENTS, count_refused_recipients
 from cluster_portal.operations import heartbeats
-from cluster_portal.operations.checks.finding import Finding, State, fault, fine, warning
+from cluster_portal.operations.checks.finding import Finding, State, fault, ok_finding, warning
 from cluster_portal.operations.models import Backup
 
 # An email that has been due for longer than these gives a warning and a fault.
@@ -32,29 +32,29 @@ def restored() -> Finding:
         )
         return warning(found, "look whether all is there, then “portal resume”")
     if copy:
-        return fine("a copy for a drill, quiet for ever")
-    return fine("the portal is not paused")
+        return ok_finding("a copy for a drill, quiet for ever")
+    return ok_finding("the portal is not paused")
 
 
-def by_the_clock(check: Callable[[], Finding]) -> Callable[[], Finding]:
+def skip_in_restored_copy(check: Callable[[], Finding]) -> Callable[[], Finding]:
     """Decorate a health check so that it is skipped, and passes, while the portal is paused after a restore."""
 
     @wraps(check)
     def wrapper() -> Finding:
         if restored_copy():
-            return fine("not looked at: all stands still in a restored copy")
+            return ok_finding("not looked at: all stands still in a restored copy")
         return check()
 
     return wrapper
 
 
-@by_the_clock
+@skip_in_restored_copy
 def beat() -> Finding:
     """Check that Celery's beat is running. Without it, no scheduled task starts."""
     return check_heartbeat("beat")
 
 
-@by_the_clock
+@skip_in_restored_copy
 def worker() -> Finding:
     """Check that a Celery worker is running."""
     return check_heartbeat("worker")
@@ -62,16 +62,16 @@ def worker() -> Finding:
 
 def check_heartbeat(process: str) -> Finding:
     """Check that the "beat" or "worker" process has recorded a heartbeat recently."""
-    age = heartbeats.ages()[process]
+    age = heartbeats.heartbeat_ages()[process]
     if age < heartbeats.STANDS_STILL:
-        return fine(f"seen {age.seconds} s ago")
+        return ok_finding(f"seen {age.seconds} s ago")
     remedy = f"“systemctl restart portal-{process}”, and look at its log"
     if age == timedelta.max:
         return fault("was never seen", remedy)
     return fault(f"stands still: last seen {format_age(age)} ago", remedy)
 
 
-@by_the_clock
+@skip_in_restored_copy
 def mail() -> Finding:
     """Check that outgoing emails are being sent: a delay of ten minutes is a warning, and of an hour a fault.
 
@@ -102,11 +102,11 @@ def mail() -> Finding:
         count = count_refused_recipients()
         found = f"recipients whose emails wait for another attempt: {count}; the latest reason: {refused.error}"
         if count < MANY_RECIPIENTS:
-            return fine(found)
+            return ok_finding(found)
         return warning(found, "open the queued emails at the desk; they are tried for about four days")
     remedy = "see “worker”, “beat” and MAIL_RATE"
     if state == State.OK:
-        return fine("no email waits for long", remedy)
+        return ok_finding("no email waits for long", remedy)
     return Finding(state, f"an email has been due for {format_age(age)}", remedy)
 
 
@@ -119,7 +119,7 @@ def backup() -> Finding:
     found = f"the last one is {format_age(timezone.now() - last.made_at)} old"
     if last.is_late:
         return fault(found, remedy)
-    return fine(found, remedy)
+    return ok_finding(found, remedy)
 
 
 def format_age(age: timedelta) -> str:

@@ -14,11 +14,11 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm
-from cluster_portal.base.history import revisions
+from cluster_portal.base.history import recent_revisions
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.operations.models import RetentionPeriod
-from cluster_portal.operations.retention import RULES, Rule, last_runs, periods
+from cluster_portal.operations.retention import RULES, Rule, last_runs, retention_days_by_rule
 
 
 class PeriodForm(EditForm):
@@ -43,7 +43,7 @@ class PeriodForm(EditForm):
             max_value=rule.most,
             help_text=_("From %(least)d to %(most)d days.") % {"least": rule.least, "most": rule.most},
         )
-        self.prompt_fields()
+        self.customise_field_messages()
 
     def add_prefix(self, field_name: str) -> str:
         """Return a field's HTML name: the retention rule's name for `days`, and "<rule>-<field>" for any other.
@@ -56,7 +56,7 @@ class PeriodForm(EditForm):
 
     def last_editor(self) -> AbstractBaseUser | None:
         """Return the user who last changed this period, if known."""
-        history = revisions(self.instance)
+        history = recent_revisions(self.instance)
         if not history:
             return None
         return history[0].who
@@ -79,7 +79,7 @@ def retention_page(site: CoordinatorSite, request: HttpRequest) -> HttpResponse:
         lock_table(RetentionPeriod)
     chosen = {period.name: period for period in RetentionPeriod.objects.all()}
     period_forms = [PeriodForm(rule, chosen.get(name), data) for name, rule in RULES.items() if rule.applies()]
-    days_by_rule = periods()
+    days_by_rule = retention_days_by_rule()
     # Every form is validated, so that each can show its errors.
     invalid_forms = [form for form in period_forms if form.errors]
     if data and not invalid_forms:

@@ -23,11 +23,11 @@ class Coordinator:
 @cached_part
 def coordinator_card() -> SafeString:
     """Render the card, which is the same for every reader."""
-    context = {"coordinator": _coordinator(), "cluster": identity()}
+    context = {"coordinator": _coordinator_contact(), "cluster": identity()}
     return render_to_string("pages/for_members/coordinator.html", context)
 
 
-def _coordinator() -> Coordinator | None:
+def _coordinator_contact() -> Coordinator | None:
     """Return whom to ask, or None if that is unknown. The cluster's contacts come before the coordinating member's."""
     member = Member.objects.public().filter(is_coordinator=True).first()
     email = identity().contact_email

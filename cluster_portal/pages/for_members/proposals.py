@@ -1,12 +1,12 @@
 """What the start page says about the posts that a person has proposed."""
 
-from cluster_portal.base.requests.memo import once_per_page
+from cluster_portal.base.requests.memo import cache_per_request
 from members.models import User
 from members.people.represented import members_of_address
 from news.models import Post, Proposal
 
 
-@once_per_page
+@cache_per_request
 def proposals_of(user: User) -> list[Proposal]:
     """Return the user's waiting and returned proposals for members on whose behalf they still have access."""
     proposals = Proposal.objects.filter(author=user, member__in=members_of_address(user.email).active)

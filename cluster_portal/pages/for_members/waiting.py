@@ -12,7 +12,7 @@ from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
-from applications.ballot.waiting import waiting_for_vote_of
+from applications.ballot.waiting import applications_awaiting_vote
 from applications.models import Ballot
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import ZERO, euros
@@ -20,10 +20,10 @@ from cluster_portal.base.text.shortening import shorten
 from cluster_portal.pages.for_members.proposals import proposals_of
 from members.fees.account import payable_fees
 from members.figures.views import answer_url
-from members.figures.years import foremost_figures
+from members.figures.years import open_request_or_latest_figures
 from members.models import Fee, FeeSettings, Member, MemberAccessRequest, User
 from members.people.represented import members_of_address
-from members.permissions import roles_of, waits_until
+from members.permissions import roles_of, voter_waiting_period_end
 
 
 @dataclass(frozen=True)
@@ -39,21 +39,21 @@ class WaitingItem:
     overdue: str = ""  # A sentence about the last day, if that has passed.
 
 
-def waiting_for(user: User) -> list[WaitingItem]:
+def to_do_items_for(user: User) -> list[WaitingItem]:
     """Return everything that waits for the user. Items with a deadline come first."""
     return [
-        *_ballots(user),
-        *unpaid_fees(user),
-        *_access_requests(user),
-        *_returned_proposals(user),
-        *_yearly_confirmations(user),
-        *_yearly_figures(user),
+        *_pending_ballot_items(user),
+        *unpaid_fee_items(user),
+        *_access_request_items(user),
+        *_returned_proposal_items(user),
+        *_yearly_confirmation_items(user),
+        *_figures_request_items(user),
     ]
 
 
-def unpaid_fees(user: User) -> list[WaitingItem]:
+def unpaid_fee_items(user: User) -> list[WaitingItem]:
     """Return one item for each member that has something to pay and whose main representative the user is."""
-    owned = _owned_by(user)
+    owned = _members_owned_by(user)
     if not owned:
         return []
     fees_by_member: dict[int, list[Fee]] = {}
@@ -62,10 +62,10 @@ def unpaid_fees(user: User) -> list[WaitingItem]:
     # Without the settings there is no account to pay to, and no page that says how to pay.
     if not fees_by_member or not FeeSettings.objects.exists():
         return []
-    return [_payment(member, fees_by_member[member.pk]) for member in owned if member.pk in fees_by_member]
+    return [_payment_item(member, fees_by_member[member.pk]) for member in owned if member.pk in fees_by_member]
 
 
-def _payment(member: Member, fees: list[Fee]) -> WaitingItem:
+def _payment_item(member: Member, fees: list[Fee]) -> WaitingItem:
     """Return the item that asks for one payment of all these fees, by the earliest of their last days."""
     details = [fee.title for fee in fees]
     overdue = ""
@@ -85,18 +85,18 @@ def _payment(member: Member, fees: list[Fee]) -> WaitingItem:
     )
 
 
-def _ballots(user: User) -> list[WaitingItem]:
+def _pending_ballot_items(user: User) -> list[WaitingItem]:
     """Return the ballots that wait for the user's vote. A new voter has none until the waiting period is over."""
     if not roles_of(user).is_voter:
         return []
-    applications = waiting_for_vote_of(user)
-    if not applications or waits_until(user):
+    applications = applications_awaiting_vote(user)
+    if not applications or voter_waiting_period_end(user):
         return []
     return [
         WaitingItem(
             icon="vote",
             title=_("Vote on an application: %(name)s") % {"name": application},
-            detail=_deadline(application.ballot),
+            detail=_describe_ballot_deadline(application.ballot),
             url=reverse("ballots:detail", args=[application.pk]),
             action=_("Read and vote"),
         )
@@ -104,16 +104,16 @@ def _ballots(user: User) -> list[WaitingItem]:
     ]
 
 
-def _deadline(ballot: Ballot) -> str:
+def _describe_ballot_deadline(ballot: Ballot) -> str:
     """Return the line that says until when founders can vote, with the time of day if the ballot ends early."""
     if ballot.ends_early:
         return _("Vote by %(day)s") % {"day": date_format(timezone.localtime(ballot.ends_at), "DATETIME_FORMAT")}
     return _("Vote by %(day)s") % {"day": date_format(ballot.last_day)}
 
 
-def _access_requests(user: User) -> list[WaitingItem]:
+def _access_request_items(user: User) -> list[WaitingItem]:
     """Return the unanswered requests for access to the members whose main representative the user is."""
-    owned = {member.pk: member for member in _owned_by(user)}
+    owned = {member.pk: member for member in _members_owned_by(user)}
     if not owned:
         return []
     requests = MemberAccessRequest.objects.filter(organisation__in=owned, answered_at=None).exclude(person=user)
@@ -130,7 +130,7 @@ def _access_requests(user: User) -> list[WaitingItem]:
     ]
 
 
-def _returned_proposals(user: User) -> list[WaitingItem]:
+def _returned_proposal_items(user: User) -> list[WaitingItem]:
     """Return the user's proposals that the coordinator has returned."""
     return [
         WaitingItem(
@@ -146,7 +146,7 @@ def _returned_proposals(user: User) -> list[WaitingItem]:
     ]
 
 
-def _yearly_confirmations(user: User) -> list[WaitingItem]:
+def _yearly_confirmation_items(user: User) -> list[WaitingItem]:
     """Return the active members that the user may edit and whose data nobody has confirmed for a year."""
     roles = roles_of(user)
     return [
@@ -163,13 +163,13 @@ def _yearly_confirmations(user: User) -> list[WaitingItem]:
     ]
 
 
-def _yearly_figures(user: User) -> list[WaitingItem]:
+def _figures_request_items(user: User) -> list[WaitingItem]:
     """Return the open requests for the figures of the active members whose main representative the user is."""
-    members = [member for member in _owned_by(user) if member.status == Member.Status.ACTIVE]
+    members = [member for member in _members_owned_by(user) if member.status == Member.Status.ACTIVE]
     prefetch_related_objects(members, "yearly_figures")
     items = []
     for member in members:
-        figures = foremost_figures(member)
+        figures = open_request_or_latest_figures(member)
         if figures and not figures.answered_at:
             item = WaitingItem(
                 icon="chart-column",
@@ -183,7 +183,7 @@ def _yearly_figures(user: User) -> list[WaitingItem]:
     return items
 
 
-def _owned_by(user: User) -> list[Member]:
+def _members_owned_by(user: User) -> list[Member]:
     """Return the active and the suspended members whose main representative the user is, in directory order."""
     members = members_of_address(user.email)
     owned = filter(roles_of(user).owns, members.active + members.suspended)

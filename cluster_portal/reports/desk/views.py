@@ -10,10 +10,10 @@ from django.utils.http import content_disposition_header
 
 from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.reports.building import readiness_report, yearly_report
-from cluster_portal.reports.documents import pdf, workbook
+from cluster_portal.reports.documents import render_report_pdf, render_workbook
 from cluster_portal.reports.parts import Listing
 from cluster_portal.reports.permissions import has_report, may_see, selectable_years
-from cluster_portal.reports.tables import YEAR, fill
+from cluster_portal.reports.tables import YEAR, compute_tables
 
 REPORTS = {"year": yearly_report, "readiness": readiness_report}
 FILES = {"pdf": "application/pdf", "xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"}
@@ -62,11 +62,11 @@ def report_file(name: str, extension: str, request: HttpRequest, year: int | str
     year = requested_year(request, str(year))
     report = REPORTS[name](year, request.user)
     if extension == "pdf":
-        content = pdf(report)
+        content = render_report_pdf(report)
     else:
         listings = report.listings()
         if name == "year":
-            listings += [Listing.of(filled) for filled in fill(YEAR, year)]
-        content = workbook(listings)
+            listings += [Listing.from_filled_table(filled) for filled in compute_tables(YEAR, year)]
+        content = render_workbook(listings)
     disposition = content_disposition_header(as_attachment=True, filename=f"{report.title}.{extension}")
     return HttpResponse(content, content_type=FILES[extension], headers={"Content-Disposition": disposition})

@@ -3,29 +3,44 @@
 from datetime import date
 
 from cluster_portal.desk.steps import StepRefused
-from members.desk.steps.applying import apply_step
+from members.desk.steps.applying import apply_membership_step
 from members.desk.steps.base import MemberStep
-from members.desk.steps.departures import end_confirmed
-from members.desk.steps.founders import Appointment, EndOfFounding, Founding
+from members.desk.steps.departures import end_due_memberships
+from members.desk.steps.founders import AppointCoordinator, MakeFounder, RevokeFounderStatus
 from members.desk.steps.status import EndOfMembership, EndOfSuspension, Readmission, Suspension
 from members.models import Member, User
 
-__all__ = ["STEPS", "MemberStep", "StepRefused", "end_confirmed", "legal_steps", "take_step"]
+__all__ = [
+    "STEPS",
+    "MemberStep",
+    "StepRefused",
+    "apply_step_by_kind",
+    "available_membership_steps",
+    "end_due_memberships",
+]
 
 # The steps by kind, in the order of their buttons. The kind is also part of the step's URL.
 STEPS: dict[str, type[MemberStep]] = {
     step.kind: step
-    for step in (Founding, EndOfFounding, Appointment, Suspension, EndOfSuspension, EndOfMembership, Readmission)
+    for step in (
+        MakeFounder,
+        RevokeFounderStatus,
+        AppointCoordinator,
+        Suspension,
+        EndOfSuspension,
+        EndOfMembership,
+        Readmission,
+    )
 }
 
 
-def legal_steps(member: Member) -> list[tuple[str, type[MemberStep]]]:
+def available_membership_steps(member: Member) -> list[tuple[str, type[MemberStep]]]:
     """Return the changes of membership, such as suspension, that are possible now, as (kind, form class) pairs."""
     return [(kind, step) for kind, step in STEPS.items() if not step.obstacle(member)]
 
 
-def take_step(
+def apply_step_by_kind(
     member: Member, kind: str, by: User | None = None, day: date | None = None, reason: str = "", tells: bool = False
 ) -> None:
-    """Apply the change of membership `kind`, such as "suspend", without its form. See `apply_step`."""
-    apply_step(STEPS[kind], member, by=by, day=day, reason=reason, tells=tells)
+    """Apply the change of membership `kind`, such as "suspend", without its form. See `apply_membership_step`."""
+    apply_membership_step(STEPS[kind], member, by=by, day=day, reason=reason, tells=tells)

@@ -21,7 +21,7 @@ Kind = MembershipStep.Kind
 Status = Member.Status
 
 
-def apply_step(
+def apply_membership_step(
     step_class: type["MemberStep"],
     member: Member,
     by: User | None = None,
@@ -33,7 +33,7 @@ def apply_step(
 
     If `tells` is true, the member's representatives get an email. A change of a founder's status is always announced to
     the founders' voters. If the member has given notice to leave, `day` may be in the future. The notice is then only
-    confirmed, and `end_confirmed` ends the membership on that day.
+    confirmed, and `end_due_memberships` ends the membership on that day.
 
     This locks the member table and runs in one transaction. Raise StepRefused if the member's state or the date does
     not allow the change.
@@ -44,12 +44,12 @@ def apply_step(
         # The whole table is locked because only one member may be the coordinator.
         lock_table(Member)
         locked = Member.objects.select_for_update().get(pk=member.pk)
-        refusal = step_class.obstacle(locked) or date_error(locked, kind, day)
+        refusal = step_class.obstacle(locked) or describe_invalid_step_date(locked, kind, day)
         if refusal:
             raise StepRefused(refusal)
         if undone := _steps_to_void(locked, kind, day):
             locked.joined_on = undone[-1].joined_on
-            _make_void(undone)
+            _mark_steps_void(undone)
         step = MembershipStep(member=locked, kind=kind, day=day, reason=reason, joined_on=locked.joined_on, by=by)
         departure = pending_departure(locked, kind)
         if departure and day > timezone.localdate():
@@ -61,17 +61,17 @@ def apply_step(
         else:
             step.save()
             # Collect the people who may lose access first, because the step may remove some of them.
-            loss = access.loss_of_membership(locked, leaves=kind == Kind.END)
+            loss = access.access_loss_for_membership(locked, leaves=kind == Kind.END)
             step_class.make(locked, day)
             if locked.status != Status.ACTIVE:
-                access.shut_out(loss)
+                access.apply_access_loss(loss)
             if departure:
                 departure.decide(Departure.Outcome.ACCEPTED, by)
                 departure.save()
             if kind in MembershipStep.OF_STATUS and locked.is_founder:
-                emails.founder_status_changed(locked, by)
+                emails.email_founder_status_changed(locked, by)
         if tells:
-            emails.membership_step(step)
+            emails.email_membership_changed(step)
 
 
 def pending_departure(member: Member, kind: str) -> Departure | None:
@@ -84,7 +84,7 @@ def pending_departure(member: Member, kind: str) -> Departure | None:
     return Departure.waiting_of(member)
 
 
-def date_error(member: Member, kind: str, day: date) -> str:
+def describe_invalid_step_date(member: Member, kind: str, day: date) -> str:
     """Return why the change of membership `kind` cannot take effect on `day`, or an empty string if it can."""
     today = timezone.localdate()
     if pending_departure(member, kind):
@@ -113,11 +113,11 @@ def date_error(member: Member, kind: str, day: date) -> str:
 def _steps_to_void(member: Member, kind: str, day: date) -> list[MembershipStep]:
     """Return the undone steps that a new step on this day goes before. Only an ending or a readmission can."""
     if kind in (Kind.END, Kind.READMIT):
-        return MembershipStep.undone_after(member, day)
+        return MembershipStep.undone_steps_after_day(member, day)
     return []
 
 
-def _make_void(steps: list[MembershipStep]) -> None:
+def _mark_steps_void(steps: list[MembershipStep]) -> None:
     """Keep these endings and readmissions in the history, but out of every count of members."""
     stored = MembershipStep.objects.filter(pk__in=[step.pk for step in steps])
     stored.filter(kind=Kind.END).update(kind=Kind.VOID_END)

@@ -12,7 +12,7 @@ from cluster_portal.base.dates import short_date
 from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.mail.outbox import Letter, MailPreview
 from members import emails
-from members.desk.steps.applying import apply_step, date_error, pending_departure
+from members.desk.steps.applying import apply_membership_step, describe_invalid_step_date, pending_departure
 from members.models import Departure, Member, MembershipStep, User
 from members.people import access
 
@@ -111,7 +111,7 @@ class MemberStep(Step):
         """
         cleaned = super().clean()
         if "day" in cleaned:
-            error = date_error(self.record, self.kind, cleaned["day"])
+            error = describe_invalid_step_date(self.record, self.kind, cleaned["day"])
             if error:
                 self.add_error("day", error)
         return cleaned
@@ -120,8 +120,8 @@ class MemberStep(Step):
         """Describe the effects of this change of membership and the emails it sends, for the confirmation page."""
         sentences = self.effects(self.record)
         if self.ends_access:
-            loss = access.loss_of_membership(self.record, leaves=self.kind == MembershipStep.Kind.END)
-            sentences += access.preview(loss)
+            loss = access.access_loss_for_membership(self.record, leaves=self.kind == MembershipStep.Kind.END)
+            sentences += access.describe_access_loss(loss)
         if self.announced:
             details = {
                 "person": self.announced.asked_by,
@@ -154,7 +154,7 @@ class MemberStep(Step):
             reason=self["reason"].value() or _("(the reason that you give)"),
         )
         preview = MailPreview()
-        emails.membership_step(step, put=preview)
+        emails.email_membership_changed(step, put=preview)
         return preview.letters
 
     def take(self, by: User) -> "StrOrPromise":
@@ -164,7 +164,7 @@ class MemberStep(Step):
         membership.
         """
         day = self.cleaned_data["day"]
-        apply_step(
+        apply_membership_step(
             type(self),
             self.record,
             by=by,

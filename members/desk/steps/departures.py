@@ -7,15 +7,15 @@ from django.db import transaction
 from django.utils import timezone
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.steps import StepRefused
-from members.desk.steps.applying import apply_step
+from members.desk.steps.applying import apply_membership_step
 from members.desk.steps.status import EndOfMembership
-from members.fees.access import carry_out_decision, tell_of_remaining_debt
+from members.fees.access import apply_departure_fee_choice, notify_of_remaining_debt
 from members.models import Departure, Member
 
 
-def end_confirmed() -> int:
+def end_due_memberships() -> int:
     """End the memberships whose confirmed departure date has come, and return how many were ended.
 
     The representatives get no email about the ending, because they got one when the departure was confirmed. A
@@ -31,14 +31,14 @@ def end_confirmed() -> int:
         for departure in due.select_related("member", "confirmed_by"):
             # The step is refused if the member has become the coordinator. The desk's start page then lists it.
             with suppress(StepRefused), pghistory.context(user=departure.confirmed_by_id):
-                apply_step(
+                apply_membership_step(
                     EndOfMembership,
                     departure.member,
                     by=departure.confirmed_by,
                     day=departure.confirmed_day,
                     reason=departure.confirmed_reason,
                 )
-                carry_out_decision(departure, required(departure.confirmed_day), departure.confirmed_by)
-                tell_of_remaining_debt(departure.member)
+                apply_departure_fee_choice(departure, require_not_none(departure.confirmed_day), departure.confirmed_by)
+                notify_of_remaining_debt(departure.member)
                 ended += 1
     return ended

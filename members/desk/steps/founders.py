@@ -13,7 +13,7 @@ Kind = MembershipStep.Kind
 Status = Member.Status
 
 
-class Founding(MemberStep):
+class MakeFounder(MemberStep):
     """The step that makes an active member a founder."""
 
     kind = Kind.FOUND
@@ -53,7 +53,7 @@ class Founding(MemberStep):
         member.save()
 
 
-class EndOfFounding(MemberStep):
+class RevokeFounderStatus(MemberStep):
     """The step that turns a founder into an ordinary member and removes its voters."""
 
     kind = Kind.END_FOUNDING
@@ -89,7 +89,7 @@ class EndOfFounding(MemberStep):
             sentences.append(_("Nobody has the role of voter in it."))
         with_other_role = member.representatives.exclude(role=Representative.Role.VOTER).values("user")
         for person in User.objects.filter(representations__member=member).exclude(pk__in=with_other_role):
-            sentences += access.preview_of_removal(member, person)
+            sentences += access.describe_person_removal(member, person)
         sentences += [
             _("The pages, the directory and the open data no longer name it as a founder."),
             _(
@@ -104,11 +104,11 @@ class EndOfFounding(MemberStep):
         """End the member's founder status and delete its voter roles."""
         member.is_founder = False
         member.save()
-        with access.removing(member.representatives.all()):
+        with access.cleaning_up_lost_roles(member.representatives.all()):
             member.representatives.filter(role=Representative.Role.VOTER).delete()
 
 
-class Appointment(MemberStep):
+class AppointCoordinator(MemberStep):
     """The step that makes an active founder the coordinator in place of the current one."""
 
     kind = Kind.COORDINATE

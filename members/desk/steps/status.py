@@ -8,7 +8,7 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.dates import short_date
 from members.desk.steps.base import MemberStep
-from members.fees.desk.membership import AsksAboutFees, ProposesFirstFees
+from members.fees.desk.membership import AsksAboutFeesOnLeaving, ChargesReadmissionFees
 from members.models import Member, MembershipStep
 
 Kind = MembershipStep.Kind
@@ -42,9 +42,9 @@ class StatusStep(MemberStep):
     def effects(cls, member: Member) -> list[str]:
         """Return the sentences that tell the user what suspending, ending or restoring this membership will do."""
         if cls.status == Status.ACTIVE:
-            sentences = cls._effects_of_activation(member)
+            sentences = cls._describe_activation_effects(member)
         else:
-            sentences = cls._effects_of_deactivation(member)
+            sentences = cls._describe_deactivation_effects(member)
         if member.is_founder:
             sentences.append(_("Its representatives and the voters of all founders get an email about its vote."))
         if not member.representatives.exists():
@@ -53,7 +53,7 @@ class StatusStep(MemberStep):
         return sentences
 
     @classmethod
-    def _effects_of_activation(cls, member: Member) -> list[str]:
+    def _describe_activation_effects(cls, member: Member) -> list[str]:
         """Return the sentences that tell the user what reactivating a suspended or former member will do."""
         sentences = [_("The page is shown again in the directory and the open data.")]
         if member.status == Status.SUSPENDED:
@@ -66,7 +66,7 @@ class StatusStep(MemberStep):
         return sentences
 
     @classmethod
-    def _effects_of_deactivation(cls, member: Member) -> list[str]:
+    def _describe_deactivation_effects(cls, member: Member) -> list[str]:
         """Return the sentences that tell the user what suspending or ending this membership will do."""
         sentences = [_("The page disappears from the directory, the search and the open data, but is not deleted.")]
         if cls.status == Status.SUSPENDED:
@@ -115,7 +115,7 @@ class EndOfSuspension(StatusStep):
     done = gettext_lazy("The membership is active again.")
 
 
-class EndOfMembership(AsksAboutFees, StatusStep):
+class EndOfMembership(AsksAboutFeesOnLeaving, StatusStep):
     kind = Kind.END
     sources = (Status.ACTIVE, Status.SUSPENDED)
     status = Status.FORMER
@@ -125,13 +125,13 @@ class EndOfMembership(AsksAboutFees, StatusStep):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Create the form. Below the day, say how to undo the member's readmission if that was its last step."""
         super().__init__(*args, **kwargs)
-        last = MembershipStep.last_standing(self.record)
+        last = MembershipStep.last_effective_status_change(self.record)
         if last and last.kind == Kind.READMIT:
             message = _("To undo a readmission that was a mistake or had a wrong date, enter its date (%(day)s).")
             self["day"].help_text = message % {"day": short_date(last.day)}
 
 
-class Readmission(ProposesFirstFees, StatusStep):
+class Readmission(ChargesReadmissionFees, StatusStep):
     kind = Kind.READMIT
     sources = (Status.FORMER,)
     status = Status.ACTIVE
@@ -141,7 +141,7 @@ class Readmission(ProposesFirstFees, StatusStep):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Create the form. Below the day, say which day undoes the ending."""
         super().__init__(*args, **kwargs)
-        ending = MembershipStep.last_standing(self.record)
+        ending = MembershipStep.last_effective_status_change(self.record)
         if ending and ending.kind == Kind.END:
             message = _(
                 "It joins again on the day that you give. If its membership was ended by mistake, give the day of"

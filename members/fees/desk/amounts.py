@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy
 from cluster_portal.base.money import AmountField, euros
 from cluster_portal.desk.steps import Preview
 from members.fees import ledger, notices
-from members.fees.access import forget_that_fee_was_dropped, is_to_be_dropped
+from members.fees.access import is_dropped_by_departure, unmark_fee_as_dropped
 from members.fees.desk.base import FeeStep
 from members.fees.issuing import last_day_to_pay
 from members.fees.mail.recipients import payer_of
@@ -22,17 +22,17 @@ from members.models import Fee, Member, User
 CHANGED_MEANWHILE = gettext_lazy("The fee has just been paid, sent or changed, so nothing was done. Check it again.")
 
 
-def _change(fee: Fee, amount: Decimal, by: User) -> str:
+def _change_amount_and_notify(fee: Fee, amount: Decimal, by: User) -> str:
     """Give the fee a new amount, tell the member if it had a notice, and return the message for the coordinator."""
     if not fee.amount and fee.member.status != Member.Status.FORMER:
-        forget_that_fee_was_dropped(fee)
+        unmark_fee_as_dropped(fee)
     ledger.change_amount(fee, amount)
-    sent = notices.amount_changed(fee, by)
+    sent = notices.notify_of_new_amount(fee, by)
     if amount:
         message = _("%(fee)s: the amount is now %(amount)s.") % {"fee": fee, "amount": euros(amount)}
     else:
         message = _("%(fee)s: waived.") % {"fee": fee}
-    return f"{message} {sent.message or notices.explain_hold(fee)}".strip()
+    return f"{message} {sent.message or notices.describe_why_fee_on_hold(fee)}".strip()
 
 
 class ChangeAmount(FeeStep):
@@ -67,11 +67,11 @@ class ChangeAmount(FeeStep):
             message = _("%(paid)s has been paid. If the new amount is less, the difference becomes an overpayment.")
             sentences.append(message % {"paid": euros(fee.paid)})
         sentences += open_question_warnings(fee.member_id)
-        if is_to_be_dropped(fee):
-            return Preview([*sentences, notices.explain_hold(fee)])
+        if is_dropped_by_departure(fee):
+            return Preview([*sentences, notices.describe_why_fee_on_hold(fee)])
         cancelled = describe_cancelled_emails(fee.member_id)
         if fee.notice is None:
-            return Preview([*sentences, *(cancelled or notices.preview_of_change(fee, fee.amount).sentences)])
+            return Preview([*sentences, *(cancelled or notices.preview_amount_change(fee, fee.amount).sentences)])
         message = _(
             "A new notice replaces notice %(number)s. If nothing is left to pay, the member is told so instead."
         )
@@ -85,7 +85,7 @@ class ChangeAmount(FeeStep):
 
     def take(self, by: User) -> str:
         """Give the fee the amount that was typed, and tell the member if it has had a notice."""
-        return _change(self.record, self.cleaned_data["amount"], by)
+        return _change_amount_and_notify(self.record, self.cleaned_data["amount"], by)
 
 
 class WaiveFee(FeeStep):
@@ -110,7 +110,7 @@ class WaiveFee(FeeStep):
         message = _("The member no longer owes %(left)s.")
         if paid:
             message = _("The member no longer owes the remaining %(left)s. The fee becomes the %(paid)s that is paid.")
-        emailed = notices.preview_of_change(fee, paid)
+        emailed = notices.preview_amount_change(fee, paid)
         sentences = [message % {"left": euros(fee.amount - paid), "paid": euros(paid)}]
         if paid < fee.paid:
             message = _("The member keeps the overpayment of %(amount)s that was set against this fee.")
@@ -121,4 +121,4 @@ class WaiveFee(FeeStep):
 
     def take(self, by: User) -> str:
         """Waive the unpaid part by lowering the fee's amount to what was paid for it."""
-        return _change(self.record, ledger.paid_without_overpayment(self.record), by)
+        return _change_amount_and_notify(self.record, ledger.paid_without_overpayment(self.record), by)

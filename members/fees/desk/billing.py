@@ -14,11 +14,11 @@ from cluster_portal.base.money import euros
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.steps import Preview, Step
-from members.fees.billing import ENTER_EMAIL, billing_of
-from members.fees.classes import described_classes
+from members.fees.billing import ENTER_EMAIL, billing_details_of
+from members.fees.classes import classes_with_employee_ranges
 from members.fees.desk.base import YEARS
 from members.fees.ledger import lock_ledger
-from members.fees.mail.access import redirect_emails
+from members.fees.mail.access import redirect_unsent_emails
 from members.models import Billing, Fee, FeeSettings, Member, User
 
 
@@ -50,15 +50,17 @@ class ChangeBilling(Step[Member]):
         if not FeeSettings.objects.exists():
             raise Http404
         member = get_object_or_404(Member.objects.unmerged(), pk=pk)
-        return fee_admin.run_step(request, cls(submitted_data(request), record=member, back=_origin(request, member)))
+        return fee_admin.run_step(
+            request, cls(submitted_data(request), record=member, back=_return_url(request, member))
+        )
 
     def __init__(self, *args: Any, record: Member, back: str, **kwargs: Any) -> None:
         """Prefill the member's billing email and class. The class field is left out if the cluster has only one."""
-        self.billing = billing_of(record)
+        self.billing = billing_details_of(record)
         self.back = back
         super().__init__(*args, record=record, **kwargs)
         self.initial.update(email=self.billing.email, fee_class=self.billing.fee_class_id or "")
-        classes = described_classes()
+        classes = classes_with_employee_ranges()
         if len(classes) < 2:
             del self.fields["fee_class"]
             return
@@ -86,7 +88,7 @@ class ChangeBilling(Step[Member]):
         if "fee_class" in self.fields:
             self.billing.fee_class_id = self.cleaned_data["fee_class"]
         self.billing.save()
-        redirect_emails(self.record)
+        redirect_unsent_emails(self.record)
         return _("The billing details are saved: %(member)s.") % {"member": self.record}
 
     def back_url(self) -> str:
@@ -94,7 +96,7 @@ class ChangeBilling(Step[Member]):
         return self.back
 
 
-def _origin(request: HttpRequest, member: Member) -> str:
+def _return_url(request: HttpRequest, member: Member) -> str:
     """Return the URL of the page that a parameter names, or else of the member or of all fees.
 
     `fee` names one of the member's fees. `remind` and `notices` name the year of the step that lacked an address.

@@ -8,7 +8,7 @@ from django import forms
 from django.db.models import Q
 
 from cluster_portal.base.money import euros
-from members.fees.undoing import counterparts_of
+from members.fees.undoing import possible_duplicate_payments
 from members.models import Fee, Member, Payment
 from members.models.fees import FeeQuerySet
 
@@ -17,13 +17,13 @@ class UnpaidFeeField(forms.ModelChoiceField):
     """A choice of one fee, labelled with what is left to pay."""
 
     @cached_property
-    def _names(self) -> dict[int, str]:
+    def _member_names_by_pk(self) -> dict[int, str]:
         """Return the members' names by their primary keys."""
-        return distinct_names(Member.objects.unmerged().only("name", "company_code", "number"))
+        return disambiguate_member_names(Member.objects.unmerged().only("name", "company_code", "number"))
 
     def label_from_instance(self, obj: Fee) -> str:
         """Return the member, what the fee is for, and what is left of it."""
-        return f"{self._names[obj.member_id]} – {obj.title} – {euros(obj.left)}"
+        return f"{self._member_names_by_pk[obj.member_id]} – {obj.title} – {euros(obj.left)}"
 
 
 class UnpaidFeesField(forms.ModelMultipleChoiceField, UnpaidFeeField):
@@ -37,7 +37,7 @@ def unpaid_fees() -> FeeQuerySet:
     return Fee.objects.unpaid().select_related("member").order_by("member__sort_key", "year", "pk")
 
 
-def fees_to_move_to(payment: Payment) -> FeeQuerySet:
+def fees_to_move_payment_to(payment: Payment) -> FeeQuerySet:
     """Return the unpaid fees, and those paid fees to which the payment may belong.
 
     These are each member's latest fee, the fees from which it may have been moved, and those paid with money that it
@@ -45,11 +45,11 @@ def fees_to_move_to(payment: Payment) -> FeeQuerySet:
     """
     latest = Fee.objects.order_by("member_id", "-year", "-amount").distinct("member_id")
     undone = Payment.objects.filter(cause=Payment.Cause.MISTAKE, day=payment.day, bank_entry=payment.bank_entry)
-    related = undone | counterparts_of(payment)
+    related = undone | possible_duplicate_payments(payment)
     return unpaid_fees() | Fee.objects.filter(Q(pk__in=latest.values("pk")) | Q(pk__in=related.values("fee")))
 
 
-def distinct_names(members: Collection[Member]) -> dict[int, str]:
+def disambiguate_member_names(members: Collection[Member]) -> dict[int, str]:
     """Return the members' names by primary key. Equal names get the company code or the number in the register."""
     counts = Counter(member.name.casefold() for member in members)
     names = {member.pk: member.name for member in members}

@@ -15,11 +15,11 @@ from cluster_portal.base.money import CENT, ZERO, AmountField, euros
 from cluster_portal.desk.steps import Preview
 from members.fees import ledger, notices
 from members.fees.desk.base import YEARS, YearStep, year_url
-from members.fees.yearly_amounts import FeeProposal, proposals_for, to_propose
+from members.fees.yearly_amounts import SuggestedFee, members_without_yearly_fee, suggest_yearly_fees
 from members.models import Fee, FeeClass, Member, User
 
 
-class ProposeFees(YearStep):
+class CreateYearlyFees(YearStep):
     """The step that gives each active member its yearly fee. It has a field `amount_<pk>` for each member."""
 
     title = gettext_lazy("Calculate the fees")
@@ -32,30 +32,30 @@ class ProposeFees(YearStep):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Add a field with the proposed amount for each member."""
         super().__init__(*args, **kwargs)
-        for proposal in self.fee_proposals:
+        for proposal in self.suggested_fees:
             name = f"amount_{proposal.member.pk}"
             self.fields[name] = AmountField(label=str(proposal.member), initial=proposal.amount, required=False)
             # A screen reader then reads the reasons for the amount, and its error if it has one.
             self.fields[name].widget.attrs["aria-describedby"] = f"why-{proposal.member.pk} id_{name}_error"
 
     @cached_property
-    def fee_proposals(self) -> list[FeeProposal]:
+    def suggested_fees(self) -> list[SuggestedFee]:
         """Return a proposal for each member that still needs a fee."""
-        return proposals_for(list(to_propose(self.year)), self.year)
+        return suggest_yearly_fees(list(members_without_yearly_fee(self.year)), self.year)
 
     @property
-    def rows(self) -> list[tuple[FeeProposal, forms.BoundField]]:
+    def suggested_fees_with_fields(self) -> list[tuple[SuggestedFee, forms.BoundField]]:
         """Return each proposal with the field for its amount."""
-        return [(proposal, self[f"amount_{proposal.member.pk}"]) for proposal in self.fee_proposals]
+        return [(proposal, self[f"amount_{proposal.member.pk}"]) for proposal in self.suggested_fees]
 
     def state(self) -> str:
         """Return a checksum of the listed members, so that a changed list cannot silently drop a typed amount."""
-        listed = sorted(proposal.member.pk for proposal in self.fee_proposals)
+        listed = sorted(proposal.member.pk for proposal in self.suggested_fees)
         return sha256(str(listed).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
         """Return a refusal if there is no class of fee, or if no member needs a fee for the year."""
-        if self.fee_proposals:
+        if self.suggested_fees:
             return []
         if not FeeClass.objects.exists():
             return [_("Enter a yearly fee in the settings of fees first.")]
@@ -76,7 +76,7 @@ class ProposeFees(YearStep):
             _("You can change any amount. Enter 0 to waive a fee, or leave the field empty to decide later."),
             _("Saving sends nothing. You send the payment notices afterwards."),
         ]
-        guesses = [proposal for proposal in self.fee_proposals if proposal.is_guess]
+        guesses = [proposal for proposal in self.suggested_fees if proposal.is_guess]
         if guesses:
             message = _("Members whose class is not known: %(count)d. They got the class “%(name)s”, so check them.")
             sentences.append(message % {"count": len(guesses), "name": guesses[0].fee_class})
@@ -85,11 +85,11 @@ class ProposeFees(YearStep):
     def take(self, by: User) -> str:
         """Save a fee for each amount that is filled in."""
         fees = []
-        for proposal, field in self.rows:
+        for proposal, field in self.suggested_fees_with_fields:
             amount = self.cleaned_data[field.name]
             if amount is not None:
                 fees.append(proposal.as_fee(amount))
-        ledger.charge(fees)
+        ledger.charge_fees(fees)
         total = sum((fee.amount for fee in fees), ZERO)
         message = _("Fees saved: %(count)d, %(total)s in all. No notices have been sent for them yet.")
         return message % {"count": len(fees), "total": euros(total)}
@@ -138,7 +138,7 @@ class AddFee(YearStep):
             max_value=YEARS[-1],
         )
         self.fields["amount"] = AmountField(label=_("Amount, €"), least=CENT)
-        self.prompt_fields()
+        self.customise_field_messages()
 
     def clean(self) -> dict[str, Any]:
         """Refuse a second fee of one kind for a member and a year. A double press therefore adds nothing twice."""
@@ -165,9 +165,9 @@ class AddFee(YearStep):
     def take(self, by: User) -> str:
         """Create the fee from the form's values, through the ledger."""
         fee = Fee(**self.cleaned_data)
-        ledger.charge([fee])
+        ledger.charge_fees([fee])
         message = _("Added: %(fee)s, %(amount)s.") % {"fee": fee, "amount": euros(fee.amount)}
-        return f"{message} {notices.explain_hold(fee)}".strip()
+        return f"{message} {notices.describe_why_fee_on_hold(fee)}".strip()
 
     def success_url(self) -> str:
         """Return the URL of the fee's year, or of this form with the same kind and year if the user wants another."""

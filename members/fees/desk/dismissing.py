@@ -26,7 +26,7 @@ class DismissQuestion(Step[FeeSettings]):
         if request.method == "POST":
             lock_ledger()
         fee_settings = get_object_or_404(FeeSettings)
-        entry = UnansweredEntry.objects.listed().filter(pk=pk).first()
+        entry = UnansweredEntry.objects.without_mistakes_or_duplicates().filter(pk=pk).first()
         if entry is None:
             return redirect("admin:fees-statement")
         return fee_admin.run_step(request, cls(submitted_data(request), record=fee_settings, entry=entry))
@@ -59,4 +59,9 @@ class DismissQuestion(Step[FeeSettings]):
 
     def extra_context(self) -> dict[str, list[str]]:
         """Give the template the entry and its members, to show below the title."""
-        return {"also": [str(self.entry), *self.rows.listed().values_list("member__name", flat=True)]}
+        return {
+            "also": [
+                str(self.entry),
+                *self.rows.without_mistakes_or_duplicates().values_list("member__name", flat=True),
+            ]
+        }

@@ -8,7 +8,7 @@ from django.utils.translation import gettext_lazy, gettext_noop
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.steps import Preview, Step
 from members.fees.ledger import lock_ledger
-from members.fees.payers import erase_payers, of_same_payer
+from members.fees.payers import entries_of_same_payer, erase_payers
 from members.models import BankEntry, Fee, Payment, User
 
 
@@ -32,7 +32,7 @@ class ErasePayer(Step[Fee]):
     def __init__(self, data: QueryDict | None, *, record: Fee, entry: BankEntry) -> None:
         """Create the form for the payer of a bank entry that was assigned to the fee `record`."""
         self.entry = entry
-        self.entries = of_same_payer(entry)
+        self.entries = entries_of_same_payer(entry)
         super().__init__(data, record=record)
 
     def obstacles(self) -> list[str]:

@@ -13,7 +13,7 @@ from cluster_portal.base.dates import short_date
 from cluster_portal.base.money import euros
 from cluster_portal.desk.log.lines import REMOVED, LogLine
 from cluster_portal.desk.log.reading import lines_about
-from cluster_portal.desk.log.trails import Trail, Words, edited
+from cluster_portal.desk.log.trails import Trail, Words, describe_history_row
 from cluster_portal.desk.timeline import Entry
 from members.models import (
     BillingEvent,
@@ -27,7 +27,7 @@ from members.models import (
     Payment,
     PaymentNotice,
 )
-from members.models.tariff import in_groups_of_four
+from members.models.tariff import format_iban
 
 # The name of the filter that shows only fees in a member's timeline.
 TOPIC = "fees"
@@ -35,28 +35,28 @@ TOPIC = "fees"
 LOGGED_FOR = [Fee, FeeSettings]
 
 
-def describe_settings(row: FeeSettingsEvent, before: FeeSettingsEvent | None) -> Words:
+def _describe_settings_change(row: FeeSettingsEvent, before: FeeSettingsEvent | None) -> Words:
     """Describe that fees were switched on or off, or which settings changed."""
     if row.pgh_label == "delete":
         return _("Fees are switched off."), []
     if row.pgh_label == "insert":
         message = _("Fees are switched on. Payee: %(payee)s, %(iban)s. Days to pay: %(days)d. Entry fee: %(amount)s.")
-        iban = in_groups_of_four(row.iban)
+        iban = format_iban(row.iban)
         return message % {"payee": row.payee, "iban": iban, "days": row.days_to_pay, "amount": euros(row.entry_fee)}, []
-    return edited(row, before)
+    return describe_history_row(row, before)
 
 
-def describe_class(row: FeeClassEvent, before: FeeClassEvent | None) -> Words:
+def _describe_class_change(row: FeeClassEvent, before: FeeClassEvent | None) -> Words:
     """Describe a class that was added, changed or removed, with its amount."""
     if row.pgh_label == "delete":
-        return _("Class removed: %(fee_class)s") % {"fee_class": _class_in_words(row)}, []
+        return _("Class removed: %(fee_class)s") % {"fee_class": _format_fee_class(row)}, []
     if before is None:
-        return _("Class added: %(fee_class)s") % {"fee_class": _class_in_words(row)}, []
+        return _("Class added: %(fee_class)s") % {"fee_class": _format_fee_class(row)}, []
     message = _("Class changed: %(before)s → %(after)s")
-    return message % {"before": _class_in_words(before), "after": _class_in_words(row)}, []
+    return message % {"before": _format_fee_class(before), "after": _format_fee_class(row)}, []
 
 
-def _class_in_words(row: FeeClassEvent) -> str:
+def _format_fee_class(row: FeeClassEvent) -> str:
     """Return everything that a history row says of its class, as in "Small, €300, employees from 10"."""
     names = " / ".join(name for name in (row.name_lt, row.name_en) if name)
     parts = [names or str(FeeClass()), euros(row.amount)]
@@ -65,7 +65,7 @@ def _class_in_words(row: FeeClassEvent) -> str:
     return ", ".join(parts)
 
 
-def describe_billing(row: BillingEvent, before: None) -> Words:
+def _describe_billing_change(row: BillingEvent, before: None) -> Words:
     """Describe that a member's billing email changed, or which class was chosen for it."""
     if row.pgh_label == "email":
         return _("Billing email changed"), []
@@ -77,7 +77,7 @@ def describe_billing(row: BillingEvent, before: None) -> Words:
     return _("Class of fee chosen by hand: %(fee_class)s") % {"fee_class": name}, []
 
 
-def describe_fee(row: FeeEvent, before: FeeEvent | None) -> Words:
+def _describe_fee_change(row: FeeEvent, before: FeeEvent | None) -> Words:
     """Describe a fee that was added or changed. A new last day to pay is left to the notice that set it."""
     if before is None and not row.amount:
         return _("Waived"), []
@@ -92,7 +92,7 @@ def describe_fee(row: FeeEvent, before: FeeEvent | None) -> Words:
     # The time goes back when a reminder is recalled before it has left.
     if row.reminded_at and (before.reminded_at is None or row.reminded_at > before.reminded_at):
         sentences.append(_("Reminder sent"))
-    _sentence, changes = edited(row, before)
+    _sentence, changes = describe_history_row(row, before)
     return ". ".join(sentences), [change for change in changes if change.field.name in ("kind", "invoice_number")]
 
 
@@ -120,7 +120,7 @@ def describe_payment(payment: Payment, before: None) -> Words:
     return message % {**values, "cause": payment.get_cause_display()}, []
 
 
-def _of_fee(trail: Trail) -> Trail:
+def _extend_trail_to_member(trail: Trail) -> Trail:
     """Extend a trail of rows about a fee, so that they appear in the member's log and are named in one query."""
     fee = trail.about[Fee]
     return replace(
@@ -136,17 +136,17 @@ def _of_fee(trail: Trail) -> Trail:
 
 
 TRAILS = [
-    Trail(FeeSettingsEvent, {FeeSettings: "pgh_obj"}, describe_settings),
+    Trail(FeeSettingsEvent, {FeeSettings: "pgh_obj"}, _describe_settings_change),
     Trail(
         FeeClassEvent,
         {FeeSettings: "settings"},
-        describe_class,
+        _describe_class_change,
         annotations={"settings": Value(FeeSettings.PRIMARY_KEY)},
     ),
     Trail(
         BillingEvent,
         {FeeSettings: "settings", Member: "member"},
-        describe_billing,
+        _describe_billing_change,
         has_page=False,
         annotations={
             "settings": Value(FeeSettings.PRIMARY_KEY),
@@ -156,13 +156,15 @@ TRAILS = [
         },
         name=lambda row: row.log_member,
     ),
-    _of_fee(Trail(FeeEvent, {Fee: "pgh_obj"}, describe_fee)),
-    _of_fee(Trail(PaymentNotice, {Fee: "fee"}, describe_notice, at="issued_at", by="issued_by")),
-    _of_fee(Trail(Payment, {Fee: "fee"}, describe_payment, at="recorded_at", by="recorded_by", may_repeat=True)),
+    _extend_trail_to_member(Trail(FeeEvent, {Fee: "pgh_obj"}, _describe_fee_change)),
+    _extend_trail_to_member(Trail(PaymentNotice, {Fee: "fee"}, describe_notice, at="issued_at", by="issued_by")),
+    _extend_trail_to_member(
+        Trail(Payment, {Fee: "fee"}, describe_payment, at="recorded_at", by="recorded_by", may_repeat=True)
+    ),
 ]
 
 
-def fee_entries(fee: Fee) -> list[Entry]:
+def fee_timeline_entries(fee: Fee) -> list[Entry]:
     """Return the entries of a fee's timeline."""
     entries = []
     for line in lines_about(fee):
@@ -171,7 +173,7 @@ def fee_entries(fee: Fee) -> list[Entry]:
     return entries
 
 
-def member_entries(lines: list[LogLine]) -> list[Entry]:
+def member_timeline_entries(lines: list[LogLine]) -> list[Entry]:
     """Return the timeline's entries for those of the log's lines about a member that belong to `LOGGED_FOR`."""
     about_billing = [line for line in lines if line.record.model is FeeSettings]
     entries = [

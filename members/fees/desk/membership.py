@@ -12,14 +12,14 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.dates import short_date
-from cluster_portal.base.forms.editing import SeenField
+from cluster_portal.base.forms.editing import ShownStateField
 from cluster_portal.base.money import ZERO, euros
 from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview, Step
 from members.fees import access, ledger
 from members.fees.collectable import OnLeaving, fees_on_hold
 from members.fees.desk.base import YEARS
-from members.fees.joining import FirstFees, day_of_first_attempt
+from members.fees.joining import FirstFees, day_readmission_first_entered
 from members.fees.mail.outdated import recall_reminders
 from members.fees.permissions import sees_fees
 from members.fees.statements.questions import open_question_warnings
@@ -43,7 +43,7 @@ class DatedStep(TouchesFees):
     """A membership step whose field `day` decides amounts."""
 
     @property
-    def typed_day(self) -> date:
+    def entered_day_or_today(self) -> date:
         """Return the day in the form, or today if that cannot be used. The form need not be valid."""
         try:
             day: date | None = self.fields["day"].clean(self["day"].value())
@@ -54,7 +54,7 @@ class DatedStep(TouchesFees):
         return day
 
 
-class AsksAboutFees(DatedStep):
+class AsksAboutFeesOnLeaving(DatedStep):
     """The question about open fees at the end of a membership. Without an answer they stay owed."""
 
     announced: Departure | None
@@ -65,18 +65,22 @@ class AsksAboutFees(DatedStep):
         super().adapt_to(user)
         if not self.shows_fees:
             return
-        self.open_fees = tuple(access.open_fees(self.record, self.typed_day))
-        self.fields["seen_fees"] = SeenField(label="", required=False)
-        self.initial["seen_fees"] = " ".join(self._fingerprint(choice) for choice in OnLeaving)
+        self.open_fees = tuple(access.fees_affected_by_leaving(self.record, self.entered_day_or_today))
+        self.fields["seen_fees"] = ShownStateField(label="", required=False)
+        self.initial["seen_fees"] = " ".join(self._fee_changes_fingerprint(choice) for choice in OnLeaving)
         if not self.open_fees:
             return
         initial = OnLeaving.KEEP
-        if self.announced and self.announced.about_fees and self.announced.about_fees["choice"] in self._labels():
+        if (
+            self.announced
+            and self.announced.about_fees
+            and self.announced.about_fees["choice"] in self._choice_labels()
+        ):
             initial = self.announced.about_fees["choice"]
         self.fields["open_fees"] = forms.ChoiceField(
             label=_("What happens to its open fees"),
-            help_text=self._hint(),
-            choices=self._choices(),
+            help_text=self._choice_help_text(),
+            choices=self._choices_with_balances(),
             initial=initial,
             required=False,
             widget=forms.RadioSelect,
@@ -84,56 +88,58 @@ class AsksAboutFees(DatedStep):
         )
         self.order_fields(["day", "reason", "open_fees"])
 
-    def _has_later_years(self) -> bool:
+    def _has_fees_for_later_years(self) -> bool:
         """Return whether an open fee is for a year after the membership, and the answer decides about that."""
-        if access.readmission_undone_by(self.record.pk, self.typed_day):
+        if access.readmission_undone_by(self.record.pk, self.entered_day_or_today):
             return False
-        return any(access.is_for_later_year(fee, self.typed_day) for fee in self.open_fees)
+        return any(access.is_for_year_after_leaving(fee, self.entered_day_or_today) for fee in self.open_fees)
 
-    def _changes(self, choice: str) -> dict[Fee, Decimal]:
+    def _new_amounts_for_choice(self, choice: str) -> dict[Fee, Decimal]:
         """Return the fees that this answer changes, with their new amounts."""
-        amounts = {fee: access.amount_on_leaving(fee, choice, self.typed_day) for fee in self.open_fees}
+        amounts = {fee: access.amount_on_leaving(fee, choice, self.entered_day_or_today) for fee in self.open_fees}
         return {fee: amount for fee, amount in amounts.items() if amount != fee.amount}
 
-    def _fingerprint(self, choice: str) -> str:
+    def _fee_changes_fingerprint(self, choice: str) -> str:
         """Return a string without spaces that changes whenever this answer would change the fees differently."""
-        changes = [f"{fee.pk}:{fee.amount}:{fee.paid}:{amount}" for fee, amount in self._changes(choice).items()]
+        changes = [
+            f"{fee.pk}:{fee.amount}:{fee.paid}:{amount}" for fee, amount in self._new_amounts_for_choice(choice).items()
+        ]
         return ",".join([choice, *changes])
 
-    def _labels(self) -> dict[OnLeaving, str]:
+    def _choice_labels(self) -> dict[OnLeaving, str]:
         """Return the label of each answer. There is a fourth answer if a fee is for a year after the membership."""
         labels = {
             OnLeaving.KEEP: _("Keep them owed"),
             OnLeaving.MONTHS: _("Charge only the months of membership"),
             OnLeaving.WAIVE: _("Waive what is unpaid"),
         }
-        if self._has_later_years():
+        if self._has_fees_for_later_years():
             labels[OnLeaving.KEEP] = _("Keep them owed, except for the years after it leaves")
             labels[OnLeaving.KEEP_ALL] = _("Keep them owed, even for the years after it leaves")
         return labels
 
-    def _choices(self) -> list[tuple[str, str]]:
+    def _choices_with_balances(self) -> list[tuple[str, str]]:
         """Return the answers, each with what the member would then owe or have overpaid."""
         balance = ledger.balance(self.record)
         choices = []
-        for choice, label in self._labels().items():
-            relief = sum((fee.amount - amount for fee, amount in self._changes(choice).items()), ZERO)
-            choices.append((choice.value, f"{label} ({_balance_in_words(balance - relief)})"))
+        for choice, label in self._choice_labels().items():
+            relief = sum((fee.amount - amount for fee, amount in self._new_amounts_for_choice(choice).items()), ZERO)
+            choices.append((choice.value, f"{label} ({_describe_balance(balance - relief)})"))
         return choices
 
-    def _hint(self) -> str:
+    def _choice_help_text(self) -> str:
         """Return the help text below the choice of what a leaving member still owes.
 
         It names the day of leaving for which the amounts were worked out. Where they apply, it also says that the fees
         of later years are dropped, and that the member is emailed about a changed amount and about its debt.
         """
         message = _("These amounts hold if it leaves from %(day)s. A month that has begun counts in full.")
-        sentences = [message % {"day": short_date(self.typed_day)}]
-        if self._has_later_years():
+        sentences = [message % {"day": short_date(self.entered_day_or_today)}]
+        if self._has_fees_for_later_years():
             sentences.append(_("All choices but the last drop the fees for the years after it leaves."))
         if any(fee.due_on for fee in self.open_fees):
             sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
-        if self.typed_day > timezone.localdate():
+        if self.entered_day_or_today > timezone.localdate():
             sentences.append(_("Until that day, no notice or reminder is sent for a fee that will change."))
             sentences.append(_("On that day, the member gets an email about what it still owes."))
         elif "tells" in self.fields:
@@ -152,13 +158,13 @@ class AsksAboutFees(DatedStep):
             return cleaned
         # The page had no question if all was paid, but an earlier day can make a paid fee one of a later year.
         is_unanswered = "seen_fees" in self.data and "open_fees" not in self.data
-        if is_unanswered and not access.readmission_undone_by(self.record.pk, self.typed_day):
+        if is_unanswered and not access.readmission_undone_by(self.record.pk, self.entered_day_or_today):
             self.add_error("open_fees", _("Choose what happens to the open fees."))
         current = self.initial["seen_fees"]
         seen = self.data.get("seen_fees") or current
         self.data = {**dict(self.data.items()), "seen_fees": current}
         choice = cleaned.get("open_fees")
-        if choice and self._fingerprint(choice) not in seen.split():
+        if choice and self._fee_changes_fingerprint(choice) not in seen.split():
             self.add_error("open_fees", _("The amounts are not those that you saw. Check them and confirm again."))
         return cleaned
 
@@ -173,10 +179,10 @@ class AsksAboutFees(DatedStep):
             sentences.append(message % {"fee": fee.title, "amount": euros(fee.amount), "paid": euros(fee.paid)})
         if self.shows_fees:
             sentences += open_question_warnings(self.record.pk)
-        last = MembershipStep.last_standing(self.record)
+        last = MembershipStep.last_effective_status_change(self.record)
         if self.shows_fees and last and access.readmission_undone_by(self.record.pk, last.day):
             fees = self.record.fees.filter(amount__gt=0)
-            if titles := [fee.title for fee in fees if access.is_charged_after(fee, last)]:
+            if titles := [fee.title for fee in fees if access.is_charged_after_readmission(fee, last)]:
                 message = _("If you undo the readmission, these fees are dropped even if they are paid: %(fees)s.")
                 sentences.append(message % {"fees": ", ".join(titles)})
         return replace(preview, sentences=sentences)
@@ -191,30 +197,32 @@ class AsksAboutFees(DatedStep):
         choice = self.cleaned_data.get("open_fees")
         if self.announced and day > timezone.localdate():
             if choice:
-                access.decide_ahead(self.announced, self.open_fees, choice)
+                access.store_departure_fee_choice(self.announced, self.open_fees, choice)
             elif self.shows_fees and not self.open_fees:
-                access.decide_ahead(self.announced, [], OnLeaving.KEEP)
-            access.update_notices(self.record, by)
+                access.store_departure_fee_choice(self.announced, [], OnLeaving.KEEP)
+            access.update_notices_for_departure(self.record, by)
             if fees_on_hold().filter(member=self.record).exists():
                 recall_reminders([self.record.pk])
-            if choice and self._changes(choice):
+            if choice and self._new_amounts_for_choice(choice):
                 return f"{message} " + _("The fees change on that day.")
             return message
         if choice:
-            access.close_fees(self.record, self.open_fees, choice, day, by)
+            access.adjust_fees_on_leaving(self.record, self.open_fees, choice, day, by)
         elif access.readmission_undone_by(self.record.pk, day):
-            access.close_fees(self.record, access.open_fees(self.record, day), OnLeaving.KEEP, day, by)
+            access.adjust_fees_on_leaving(
+                self.record, access.fees_affected_by_leaving(self.record, day), OnLeaving.KEEP, day, by
+            )
         elif self.announced:
-            access.carry_out_decision(self.announced, day, by)
-        access.update_notices(self.record, by)
+            access.apply_departure_fee_choice(self.announced, day, by)
+        access.update_notices_for_departure(self.record, by)
         if self.cleaned_data.get("tells", True):
-            access.tell_of_remaining_debt(self.record)
+            access.notify_of_remaining_debt(self.record)
         if not self.open_fees:
             return message
-        return f"{message} " + _("Fees: %(balance)s.") % {"balance": _balance_in_words(ledger.balance(self.record))}
+        return f"{message} " + _("Fees: %(balance)s.") % {"balance": _describe_balance(ledger.balance(self.record))}
 
 
-def _balance_in_words(balance: Decimal) -> str:
+def _describe_balance(balance: Decimal) -> str:
     """Return a phrase that says what the member owes or has overpaid."""
     if balance > 0:
         return _("left to pay: %(amount)s") % {"amount": euros(balance)}
@@ -223,7 +231,7 @@ def _balance_in_words(balance: Decimal) -> str:
     return _("nothing left to pay")
 
 
-class ProposesFirstFees(DatedStep):
+class ChargesReadmissionFees(DatedStep):
     """The fees of a readmitted member. Undoing an ending on its own day proposes none, but restores the old ones."""
 
     def _first_fees(self, day: date, entered_on: date) -> FirstFees | None:
@@ -240,13 +248,13 @@ class ProposesFirstFees(DatedStep):
         if not self.shows_fees:
             return preview
         sentences = list(preview.sentences)
-        if first_fees := self._first_fees(self.typed_day, day_of_first_attempt(self.record)):
+        if first_fees := self._first_fees(self.entered_day_or_today, day_readmission_first_entered(self.record)):
             sentences += first_fees.sentences()
             endings = self.record.steps.filter(kind=MembershipStep.Kind.END)
             if any(endings.values_list("lowered_fees", flat=True)):
                 sentences.append(_("If you give the day on which it left, its earlier fees are restored instead."))
                 sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
-        elif amounts := access.amounts_to_restore(self.record, self.typed_day):
+        elif amounts := access.amounts_to_restore(self.record, self.entered_day_or_today):
             message = _("%(fee)s: the amount is %(amount)s again.")
             sentences += [message % {"fee": fee.title, "amount": euros(amount)} for fee, amount in amounts.items()]
             if any(fee.due_on for fee in amounts):
@@ -259,12 +267,12 @@ class ProposesFirstFees(DatedStep):
     def take(self, by: User) -> "StrOrPromise":
         """Readmit the member, and propose or restore its fees."""
         # Correcting the day months later must not lose the fees that the first attempt was charged.
-        entered_on = day_of_first_attempt(self.record)
+        entered_on = day_readmission_first_entered(self.record)
         message = super().take(by)
         if first_fees := self._first_fees(self.cleaned_data["day"], entered_on):
             first_fees.charge()
         else:
-            access.restore_fees(self.record, by)
+            access.restore_fees_cut_on_leaving(self.record, by)
         # An email about its debt would still say that the membership has ended.
         recall_reminders([self.record.pk])
         return message

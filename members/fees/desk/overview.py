@@ -12,8 +12,8 @@ from cluster_portal.desk.navigation import Link
 from cluster_portal.desk.timeline import Timeline
 from members.fees import ledger, refunds
 from members.fees.desk.base import row_url
-from members.fees.desk.log import fee_entries
-from members.fees.desk.rows import rows_of
+from members.fees.desk.log import fee_timeline_entries
+from members.fees.desk.rows import load_fee_rows
 from members.fees.mail.recipients import payer_of
 from members.fees.statements.questions import open_question_warnings
 from members.models import Fee, Payment, ReplacedPayment
@@ -21,7 +21,7 @@ from members.models import Fee, Payment, ReplacedPayment
 
 def fee_overview(request: HttpRequest, fee_admin: DeskAdmin, fee: Fee) -> HttpResponse:
     """Show the fee's overview."""
-    (row,) = rows_of(Fee.objects.filter(pk=fee.pk).select_related("member"))
+    (row,) = load_fee_rows(Fee.objects.filter(pk=fee.pk).select_related("member"))
     standing = Payment.objects.without_cancelled_refunds().filter(fee=fee)
     payments = list(standing.select_related("bank_entry").prefetch_related("reversals").order_by("-pk"))
     received = sum((payment.amount for payment in payments), ZERO)
@@ -36,7 +36,7 @@ def fee_overview(request: HttpRequest, fee_admin: DeskAdmin, fee: Fee) -> HttpRe
         "notices": list(reversed(row.notices)),
         "recipients": payer_of(fee.member_id).recipients,
         "from_overpayment": max(fee.paid - received, ZERO),
-        "timeline": Timeline(request, fee, fee_entries(fee)),
+        "timeline": Timeline(request, fee, fee_timeline_entries(fee)),
         "back_link": Link(_("Fees for %(year)s") % {"year": fee.year}, row_url(fee)),
     }
     if received > fee.amount:

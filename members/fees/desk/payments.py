@@ -77,7 +77,7 @@ class RecordPayment(FeeStep):
         """Record the payment, and say what is left."""
         fee = self.record
         amount = self.cleaned_data["amount"]
-        ledger.record([Payment(fee=fee, amount=amount, day=self.cleaned_data["day"], recorded_by=by)])
+        ledger.record_payments([Payment(fee=fee, amount=amount, day=self.cleaned_data["day"], recorded_by=by)])
         fee.refresh_from_db()
         sentences = [_("A payment of %(amount)s is recorded: %(fee)s.") % {"amount": euros(amount), "fee": fee}]
         if fee.left:
@@ -140,7 +140,7 @@ class MarkSeveralPaid(YearStep):
         """Record one payment for each ticked fee."""
         day = self.cleaned_data["day"]
         payments = [Payment(fee=fee, amount=fee.left, day=day, recorded_by=by) for fee in self.cleaned_data["fees"]]
-        ledger.record(payments)
+        ledger.record_payments(payments)
         total = sum((payment.amount for payment in payments), ZERO)
         message = ngettext(
             "%(count)d fee is marked as paid: %(total)s in all.",

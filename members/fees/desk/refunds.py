@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy, gettext_noop
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.money import euros
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step
@@ -30,7 +30,7 @@ class UndoRefund(Step[Payment]):
     @classmethod
     def obstacle(cls, refund: Payment) -> str:
         """Return a refusal if the refund is cancelled already, or if a later reversal depends on it, or else ""."""
-        if not refunds.standing_refunds().filter(pk=refund.pk).exists():
+        if not refunds.uncancelled_refunds().filter(pk=refund.pk).exists():
             return _("This has already been undone.")
         if reversal := refunds.reversal_cut_short_by(refund):
             message = _("The bank has since reversed the same payment (%(reversal)s). Undo that reversal first.")
@@ -41,7 +41,7 @@ class UndoRefund(Step[Payment]):
         """Say which fees get their money back, and who has then overpaid."""
         sentences = []
         by_member: dict[Member, Decimal] = defaultdict(Decimal)
-        for fee, amount in refunds.amounts_restored(self.record).items():
+        for fee, amount in refunds.amounts_restored_by_cancelling(self.record).items():
             sentences.append(COUNTS_AGAIN % {"fee": fee, "amount": euros(amount)})
             by_member[fee.member] += amount
         if not sentences:
@@ -50,12 +50,12 @@ class UndoRefund(Step[Payment]):
             if (overpaid := amount - ledger.balance(member)) > 0:
                 message = _("%(member)s will have overpaid %(amount)s.")
                 sentences.append(message % {"member": member, "amount": euros(overpaid)})
-        if by_member and required(self.record.reverses).reversals.filter(cause=Payment.Cause.MISTAKE).exists():
+        if by_member and require_not_none(self.record.reverses).reversals.filter(cause=Payment.Cause.MISTAKE).exists():
             sentences.append(
                 _("Another part of the payment was undone or moved. Check whether this one should be too.")
             )
         message = _("A bank statement shows that this money went back: %(amount)s, %(day)s.")
-        confirming = refunds.reversals_taken_for(self.record)
+        confirming = refunds.reversals_dismissed_for_refund(self.record)
         sentences += [message % {"amount": euros(-one.amount), "day": short_date(one.day)} for one in confirming]
         if self.record.bank_entry or confirming:
             sentences.append(str(ASKED_AGAIN))
@@ -112,7 +112,7 @@ class UndoRefundedCredit(Step[Fee]):
 
     def take(self, by: User) -> str:
         """Separate the credit from the payment by hand."""
-        refunds.separate_credit(self.credit, by=by)
+        refunds.reopen_refunded_credit(self.credit, by=by)
         return str(ASKED_AGAIN)
 
     def success_url(self) -> str:

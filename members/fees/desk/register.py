@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.money import ZERO, euros
 from members.fees import ledger
-from members.fees.desk.rows import FeeRow, rows_of
+from members.fees.desk.rows import FeeRow, load_fee_rows
 from members.models import Fee, Member
 
 if TYPE_CHECKING:
@@ -40,19 +40,19 @@ class FeesCard:
         return max(-self.balance, Decimal(0))
 
     @property
-    def shown(self) -> list[FeeRow]:
+    def visible_fees(self) -> list[FeeRow]:
         """Return the fees that the card shows unfolded: all unpaid ones, and the first `SETTLED_SHOWN` settled ones."""
         return self.unpaid + self.settled[:SETTLED_SHOWN]
 
     @property
-    def folded(self) -> list[FeeRow]:
+    def collapsed_fees(self) -> list[FeeRow]:
         """Return the older settled fees, which the card folds away."""
         return self.settled[SETTLED_SHOWN:]
 
 
 def fees_card(member: Member) -> FeesCard | None:
     """Return the card of the member's fees, or None if it has never had one."""
-    rows = rows_of(Fee.objects.filter(member=member).order_by("-year", "-pk"))
+    rows = load_fee_rows(Fee.objects.filter(member=member).order_by("-year", "-pk"))
     if not rows:
         return None
     unpaid = sorted((row for row in rows if row.fee.left), key=lambda row: row.urgency)

@@ -9,10 +9,10 @@ from django.utils.translation import gettext_lazy, ngettext
 
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import MailPreview
-from members.fees.collectable import fees_on_hold, fees_to_ask_for
+from members.fees.collectable import collectable_fees, fees_on_hold
 from members.fees.desk.base import YearStep
 from members.fees.mail.emails import email_reminder
-from members.fees.notices import some_names, to_remind
+from members.fees.notices import format_short_member_list, overdue_fees_to_remind_of
 from members.fees.reminders import Debtor, debtors, send_reminders
 from members.fees.statements.periods import gap_warnings
 from members.models import Member, User
@@ -33,13 +33,13 @@ class RemindMembers(YearStep):
     members = forms.ModelMultipleChoiceField(Member.with_mistakes.all(), label=gettext_lazy("Whom to remind"))
 
     @cached_property
-    def late(self) -> list[Debtor]:
+    def overdue_debtors(self) -> list[Debtor]:
         """Return the members that have overdue fees, each with the fees that its reminder names."""
-        return debtors(to_remind(self.year))
+        return debtors(overdue_fees_to_remind_of(self.year))
 
     def obstacles(self) -> list[str]:
         """Return a refusal if no fee is overdue."""
-        if self.late:
+        if self.overdue_debtors:
             return []
         if fees_on_hold().overdue().filter(year__lte=self.year).exists():
             return [_("Confirmed departures will drop or lower the overdue fees, so nobody needs a reminder.")]
@@ -47,18 +47,18 @@ class RemindMembers(YearStep):
 
     def preview(self) -> Preview:
         """Explain who is emailed, up to which day bank statements were read, and why some members are not listed."""
-        if not any(debtor.can_be_reminded for debtor in self.late):
+        if not any(debtor.can_be_reminded for debtor in self.overdue_debtors):
             return Preview([_("Nobody can be reminded now: these members were reminded today or have no address.")])
         sentences = [
             _("Each ticked member gets one email with all its unpaid notices and debts. Nobody is suspended."),
-            self._statement_sentence(),
+            self._describe_statement_coverage(),
         ]
-        not_due = fees_to_ask_for().filter(year=self.year, due_on__isnull=False)
-        if not_due.exclude(member__in=[debtor.payer.member for debtor in self.late]).exists():
+        not_due = collectable_fees().filter(year=self.year, due_on__isnull=False)
+        if not_due.exclude(member__in=[debtor.payer.member for debtor in self.overdue_debtors]).exists():
             sentences.append(_("Members that still have time to pay are not listed."))
         return Preview(sentences)
 
-    def _statement_sentence(self) -> str:
+    def _describe_statement_coverage(self) -> str:
         """Return the sentence that says up to which day bank statements were read."""
         day = self.record.statement_until
         if day is None:
@@ -70,17 +70,17 @@ class RemindMembers(YearStep):
         """Return whether the member's box is ticked: as it was submitted, or else as suggested."""
         if self.is_bound:
             return str(debtor.payer.member.pk) in self["members"].data
-        return debtor.is_suggested
+        return debtor.is_reminder_suggested
 
     def extra_context(self) -> dict[str, object]:
         """Give the template the gaps between statements, the rows of members, and the first email as a sample."""
-        reachable = [debtor for debtor in self.late if debtor.can_be_reminded]
+        reachable = [debtor for debtor in self.overdue_debtors if debtor.can_be_reminded]
         preview = MailPreview()
         if reachable:
             email_reminder(reachable[0].payer, reachable[0].fees, self.record, put=preview)
         return {
             "gaps": gap_warnings(self.record),
-            "rows": [(debtor, self._is_ticked(debtor)) for debtor in self.late],
+            "rows": [(debtor, self._is_ticked(debtor)) for debtor in self.overdue_debtors],
             "recipients": [recipient for debtor in reachable for recipient in debtor.payer.recipients],
             "letters": preview.letters[:1],
             "is_sample": len(reachable) > 1,
@@ -99,5 +99,5 @@ class RemindMembers(YearStep):
             self.message_level = messages.INFO
         if skipped := [member for member in ticked if member not in reminded]:
             message = _("Skipped, because they have paid, were reminded today or have no address: %(members)s.")
-            sentences.append(message % {"members": some_names(skipped)})
+            sentences.append(message % {"members": format_short_member_list(skipped)})
         return " ".join(sentences)

@@ -16,7 +16,7 @@ from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import euros
 from cluster_portal.desk.navigation import Link
-from members.fees.mail.outdated import last_emailed_at
+from members.fees.mail.outdated import last_emailed_at_annotation
 from members.models import Fee, Member, Payment, PaymentNotice
 
 
@@ -30,7 +30,7 @@ class Badge(NamedTuple):
 
 @dataclass(frozen=True)
 class FeeRow:
-    """A fee with its state in words, and with the steps that it allows. Load many with `rows_of`.
+    """A fee with its state in words, and with the steps that it allows. Load many with `load_fee_rows`.
 
     The URLs come from a cache, because each row of a year's table has five links.
     """
@@ -84,7 +84,7 @@ class FeeRow:
         return Badge(word, "late", "triangle-alert")
 
     @property
-    def membership(self) -> str:
+    def inactive_membership_label(self) -> str:
         """Return the state of the membership if it is suspended or has ended, or else ""."""
         if self.fee.member.status == Member.Status.SUSPENDED:
             return _("Membership suspended")
@@ -93,14 +93,14 @@ class FeeRow:
         return ""
 
     @property
-    def rest(self) -> str:
+    def remaining_amount_text(self) -> str:
         """Return what is left of a fee that is paid in part, or "" for any other fee."""
         if not self.fee.paid or not self.fee.left:
             return ""
         return _("%(amount)s left") % {"amount": euros(self.fee.left)}
 
     @property
-    def last_step(self) -> str:
+    def last_event_text(self) -> str:
         """Return the latest event of the fee in words, such as "Reminded" with its day, or "" if the fee is waived."""
         fee = self.fee
         if self.state == Fee.Standing.WAIVED:
@@ -141,7 +141,7 @@ class FeeRow:
         return None
 
     @property
-    def other_steps(self) -> list[Link]:
+    def menu_steps(self) -> list[Link]:
         """Return the entries of the fee's menu, except the destructive one."""
         links = []
         if self.notice:
@@ -168,12 +168,12 @@ class FeeRow:
         return None
 
 
-def rows_of(fees: Collection[Fee]) -> list[FeeRow]:
+def load_fee_rows(fees: Collection[Fee]) -> list[FeeRow]:
     """Return a row for each fee, using two queries. Prefetching would be slower, as it builds querysets per fee."""
     pks = [fee.pk for fee in fees]
     notices: dict[int, list[PaymentNotice]] = defaultdict(list)
     emailed_at = {}
-    for notice in PaymentNotice.objects.filter(fee__in=pks).annotate(emailed_at=last_emailed_at()):
+    for notice in PaymentNotice.objects.filter(fee__in=pks).annotate(emailed_at=last_emailed_at_annotation()):
         emailed_at[notice.fee_id] = notice.emailed_at
         notices[notice.fee_id].append(notice)
     payments = defaultdict(list)

@@ -14,15 +14,15 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from cluster_portal.base.money import ZERO, euros
-from cluster_portal.base.numbering import number_after_the_last
+from cluster_portal.base.numbering import peek_next_number
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.steps import Preview
 from members.fees import notices
 from members.fees.collectable import fees_on_hold
 from members.fees.desk.base import FeeStep, YearStep
-from members.fees.issuing import last_day_to_pay, notice_as_of_today
-from members.fees.mail.lookups import emails_about
-from members.fees.mail.recipients import Payer, payer_of, payers
+from members.fees.issuing import current_or_draft_notice, last_day_to_pay
+from members.fees.mail.lookups import fee_emails_of_members
+from members.fees.mail.recipients import Payer, payer_of, payers_by_member
 from members.fees.notice_pdf import pdf_response
 from members.fees.statements.questions import may_have_paid_warnings, open_question_warnings
 from members.models import Fee, FeeSettings, Member, PaymentNotice, User
@@ -32,7 +32,7 @@ UNFOLDED = 8
 
 
 @dataclass(frozen=True)
-class Dispatch:
+class MemberFeesToSend:
     """The fees for which one member is about to get notices."""
 
     payer: Payer
@@ -44,7 +44,7 @@ class Dispatch:
         return sum((fee.left for fee in self.fees), ZERO)
 
 
-def _last_day_sentence() -> str:
+def _describe_last_day_to_pay() -> str:
     """Return the sentence that states the last day to pay a notice that is issued today."""
     return _("Last day to pay: %(day)s") % {"day": date_format(last_day_to_pay(), "DATE_FORMAT")}
 
@@ -60,36 +60,38 @@ class SendNotices(YearStep):
     @cached_property
     def unsent(self) -> list[Fee]:
         """Return the year's fees that have no notice yet, in the order of their members' names."""
-        return list(notices.to_send(self.year).select_related("member").order_by("member__sort_key", "pk"))
+        return list(
+            notices.fees_awaiting_first_notice(self.year).select_related("member").order_by("member__sort_key", "pk")
+        )
 
     @cached_property
-    def dispatches(self) -> list[Dispatch]:
+    def fees_by_member(self) -> list[MemberFeesToSend]:
         """Return the fees to send, grouped by member."""
-        fees = notices.by_member(self.unsent)
-        payer_by_member = payers(fees.keys())
-        return [Dispatch(payer_by_member[member_pk], own_fees) for member_pk, own_fees in fees.items()]
+        fees = notices.group_fees_by_member(self.unsent)
+        payer_by_member = payers_by_member(fees.keys())
+        return [MemberFeesToSend(payer_by_member[member_pk], own_fees) for member_pk, own_fees in fees.items()]
 
     def state(self) -> str:
         """Return a checksum of the amounts, the account and the number that the page shows."""
         amounts = [(fee.pk, fee.amount, fee.paid) for fee in self.unsent]
         account = self.record
-        number = number_after_the_last(PaymentNotice, "sequence", year=self.year)
+        number = peek_next_number(PaymentNotice, "sequence", year=self.year)
         return sha256(repr([amounts, number, account.payee, account.iban, account.days_to_pay]).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
         """Return a refusal if no fee waits for its first notice."""
         if self.unsent:
             return []
-        return self._name_members_on_hold() or [_("Every unpaid fee of this year already has a notice.")]
+        return self._describe_members_on_hold() or [_("Every unpaid fee of this year already has a notice.")]
 
-    def _name_members_on_hold(self) -> list[str]:
+    def _describe_members_on_hold(self) -> list[str]:
         """Return a sentence on the leaving members whose fees are left out, if there are any."""
         on_hold = fees_on_hold().unsent().filter(year=self.year)
         members = list(Member.objects.filter(pk__in=on_hold.values("member")))
         if not members:
             return []
         message = _("No notice is sent for fees that a confirmed departure will drop or lower: %(members)s.")
-        return [message % {"members": notices.some_names(members)}]
+        return [message % {"members": notices.format_short_member_list(members)}]
 
     def preview(self) -> Preview:
         """State the number of notices, their total and the account, and name the members without an address."""
@@ -103,26 +105,26 @@ class SendNotices(YearStep):
         sentences = [
             issued % {"count": count, "total": euros(total)},
             _("Payee: %(payee)s, %(iban)s") % {"payee": self.record.payee, "iban": self.record.iban_in_groups},
-            _last_day_sentence(),
+            _describe_last_day_to_pay(),
         ]
-        unreached = [dispatch.payer.member for dispatch in self.dispatches if not dispatch.payer.recipients]
-        if len(unreached) < len(self.dispatches):
+        unreached = [dispatch.payer.member for dispatch in self.fees_by_member if not dispatch.payer.recipients]
+        if len(unreached) < len(self.fees_by_member):
             sentences.append(_("Each member gets one email with a PDF, even if it has opted out of other emails."))
         if unreached:
             message = _("No email address is known for: %(members)s. Their notices are issued for you to pass on.")
-            sentences.append(message % {"members": notices.some_names(unreached)})
-        return Preview(sentences + self._name_members_on_hold() + may_have_paid_warnings(self.unsent))
+            sentences.append(message % {"members": notices.format_short_member_list(unreached)})
+        return Preview(sentences + self._describe_members_on_hold() + may_have_paid_warnings(self.unsent))
 
     def extra_context(self) -> dict[str, object]:
         """Give the template each member's fees and recipients, and the email of the first member that gets one."""
-        reached = [dispatch for dispatch in self.dispatches if dispatch.payer.recipients]
+        reached = [dispatch for dispatch in self.fees_by_member if dispatch.payer.recipients]
         letters = []
         if reached:
-            letters = notices.sample_letters(reached[0].payer, self.unsent)
+            letters = notices.preview_new_notice_emails(reached[0].payer, self.unsent)
         return {
             "also": [self.year],
-            "dispatches": self.dispatches,
-            "is_unfolded": len(self.dispatches) <= UNFOLDED,
+            "dispatches": self.fees_by_member,
+            "is_unfolded": len(self.fees_by_member) <= UNFOLDED,
             "recipients": [recipient for dispatch in reached for recipient in dispatch.payer.recipients],
             "letters": letters[:1],
             "is_sample": len(reached) > 1,
@@ -162,35 +164,38 @@ class SendOneNotice(FeeStep):
 
         The next notice's number is added too, because the preview may show it.
         """
-        number = number_after_the_last(PaymentNotice, "sequence", year=self.record.year)
-        return f"{super().state()} {emails_about([self.record.member_id]).count()} {number}"
+        number = peek_next_number(PaymentNotice, "sequence", year=self.record.year)
+        return f"{super().state()} {fee_emails_of_members([self.record.member_id]).count()} {number}"
 
     def obstacles(self) -> list[str]:
         """Refuse if the fee is paid or on hold, or if sending again would neither email nor issue anything."""
         fee = self.record
         if not fee.left or not FeeSettings.objects.exists():
             return [_("Nothing is left to pay, so no notice is needed.")]
-        if hold := notices.explain_hold(fee):
+        if hold := notices.describe_why_fee_on_hold(fee):
             return [hold]
-        if fee.due_on and not self.payer.recipients and notice_as_of_today(fee) == fee.notice:
-            return [notices.no_address_message([fee.member])]
+        if fee.due_on and not self.payer.recipients and current_or_draft_notice(fee) == fee.notice:
+            return [notices.describe_members_without_email([fee.member])]
         return []
 
     def preview(self) -> Preview:
         """Say which notice is sent, and to whom."""
         fee = self.record
         if fee.due_on is None:
-            sentences = [_("A notice for %(amount)s is issued.") % {"amount": euros(fee.left)}, _last_day_sentence()]
+            sentences = [
+                _("A notice for %(amount)s is issued.") % {"amount": euros(fee.left)},
+                _describe_last_day_to_pay(),
+            ]
         else:
-            sentences = [self._what_is_sent_again(), _("The last day to pay stays the same.")]
+            sentences = [self._describe_resending(), _("The last day to pay stays the same.")]
         if not self.payer.recipients:
             sentences.append(_("No email address is known for this member. Download the notice and pass it on."))
         sentences += open_question_warnings(fee.member_id)
         return Preview(sentences, recipients=self.payer.recipients)
 
-    def _what_is_sent_again(self) -> str:
+    def _describe_resending(self) -> str:
         """Return the sentence that says whether the notice is sent as it is, or replaced."""
-        notice = notice_as_of_today(self.record)
+        notice = current_or_draft_notice(self.record)
         if notice.pk:
             return _("Notice %(number)s is sent again.") % {"number": notice.number}
         message = _("The amount left or other details have changed, so a new notice for %(amount)s is issued.")
@@ -202,15 +207,15 @@ class SendOneNotice(FeeStep):
         if self.obstacles():
             return {}
         if fee.due_on is None:
-            return {"letters": notices.sample_letters(self.payer, [fee])}
-        return {"letters": notices.letters_with(self.payer, [notice_as_of_today(fee)])}
+            return {"letters": notices.preview_new_notice_emails(self.payer, [fee])}
+        return {"letters": notices.render_notice_emails(self.payer, [current_or_draft_notice(fee)])}
 
     def take(self, by: User) -> str:
         """Send the fee's first notice, or its current one again. The message is a warning if nobody can be emailed."""
         if self.record.due_on is None:
             sent = notices.send_notices([self.record], by)
         else:
-            sent = notices.send_again(self.record, by)
+            sent = notices.resend_notice(self.record, by)
         if sent.unreached:
             self.message_level = messages.WARNING
         return sent.message

@@ -12,10 +12,10 @@ from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.steps import Preview, Step
 from members.fees.desk.settings_form import FeeSettingsForm
 from members.fees.ledger import lock_ledger
-from members.fees.notices import account_changed
+from members.fees.notices import update_emails_for_new_bank_account
 from members.fees.permissions import may_open_fees
 from members.models import Billing, Fee, FeeClass, FeeSettings, StatementPeriod, UnansweredEntry, User
-from members.permissions import signed_in
+from members.permissions import logged_in_user_or_403
 
 
 def settings_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
@@ -38,7 +38,7 @@ def settings_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         return redirect("admin:fees")
     messages.success(request, _("Saved. Fees that have been proposed keep their amounts."))
     if form.stored.payee != form.cleaned_data["payee"] or form.stored.iban != form.cleaned_data["iban"]:
-        account_changed(signed_in(request))
+        update_emails_for_new_bank_account(logged_in_user_or_403(request))
     if form.stored.iban != form.cleaned_data["iban"] and Fee.objects.unpaid().exclude(due_on=None).exists():
         messages.warning(request, _("Unpaid notices still name the old account. Send them again if it is closed."))
     return redirect("admin:fees")
@@ -108,12 +108,12 @@ class FeeSettingsAdmin(DeskAdmin):
 
     def get_urls(self) -> list[URLPattern]:
         """Return only the two URLs to which the desk links, without Django's forms."""
-        view = self.admin_site.admin_view(self.lead_to_page)
+        view = self.admin_site.admin_view(self.redirect_to_settings)
         return [
             path("", view, name="members_feesettings_changelist"),
             path("<int:pk>/change/", view, name="members_feesettings_change"),
         ]
 
-    def lead_to_page(self, request: HttpRequest, pk: int | None = None) -> HttpResponse:
+    def redirect_to_settings(self, request: HttpRequest, pk: int | None = None) -> HttpResponse:
         """Redirect to the page of the settings."""
         return redirect("admin:fees-settings")

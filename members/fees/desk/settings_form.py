@@ -11,12 +11,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from stdnum import iban
 
-from cluster_portal.base.forms.editing import SeenForm
+from cluster_portal.base.forms.editing import OptimisticLockForm
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.money import ZERO, AmountField, euros
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.identity.current import identity
-from members.fees.classes import described_classes
+from members.fees.classes import classes_with_employee_ranges
 from members.models import FeeClass, FeeSettings
 
 CLASSES_MAX = 15
@@ -24,7 +24,7 @@ SETTINGS_FIELDS = ("payee", "iban", "days_to_pay", "entry_fee")
 CLASS_FIELDS = ("amount", "name_lt", "name_en", "from_employees")
 
 
-class OneLine(forms.CharField):
+class SingleLineField(forms.CharField):
     """A form field for one line of text, which is cleaned as a `LineField` stores it."""
 
     def to_python(self, value: object) -> str:
@@ -40,8 +40,8 @@ class FeeClassRow(Prompts, forms.Form):
     # The primary key of the class that the row showed, so that members keep the class that was chosen for them.
     pk = forms.IntegerField(widget=forms.HiddenInput, required=False)
     amount = AmountField(label=gettext_lazy("Yearly fee, €"), required=False)
-    name_lt = OneLine(label=gettext_lazy("Name of the class"), max_length=100, required=False)
-    name_en = OneLine(label=gettext_lazy("In English (optional)"), max_length=100, required=False)
+    name_lt = SingleLineField(label=gettext_lazy("Name of the class"), max_length=100, required=False)
+    name_en = SingleLineField(label=gettext_lazy("In English (optional)"), max_length=100, required=False)
     from_employees = forms.IntegerField(
         label=gettext_lazy("From this many employees"), min_value=0, max_value=1_000_000, required=False
     )
@@ -54,13 +54,13 @@ class FeeClassRow(Prompts, forms.Form):
         return all(value is None or not str(value).strip() for value in values)
 
     @property
-    def is_class(self) -> bool:
+    def has_class_to_keep(self) -> bool:
         """Return whether the submitted row describes a class to keep."""
         return not self.is_blank and not self["remove"].data
 
     def clean(self) -> None:
         """Require the amount of a class, which may be zero."""
-        if self.is_class and self.cleaned_data.get("amount", ZERO) is None:
+        if self.has_class_to_keep and self.cleaned_data.get("amount", ZERO) is None:
             self.add_error("amount", _("Enter the yearly fee, or 0 if these members pay none."))
 
     def values(self) -> dict[str, object]:
@@ -68,7 +68,7 @@ class FeeClassRow(Prompts, forms.Form):
         return {name: self.cleaned_data[name] for name in CLASS_FIELDS}
 
 
-class FeeSettingsForm(SeenForm):
+class FeeSettingsForm(OptimisticLockForm):
     """The settings and all classes, which are saved together. The caller must hold the ledger's lock to save them."""
 
     prompts = {
@@ -77,7 +77,7 @@ class FeeSettingsForm(SeenForm):
         "days_to_pay": gettext_lazy("Enter a number of days from 1 to 365."),
     }
 
-    payee = OneLine(
+    payee = SingleLineField(
         label=gettext_lazy("Payee’s legal name"),
         help_text=gettext_lazy("Exactly as at the bank, because banks compare it with the account."),
         max_length=140,
@@ -99,8 +99,8 @@ class FeeSettingsForm(SeenForm):
         """Load the stored settings and classes, and add blank rows for further classes."""
         self.stored = FeeSettings.current()
         self.classes = list(FeeClass.objects.all())
-        super().__init__(data, initial=self._initial_settings(), state=self._state())
-        shown = [{"pk": fee_class.pk, **_values(fee_class, CLASS_FIELDS)} for fee_class in self.classes]
+        super().__init__(data, initial=self._initial_settings(), state=self._stored_fingerprint())
+        shown = [{"pk": fee_class.pk, **_field_values(fee_class, CLASS_FIELDS)} for fee_class in self.classes]
         shown += [{}] * (CLASSES_MAX - len(shown))
         self.rows = [FeeClassRow(data, initial=values, prefix=f"class-{index}") for index, values in enumerate(shown)]
 
@@ -109,9 +109,9 @@ class FeeSettingsForm(SeenForm):
         if self.stored is None:
             return {"payee": identity().official_name_lt, "days_to_pay": FeeSettings().days_to_pay}
         written = {"iban": self.stored.iban_in_groups, "entry_fee": self.stored.entry_fee or None}
-        return _values(self.stored, SETTINGS_FIELDS) | written
+        return _field_values(self.stored, SETTINGS_FIELDS) | written
 
-    def _state(self) -> str:
+    def _stored_fingerprint(self) -> str:
         """Return a fingerprint of the stored settings and classes."""
         return sha256(repr(self._stored_values()).encode()).hexdigest()
 
@@ -119,30 +119,30 @@ class FeeSettingsForm(SeenForm):
         """Return the values of the stored settings, and those of each class."""
         if self.stored is None:
             return {}, []
-        return _values(self.stored, SETTINGS_FIELDS), [_values(one, CLASS_FIELDS) for one in self.classes]
+        return _field_values(self.stored, SETTINGS_FIELDS), [_field_values(one, CLASS_FIELDS) for one in self.classes]
 
     @property
-    def open_rows(self) -> list[FeeClassRow]:
+    def visible_class_rows(self) -> list[FeeClassRow]:
         """Return the rows up to the last one that has any value, and at least the first."""
         last = max((index for index, row in enumerate(self.rows) if not row.is_blank), default=0)
         return self.rows[: last + 1]
 
     @property
-    def spare_rows(self) -> list[FeeClassRow]:
+    def spare_class_rows(self) -> list[FeeClassRow]:
         """Return the blank rows, which the page offers one after the other."""
-        return self.rows[len(self.open_rows) :]
+        return self.rows[len(self.visible_class_rows) :]
 
     @property
-    def is_flat(self) -> bool:
+    def is_flat_fee(self) -> bool:
         """Return whether the page needs to show only one amount, without the fields that tell classes apart."""
-        first, *others = self.open_rows
+        first, *others = self.visible_class_rows
         described = [first[name].value() for name in ("name_lt", "name_en", "from_employees")]
         return not others and not first["remove"].value() and all(value in (None, "") for value in described)
 
     @property
     def class_rows(self) -> list[FeeClassRow]:
         """Return the submitted rows that describe classes."""
-        return [row for row in self.rows if row.is_class]
+        return [row for row in self.rows if row.has_class_to_keep]
 
     def clean_iban(self) -> str:
         """Return the IBAN without spaces and in capitals. Its check digits reveal nearly every slip."""
@@ -156,7 +156,7 @@ class FeeSettingsForm(SeenForm):
 
     def clean(self) -> dict[str, Any]:
         """Check the classes, and refuse the form once if it would overwrite what somebody has saved meanwhile."""
-        self._check_classes()
+        self._validate_classes()
         if any(row.errors for row in self.class_rows):
             self.add_error(None, _("Nothing was saved. Correct what is marked below."))
         # The second of two presses finds its own values stored.
@@ -164,7 +164,7 @@ class FeeSettingsForm(SeenForm):
             return self.cleaned_data
         return super().clean()
 
-    def _check_classes(self) -> None:
+    def _validate_classes(self) -> None:
         """Add an error to each row that cannot be told from another, or that leaves small members without a class."""
         rows = self.class_rows
         if not rows:
@@ -205,7 +205,7 @@ class FeeSettingsForm(SeenForm):
             self.stored.iban_in_groups,
             f"{self['days_to_pay'].label} – {self.stored.days_to_pay}",
             f"{entry_fee} – {euros(self.stored.entry_fee)}",
-            *(f"{one} – {euros(one.amount)}" for one in described_classes()),
+            *(f"{one} – {euros(one.amount)}" for one in classes_with_employee_ranges()),
         ]
         return _(
             "While you were writing, %(who)s changed this page. It now says: %(what)s. What you typed is kept"
@@ -229,6 +229,6 @@ class FeeSettingsForm(SeenForm):
         FeeClass.objects.filter(pk__in=unclaimed).delete()
 
 
-def _values(record: FeeSettings | FeeClass, names: Sequence[str]) -> dict[str, object]:
+def _field_values(record: FeeSettings | FeeClass, names: Sequence[str]) -> dict[str, object]:
     """Return the record's values of these fields."""
     return {name: getattr(record, name) for name in names}

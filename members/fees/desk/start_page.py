@@ -14,12 +14,12 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.money import ZERO, euros
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.desk.rows import Source, Urgency, facts
+from cluster_portal.desk.rows import Source, Urgency, join_with_dots
 from cluster_portal.desk.start_page import FigureSource
-from members.fees.collectable import fees_to_ask_for
-from members.fees.notices import to_send
-from members.fees.reminders import not_reminded_lately, sums_to_remind_of
-from members.fees.yearly_amounts import to_propose
+from members.fees.collectable import collectable_fees
+from members.fees.notices import fees_awaiting_first_notice
+from members.fees.reminders import fees_not_reminded_lately, sums_to_remind_of
+from members.fees.yearly_amounts import members_without_yearly_fee
 from members.models import Fee, FeeSettings, Member, PaymentNotice
 from members.models.fees import NOTICE_PREFIX
 
@@ -28,7 +28,7 @@ LEFT = F("amount") - F("paid")
 NOTICE_NUMBER = re.compile(rf"(?:{NOTICE_PREFIX}\W*)?([0-9]{{4}})\W*([0-9]{{1,6}})", re.IGNORECASE)
 
 
-def unpaid_fees() -> Figure | None:
+def _unpaid_fees_figure() -> Figure | None:
     """Add up what is left to pay of all years' fees, and count those that are overdue."""
     is_overdue = Q(due_on__lt=timezone.localdate())
     debts = Sum(LEFT, filter=Q(kind=Fee.Reason.DEBT, due_on=None))
@@ -46,7 +46,7 @@ def unpaid_fees() -> Figure | None:
     return Figure(label=gettext("Unpaid fees"), number=euros(fees["left"]), url=url, line=line)
 
 
-def settings_if_not_proposed() -> QuerySet[FeeSettings]:
+def _settings_if_no_yearly_fees() -> QuerySet[FeeSettings]:
     """Return the settings if the current year's fees have not been proposed yet.
 
     The fee of a member that joined during the year does not count, because its admission has proposed it.
@@ -56,43 +56,43 @@ def settings_if_not_proposed() -> QuerySet[FeeSettings]:
     return FeeSettings.objects.filter(~Exists(proposed))
 
 
-def year_without_fees() -> QuerySet[FeeSettings]:
+def _settings_if_members_to_charge() -> QuerySet[FeeSettings]:
     """Return the settings, annotated with the current year, if it has no fees yet but members to charge."""
     year = timezone.localdate().year
-    waiting = settings_if_not_proposed().filter(Exists(to_propose(year)))
+    waiting = _settings_if_no_yearly_fees().filter(Exists(members_without_yearly_fee(year)))
     return waiting.annotate(year=Value(year), since=Value(date(year, 1, 1), DateField()))
 
 
-def newest_unsent_of_each_year() -> QuerySet[Fee]:
+def _newest_unsent_fee_per_year() -> QuerySet[Fee]:
     """Return one fee without a notice for each year that has any, because one step sends all notices of a year."""
-    newest = to_send().order_by("year", "-created_at").distinct("year")
+    newest = fees_awaiting_first_notice().order_by("year", "-created_at").distinct("year")
     return Fee._base_manager.filter(pk__in=newest.values("pk"))
 
 
-def newest_to_remind() -> QuerySet[Fee]:
+def _newest_fee_needing_reminder() -> QuerySet[Fee]:
     """Return the newest fee that calls for a reminder, because the step of its year also covers the earlier years."""
-    newest = not_reminded_lately().order_by("-year", "-due_on")[:1]
+    newest = fees_not_reminded_lately().order_by("-year", "-due_on")[:1]
     return Fee._base_manager.filter(pk__in=newest.values("pk"))
 
 
-def sums_to_send(year: int) -> list[Decimal]:
+def _unsent_fee_totals_per_member(year: int) -> list[Decimal]:
     """Return for each member what is left to pay of the year's fees that have no notice."""
-    return [member["owed"] for member in to_send(year).values("member").annotate(owed=Sum(LEFT))]
+    return [member["owed"] for member in fees_awaiting_first_notice(year).values("member").annotate(owed=Sum(LEFT))]
 
 
-def members_and_sum(sums: list[Decimal]) -> str:
+def _describe_member_count_and_total(sums: list[Decimal]) -> str:
     """Say how many members owe these sums, one each, and how much that is in all."""
     members = ngettext("%(count)s member", "%(count)s members", len(sums)) % {"count": len(sums)}
-    return facts(members, euros(sum(sums, ZERO)))
+    return join_with_dots(members, euros(sum(sums, ZERO)))
 
 
-FIGURES = [FigureSource(unpaid_fees, DeskArea.FEES)]
+FIGURES = [FigureSource(_unpaid_fees_figure, DeskArea.FEES)]
 WAITING = [
     Source(
         name="fees-to-propose",
         title=_("Calculate the fees"),
-        records=lambda person: year_without_fees(),
-        only_if=settings_if_not_proposed,
+        records=lambda person: _settings_if_members_to_charge(),
+        only_if=_settings_if_no_yearly_fees,
         page="admin:fees-propose",
         key="year",
         label="year",
@@ -106,13 +106,13 @@ WAITING = [
     Source(
         name="fees-to-send",
         title=_("Send the payment notices"),
-        records=lambda person: newest_unsent_of_each_year(),
+        records=lambda person: _newest_unsent_fee_per_year(),
         only_if=Fee.objects.unsent,
         page="admin:fees-notices",
         key="year",
         label="year",
         row_title=_("Send the payment notices for %(name)s"),
-        describe=lambda row: members_and_sum(sums_to_send(int(row.key))),
+        describe=lambda row: _describe_member_count_and_total(_unsent_fee_totals_per_member(int(row.key))),
         icon="euro",
         button=pgettext_lazy("to do", "Send…"),
         area=DeskArea.FEES,
@@ -120,7 +120,7 @@ WAITING = [
     Source(
         name="fees-recalled",
         title=_("Send the recalled payment notices again"),
-        records=lambda person: fees_to_ask_for().filter(is_notice_cancelled=True),
+        records=lambda person: collectable_fees().filter(is_notice_cancelled=True),
         only_if=lambda: Fee.objects.unpaid().filter(is_notice_cancelled=True),
         page=FEE_PAGE,
         label="member__name",
@@ -132,14 +132,14 @@ WAITING = [
     Source(
         name="fees-to-remind",
         title=_("Remind members of overdue fees"),
-        records=lambda person: newest_to_remind(),
+        records=lambda person: _newest_fee_needing_reminder(),
         only_if=Fee.objects.overdue,
         page="admin:fees-remind",
         key="year",
         label="year",
         moment="due_on",
         row_title=_("Remind members of overdue fees"),
-        describe=lambda row: members_and_sum(sums_to_remind_of()),
+        describe=lambda row: _describe_member_count_and_total(sums_to_remind_of()),
         icon="euro",
         button=pgettext_lazy("to do", "Remind…"),
         area=DeskArea.FEES,

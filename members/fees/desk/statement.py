@@ -27,14 +27,14 @@ from members.fees.demo_statement import has_sample, sample_statement
 from members.fees.desk.dismissing import DISMISSED
 from members.fees.desk.statement_review import StatementReview
 from members.fees.desk.statement_rows import ReviewPage
-from members.fees.desk.statement_texts import result_in_words
+from members.fees.desk.statement_texts import describe_saved_review
 from members.fees.ledger import lock_ledger
 from members.fees.statements import camt, reading
 from members.fees.statements.matching import own_ibans
 from members.fees.statements.periods import AccountPeriod, days_of_oldest_unpaid_notices, find_gaps, gap_warnings
 from members.fees.statements.reading import Statement, StatementEntry
 from members.models import FeeSettings, UnansweredEntry, User
-from members.permissions import signed_in
+from members.permissions import logged_in_user_or_403
 
 # The review's form needs up to this many bytes for the coordinator's answers, beside the statement.
 ANSWERS_BYTES = 200_000
@@ -57,7 +57,7 @@ class StatementForm(Prompts, forms.Form):
             super().__init__(request.POST, request.FILES)
         else:
             super().__init__()
-        self.user = signed_in(request)
+        self.user = logged_in_user_or_403(request)
         self.fields["file"].widget.attrs["data-bytes-max"] = reading.BYTES_MAX
         self.fields["file"].widget.attrs["data-too-much"] = reading.TOO_LARGE % {"max": reading.MEGABYTES_MAX}
 
@@ -65,7 +65,7 @@ class StatementForm(Prompts, forms.Form):
         """Read the statement, and refuse one whose credits the review's form could not carry."""
         upload: UploadedFile = self.cleaned_data["file"]
         self.statement = reading.read_statement(upload.read(reading.BYTES_MAX + 1), own_ibans())
-        self.packed = pack(self.statement, self.user)
+        self.packed = _sign_statement(self.statement, self.user)
         if len(self.packed) + ANSWERS_BYTES > settings.DATA_UPLOAD_MAX_MEMORY_SIZE:
             raise forms.ValidationError(reading.REFUSALS[camt.EXIT_TOO_MANY])
         return upload
@@ -81,12 +81,12 @@ def statement_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         return _show_review(fee_admin, request, StatementReview(form.statement), form.packed)
     if "statement" in request.POST:
         try:
-            statement = unpack(request.POST["statement"], signed_in(request))
+            statement = _load_signed_statement(request.POST["statement"], logged_in_user_or_403(request))
         except signing.BadSignature:
             messages.error(request, _("This page was out of date, so nothing was saved. Upload the statement again."))
             return redirect("admin:fees-statement")
-        return _answer_review(fee_admin, request, statement)
-    unanswered = list(UnansweredEntry.objects.listed().select_related("member"))
+        return _handle_review_submission(fee_admin, request, statement)
+    unanswered = list(UnansweredEntry.objects.without_mistakes_or_duplicates().select_related("member"))
     gap_days = [timezone.localdate(gap.start) for gap in find_gaps(fee_settings)]
     unread_from = fee_settings.statement_until or days_of_oldest_unpaid_notices().get(fee_settings.iban)
     needed_days = [unread_from, *gap_days, *(entry.day for entry in unanswered)]
@@ -112,7 +112,7 @@ def download_sample(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     return HttpResponse(sample_statement(), content_type="application/xml", headers=disposition)
 
 
-def _answer_review(fee_admin: DeskAdmin, request: HttpRequest, statement: Statement) -> HttpResponse:
+def _handle_review_submission(fee_admin: DeskAdmin, request: HttpRequest, statement: Statement) -> HttpResponse:
     """Save the reviewed statement, or show the review again with the coordinator's choices."""
     wants_to_save = "open" not in request.POST
     if wants_to_save:
@@ -120,14 +120,14 @@ def _answer_review(fee_admin: DeskAdmin, request: HttpRequest, statement: Statem
     review = StatementReview(statement, request.POST)
     if wants_to_save and not review.problem:
         try:
-            review.save(by=signed_in(request))
+            review.save(by=logged_in_user_or_403(request))
         except StepRefused as refusal:
             review.problem = str(refusal)
         else:
-            if review.newly_dismissed:
+            if review.newly_dismissed_count:
                 fee_admin.log_change(request, FeeSettings.objects.get(), DISMISSED)
             messages.add_message(
-                request, messages.SUCCESS if review.choices else messages.INFO, result_in_words(review)
+                request, messages.SUCCESS if review.choices else messages.INFO, describe_saved_review(review)
             )
             return redirect("admin:fees")
     return _show_review(fee_admin, request, review, request.POST["statement"])
@@ -147,7 +147,7 @@ def _show_review(fee_admin: DeskAdmin, request: HttpRequest, review: StatementRe
     )
 
 
-def pack(statement: Statement, user: User) -> str:
+def _sign_statement(statement: Statement, user: User) -> str:
     """Return the statement as compressed text that only this user can send back, and nobody can change."""
     entries = [vars(entry) | {"day": str(entry.day), "amount": str(entry.amount)} for entry in statement.entries]
     days = {"first_day": str(statement.first_day or ""), "last_day": str(statement.last_day or "")}
@@ -156,8 +156,8 @@ def pack(statement: Statement, user: User) -> str:
     return signing.dumps(values, salt=_salt(user), compress=True)
 
 
-def unpack(packed: str, user: User) -> Statement:
-    """Return the statement that `pack` was given. Raise BadSignature if it was changed or is another user's."""
+def _load_signed_statement(packed: str, user: User) -> Statement:
+    """Return what `_sign_statement` was given. Raise BadSignature if it was changed or is another user's."""
     values = signing.loads(packed, salt=_salt(user))
     values["entries"] = [
         StatementEntry(**entry | {"day": date.fromisoformat(entry["day"]), "amount": Decimal(entry["amount"])})

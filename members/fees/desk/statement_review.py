@@ -18,7 +18,7 @@ from django.utils.translation import gettext as _
 from cluster_portal.desk.admin import parse_pk
 from members.fees.statements import saving
 from members.fees.statements.findings import Booking, Choice, Dismissal, EntryFinding
-from members.fees.statements.matching import match
+from members.fees.statements.matching import match_entries
 from members.fees.statements.periods import store_periods
 from members.fees.statements.questions import store_questions
 from members.fees.statements.reading import Statement
@@ -58,7 +58,7 @@ class RowAnswer:
         for booking in finding.bookings:
             facts = (
                 finding.entry.key,
-                finding.lookalike and finding.lookalike.identity,
+                finding.possible_duplicate and finding.possible_duplicate.identity,
                 by_hand,
                 [(fee.pk, amount) for fee, amount in booking.shares],
                 [receipt.identity for receipt in (*booking.replaces, booking.reverses) if receipt],
@@ -73,7 +73,7 @@ class RowAnswer:
         finding = self.finding
         # Smaller refunds can only be a part of a reversal, whose rest must still be deducted.
         is_only_part = finding.is_reversal and sum(one.amount for one in finding.lookalikes) > finding.amount
-        if finding.lookalike and not is_only_part:
+        if finding.possible_duplicate and not is_only_part:
             return [Dismissal.DUPLICATE, Dismissal.NOT_A_FEE]
         return [Dismissal.NOT_A_FEE]
 
@@ -94,9 +94,9 @@ class RowAnswer:
         return self.finding.dismissal
 
     @cached_property
-    def group_answers(self) -> dict[str, str]:
+    def applicable_group_answers(self) -> dict[str, str]:
         """Return the answers to a whole group that mean exactly one thing for this entry, each with its value here."""
-        if self.finding.is_reversal or self.finding.assigned or self.finding.is_sure:
+        if self.finding.is_reversal or self.finding.assigned or self.finding.is_certain_match:
             return {}
         values = {
             SAME_MONEY: [value for value, booking in self.bookings.items() if booking.replaces_equal_amount],
@@ -110,7 +110,7 @@ class RowAnswer:
         """Return whether the entry can be recorded without a tick, because a fee chosen by hand takes all of it."""
         finding = self.finding
         # The likeness may have shown only now that the member is known.
-        if not finding.assigned or len(finding.bookings) != 1 or finding.lookalike:
+        if not finding.assigned or len(finding.bookings) != 1 or finding.possible_duplicate:
             return False
         return sum(amount for _fee, amount in finding.bookings[0].shares) == finding.amount
 
@@ -126,13 +126,13 @@ class StatementReview:
         """Match the statement, and apply the submitted answers. Without any, choose what is preselected."""
         self.statement = statement
         self.data: dict[str, str] = {name: str(value) for name, value in (data or QueryDict()).items()}
-        self.matching = match(statement.entries, self._assigned())
+        self.matching = match_entries(statement.entries, self._manually_assigned_fee_pks())
         self.answers = [RowAnswer(finding) for finding in self.matching.findings]
         self.problem = ""
         if data is None:
             self.has_checkboxes = len(self.matching.preselected()) <= CHECKBOXES_MAX
             for answer in self.answers:
-                if answer.finding.is_sure:
+                if answer.finding.is_certain_match:
                     answer.choose_only_booking()
             return
 
@@ -141,8 +141,8 @@ class StatementReview:
             self._read_answer(answer)
         is_outdated = data.get("seen") != self.matching.books.state
         self._read_group_answers(is_outdated)
-        self._refuse_double_claims()
-        self._refuse_too_many_duplicates()
+        self._flag_payments_claimed_twice()
+        self._flag_excess_duplicates()
         has_errors = any(answer.error for answer in self.answers)
         # After a double press nothing is left to choose, and saving nothing does no harm.
         if is_outdated and (self.choices or has_errors):
@@ -158,7 +158,7 @@ class StatementReview:
         return [(answer.finding, answer.booking) for answer in self.answers if answer.booking]
 
     @property
-    def newly_dismissed(self) -> int:
+    def newly_dismissed_count(self) -> int:
         """Return the number of entries that this review dismisses."""
         return sum(1 for answer in self.answers if answer.value in answer.dismissals)
 
@@ -169,12 +169,12 @@ class StatementReview:
         The caller must have held the ledger's lock since before the review was created.
         """
         choices = self.choices
-        saving.save(choices, by=by)
+        saving.record_bookings(choices, by=by)
         dismissed = {answer.finding: answer.dismissal for answer in self.answers if answer.dismissal}
         store_questions(self.matching.findings, {finding for finding, _booking in choices}, dismissed)
         store_periods(self.statement.periods)
 
-    def _assigned(self) -> dict[str, int]:
+    def _manually_assigned_fee_pks(self) -> dict[str, int]:
         """Return the primary keys of the fees that were chosen by hand, by the keys of their entries."""
         assigned = {}
         for position, entry in enumerate(self.statement.entries):
@@ -201,7 +201,7 @@ class StatementReview:
             answer.error = _("Check which payment this is.")
         elif value:
             answer.error = _("This has changed since you chose. Check it again.")
-        elif finding.is_sure and not self.has_checkboxes:
+        elif finding.is_certain_match and not self.has_checkboxes:
             answer.choose_only_booking()
 
     def _read_group_answers(self, is_outdated: bool) -> None:
@@ -212,15 +212,17 @@ class StatementReview:
                 continue
             group_answer, *positions = value.split(" ")
             for answer in filter(None, map(unanswered.get, positions)):
-                answer.value = answer.group_answers.get(group_answer, "")
-                may_be_recorded = answer.finding.lookalike or any(one.replaces for one in answer.finding.bookings)
+                answer.value = answer.applicable_group_answers.get(group_answer, "")
+                may_be_recorded = answer.finding.possible_duplicate or any(
+                    one.replaces for one in answer.finding.bookings
+                )
                 if not answer.value or (is_outdated and group_answer == NEW_MONEY and may_be_recorded):
                     answer.value = ""
                     answer.error = _("This has changed since you chose. Check it again.")
                 else:
                     answer.group_answer = group_answer
 
-    def _refuse_double_claims(self) -> None:
+    def _flag_payments_claimed_twice(self) -> None:
         """Mark the answers that cannot all be true, since two entries would each be the whole of one payment."""
         claims = Counter(payment for _finding, booking in self.choices for payment in booking.replaces)
         for answer in self.answers:
@@ -228,7 +230,7 @@ class StatementReview:
             if booking and booking.replaces_equal_amount and any(claims[payment] > 1 for payment in booking.replaces):
                 answer.error = _("You have chosen the same payment by hand for another credit too. Change one answer.")
 
-    def _refuse_too_many_duplicates(self) -> None:
+    def _flag_excess_duplicates(self) -> None:
         """Mark the entries that are called duplicates of the same money, if together they are more than that."""
         claims = defaultdict(list)
         for answer in self.answers:

@@ -11,8 +11,8 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.money import ZERO, euros
 from members.fees.desk.statement_review import LATER, RowAnswer, StatementReview
-from members.fees.desk.statement_texts import GROUP_ANSWERS, ReviewWords
-from members.fees.statements.findings import Doubt, EntryFinding, Ground
+from members.fees.desk.statement_texts import GROUP_ANSWERS, ReviewTexts
+from members.fees.statements.findings import Doubt, EntryFinding, MatchReason
 
 # Longer lists are folded away. Unmatched credits then get the list of fees only on request, since it is long too.
 MATCHES_SHOWN = 20
@@ -63,7 +63,7 @@ class ReviewPage:
     def __init__(self, review: StatementReview) -> None:
         """Describe every entry that is not recorded yet."""
         self.review = review
-        self._words = ReviewWords(review.matching.books)
+        self._words = ReviewTexts(review.matching.books)
         self.matches = EntryRows()
         self.unmatched = EntryRows()
         self.dismissed = EntryRows()
@@ -71,27 +71,29 @@ class ReviewPage:
         for answer in review.answers:
             finding = answer.finding
             is_changed = answer.value or answer.error or self._has_focus(finding)
-            if finding.is_sure:
-                self.matches.rows.append(self._match_row(answer))
+            if finding.is_certain_match:
+                self.matches.rows.append(self._build_match_row(answer))
             elif finding.dismissal and not is_changed:
-                row = self._payer_row(answer)
+                row = self._build_payer_row(answer)
                 row.note = self._words.dismissal_label(finding, finding.dismissal)
                 row.is_proposed = True
                 self.dismissed.rows.append(row)
             # An unmatched reversal is a question, so that it is never folded away.
             elif finding.is_reversal or (finding.members and not answer.needs_no_tick):
-                questions[_sort_of(answer)].append(answer)
+                questions[_question_group_key(answer)].append(answer)
             else:
-                self.unmatched.rows.append(self._payer_row(answer))
+                self.unmatched.rows.append(self._build_payer_row(answer))
         # Single questions come first, so that none is taken for a part of the group above it.
-        groups = [self._group(answers) for answers in questions.values()]
+        groups = [self._build_question_group(answers) for answers in questions.values()]
         self.questions = [group for group in groups if group.options]
         if single := [row for group in groups if not group.options for row in group.rows]:
             self.questions.insert(0, EntryRows(single))
         for part in (self.matches, self.unmatched):
             part.is_open = any(row.error or row.shows_fees for row in part.rows)
         self.matches.is_open |= len(self.matches.rows) <= MATCHES_SHOWN
-        self.matched = euros(sum(_net(answer.finding) for answer in review.answers if answer.finding.is_sure))
+        self.matched = euros(
+            sum(_net_amount(answer.finding) for answer in review.answers if answer.finding.is_certain_match)
+        )
         if len(self.unmatched.rows) <= UNMATCHED_SHOWN:
             self.unmatched.is_open = True
             for row in self.unmatched.rows:
@@ -101,7 +103,7 @@ class ReviewPage:
     def fees(self) -> list[tuple[str, str]]:
         """Return the values and labels of the fees to assign to. Each member has at least one."""
         books = self.review.matching.books
-        offered = {fee for member_pk in books.fees_of for fee in books.open_fees(member_pk)}
+        offered = {fee for member_pk in books.fees_of for fee in books.unpaid_fees_or_latest(member_pk)}
         offered.update(finding.assigned for finding in self.review.matching.findings if finding.assigned)
         return [
             (str(fee.pk), f"{self._words.fee(fee)} – {euros(fee.left)}" if fee.left else self._words.fee(fee))
@@ -110,7 +112,7 @@ class ReviewPage:
         ]
 
     @property
-    def passed_over(self) -> str:
+    def skipped_entries_summary(self) -> str:
         """Return a line that counts the entries which were recorded before or skipped, or "" if there are none."""
         statement = self.review.statement
         counts = [
@@ -125,7 +127,7 @@ class ReviewPage:
         """Return whether the coordinator has just asked to change or assign this entry."""
         return self.review.data.get("open") == str(finding.position)
 
-    def _row(self, answer: RowAnswer, title: str) -> EntryRow:
+    def _build_base_row(self, answer: RowAnswer, title: str) -> EntryRow:
         """Return the entry's row without any option."""
         finding = answer.finding
         entry = finding.entry
@@ -142,36 +144,36 @@ class ReviewPage:
         row.shows_fees = bool(row.has_focus or row.fee or (row.error and not finding.bookings))
         return row
 
-    def _payer_row(self, answer: RowAnswer) -> EntryRow:
+    def _build_payer_row(self, answer: RowAnswer) -> EntryRow:
         """Return a row that has the payer as its title."""
-        return self._row(answer, answer.finding.entry.payer_name or _("Unnamed payer"))
+        return self._build_base_row(answer, answer.finding.entry.payer_name or _("Unnamed payer"))
 
-    def _match_row(self, answer: RowAnswer) -> EntryRow:
+    def _build_match_row(self, answer: RowAnswer) -> EntryRow:
         """Return the row of a match. It has all the answers only once the coordinator wants to change it."""
         [(value, booking)] = answer.bookings.items()
-        row = self._row(answer, self._words.shares(booking))
+        row = self._build_base_row(answer, self._words.shares(booking))
         if row.has_focus or answer.value not in ("", value):
-            row.options = self._options(answer)
+            row.options = self._answer_options(answer)
         elif self.review.has_checkboxes:
             row.tick = RowOption(value, row.title, answer.value == value)
         return row
 
-    def _group(self, answers: list[RowAnswer]) -> EntryRows:
+    def _build_question_group(self, answers: list[RowAnswer]) -> EntryRows:
         """Return the rows of these questions of one sort. If there are several, they can be answered together."""
         group = EntryRows()
         for answer in answers:
-            row = self._row(answer, self._words.question(answer.finding))
+            row = self._build_base_row(answer, self._words.question(answer.finding))
             if not answer.needs_no_tick:
-                row.options = self._options(answer)
+                row.options = self._answer_options(answer)
             group.rows.append(row)
         chosen = answers[0].group_answer
         if chosen or sum(1 for answer in answers if not answer.value) > 1:
             positions = " ".join(row.position for row in group.rows)
-            for name in answers[0].group_answers:
+            for name in answers[0].applicable_group_answers:
                 group.options.append(RowOption(f"{name} {positions}", str(GROUP_ANSWERS[name]), name == chosen))
         return group
 
-    def _options(self, answer: RowAnswer) -> list[RowOption]:
+    def _answer_options(self, answer: RowAnswer) -> list[RowOption]:
         """Return the answers to choose from. The last one takes back a radio button that was chosen by a slip."""
         finding = answer.finding
         labels = {value: self._words.booking_label(finding, booking) for value, booking in answer.bookings.items()}
@@ -181,7 +183,7 @@ class ReviewPage:
         return [RowOption(value, label, value == chosen) for value, label in labels.items()]
 
 
-def _sort_of(answer: RowAnswer) -> Hashable:
+def _question_group_key(answer: RowAnswer) -> Hashable:
     """Return what questions must share to be answered together: the doubt, the answers, and how well they fit."""
     finding = answer.finding
     # Such a question has no answer that would also fit another.
@@ -189,10 +191,10 @@ def _sort_of(answer: RowAnswer) -> Hashable:
         return finding
     # A credit of exactly what is open is more likely new money than one for a member that owes nothing.
     pays_an_open_fee = any(not booking.replaces and not booking.left for booking in finding.bookings)
-    names_a_notice = finding.clues.ground is Ground.NOTICE
-    return finding.doubt, tuple(answer.group_answers), answer.group_answer, names_a_notice, pays_an_open_fee
+    names_a_notice = finding.clues.ground is MatchReason.NOTICE
+    return finding.doubt, tuple(answer.applicable_group_answers), answer.group_answer, names_a_notice, pays_an_open_fee
 
 
-def _net(finding: EntryFinding) -> Decimal:
+def _net_amount(finding: EntryFinding) -> Decimal:
     """Return what the entry adds to the cluster's account, which is nothing if the bank has reversed it."""
     return ZERO if finding.reversal else finding.amount

@@ -8,20 +8,20 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import euros
-from members.fees.desk.choices import distinct_names
+from members.fees.desk.choices import disambiguate_member_names
 from members.fees.desk.statement_review import NEW_MONEY, SAME_MONEY, StatementReview
-from members.fees.statements.findings import Booking, Dismissal, Doubt, EntryFinding, Ground, Receipt
-from members.fees.statements.ledger_snapshot import Books
+from members.fees.statements.findings import Booking, Dismissal, Doubt, EntryFinding, MatchReason, Receipt
+from members.fees.statements.ledger_snapshot import LedgerSnapshot
 from members.models import Fee
 
 # A credit without a notice's number is explained by its ground, and any other by its doubt.
 REASONS = {
-    Ground.LIKE_A_NOTICE: gettext_lazy("The reference has something like the number of a notice."),
-    Ground.INVOICE: gettext_lazy("The reference has the number of the accountant’s invoice."),
-    Ground.ON_BEHALF: gettext_lazy("The payer says that it pays on behalf of this member."),
-    Ground.CODE: gettext_lazy("The company code is this member’s, but the reference names no known notice."),
-    Ground.IBAN: gettext_lazy("This member’s fee has been paid from this account before."),
-    Ground.NAME: gettext_lazy("The payer has this member’s name, but the reference names no known notice."),
+    MatchReason.LIKE_A_NOTICE: gettext_lazy("The reference has something like the number of a notice."),
+    MatchReason.INVOICE: gettext_lazy("The reference has the number of the accountant’s invoice."),
+    MatchReason.ON_BEHALF: gettext_lazy("The payer says that it pays on behalf of this member."),
+    MatchReason.CODE: gettext_lazy("The company code is this member’s, but the reference names no known notice."),
+    MatchReason.IBAN: gettext_lazy("This member’s fee has been paid from this account before."),
+    MatchReason.NAME: gettext_lazy("The payer has this member’s name, but the reference names no known notice."),
     Doubt.LOOKS_RECORDED: gettext_lazy("A similar one is already recorded. Record this only if there were two."),
     Doubt.UNDONE: gettext_lazy("This was recorded before, and undone as a mistake."),
     Doubt.LUMP: gettext_lazy("The bank may have added up several payments here."),
@@ -45,17 +45,17 @@ GROUP_ANSWERS = {
 }
 
 
-class ReviewWords:
+class ReviewTexts:
     """The texts of one review."""
 
-    def __init__(self, books: Books) -> None:
+    def __init__(self, books: LedgerSnapshot) -> None:
         """Start with empty caches. Most days and fees occur in many rows, and translating them is slow."""
         self._books = books
         self.day = cache(day_in_words)
-        self.fee = cache(self._fee_in_words)
-        self._names = distinct_names(books.members.values())
+        self.fee = cache(self._describe_fee)
+        self._names = disambiguate_member_names(books.members.values())
 
-    def _fee_in_words(self, fee: Fee) -> str:
+    def _describe_fee(self, fee: Fee) -> str:
         """Return the fee's member and what the fee is for."""
         return f"{self._names[fee.member_id]} – {fee.title}"
 
@@ -67,7 +67,7 @@ class ReviewWords:
             return _("The bank has reversed %(amount)s. Was that a fee?") % values
         if len(finding.members) != 1:
             return _("Whose fee is this %(amount)s?") % values
-        if finding.lookalike and finding.lookalike.amount == finding.entry.amount:
+        if finding.possible_duplicate and finding.possible_duplicate.amount == finding.entry.amount:
             return _("Has %(member)s paid %(amount)s once more?") % values
         if finding.doubt is Doubt.PAID_BY_HAND:
             return _("Has this %(amount)s from %(member)s already been recorded by hand?") % values
@@ -77,19 +77,21 @@ class ReviewWords:
         """Return why the entry is not a match, and what is special about it."""
         notes = []
         reason = finding.clues.ground if finding.doubt is Doubt.NO_NOTICE else finding.doubt
-        if finding.lookalike and finding.lookalike.amount != finding.entry.amount:
+        if finding.possible_duplicate and finding.possible_duplicate.amount != finding.entry.amount:
             notes.append(_("Another amount is recorded that may include this one, or be a part of it."))
         elif reason:
             notes.append(str(REASONS[reason]))
         if len(finding.members) > 1 and finding.clues.fees:
-            notes.append(_("The number in the reference belongs to %(fee)s.") % {"fee": self._fees(finding.clues.fees)})
+            notes.append(
+                _("The number in the reference belongs to %(fee)s.") % {"fee": self._describe_fees(finding.clues.fees)}
+            )
         if finding.reversal:
             message = _("The bank reversed it on %(day)s, so it pays nothing.")
             notes.append(message % {"day": self.day(finding.reversal.day)})
         elif finding.preselected and finding.preselected.reverses:
             message = _("The bank has reversed the payment of %(day)s.")
             notes.append(message % {"day": self.day(finding.preselected.reverses.day)})
-        elif finding.is_reversal and not finding.lookalike:
+        elif finding.is_reversal and not finding.possible_duplicate:
             notes.append(_("If its payment is in an earlier statement, upload that first, and then this one again."))
         elif len(finding.bookings) == 1 and finding.bookings[0].left > 0:
             notes.append(_("Left to pay after it: %(amount)s.") % {"amount": euros(finding.bookings[0].left)})
@@ -120,22 +122,22 @@ class ReviewWords:
             if payment.returned:
                 facts.append(_("%(amount)s of it went back") % {"amount": euros(payment.returned)})
             if payment.standing.keys() != dict(booking.shares).keys():
-                facts.append(self._fees(payment.standing))
+                facts.append(self._describe_fees(payment.standing))
             payments.append(", ".join(facts))
         return message % {"payments": "; ".join(payments), "fee": self.shares(booking)}
 
     def _reversal_label(self, booking: Booking, receipt: Receipt) -> str:
         """Return the answer by which a reversal takes this receipt back."""
-        payment = f"{euros(receipt.reversible)}, {self.day(receipt.day)}"
+        payment = f"{euros(receipt.reversible_amount)}, {self.day(receipt.day)}"
         if receipt.entry and not booking.shares:
             facts = " · ".join(filter(None, (payment, receipt.entry.payer_name, receipt.entry.purpose)))
             return _("Deduct it from this statement’s credit: %(credit)s") % {"credit": facts}
-        fees = self._fees(fee for fee, _amount in booking.shares)
+        fees = self._describe_fees(fee for fee, _amount in booking.shares)
         return _("Deduct it from the payment (%(payment)s): %(fee)s") % {"payment": payment, "fee": fees}
 
     def dismissal_label(self, finding: EntryFinding, dismissal: Dismissal) -> str:
         """Return the answer that dismisses the entry for this reason."""
-        lookalike = finding.lookalike
+        lookalike = finding.possible_duplicate
         if dismissal is Dismissal.NOT_A_FEE or lookalike is None:
             return _("Not a fee")
         recorded = [lookalike]
@@ -144,7 +146,7 @@ class ReviewWords:
             recorded = list(finding.lookalikes)
         return _("It is already recorded (%(payment)s): %(fee)s") % {
             "payment": "; ".join(f"{euros(one.amount)}, {self.day(one.day)}" for one in recorded),
-            "fee": self._fees(dict.fromkeys(fee for one in recorded for fee in one.fees)),
+            "fee": self._describe_fees(dict.fromkeys(fee for one in recorded for fee in one.fees)),
         }
 
     def shares(self, booking: Booking) -> str:
@@ -157,12 +159,12 @@ class ReviewWords:
             return f"{self._names[first.member_id]} – {titles}"
         return "; ".join(f"{self.fee(fee)} ({euros(amount)})" for fee, amount in booking.shares)
 
-    def _fees(self, fees: Iterable[Fee]) -> str:
+    def _describe_fees(self, fees: Iterable[Fee]) -> str:
         """Return the members and titles of these fees."""
         return "; ".join(map(self.fee, fees))
 
 
-def result_in_words(review: StatementReview) -> str:
+def describe_saved_review(review: StatementReview) -> str:
     """Return one line about what has been saved."""
     saved = [finding for finding, _booking in review.choices]
     credits = [finding.amount for finding in saved if not finding.is_reversal]
@@ -180,8 +182,8 @@ def result_in_words(review: StatementReview) -> str:
         sentences.append(_("No new payment was recorded."))
         if review.matching.recorded:
             sentences.append(_("Already recorded: %(count)d.") % {"count": review.matching.recorded})
-    if review.newly_dismissed:
-        sentences.append(_("Dismissed: %(count)d.") % {"count": review.newly_dismissed})
+    if review.newly_dismissed_count:
+        sentences.append(_("Dismissed: %(count)d.") % {"count": review.newly_dismissed_count})
     left_out = [answer.finding for answer in review.answers if not answer.booking and not answer.dismissal]
     unanswered = sum(1 for finding in left_out if finding.members)
     if unassigned := len(left_out) - unanswered:

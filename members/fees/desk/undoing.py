@@ -17,7 +17,7 @@ from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step
 from members.fees import ledger, undoing
-from members.fees.desk.choices import UnpaidFeeField, fees_to_move_to
+from members.fees.desk.choices import UnpaidFeeField, fees_to_move_payment_to
 from members.fees.desk.payments import day_field
 from members.fees.desk.refunds import UndoRefund
 from members.fees.mail.updating import describe_cancelled_emails
@@ -76,24 +76,24 @@ class UndoPayment(Step[Payment]):
         """Prefill the amount, list the fees that the payment can move to, and ask about money that it may be."""
         super().__init__(*args, **kwargs)
         self.initial["amount"] = self.record.remaining
-        cast(UnpaidFeeField, self.fields["other_fee"]).queryset = fees_to_move_to(self.record).exclude(
+        cast(UnpaidFeeField, self.fields["other_fee"]).queryset = fees_to_move_payment_to(self.record).exclude(
             pk=self.record.fee_id
         )
-        self.replaced = {f"replaced_{one.pk}": one for one in undoing.replaced_by(self.record)}
+        self.replaced = {f"replaced_{one.pk}": one for one in undoing.manual_payments_replaced_by(self.record)}
         # These are the payments that any answer can name, by their values in the form.
         self.named: dict[str, Payment] = {}
         for name, replaced in self.replaced.items():
-            self._ask_about_replaced(name, replaced)
-        if doubles := {payment: undoing.amount_received(payment) for payment in self._doubles_at_target()}:
+            self._add_replaced_payment_field(name, replaced)
+        if doubles := {payment: undoing.amount_received(payment) for payment in self._possible_duplicates_at_target()}:
             self.fields["same_money"] = forms.MultipleChoiceField(
                 label=_("Is this money already recorded for that member?"),
-                choices=[*self._same_money_choices(doubles, ZERO), (self.SEPARATE, _("It is separate money"))],
+                choices=[*self._register_duplicate_choices(doubles, ZERO), (self.SEPARATE, _("It is separate money"))],
                 widget=forms.CheckboxSelectMultiple,
                 error_messages=dict.fromkeys(["required", "invalid_choice"], ANSWER_NEEDED),
             )
-            self._ask_about_excess(doubles)
+            self._add_excess_amount_field(doubles)
 
-    def _ask_about_excess(self, doubles: Collection[Payment]) -> None:
+    def _add_excess_amount_field(self, doubles: Collection[Payment]) -> None:
         """Add a question if the form calls a credit and a larger payment by hand the same money."""
         try:
             amount = self.fields["amount"].clean(self["amount"].data)
@@ -101,9 +101,9 @@ class UndoPayment(Step[Payment]):
             return
         if amount == self.record.remaining:
             # The credit was recorded without the refunds of these payments, and moves with that part too.
-            amount += sum(replaced.refunded for replaced in self._not_replaced())
+            amount += sum(replaced.refunded for replaced in self._wrongly_replaced_payments())
         chosen = [payment for payment in doubles if str(payment.pk) in self["same_money"].data]
-        if excess := undoing.excess_by_hand(self.record, amount, chosen):
+        if excess := undoing.manual_excess_over_bank(self.record, amount, chosen):
             label = _("%(amount)s more was recorded by hand than the bank shows. Was that paid too?")
             self.fields["excess"] = forms.ChoiceField(
                 label=label % {"amount": euros(excess)},
@@ -115,31 +115,31 @@ class UndoPayment(Step[Payment]):
                 error_messages=dict.fromkeys(["required", "invalid_choice"], _("Choose what has happened.")),
             )
 
-    def _ask_about_replaced(self, name: str, replaced: ReplacedPayment) -> None:
+    def _add_replaced_payment_field(self, name: str, replaced: ReplacedPayment) -> None:
         """Add the question whether a payment by hand, which the credit has replaced, was separate money."""
-        credits = undoing.possible_doubles(replaced.payment, replaced.payment.fee.member_id)
+        credits = undoing.active_duplicate_candidates(replaced.payment, replaced.payment.fee.member_id)
         # A credit that is split over several fees is offered once.
         by_entry = {credit.bank_entry_id: credit for credit in credits}
         others = {one: undoing.amount_of_credit(one) for pk, one in by_entry.items() if pk != replaced.bank_entry_id}
         label = _("This credit replaced a payment recorded by hand (%(payment)s). Was that separate money?")
         self.fields[name] = forms.ChoiceField(
-            label=label % {"payment": _describe(replaced.payment, replaced.amount + replaced.refunded)},
+            label=label % {"payment": _describe_payment(replaced.payment, replaced.amount + replaced.refunded)},
             help_text=_("You need not answer if the money went back to the payer."),
             choices=[
                 (self.SEPARATE, _("It was separate money, such as cash: record it again")),
                 (self.SAME, _("It was the same money as this credit")),
-                *self._same_money_choices(others, replaced.amount),
+                *self._register_duplicate_choices(others, replaced.amount),
             ],
             widget=forms.RadioSelect,
             required=False,
         )
 
-    def _not_replaced(self) -> dict[ReplacedPayment, Payment | None]:
+    def _wrongly_replaced_payments(self) -> dict[ReplacedPayment, Payment | None]:
         """Return the payments by hand that the form calls other money, each with the credit that it is, if any."""
         answers = {replaced: self.data.get(name, "") for name, replaced in self.replaced.items()}
         return {one: self.named.get(answer) for one, answer in answers.items() if answer not in ("", self.SAME)}
 
-    def _same_money_choices(self, amounts: dict[Payment, Decimal], replaced: Decimal) -> list[tuple[str, str]]:
+    def _register_duplicate_choices(self, amounts: dict[Payment, Decimal], replaced: Decimal) -> list[tuple[str, str]]:
         """Return an answer for each payment, and note it in `named`. One below the `replaced` amount is only a part."""
         choices = []
         for payment, amount in amounts.items():
@@ -147,10 +147,10 @@ class UndoPayment(Step[Payment]):
             label = _("It is the same money as another payment: %(payment)s")
             if amount < replaced:
                 label = _("Another payment (%(payment)s) is a part of it: record the rest again")
-            choices.append((str(payment.pk), label % {"payment": _describe(payment, amount)}))
+            choices.append((str(payment.pk), label % {"payment": _describe_payment(payment, amount)}))
         return choices
 
-    def _doubles_at_target(self) -> list[Payment]:
+    def _possible_duplicates_at_target(self) -> list[Payment]:
         """Return the payments that may be this money, at the fee or the other member to which the form moves it."""
         if self.data.get("cause") != self.MOVED:
             return []
@@ -160,7 +160,7 @@ class UndoPayment(Step[Payment]):
             return []
         if target is None:
             return []
-        doubles = undoing.possible_doubles(self.record, target.member_id)
+        doubles = undoing.active_duplicate_candidates(self.record, target.member_id)
         if target.member_id == self.record.fee.member_id:
             return [payment for payment in doubles if payment.fee == target]
         return doubles
@@ -240,14 +240,16 @@ class UndoPayment(Step[Payment]):
         payment = self.record
         amount = self.cleaned_data["amount"]
         other_fee = self.cleaned_data["other_fee"]
-        not_replaced = self._not_replaced()
+        not_replaced = self._wrongly_replaced_payments()
         separate = sum(undoing.amount_to_restore(one, credit) for one, credit in not_replaced.items())
         if self.cleaned_data["cause"] == Payment.Cause.RETURNED:
             day = self.cleaned_data["day"]
-            ledger.record([ledger.reversal_of(payment, Payment.Cause.RETURNED, day=day, by=by, amount=amount)])
+            ledger.record_payments(
+                [ledger.build_reversal(payment, Payment.Cause.RETURNED, day=day, by=by, amount=amount)]
+            )
             about_separate = _("A refund does not restore a payment by hand. Record the separate %(amount)s yourself.")
         else:
-            undoing.undo_mistake(
+            undoing.reverse_or_move_payment(
                 payment,
                 amount,
                 by=by,
@@ -280,6 +282,6 @@ class UndoPayment(Step[Payment]):
         return {"also": lines}
 
 
-def _describe(payment: Payment, amount: Decimal) -> str:
+def _describe_payment(payment: Payment, amount: Decimal) -> str:
     """Return this amount of a payment with its day, its member and its fee."""
     return f"{euros(amount)}, {short_date(payment.day)}, {payment.fee}"

@@ -34,7 +34,7 @@ PAGES: list[tuple[str, str, Callable[..., HttpResponseBase]]] = [
     ("statement/", "fees-statement", statement.statement_page),
     ("statement/sample/", "fees-sample-statement", statement.download_sample),
     ("questions/<int:pk>/dismiss/", "fees-dismiss", dismissing.DismissQuestion.serve),
-    ("<int:year>/propose/", "fees-propose", creating.ProposeFees.serve),
+    ("<int:year>/propose/", "fees-propose", creating.CreateYearlyFees.serve),
     ("<int:year>/add/", "fees-add", creating.AddFee.serve),
     ("settings/", "fees-settings", settings.settings_page),
     ("settings/off/", "fees-off", settings.SwitchFeesOff.serve),

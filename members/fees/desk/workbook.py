@@ -12,10 +12,10 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop, pgettext
 
-from cluster_portal.base.concurrency import refused_while_busy
+from cluster_portal.base.concurrency import respond_503_when_busy
 from cluster_portal.base.money import ZERO
 from cluster_portal.desk.admin import DeskAdmin
-from cluster_portal.reports.documents import text_cells
+from cluster_portal.reports.documents import formula_safe_cells
 from members.export_limit import EXPORTS
 from members.fees.desk.base import YEARS
 from members.models import Billing, Fee, FeeSettings, Payment
@@ -29,14 +29,14 @@ WIDEST = 50
 SheetRows = list[Sequence[str | int | Decimal | date | None]]
 
 
-@refused_while_busy
+@respond_503_when_busy
 def download(fee_admin: DeskAdmin, request: HttpRequest, year: int) -> HttpResponseBase:
     """Send the year's workbook. The download is logged, because billing addresses and payers can be people's."""
     fee_settings = FeeSettings.current()
     if fee_settings is None or year not in YEARS:
         raise Http404
-    with EXPORTS.slot():
-        content = _workbook({_("Fees"): _fee_rows(year), capfirst(_("payments")): _payment_rows(year)})
+    with EXPORTS.occupy_slot():
+        content = _build_workbook({_("Fees"): _fee_rows(year), capfirst(_("payments")): _payment_rows(year)})
     fee_admin.log_change(request, fee_settings, DOWNLOADED)
     name = pgettext("file name", "fees")
     return FileResponse(BytesIO(content), as_attachment=True, filename=f"{name}-{year}.xlsx")
@@ -134,7 +134,7 @@ def _payment_rows(year: int) -> SheetRows:
     return rows
 
 
-def _workbook(sheets: dict[str, SheetRows]) -> bytes:
+def _build_workbook(sheets: dict[str, SheetRows]) -> bytes:
     """Return an Excel file with these sheets, by title. Amounts and days are values that Excel can add and sort."""
     # openpyxl is slow to import and rarely needed.
     from openpyxl import Workbook
@@ -151,7 +151,7 @@ def _workbook(sheets: dict[str, SheetRows]) -> bytes:
             # The margin leaves room for the filter's button beside the title.
             sheet.column_dimensions[get_column_letter(number)].width = min(max(longest + 4, NARROWEST), WIDEST)
         for row in rows:
-            cells = text_cells(sheet, list(row))
+            cells = formula_safe_cells(sheet, list(row))
             for cell, value in zip(cells, row, strict=True):
                 cell.number_format = NUMBER_FORMATS.get(type(value), "General")
                 if row is rows[0]:

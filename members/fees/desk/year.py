@@ -19,11 +19,11 @@ from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.paging import page_of_rows
 from members.fees import ledger
 from members.fees.desk.base import YEARS, year_url
-from members.fees.desk.rows import FeeRow, rows_of
-from members.fees.notices import to_send
-from members.fees.reminders import not_reminded_lately
+from members.fees.desk.rows import FeeRow, load_fee_rows
+from members.fees.notices import fees_awaiting_first_notice
+from members.fees.reminders import fees_not_reminded_lately
 from members.fees.statements.periods import find_gaps
-from members.fees.yearly_amounts import to_propose
+from members.fees.yearly_amounts import members_without_yearly_fee
 from members.models import Fee, FeeSettings, Member, UnansweredEntry
 
 Standing = Fee.Standing
@@ -53,7 +53,7 @@ class FeeList:
         """Iterate over the fees."""
         return iter(self.states)
 
-    def showing(self, name: str) -> "FeeList":
+    def filter_by_state(self, name: str) -> "FeeList":
         """Return a list of only those fees whose state belongs to the filter with this name in `FILTERS`."""
         _title, wanted = FILTERS[name]
         return FeeList({fee: state for fee, state in self.states.items() if state in wanted})
@@ -77,7 +77,7 @@ class FeeList:
         return self._sum(attrgetter("left"))
 
     @property
-    def members(self) -> int:
+    def member_count(self) -> int:
         """Return the number of members that these fees charge something."""
         return len({fee.member_id for fee in self if fee.amount})
 
@@ -92,19 +92,19 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     if show not in FILTERS:
         show = ""
 
-    states = _states_until(year)
+    states = _fee_states_up_to_year(year)
     fees = FeeList({fee: state for fee, state in states.items() if fee.year == year})
     earlier = FeeList({fee: state for fee, state in states.items() if fee.year < year})
-    shown = fees.showing(show)
+    shown = fees.filter_by_state(show)
     page = page_of_rows(request, list(shown), key=attrgetter("pk"))
-    unpaid = fees.showing("unpaid")
-    overdue = fees.showing("overdue")
+    unpaid = fees.filter_by_state("unpaid")
+    overdue = fees.filter_by_state("overdue")
     debts = sum((fee.left for fee in unpaid if fee.kind == Fee.Reason.DEBT and fee.due_on is None), ZERO)
     can_remind = Standing.OVERDUE in states.values()
     counts = {
-        "to_propose": to_propose(year).count(),
-        "to_send": to_send(year).count() if Standing.UNSENT in fees.states.values() else 0,
-        "to_remind": not_reminded_lately(year).values("member").distinct().count() if can_remind else 0,
+        "to_propose": members_without_yearly_fee(year).count(),
+        "to_send": fees_awaiting_first_notice(year).count() if Standing.UNSENT in fees.states.values() else 0,
+        "to_remind": fees_not_reminded_lately(year).values("member").distinct().count() if can_remind else 0,
     }
     return fee_admin.show(
         request,
@@ -115,21 +115,22 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         years=[(one, year_url(one)) for one in _selectable_years(year)],
         year_url=year_url(year),
         show=show,
-        filters=[(name, title, len(fees.showing(name))) for name, (title, _states) in FILTERS.items()],
+        filters=[(name, title, len(fees.filter_by_state(name))) for name, (title, _states) in FILTERS.items()],
         fees=fees,
         shown=shown,
         page=page,
-        rows=_rows(page.rows),
+        rows=_load_table_rows(page.rows),
         unpaid=unpaid,
         overdue=overdue,
         not_overdue=unpaid.left - overdue.left - debts,
         debts=debts,
-        paid_up=fees.members - unpaid.members,
+        paid_up=fees.member_count - unpaid.member_count,
         earlier=earlier,
-        earlier_rows=_rows(earlier),
+        earlier_rows=_load_table_rows(earlier),
         overpayments=_overpayments(),
         statement_until=fee_settings.statement_until,
-        may_lack_payments=UnansweredEntry.objects.listed().exists() or bool(find_gaps(fee_settings)),
+        may_lack_payments=UnansweredEntry.objects.without_mistakes_or_duplicates().exists()
+        or bool(find_gaps(fee_settings)),
         awaits_money=any(fee.left for fee in states),
         can_remind=can_remind,
         **counts,
@@ -151,18 +152,18 @@ def _selectable_years(chosen: int) -> list[int]:
     return sorted({*with_fees, current, current + 1, chosen}, reverse=True)
 
 
-def _states_until(year: int) -> dict[Fee, Standing]:
+def _fee_states_up_to_year(year: int) -> dict[Fee, Standing]:
     """Return the year's fees and the unpaid ones of earlier years. The most urgent state comes first, then the name."""
     fees = Fee.objects.filter(Q(year=year) | Q(year__lt=year, paid__lt=F("amount")))
     states = {fee: fee.state for fee in fees.order_by("member", "year", "pk")}
     return {fee: state for standing in Standing for fee, state in states.items() if state == standing}
 
 
-def _rows(fees: Iterable[Fee]) -> list[FeeRow]:
+def _load_table_rows(fees: Iterable[Fee]) -> list[FeeRow]:
     """Return the table's rows for these fees, after loading their members."""
     fees = list(fees)
     prefetch_related_objects(fees, Prefetch("member", Member.objects.only(*MEMBER_COLUMNS)))
-    return rows_of(fees)
+    return load_fee_rows(fees)
 
 
 def _overpayments() -> list[tuple[Member, Decimal, str]]:

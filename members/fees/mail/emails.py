@@ -14,7 +14,7 @@ from cluster_portal.mail.outbox import queue_mails
 from members.fees.mail.lookups import fee_topic, new_occasion
 from members.fees.mail.outdated import NOTHING_LEFT, NOTICE, REMAINING_DEBT, notice_known_to_member
 from members.fees.mail.recipients import Payer
-from members.fees.notice_pdf import pdf_file, replacement_note
+from members.fees.notice_pdf import render_notices_pdf, replacement_note
 from members.models import Fee, FeeSettings, PaymentNotice
 
 Put = Callable[..., None]
@@ -32,20 +32,24 @@ def email_notices(payer: Payer, notices: Sequence[PaymentNotice], put: Put = que
         "day": first_day,
     }
     fees = [notice.fee for notice in notices]
-    _queue("fee_notice", payer, fees, context, kind=NOTICE, put=put, attach=partial(pdf_file, notices))
+    _queue_fee_email(
+        "fee_notice", payer, fees, context, kind=NOTICE, put=put, attach=partial(render_notices_pdf, notices)
+    )
 
 
 def email_reminder(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put: Put = queue_mails) -> None:
     """Email a member what is left to pay of these fees."""
-    _queue("fee_reminder", payer, fees, _describe_transfer(fees, account), kind=REMINDER, put=put)
+    _queue_fee_email("fee_reminder", payer, fees, _bank_transfer_context(fees, account), kind=REMINDER, put=put)
 
 
 def email_remaining_debt(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put: Put = queue_mails) -> None:
     """Email a former member that it still owes these fees."""
-    _queue("fee_remaining_debt", payer, fees, _describe_transfer(fees, account), kind=REMAINING_DEBT, put=put)
+    _queue_fee_email(
+        "fee_remaining_debt", payer, fees, _bank_transfer_context(fees, account), kind=REMAINING_DEBT, put=put
+    )
 
 
-def _describe_transfer(fees: Sequence[Fee], account: FeeSettings) -> dict[str, object]:
+def _bank_transfer_context(fees: Sequence[Fee], account: FeeSettings) -> dict[str, object]:
     """Return the context of an email that asks for one payment of all these fees."""
     numbers = [fee.notice.number for fee in fees if fee.notice]
     return {
@@ -56,13 +60,13 @@ def _describe_transfer(fees: Sequence[Fee], account: FeeSettings) -> dict[str, o
     }
 
 
-def email_nothing_left(payer: Payer, fee: Fee, balance: Decimal, put: Put = queue_mails) -> None:
+def email_nothing_left_to_pay(payer: Payer, fee: Fee, balance: Decimal, put: Put = queue_mails) -> None:
     """Email a member that a fee's notice need not be paid, because the fee was waived or lowered to what is paid."""
     context = {"number": notice_known_to_member(fee).number, "fee": partial(_describe_settled, fee), "balance": balance}
-    _queue("fee_nothing_left", payer, [fee], context, kind=NOTHING_LEFT, put=put, balance=balance)
+    _queue_fee_email("fee_nothing_left", payer, [fee], context, kind=NOTHING_LEFT, put=put, balance=balance)
 
 
-def _queue(
+def _queue_fee_email(
     name: str,
     payer: Payer,
     fees: Sequence[Fee],
@@ -84,7 +88,7 @@ def _queue(
     )
 
 
-def _sums(title: str, amount: Decimal, left: Decimal) -> list[str]:
+def _describe_amount_and_paid(title: str, amount: Decimal, left: Decimal) -> list[str]:
     """Return the lines that state a fee's amount, and what is paid if anything is."""
     lines = [f"{title}: {euros(amount)}"]
     if left < amount:
@@ -95,7 +99,7 @@ def _sums(title: str, amount: Decimal, left: Decimal) -> list[str]:
 
 def _describe_notice(notice: PaymentNotice, first_day: date) -> str:
     """Return the lines on one notice. They state its last day only if that is later than the email's `first_day`."""
-    lines = _sums(notice.fee.title, notice.amount, notice.to_pay)
+    lines = _describe_amount_and_paid(notice.fee.title, notice.amount, notice.to_pay)
     if notice.due_on != first_day:
         lines.append(_("This fee may be paid by %(day)s") % {"day": date_format(notice.due_on, "DATE_FORMAT")})
     if note := replacement_note(notice):
@@ -105,7 +109,7 @@ def _describe_notice(notice: PaymentNotice, first_day: date) -> str:
 
 def _describe_unpaid(fee: Fee) -> str:
     """Return the lines on one unpaid fee, with its last day if it has had a notice."""
-    lines = _sums(fee.title, fee.amount, fee.left)
+    lines = _describe_amount_and_paid(fee.title, fee.amount, fee.left)
     if fee.due_on:
         message = _("This fee may be paid by %(day)s")
         if fee.state == Fee.Standing.OVERDUE:

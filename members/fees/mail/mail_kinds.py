@@ -11,20 +11,20 @@ from cluster_portal.mail.kinds import Context, Placeholder
 from cluster_portal.mail.placeholders import link_placeholder, text_placeholder
 from cluster_portal.mail.topics import Topics
 from members.fees.permissions import sees_fees
-from members.mail_kinds import MEMBER, kind
+from members.mail_kinds import MEMBER, define_email_kind
 from members.models import Fee
 
 PAYS_FEES = _("You received this email because your address gets this organisation’s payment notices.")
 
 
-def page_of_fees(context: Context) -> str:
+def _fees_page_url(context: Context) -> str:
     """Return the URL path of the member's page of fees, or "" if the recipients may not open it."""
     if not context["may_open_page"]:
         return ""
     return reverse("organisation-fees", args=[context["member"].slug])
 
 
-def balance_in_words(context: Context) -> str:
+def _describe_balance(context: Context) -> str:
     """Return a sentence on what the member has overpaid or still has to pay for other fees, or else ""."""
     if context["balance"] > 0:
         return gettext("Left to pay for other fees: %(amount)s.") % {"amount": euros(context["balance"])}
@@ -34,7 +34,7 @@ def balance_in_words(context: Context) -> str:
 
 
 EXAMPLE_NUMBER = "MP-2027-010"
-PAGE_OF_FEES = link_placeholder("link", _("link: the member’s fees; only for main representatives"), page_of_fees)
+PAGE_OF_FEES = link_placeholder("link", _("link: the member’s fees; only for main representatives"), _fees_page_url)
 # An email that asks for money must say how to pay, so these cannot be removed from its text.
 TRANSFER = (
     text_placeholder("fees", _("what is to be paid for"), _("Membership fee for 2027: €600"), "fees", required=True),
@@ -45,7 +45,7 @@ TRANSFER = (
 )
 
 _KINDS = [
-    kind(
+    define_email_kind(
         "members/emails/fee_notice",
         _("Fees: a payment notice"),
         MEMBER,
@@ -55,7 +55,7 @@ _KINDS = [
         PAGE_OF_FEES,
         reason=PAYS_FEES,
     ),
-    kind(
+    define_email_kind(
         "members/emails/fee_reminder",
         _("Fees: a reminder"),
         MEMBER,
@@ -63,14 +63,16 @@ _KINDS = [
         PAGE_OF_FEES,
         reason=PAYS_FEES,
     ),
-    kind("members/emails/fee_remaining_debt", _("Fees: a former member’s debt"), MEMBER, *TRANSFER, reason=PAYS_FEES),
-    kind(
+    define_email_kind(
+        "members/emails/fee_remaining_debt", _("Fees: a former member’s debt"), MEMBER, *TRANSFER, reason=PAYS_FEES
+    ),
+    define_email_kind(
         "members/emails/fee_nothing_left",
         _("Fees: a notice need not be paid"),
         MEMBER,
         text_placeholder("number", _("the notice’s number"), EXAMPLE_NUMBER, "number"),
         text_placeholder("fee", _("the fee and its new amount"), _("Membership fee for 2027: €600"), "fee"),
-        Placeholder("balance", _("the member’s balance; may be empty"), "", balance_in_words),
+        Placeholder("balance", _("the member’s balance; may be empty"), "", _describe_balance),
         PAGE_OF_FEES,
         reason=PAYS_FEES,
     ),

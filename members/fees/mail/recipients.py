@@ -5,10 +5,10 @@ from dataclasses import dataclass
 
 from django.conf import settings
 
-from cluster_portal.mail.outbox import Recipient, closed_addresses
-from members.emails import to_people
+from cluster_portal.mail.outbox import Recipient, deactivated_account_addresses
+from members.emails import users_as_recipients
 from members.models import Billing, Member, Representative
-from members.people.represented import listed_addresses
+from members.people.represented import listed_access_addresses
 
 
 @dataclass(frozen=True)
@@ -21,27 +21,27 @@ class Payer:
     may_open_page: bool
 
 
-def payers(member_pks: Collection[int]) -> dict[int, Payer]:
+def payers_by_member(member_pks: Collection[int]) -> dict[int, Payer]:
     """Return the `Payer` of each of these members by its primary key, in a fixed number of queries.
 
     Emails go to the billing email, or else to the main representatives, or else to the listed contact.
     """
     members = Member.objects.filter(pk__in=member_pks)
-    closed = closed_addresses()
+    closed = deactivated_account_addresses()
     billing_emails = dict(Billing.objects.filter(member__in=member_pks).values_list("member", "email"))
-    listed = listed_addresses(members)
+    listed = listed_access_addresses(members)
     found = {}
     for member in members.prefetch_related("representatives__user"):
         roles = [role for role in member.representatives.all() if role.user.is_active]
-        owners = to_people(role.user for role in roles if role.role == Representative.Role.OWNER)
-        people = owners + to_people(role.user for role in roles)
+        owners = users_as_recipients(role.user for role in roles if role.role == Representative.Role.OWNER)
+        people = owners + users_as_recipients(role.user for role in roles)
         billing_email = billing_emails.get(member.pk, "")
         if billing_email and billing_email.lower() not in closed:
-            recipients = [_recipient_at(billing_email, people)]
+            recipients = [_recipient_for_address(billing_email, people)]
         elif owners:
             recipients = owners
         elif member.pk in listed and listed[member.pk].lower() not in closed:
-            recipients = [_recipient_at(listed[member.pk], people)]
+            recipients = [_recipient_for_address(listed[member.pk], people)]
         else:
             recipients = []
         are_owners = all(recipient in owners for recipient in recipients)
@@ -51,10 +51,10 @@ def payers(member_pks: Collection[int]) -> dict[int, Payer]:
 
 def payer_of(member_pk: int) -> Payer:
     """Return the `Payer` of one member."""
-    return payers([member_pk])[member_pk]
+    return payers_by_member([member_pk])[member_pk]
 
 
-def _recipient_at(address: str, people: list[Recipient]) -> Recipient:
+def _recipient_for_address(address: str, people: list[Recipient]) -> Recipient:
     """Return the one of a member's people who has this email address, or else a reader of the main language."""
     for person in people:
         if person.email.lower() == address.lower():

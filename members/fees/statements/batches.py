@@ -6,7 +6,7 @@ from decimal import Decimal
 
 from cluster_portal.base.money import ZERO
 from members.fees.statements.camt import CamtEntry, CamtPart
-from members.fees.statements.values import amount_in, reference_in
+from members.fees.statements.values import parse_amount, parse_reference
 
 
 @dataclass(frozen=True)
@@ -25,7 +25,7 @@ class BankTransfer:
     is_lump: bool = False
 
 
-def transfers_of(entry: CamtEntry, total: Decimal) -> list[BankTransfer]:
+def split_entry_into_transfers(entry: CamtEntry, total: Decimal) -> list[BankTransfer]:
     """Return the payments of an entry whose amount is `total`.
 
     What the parts of a batch leave over becomes one more payment. If they exceed the total, none of their amounts can
@@ -33,44 +33,44 @@ def transfers_of(entry: CamtEntry, total: Decimal) -> list[BankTransfer]:
     """
     parts = entry["parts"]
     if not parts:
-        return [_lump(entry, parts, total)]
+        return [_build_lump_sum_transfer(entry, parts, total)]
     if len(parts) == 1:
-        only = _transfer(entry, parts[0], total)
-        is_lump = entry["is_batch"] and amount_in(parts[0]["amount"]) != total
+        only = _build_transfer(entry, parts[0], total)
+        is_lump = entry["is_batch"] and parse_amount(parts[0]["amount"]) != total
         return [replace(only, purpose=only.purpose or entry["remark"], is_lump=is_lump)]
 
-    amounts = [amount_in(part["amount"]) for part in parts]
+    amounts = [parse_amount(part["amount"]) for part in parts]
     without_amount = [part for part, amount in zip(parts, amounts, strict=True) if amount is None]
     rest = total - sum(amount for amount in amounts if amount)
     if rest < 0:
-        return [_lump(entry, parts, total)]
+        return [_build_lump_sum_transfer(entry, parts, total)]
     if len(without_amount) == 1:
         amounts[amounts.index(None)] = rest
         rest = ZERO
 
-    references = Counter(_reference(entry, part) for part in parts)
+    references = Counter(_transfer_reference(entry, part) for part in parts)
     transfers = []
     for position, (part, amount) in enumerate(zip(parts, amounts, strict=True), 1):
         if amount:
-            transfer = _transfer(entry, part, amount)
+            transfer = _build_transfer(entry, part, amount)
             if references[transfer.reference] > 1:
                 transfer = replace(transfer, position=position)
             transfers.append(transfer)
     if rest:
-        transfers.append(_lump(entry, without_amount, rest))
+        transfers.append(_build_lump_sum_transfer(entry, without_amount, rest))
     return transfers
 
 
-def _reference(entry: CamtEntry, part: CamtPart) -> str:
+def _transfer_reference(entry: CamtEntry, part: CamtPart) -> str:
     """Return the payment's own reference, or else the entry's, which may belong to a whole batch."""
-    return reference_in(part["reference"]) or reference_in(entry["reference"])
+    return parse_reference(part["reference"]) or parse_reference(entry["reference"])
 
 
-def _transfer(entry: CamtEntry, part: CamtPart, amount: Decimal) -> BankTransfer:
+def _build_transfer(entry: CamtEntry, part: CamtPart, amount: Decimal) -> BankTransfer:
     """Build a `BankTransfer` of this amount, with the payer and purpose from one part (`TxDtls`) of the entry."""
     return BankTransfer(
         amount=amount,
-        reference=_reference(entry, part),
+        reference=_transfer_reference(entry, part),
         payer_name=part["payer_name"],
         payer_iban=part["payer_iban"],
         payer_code=part["payer_code"],
@@ -80,11 +80,11 @@ def _transfer(entry: CamtEntry, part: CamtPart, amount: Decimal) -> BankTransfer
     )
 
 
-def _lump(entry: CamtEntry, parts: list[CamtPart], amount: Decimal) -> BankTransfer:
+def _build_lump_sum_transfer(entry: CamtEntry, parts: list[CamtPart], amount: Decimal) -> BankTransfer:
     """Build one `BankTransfer` for parts that cannot be told apart, joining their payers' names and purposes."""
     return BankTransfer(
         amount=amount,
-        reference=reference_in(entry["reference"]),
+        reference=parse_reference(entry["reference"]),
         payer_name="; ".join(dict.fromkeys(part["payer_name"] for part in parts if part["payer_name"])),
         purpose="; ".join(part["purpose"] for part in parts if part["purpose"]) or entry["remark"],
         is_lump=entry["is_batch"],

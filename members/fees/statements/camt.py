@@ -88,9 +88,9 @@ class CamtFile(TypedDict):
     not_booked: int
 
 
-def extract(content: bytes, ibans: Collection[str]) -> CamtFile:
+def extract_statements(content: bytes, ibans: Collection[str]) -> CamtFile:
     """Return the file's sections and credits for these IBANs. Exit with an `EXIT_*` status if the file is refused."""
-    root = _parse(_decode(content))
+    root = _parse_xml(_decode(content))
     sections = [
         (message, section)
         for tag, section_tag in SECTIONS.items()
@@ -103,29 +103,37 @@ def extract(content: bytes, ibans: Collection[str]) -> CamtFile:
         sys.exit(EXIT_TOO_MANY)
 
     found = CamtFile(sections=[], other_account="", other_accounts=0, other_currencies=0, not_booked=0)
-    headers = {message: {path: _text(message, f"GrpHdr/{path}") for path in HEADER} for message in dict(sections)}
+    headers = {
+        message: {path: _first_text_at_paths(message, f"GrpHdr/{path}") for path in HEADER}
+        for message in dict(sections)
+    }
     entries_before = 0
     for message, section in sections:
         entries = section.findall("Ntry")
-        named = _account(section, "Acct")
+        named = _account_number(section, "Acct")
         # An account without an IBAN is named by its national number, which is the IBAN less four characters.
         account = next((iban for iban in ibans if named in (iban, iban[4:])), None)
         if account:
             header = headers[message]
-            is_last_page = _text(section, "StmtPgntn/LastPgInd", "RptPgntn/LastPgInd") or header["MsgPgntn/LastPgInd"]
+            is_last_page = (
+                _first_text_at_paths(section, "StmtPgntn/LastPgInd", "RptPgntn/LastPgInd")
+                or header["MsgPgntn/LastPgInd"]
+            )
             found["sections"].append(
                 CamtSection(
                     account=account,
-                    name=_text(section, "Id"),
+                    name=_first_text_at_paths(section, "Id"),
                     is_notification=section.tag == "Ntfctn",
-                    currency=_text(section, "Acct/Ccy")[:3].upper(),
-                    page=(_text(section, "StmtPgntn/PgNb", "RptPgntn/PgNb") or header["MsgPgntn/PgNb"])[:5],
+                    currency=_first_text_at_paths(section, "Acct/Ccy")[:3].upper(),
+                    page=(_first_text_at_paths(section, "StmtPgntn/PgNb", "RptPgntn/PgNb") or header["MsgPgntn/PgNb"])[
+                        :5
+                    ],
                     has_next_page=is_last_page.lower() in ("false", "0"),
-                    created=(_text(section, "CreDtTm") or header["CreDtTm"])[:40],
-                    start=_text(section, "FrToDt/FrDtTm"),
-                    end=_text(section, "FrToDt/ToDtTm"),
-                    days=sorted({_booked(entry)[:10] for entry in entries if _is_booked(entry)}),
-                    entries=_credits(entries, entries_before + 1, account, found),
+                    created=(_first_text_at_paths(section, "CreDtTm") or header["CreDtTm"])[:40],
+                    start=_first_text_at_paths(section, "FrToDt/FrDtTm"),
+                    end=_first_text_at_paths(section, "FrToDt/ToDtTm"),
+                    days=sorted({_booking_date(entry)[:10] for entry in entries if _is_booked(entry)}),
+                    entries=_extract_credits(entries, entries_before + 1, account, found),
                 )
             )
         else:
@@ -148,7 +156,7 @@ def _decode(content: bytes) -> str:
     return content.removeprefix("\ufeff".encode()).decode("windows-1257", "replace")
 
 
-def _parse(text: str) -> Element:
+def _parse_xml(text: str) -> Element:
     """Return the root of the XML text. Its tags have no namespace, since that only names the version."""
     builder = TreeBuilder()
     depth = 0
@@ -181,13 +189,13 @@ def _parse(text: str) -> Element:
     return builder.close()
 
 
-def _credits(entries: list[Element], first_number: int, account: str, found: CamtFile) -> list[CamtEntry]:
+def _extract_credits(entries: list[Element], first_number: int, account: str, found: CamtFile) -> list[CamtEntry]:
     """Return the booked credits in euros and their reversals, and count in `found` what is skipped."""
     credits = []
     for number, entry in enumerate(entries, first_number):
         amount = entry.find("Amt")
-        direction = _text(entry, "CdtDbtInd").upper()
-        is_reversal = _text(entry, "RvslInd").lower() in ("true", "1")
+        direction = _first_text_at_paths(entry, "CdtDbtInd").upper()
+        is_reversal = _first_text_at_paths(entry, "RvslInd").lower() in ("true", "1")
         if amount is None or not amount.get("Ccy") or direction not in ("CRDT", "DBIT"):
             sys.exit(EXIT_DAMAGED)
         if not _is_in_euros(amount):
@@ -196,10 +204,10 @@ def _credits(entries: list[Element], first_number: int, account: str, found: Cam
         parts = entry.findall("NtryDtls/TxDtls")
         returned_parts = []
         if direction == "DBIT" and not is_reversal:
-            if _is_return(entry) or (parts and all(map(_is_return, parts))):
+            if _is_returned_transfer(entry) or (parts and all(map(_is_returned_transfer, parts))):
                 is_reversal = True
             else:
-                returned_parts = [part for part in parts if _is_return(part)]
+                returned_parts = [part for part in parts if _is_returned_transfer(part)]
         # A credit that is a reversal brings back the cluster's own payment, so it is no fee.
         if direction != ("DBIT" if is_reversal else "CRDT") and not returned_parts:
             continue
@@ -209,39 +217,42 @@ def _credits(entries: list[Element], first_number: int, account: str, found: Cam
         if returned_parts:
             credits += _returns_in_batch(entry, returned_parts, number, account)
             continue
-        is_batch = len(parts) > 1 or _text(entry, "NtryDtls/Btch/NbOfTxs").lstrip("0") not in ("", "1")
+        is_batch = len(parts) > 1 or _first_text_at_paths(entry, "NtryDtls/Btch/NbOfTxs").lstrip("0") not in ("", "1")
         if len(parts) > 1:
             # A batch of credits can hold debits too, such as the bank's charge.
-            parts = [part for part in parts if _text(part, "CdtDbtInd").upper() in ("", direction)]
+            parts = [part for part in parts if _first_text_at_paths(part, "CdtDbtInd").upper() in ("", direction)]
         credits.append(
             CamtEntry(
                 number=number,
-                reference=_text(entry, "AcctSvcrRef"),
-                booked=_booked(entry),
-                amount=_text(entry, "Amt"),
+                reference=_first_text_at_paths(entry, "AcctSvcrRef"),
+                booked=_booking_date(entry),
+                amount=_first_text_at_paths(entry, "Amt"),
                 is_reversal=is_reversal,
                 is_batch=is_batch,
-                remark=_text(entry, "AddtlNtryInf"),
-                parts=[_part(part, account, is_reversal) for part in parts],
+                remark=_first_text_at_paths(entry, "AddtlNtryInf"),
+                parts=[_parse_transaction_details(part, account, is_reversal) for part in parts],
             )
         )
     return credits
 
 
-def _is_return(element: Element) -> bool:
+def _is_returned_transfer(element: Element) -> bool:
     """Return whether a debit, or one part of it, sends a transfer back to its payer."""
-    return element.find("RtrInf") is not None or _text(element, "BkTxCd/Domn/Fmly/SubFmlyCd").upper() == "RRTN"
+    return (
+        element.find("RtrInf") is not None
+        or _first_text_at_paths(element, "BkTxCd/Domn/Fmly/SubFmlyCd").upper() == "RRTN"
+    )
 
 
 def _returns_in_batch(entry: Element, returned: list[Element], number: int, account: str) -> list[CamtEntry]:
     """Return an entry for each returned transfer in a batch of debits. The batch's other parts may be wages."""
-    reference = _text(entry, "AcctSvcrRef")[:140]
-    booked = _booked(entry)[:50]
-    total = _text(entry, "Amt")[:50]
+    reference = _first_text_at_paths(entry, "AcctSvcrRef")[:140]
+    booked = _booking_date(entry)[:50]
+    total = _first_text_at_paths(entry, "Amt")[:50]
     returns = []
     for details in returned:
-        part = _part(details, account, is_reversal=True)
-        amount = part["amount"] or _text(details, "AmtDtls/InstdAmt/Amt[@Ccy='EUR']")
+        part = _parse_transaction_details(details, account, is_reversal=True)
+        amount = part["amount"] or _first_text_at_paths(details, "AmtDtls/InstdAmt/Amt[@Ccy='EUR']")
         returns.append(
             CamtEntry(
                 number=number,
@@ -258,46 +269,53 @@ def _returns_in_batch(entry: Element, returned: list[Element], number: int, acco
     return returns
 
 
-def _part(details: Element, account: str, is_reversal: bool) -> CamtPart:
+def _parse_transaction_details(details: Element, account: str, is_reversal: bool) -> CamtPart:
     """Copy the reference, amount, payer and purpose of one payment out of its `TxDtls` element."""
     payer = "RltdPties/Dbtr"
     # In a reversal, some banks keep the parties of the original payment, and others name the payer as the creditor.
-    names_another_debtor = _account(details, "RltdPties/DbtrAcct") not in ("", account)
-    if is_reversal and not names_another_debtor and _account(details, "RltdPties/CdtrAcct") not in ("", account):
+    names_another_debtor = _account_number(details, "RltdPties/DbtrAcct") not in ("", account)
+    if is_reversal and not names_another_debtor and _account_number(details, "RltdPties/CdtrAcct") not in ("", account):
         payer = "RltdPties/Cdtr"
     amounts = [*details.findall("Amt"), *details.findall("AmtDtls/TxAmt/Amt")]
     debtor = details.find("RltdPties/UltmtDbtr")
     party = details.find(payer)
-    if is_reversal and (party is None or _account(details, f"{payer}Acct") == account):
+    if is_reversal and (party is None or _account_number(details, f"{payer}Acct") == account):
         party = details.find("RltdPties/Cdtr")
     return CamtPart(
-        reference=_text(details, "Refs/AcctSvcrRef"),
-        amount=next((_text(amount, ".") for amount in amounts if _is_in_euros(amount)), ""),
-        payer_name=_name(party),
-        payer_iban=_account(details, f"{payer}Acct"),
-        payer_code=_company_code(party),
-        debtor_name=_name(debtor),
-        debtor_code=_company_code(debtor),
-        purpose=_purpose(details),
+        reference=_first_text_at_paths(details, "Refs/AcctSvcrRef"),
+        amount=next((_first_text_at_paths(amount, ".") for amount in amounts if _is_in_euros(amount)), ""),
+        payer_name=_party_name(party),
+        payer_iban=_account_number(details, f"{payer}Acct"),
+        payer_code=_party_company_code(party),
+        debtor_name=_party_name(debtor),
+        debtor_code=_party_company_code(debtor),
+        purpose=_payment_purpose(details),
     )
 
 
-def _name(party: Element | None) -> str:
+def _party_name(party: Element | None) -> str:
     """Return the name of a party to a payment, or "" if the file has none."""
     if party is None:
         return ""
-    return _text(party, "Nm", "Pty/Nm")
+    return _first_text_at_paths(party, "Nm", "Pty/Nm")
 
 
-def _company_code(party: Element | None) -> str:
+def _party_company_code(party: Element | None) -> str:
     """Return the company code of a party to a payment, or "" if the file has none."""
     if party is None:
         return ""
     codes = party.findall(".//OrgId/Othr")
-    return next((_text(code, "Id") for code in codes if _text(code, "SchmeNm/Cd") in ("COID", "")), "")
+    return next(
+        (
+            _first_text_at_paths(code, "Id")
+            for code in codes
+            if _first_text_at_paths(code, "SchmeNm/Cd") in ("COID", "")
+        ),
+        "",
+    )
 
 
-def _purpose(details: Element) -> str:
+def _payment_purpose(details: Element) -> str:
     """Return all that the payer wrote about a payment, or else the bank's remark."""
     purpose = ""
     for line in details.findall("RmtInf/Ustrd"):
@@ -305,11 +323,11 @@ def _purpose(details: Element) -> str:
         purpose += text if len(text) in FULL_LINES else f"{text} "
     for path in ("CdtrRefInf/Ref", "RfrdDocInf/Nb", "AddtlRmtInf"):
         for structured in details.findall(f"RmtInf/Strd/{path}"):
-            purpose += f" {_text(structured, '.')}"
-    return purpose.strip() or _text(details, "AddtlTxInf")
+            purpose += f" {_first_text_at_paths(structured, '.')}"
+    return purpose.strip() or _first_text_at_paths(details, "AddtlTxInf")
 
 
-def _text(element: Element, *paths: str) -> str:
+def _first_text_at_paths(element: Element, *paths: str) -> str:
     """Return the text at the first of these paths that has one, or "" if none has."""
     for path in paths:
         if text := element.findtext(path, "").strip():
@@ -317,9 +335,9 @@ def _text(element: Element, *paths: str) -> str:
     return ""
 
 
-def _account(element: Element, path: str) -> str:
+def _account_number(element: Element, path: str) -> str:
     """Return the number of the account at this path, in capitals and without spaces."""
-    number = _text(element, f"{path}/Id/IBAN", f"{path}/Id/Othr/Id")
+    number = _first_text_at_paths(element, f"{path}/Id/IBAN", f"{path}/Id/Othr/Id")
     return re.sub("[^A-Z0-9]", "", number.upper())[:34]
 
 
@@ -330,15 +348,15 @@ def _is_in_euros(amount: Element) -> bool:
 
 def _is_booked(entry: Element) -> bool:
     """Return whether the entry is final. Version 02 states that directly, and version 08 as a code."""
-    return _text(entry, "Sts", "Sts/Cd").upper() == "BOOK"
+    return _first_text_at_paths(entry, "Sts", "Sts/Cd").upper() == "BOOK"
 
 
-def _booked(entry: Element) -> str:
+def _booking_date(entry: Element) -> str:
     """Return the date or time at which the entry was booked. A notification may state only the value date."""
-    return _text(entry, "BookgDt/Dt", "BookgDt/DtTm", "ValDt/Dt", "ValDt/DtTm")
+    return _first_text_at_paths(entry, "BookgDt/Dt", "BookgDt/DtTm", "ValDt/Dt", "ValDt/DtTm")
 
 
 if __name__ == "__main__":
     # The tree lives until the process ends, so searching it for garbage would only take time.
     gc.disable()
-    print(json.dumps(extract(sys.stdin.buffer.read(), sys.argv[1:])))
+    print(json.dumps(extract_statements(sys.stdin.buffer.read(), sys.argv[1:])))

@@ -7,7 +7,7 @@ from itertools import combinations
 
 from cluster_portal.base.money import ZERO
 from members.fees.statements.findings import WEEK, Booking, EntryFinding, Receipt
-from members.fees.statements.ledger_snapshot import Books
+from members.fees.statements.ledger_snapshot import LedgerSnapshot
 from members.models import Fee
 
 YEAR = timedelta(days=366)
@@ -17,7 +17,7 @@ COMPARED = 6
 HandPayments = tuple[Receipt, ...]
 
 
-def offer_bookings(findings: Sequence[EntryFinding], books: Books) -> None:
+def add_booking_options(findings: Sequence[EntryFinding], books: LedgerSnapshot) -> None:
     """Give each credit that is not ticked the `bookings` from which the coordinator chooses."""
     credits = [finding for finding in findings if not finding.is_reversal]
     left = {fee: fee.left for fee in books.fees.values()}
@@ -26,13 +26,15 @@ def offer_bookings(findings: Sequence[EntryFinding], books: Books) -> None:
             for fee, amount in credit.preselected.shares:
                 left[fee] -= amount
     for credit in credits:
-        if credit.members and not credit.is_sure:
-            targets = _targets(credit, books, left)
-            credit.bookings = list(_replacing_bookings(credit, targets, books, left))
-            credit.bookings += [book_credit(credit, fees, left) for fees in targets]
+        if credit.members and not credit.is_certain_match:
+            targets = _candidate_fees(credit, books, left)
+            credit.bookings = list(_bookings_replacing_payments(credit, targets, books, left))
+            credit.bookings += [build_credit_booking(credit, fees, left) for fees in targets]
 
 
-def unconfirmed_payments(credit: EntryFinding, member_pks: Iterable[int], books: Books) -> list[Receipt]:
+def unconfirmed_manual_payments(
+    credit: EntryFinding, member_pks: Iterable[int], books: LedgerSnapshot
+) -> list[Receipt]:
     """Return the members' payments by hand that no statement has confirmed, unless they were refunded well before."""
     return [
         payment
@@ -42,7 +44,7 @@ def unconfirmed_payments(credit: EntryFinding, member_pks: Iterable[int], books:
     ]
 
 
-def book_credit(
+def build_credit_booking(
     credit: EntryFinding,
     fees: Sequence[Fee],
     left: dict[Fee, Decimal],
@@ -65,13 +67,13 @@ def book_credit(
     return Booking(shares, sum(room.values(), ZERO) - credit.amount, replaces, is_part)
 
 
-def _targets(credit: EntryFinding, books: Books, left: dict[Fee, Decimal]) -> list[list[Fee]]:
+def _candidate_fees(credit: EntryFinding, books: LedgerSnapshot, left: dict[Fee, Decimal]) -> list[list[Fee]]:
     """Return each fee, or list of fees, that the credit may be for."""
     if credit.assigned:
         return [[credit.assigned]]
     named = list(credit.clues.fees)
     targets = []
-    if len({fee.member_id for fee, _amount in book_credit(credit, named, left).shares}) > 1:
+    if len({fee.member_id for fee, _amount in build_credit_booking(credit, named, left).shares}) > 1:
         targets.append(named)
     for member_pk in credit.members:
         its_named = [fee for fee in named if fee.member_id == member_pk]
@@ -82,7 +84,7 @@ def _targets(credit: EntryFinding, books: Books, left: dict[Fee, Decimal]) -> li
         if asked_for != its_named and len(still_open) > 1 and credit.amount == sum(left[fee] for fee in still_open):
             targets.append(still_open)
         elif not its_named:
-            targets += [[fee] for fee in books.open_fees(member_pk)]
+            targets += [[fee] for fee in books.unpaid_fees_or_latest(member_pk)]
         elif credit.amount <= sum(left[fee] for fee in its_named):
             targets.append(its_named)
         else:
@@ -91,27 +93,27 @@ def _targets(credit: EntryFinding, books: Books, left: dict[Fee, Decimal]) -> li
     return targets
 
 
-def _replacing_bookings(
-    credit: EntryFinding, targets: list[list[Fee]], books: Books, left: dict[Fee, Decimal]
+def _bookings_replacing_payments(
+    credit: EntryFinding, targets: list[list[Fee]], books: LedgerSnapshot, left: dict[Fee, Decimal]
 ) -> Iterator[Booking]:
     """Yield the bookings in which the credit is money that was recorded by hand."""
     possible_fees = {fee for fees in targets for fee in fees}
     payments = [
         payment
-        for payment in unconfirmed_payments(credit, credit.members, books)
+        for payment in unconfirmed_manual_payments(credit, credit.members, books)
         if credit.entry.day - payment.recorded_on <= YEAR or not possible_fees.isdisjoint(payment.standing)
     ]
     payments.sort(key=lambda payment: abs(payment.day - credit.entry.day))
-    for group in _groups(payments, credit.amount):
-        fees = _fees_when_replacing(credit, group, left)
+    for group in _replaceable_payment_groups(payments, credit.amount):
+        fees = _fees_for_replacing_credit(credit, group, left)
         if len(group) == 1 and group[0].received > credit.amount:
-            yield book_credit(credit, fees, left, group, is_part=True)
+            yield build_credit_booking(credit, fees, left, group, is_part=True)
         # If the bank's amount is all that came in, no more than that can have gone back.
         if sum(payment.returned for payment in group) <= credit.amount:
-            yield book_credit(credit, fees, left, group)
+            yield build_credit_booking(credit, fees, left, group)
 
 
-def _groups(payments: Sequence[Receipt], amount: Decimal) -> list[HandPayments]:
+def _replaceable_payment_groups(payments: Sequence[Receipt], amount: Decimal) -> list[HandPayments]:
     """Return the groups of payments by hand that a credit may stand for. Those of its amount come first."""
     groups: list[HandPayments] = [(payment,) for payment in payments if payment.received == amount]
     others = [payment for payment in payments if payment.received != amount][:COMPARED]
@@ -123,7 +125,7 @@ def _groups(payments: Sequence[Receipt], amount: Decimal) -> list[HandPayments]:
     return groups + [(payment,) for payment in others]
 
 
-def _fees_when_replacing(credit: EntryFinding, payments: HandPayments, left: dict[Fee, Decimal]) -> list[Fee]:
+def _fees_for_replacing_credit(credit: EntryFinding, payments: HandPayments, left: dict[Fee, Decimal]) -> list[Fee]:
     """Return the fees of a credit that replaces these payments: those that it names if they fit, or else theirs."""
     if credit.assigned and left[credit.assigned]:
         return [credit.assigned]

@@ -50,13 +50,13 @@ def statement_xml(
     header = SubElement(message, "GrpHdr")
     statement = SubElement(message, statement_tag)
     for element, name_tag in ((header, "MsgId"), (statement, "Id")):
-        _add(element, name_tag, f"EXAMPLE-{last_day}")
-        _add(element, "CreDtTm", f"{last_day}T23:59:59")
+        _add_nested_elements(element, name_tag, f"EXAMPLE-{last_day}")
+        _add_nested_elements(element, "CreDtTm", f"{last_day}T23:59:59")
     if period:
         covered = SubElement(statement, "FrToDt")
-        _add(covered, "FrDtTm", f"{period[0]}T00:00:00")
-        _add(covered, "ToDtTm", f"{period[1]}T23:59:59")
-    _add(statement, "Acct/Id/IBAN", iban)
+        _add_nested_elements(covered, "FrDtTm", f"{period[0]}T00:00:00")
+        _add_nested_elements(covered, "ToDtTm", f"{period[1]}T23:59:59")
+    _add_nested_elements(statement, "Acct/Id/IBAN", iban)
     for entry in entries:
         _add_entry(statement, entry, version)
     indent(document, " ")
@@ -66,32 +66,34 @@ def statement_xml(
 def _add_entry(statement: Element, entry: ExampleEntry, version: int) -> None:
     """Add an entry with the details of its payments."""
     element = SubElement(statement, "Ntry")
-    _add(element, "Amt", f"{abs(entry.amount):.2f}", Ccy=entry.currency)
-    _add(element, "CdtDbtInd", "DBIT" if entry.amount < 0 else "CRDT")
-    _add(element, "RvslInd", "true" if entry.is_reversal else "")
-    _add(element, "Sts" if version == 2 else "Sts/Cd", "BOOK" if entry.is_booked else "PDNG")
-    _add(element, "BookgDt/Dt", entry.day.isoformat())
-    _add(element, "AcctSvcrRef", entry.reference)
+    _add_nested_elements(element, "Amt", f"{abs(entry.amount):.2f}", Ccy=entry.currency)
+    _add_nested_elements(element, "CdtDbtInd", "DBIT" if entry.amount < 0 else "CRDT")
+    _add_nested_elements(element, "RvslInd", "true" if entry.is_reversal else "")
+    _add_nested_elements(element, "Sts" if version == 2 else "Sts/Cd", "BOOK" if entry.is_booked else "PDNG")
+    _add_nested_elements(element, "BookgDt/Dt", entry.day.isoformat())
+    _add_nested_elements(element, "AcctSvcrRef", entry.reference)
     all_details = SubElement(element, "NtryDtls")
     role = "Cdtr" if entry.amount < 0 and not entry.is_reversal else "Dbtr"
     for part in entry.parts or [entry]:
         details = SubElement(all_details, "TxDtls")
         if entry.parts:
-            _add(details, "Refs/AcctSvcrRef", part.reference)
-            _add(details, "AmtDtls/TxAmt/Amt" if version == 2 else "Amt", f"{abs(part.amount):.2f}", Ccy=part.currency)
+            _add_nested_elements(details, "Refs/AcctSvcrRef", part.reference)
+            _add_nested_elements(
+                details, "AmtDtls/TxAmt/Amt" if version == 2 else "Amt", f"{abs(part.amount):.2f}", Ccy=part.currency
+            )
         parties = SubElement(details, "RltdPties")
         party = SubElement(parties, role)
         if version != 2:
             party = SubElement(party, "Pty")
-        _add(party, "Nm", part.payer_name)
+        _add_nested_elements(party, "Nm", part.payer_name)
         if part.payer_code:
-            _add(party, "Id/OrgId/Othr/Id", part.payer_code)
-            _add(party.findall("Id/OrgId/Othr")[0], "SchmeNm/Cd", "COID")
-        _add(parties, f"{role}Acct/Id/IBAN", part.payer_iban)
-        _add(details, "RmtInf/Ustrd", part.purpose)
+            _add_nested_elements(party, "Id/OrgId/Othr/Id", part.payer_code)
+            _add_nested_elements(party.findall("Id/OrgId/Othr")[0], "SchmeNm/Cd", "COID")
+        _add_nested_elements(parties, f"{role}Acct/Id/IBAN", part.payer_iban)
+        _add_nested_elements(details, "RmtInf/Ustrd", part.purpose)
 
 
-def _add(parent: Element, path: str, text: str, **attributes: str) -> None:
+def _add_nested_elements(parent: Element, path: str, text: str, **attributes: str) -> None:
     """Add the nested elements of this path with the text in the innermost, or nothing if the text is empty."""
     if not text:
         return

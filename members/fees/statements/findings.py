@@ -19,7 +19,7 @@ MONTH = timedelta(days=31)
 Item = TypeVar("Item", bound=Hashable)
 
 
-class Ground(Enum):
+class MatchReason(Enum):
     """The best reason for which an entry points to a member."""
 
     NOTICE = auto()
@@ -60,7 +60,7 @@ class Dismissal(StrEnum):
 class Clues:
     """What an entry itself says about its fees and its member. Members are given by their primary keys."""
 
-    ground: Ground | None = None
+    ground: MatchReason | None = None
     # The purpose names the notices or invoices of these fees.
     fees: Sequence[Fee] = ()
     # The entry points to these members. Those that its purpose names come first.
@@ -69,7 +69,7 @@ class Clues:
     payers: Set[int] = frozenset()
 
 
-class Lookalike(NamedTuple):
+class PossibleDuplicate(NamedTuple):
     """Money in the books that an entry with an unknown key may repeat."""
 
     # This is the key of a stored entry, or the primary key of a refund that was recorded by hand.
@@ -112,7 +112,7 @@ class Receipt:
         return self.remaining + self.returned
 
     @property
-    def reversible(self) -> Decimal:
+    def reversible_amount(self) -> Decimal:
         """Return what the bank can take back. For a credit that is not stored yet, that is its whole amount."""
         if isinstance(self.entry, StatementEntry):
             return self.entry.amount
@@ -165,7 +165,7 @@ class EntryFinding:
     assigned: Fee | None = None
     doubt: Doubt | None = None
     # The likeliest comes first.
-    lookalikes: Sequence[Lookalike] = ()
+    lookalikes: Sequence[PossibleDuplicate] = ()
     # The coordinator gave this answer when an earlier statement showed the entry.
     dismissal: Dismissal | None = None
     # The bank reverses this credit in the same file. The two are recorded together or not at all.
@@ -184,12 +184,12 @@ class EntryFinding:
         return [entry for entry in (self.entry, self.reversal) if entry]
 
     @property
-    def lookalike(self) -> Lookalike | None:
+    def possible_duplicate(self) -> PossibleDuplicate | None:
         """Return the money in the books that the entry most likely repeats, if it may repeat any."""
         return self.lookalikes[0] if self.lookalikes else None
 
     @property
-    def is_sure(self) -> bool:
+    def is_certain_match(self) -> bool:
         """Return whether the entry is a match, which needs no answer from the coordinator."""
         return self.preselected is not None
 
@@ -223,7 +223,7 @@ class ClueIndex(Generic[Item]):
         for clue in self._clues.pop(item):
             del self._items[clue][item]
 
-    def latest(self, clues: Iterable[Hashable], most: int) -> list[Item]:
+    def find_latest_by_clues(self, clues: Iterable[Hashable], most: int) -> list[Item]:
         """Return the items that were added last under the first of these clues that has any."""
         for clue in clues:
             if items := self._items.get(clue):

@@ -13,7 +13,9 @@ from decimal import Decimal
 START_OF_DAY = time(0, 1)
 
 
-def first_key(account: str, reference: str, day: date, amount: Decimal, payer_iban: str, position: int) -> str:
+def first_occurrence_key(
+    account: str, reference: str, day: date, amount: Decimal, payer_iban: str, position: int
+) -> str:
     """Return the key of the day's first payment with these facts.
 
     `position` counts from 1 in a batch whose parts share a reference. It is 0 for any other payment, so that a part
@@ -23,7 +25,7 @@ def first_key(account: str, reference: str, day: date, amount: Decimal, payer_ib
     return hashlib.sha256(json.dumps(facts).encode()).hexdigest()
 
 
-def next_key(key: str) -> str:
+def next_occurrence_key(key: str) -> str:
     """Return the key of the next payment of that day that has all the same facts."""
     return hashlib.sha256(key.encode()).hexdigest()
 
@@ -46,7 +48,7 @@ class Coverage:
         """Return whether earlier payments of this day may be missing, so that equal ones cannot be counted."""
         return self.is_notification or self.page > 1 or self.starts_during(day)
 
-    def follows(self, earlier: "Coverage", day: date) -> bool:
+    def continues_statement(self, earlier: "Coverage", day: date) -> bool:
         """Return whether the statement goes on with this day where the earlier one stopped, and repeats nothing."""
         if self.page > earlier.page:
             return True
@@ -57,20 +59,20 @@ class Coverage:
         return self.starts_during(day) and earlier.end <= self.start
 
 
-class EqualPayments:
+class EqualPaymentCounter:
     """A counter that gives each of a file's equal payments its own key, and a repeated payment the same key again."""
 
     def __init__(self) -> None:
         """Create a counter that has seen no payment yet."""
         self.latest: dict[str, tuple[Coverage, str]] = {}
 
-    def key_for(self, first: str, coverage: Coverage, day: date, *, has_reference: bool) -> str:
-        """Return the key of the file's next payment, given its `first_key` and the statement that lists it."""
+    def assign_key(self, first: str, coverage: Coverage, day: date, *, has_reference: bool) -> str:
+        """Return the key of the file's next payment, given its `first_occurrence_key` and its statement."""
         key = first
         if first in self.latest:
             earlier, earlier_key = self.latest[first]
             # A reference that comes again in another statement names the same payment.
-            if coverage is earlier or (not has_reference and coverage.follows(earlier, day)):
-                key = next_key(earlier_key)
+            if coverage is earlier or (not has_reference and coverage.continues_statement(earlier, day)):
+                key = next_occurrence_key(earlier_key)
         self.latest[first] = (coverage, key)
         return key

@@ -8,7 +8,7 @@ from hashlib import sha256
 from django.utils import timezone
 
 from cluster_portal.base.money import ZERO
-from members.fees.statements.findings import WEEK, Lookalike, Receipt
+from members.fees.statements.findings import WEEK, PossibleDuplicate, Receipt
 from members.fees.statements.reading import StatementEntry
 from members.models import (
     BankEntry,
@@ -25,7 +25,7 @@ _FEE_COLUMNS = ("member", "year", "kind", "amount", "paid", "due_on", "invoice_n
 _MEMBER_COLUMNS = ("name", "legal_name", "company_code", "number")
 
 
-class Books:
+class LedgerSnapshot:
     """All fees, notices, payments and stored entries of bank statements at one moment."""
 
     def __init__(self) -> None:
@@ -59,7 +59,7 @@ class Books:
         self.credits: dict[str, Receipt] = {}
         # These are the payments and the refunds that were recorded by hand, by the primary key of their member.
         self.by_hand: dict[int, list[Receipt]] = defaultdict(list)
-        self.refunds: dict[int, list[Lookalike]] = defaultdict(list)
+        self.refunds: dict[int, list[PossibleDuplicate]] = defaultdict(list)
         self._entries_by_pk: dict[int | None, BankEntry] = {entry.pk: entry for entry in self.entries.values()}
         self._receipts: dict[int, Receipt] = {}
         cancelled_pks = {payment.cancels_id for payment in payments}
@@ -67,7 +67,7 @@ class Books:
             if not payment.cancels_id and payment.pk not in cancelled_pks:
                 self._add_payment(payment)
         for replacement in replacements:
-            self._pass_on_refund(replacement)
+            self._count_refund_with_credit(replacement)
 
         # Payments and notices are never changed or deleted, so their numbers tell whether there are new ones.
         amounts = [(fee.pk, fee.member_id, fee.amount) for fee in self.fees.values()]
@@ -100,9 +100,11 @@ class Books:
             if entry:
                 receipt.is_reversed_by_bank |= -entry.amount >= receipt.amount
             else:
-                self.refunds[fee.member_id].append(Lookalike(str(payment.pk), payment.day, payment.amount, [fee]))
+                self.refunds[fee.member_id].append(
+                    PossibleDuplicate(str(payment.pk), payment.day, payment.amount, [fee])
+                )
 
-    def _pass_on_refund(self, replacement: ReplacedPayment) -> None:
+    def _count_refund_with_credit(self, replacement: ReplacedPayment) -> None:
         """Count the refunded part of a payment by hand with the credit that has replaced the payment."""
         entry = self._entries_by_pk[replacement.bank_entry_id]
         payment = self._receipts[replacement.payment_id]
@@ -115,30 +117,30 @@ class Books:
         credit.standing.setdefault(fee, ZERO)
         credit.is_reversed_by_bank |= payment.is_reversed_by_bank
 
-    def fees_with(self, key: str) -> list[Fee]:
+    def fees_paid_by_entry(self, key: str) -> list[Fee]:
         """Return the fees for which a stored entry is recorded, without those from which it was moved or undone."""
         return [fee for fee, amount in self.assigned_to[key].items() if amount]
 
-    def was_left_out(self, entry: StatementEntry) -> bool:
+    def was_dismissed_or_unanswered(self, entry: StatementEntry) -> bool:
         """Return whether an earlier review has dismissed the entry, or left it unanswered."""
-        return any(entry.is_booked_as(key, day) for key, day in self._left_out.get(entry.amount, {}).items())
+        return any(entry.is_same_payment(key, day) for key, day in self._left_out.get(entry.amount, {}).items())
 
-    def is_another_reversal(self, refund: Lookalike, entry: StatementEntry) -> bool:
+    def is_refund_for_other_reversal(self, refund: PossibleDuplicate, entry: StatementEntry) -> bool:
         """Return whether a review has taken the refund for a reversal that this entry cannot repeat."""
         taken_for = [row for row in self.dismissed.values() if row.duplicate_of == refund.identity]
-        may_be_same = (abs(row.day - entry.day) <= WEEK or entry.is_booked_as(row.key, row.day) for row in taken_for)
+        may_be_same = (abs(row.day - entry.day) <= WEEK or entry.is_same_payment(row.key, row.day) for row in taken_for)
         return bool(taken_for) and not any(may_be_same)
 
-    def lookalike(self, identity: str) -> Lookalike | None:
-        """Return the stored entry or the refund with this `Lookalike.identity`, unless it has been undone."""
-        if fees := self.fees_with(identity):
+    def possible_duplicate(self, identity: str) -> PossibleDuplicate | None:
+        """Return the stored entry or the refund with this `PossibleDuplicate.identity`, unless it has been undone."""
+        if fees := self.fees_paid_by_entry(identity):
             entry = self.entries[identity]
-            return Lookalike(identity, entry.day, entry.amount, fees)
+            return PossibleDuplicate(identity, entry.day, entry.amount, fees)
         return next(
             (refund for refunds in self.refunds.values() for refund in refunds if refund.identity == identity), None
         )
 
-    def open_fees(self, member_pk: int) -> list[Fee]:
+    def unpaid_fees_or_latest(self, member_pk: int) -> list[Fee]:
         """Return the member's unpaid fees, the oldest first. If it owes nothing, return its latest fee."""
         fees = self.fees_of.get(member_pk, [])
         return [fee for fee in fees if fee.left] or [fee for fee in fees if fee.amount][-1:] or fees[-1:]

@@ -12,9 +12,9 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.dates import short_date
 from members.fees.statements.camt import CamtSection
 from members.fees.statements.keys import START_OF_DAY
-from members.fees.statements.values import BANKS_ZONE, day_in, has_time, moment_in
+from members.fees.statements.values import BANKS_ZONE, has_time, parse_bank_date, parse_bank_datetime
 from members.models import Fee, FeeSettings, PaymentNotice, StatementPeriod
-from members.models.tariff import in_groups_of_four
+from members.models.tariff import format_iban
 
 DAY = timedelta(days=1)
 # Banks end a whole day at 23:59 or some seconds later.
@@ -35,13 +35,13 @@ class AccountPeriod(NamedTuple):
     end: datetime
 
 
-def periods_of(sections: Sequence[CamtSection]) -> list[AccountPeriod]:
+def covered_periods(sections: Sequence[CamtSection]) -> list[AccountPeriod]:
     """Return the times for which a file lists every entry. A notification (camt.054) promises that for no time."""
     statements = [section for section in sections if not section["is_notification"] and section["currency"] in EUROS]
     pages = {page_number(section) for section in statements}
     has_last_page = any(not section["has_next_page"] for section in statements)
     has_all_pages = has_last_page and len(pages) >= max(pages)
-    return _joined(filter(None, (_period_of(section, has_all_pages) for section in statements)))
+    return _merge_periods(filter(None, (_statement_period(section, has_all_pages) for section in statements)))
 
 
 def page_number(section: CamtSection) -> int:
@@ -51,12 +51,12 @@ def page_number(section: CamtSection) -> int:
     return 1
 
 
-def _period_of(section: CamtSection, has_all_pages: bool) -> AccountPeriod | None:
+def _statement_period(section: CamtSection, has_all_pages: bool) -> AccountPeriod | None:
     """Return the time that one statement covers: the period that it states, or else the days of its entries."""
-    days = [day for text in section["days"] if (day := day_in(text))]
-    start = _rounded_moment(section["start"])
-    end = _rounded_moment(section["end"])
-    last_day = day_in(section["end"])
+    days = [day for text in section["days"] if (day := parse_bank_date(text))]
+    start = _parse_time_snapped_to_midnight(section["start"])
+    end = _parse_time_snapped_to_midnight(section["end"])
+    last_day = parse_bank_date(section["end"])
     # Some banks mean a whole day by its first moment. An entry of that day proves it.
     if last_day and (not has_time(section["end"]) or (end == _midnight(last_day) and last_day in days)):
         end = _midnight(last_day + DAY)
@@ -73,7 +73,7 @@ def _period_of(section: CamtSection, has_all_pages: bool) -> AccountPeriod | Non
         return None
 
     # A statement that is ordered up to today states the end of the day, but knows nothing after it was made.
-    created = _rounded_moment(section["created"])
+    created = _parse_time_snapped_to_midnight(section["created"])
     if created and created > start:
         end = min(end, created)
     end = min(end, timezone.localtime(timezone=BANKS_ZONE))
@@ -82,9 +82,9 @@ def _period_of(section: CamtSection, has_all_pages: bool) -> AccountPeriod | Non
     return AccountPeriod(section["account"], start, end)
 
 
-def _rounded_moment(text: str) -> datetime | None:
+def _parse_time_snapped_to_midnight(text: str) -> datetime | None:
     """Return the time in the text, or midnight if it is within a minute of that."""
-    moment = moment_in(text)
+    moment = parse_bank_datetime(text)
     if moment is None:
         return None
     if moment.time() <= START_OF_DAY:
@@ -99,7 +99,7 @@ def _midnight(day: date) -> datetime:
     return datetime.combine(day, time.min, BANKS_ZONE)
 
 
-def _joined(periods: Iterable[AccountPeriod]) -> list[AccountPeriod]:
+def _merge_periods(periods: Iterable[AccountPeriod]) -> list[AccountPeriod]:
     """Return the periods by account and time, with those that overlap or touch joined into one."""
     joined: list[AccountPeriod] = []
     for period in sorted(periods):
@@ -122,7 +122,7 @@ def _stored_periods(fee_settings: FeeSettings) -> list[AccountPeriod]:
 def store_periods(new: Sequence[AccountPeriod]) -> None:
     """Note that statements now cover these times too. The caller must hold the ledger's lock."""
     fee_settings = FeeSettings.objects.get()
-    periods = _joined([*_stored_periods(fee_settings), *new])
+    periods = _merge_periods([*_stored_periods(fee_settings), *new])
     StatementPeriod.objects.all().delete()
     StatementPeriod.objects.bulk_create(StatementPeriod(**period._asdict()) for period in periods)
     if ends := [period.end for period in periods if period.iban == fee_settings.iban]:
@@ -143,7 +143,7 @@ def find_gaps(fee_settings: FeeSettings, new: Sequence[AccountPeriod] = ()) -> l
 
     The account of an unpaid notice must also be covered from that notice up to the last day of any statement.
     """
-    periods = _joined([*_stored_periods(fee_settings), *new])
+    periods = _merge_periods([*_stored_periods(fee_settings), *new])
     if not periods:
         return []
     gaps = [AccountPeriod(one.iban, one.end, later.start) for one, later in pairwise(periods) if one.iban == later.iban]
@@ -172,6 +172,6 @@ def gap_warnings(fee_settings: FeeSettings, new: Sequence[AccountPeriod] = ()) -
             warning = message % {"first": short_date(first), "last": short_date(last)}
         if gap.iban != fee_settings.iban:
             hint = _("If this account is closed or was mistyped, send its unpaid notices again.")
-            warning = f"{in_groups_of_four(gap.iban)}: {warning} {hint}"
+            warning = f"{format_iban(gap.iban)}: {warning} {hint}"
         warnings.append(warning)
     return warnings

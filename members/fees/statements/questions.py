@@ -7,21 +7,21 @@ from itertools import product
 from django.db.models import Prefetch
 from django.utils.translation import gettext as _
 
-from members.fees.notices import some_names
+from members.fees.notices import format_short_member_list
 from members.fees.statements.findings import Dismissal, Doubt, EntryFinding
-from members.fees.statements.keys import next_key
-from members.fees.statements.ledger_snapshot import Books
+from members.fees.statements.keys import next_occurrence_key
+from members.fees.statements.ledger_snapshot import LedgerSnapshot
 from members.models import BankEntry, DismissedEntry, Fee, Member, Payment, UnansweredEntry
 
 
-def recall_dismissals(findings: Sequence[EntryFinding], keys: Set[str], books: Books) -> None:
+def apply_stored_dismissals(findings: Sequence[EntryFinding], keys: Set[str], books: LedgerSnapshot) -> None:
     """Give each finding the dismissal that is stored for it, if that still holds. `keys` are all those of the file."""
     answered = {key: row for key, row in books.dismissed.items() if row.is_answered}
     if not answered:
         return
     # Equal payments without a reference get their keys by their order, which another file may change. While one of
     # them is undecided, the dismissal of another could hide it.
-    ordered = {one for key in keys if next_key(key) in keys for one in (key, next_key(key))}
+    ordered = {one for key in keys if next_occurrence_key(key) in keys for one in (key, next_occurrence_key(key))}
     undecided = {
         (finding.entry.day, finding.entry.amount, finding.entry.payer_iban)
         for finding in findings
@@ -37,7 +37,7 @@ def recall_dismissals(findings: Sequence[EntryFinding], keys: Set[str], books: B
         if not duplicate_of:
             finding.dismissal = Dismissal.NOT_A_FEE
         # A file that shows both proves that they are two. The original may also have been undone since.
-        elif duplicate_of not in keys and (original := books.lookalike(duplicate_of)):
+        elif duplicate_of not in keys and (original := books.possible_duplicate(duplicate_of)):
             finding.dismissal = Dismissal.DUPLICATE
             finding.doubt = Doubt.LOOKS_RECORDED
             finding.lookalikes = [original]
@@ -51,12 +51,15 @@ def store_questions(
     DismissedEntry.objects.filter(key__in=keys).delete()
     DismissedEntry.objects.bulk_create(
         DismissedEntry(
-            key=entry.key, day=entry.day, amount=entry.amount, duplicate_of=_duplicate_of(finding, dismissal)
+            key=entry.key,
+            day=entry.day,
+            amount=entry.amount,
+            duplicate_of=_duplicated_record_identity(finding, dismissal),
         )
         for finding, dismissal in dismissed.items()
         for entry in finding.entries
         # In a statement of the whole day, this key may be that of another payment.
-        if not (finding.entry.is_ambiguous and finding.lookalike)
+        if not (finding.entry.is_ambiguous and finding.possible_duplicate)
     )
 
     unanswered = {}
@@ -74,16 +77,16 @@ def store_questions(
         # A question that is left open again keeps its row, because payments count from when it was first asked.
         if unanswered.pop((row.key, row.member_id), None):
             continue
-        if row.key in keys or any(entry.is_booked_as(row.key, row.day) for entry in answered_with[row.amount]):
+        if row.key in keys or any(entry.is_same_payment(row.key, row.day) for entry in answered_with[row.amount]):
             closed.append(row.pk)
     UnansweredEntry.objects.filter(pk__in=closed).delete()
     UnansweredEntry.objects.bulk_create(unanswered.values())
 
 
-def _duplicate_of(finding: EntryFinding, dismissal: Dismissal) -> str:
+def _duplicated_record_identity(finding: EntryFinding, dismissal: Dismissal) -> str:
     """Return the identity of what a dismissed entry repeats, or "" if it is no fee."""
-    if finding.lookalike and dismissal is Dismissal.DUPLICATE:
-        return finding.lookalike.identity
+    if finding.possible_duplicate and dismissal is Dismissal.DUPLICATE:
+        return finding.possible_duplicate.identity
     return ""
 
 
@@ -97,7 +100,7 @@ def reopen_question(entry: BankEntry | DismissedEntry, member_pks: Collection[in
 
 def open_question_warnings(member_pk: int) -> list[str]:
     """Return a sentence that names the member's unanswered credits and reversals, if it has any."""
-    entries = UnansweredEntry.objects.listed().filter(member=member_pk)
+    entries = UnansweredEntry.objects.without_mistakes_or_duplicates().filter(member=member_pk)
     if not entries:
         return []
     message = _("What this member has paid may change: a question about a bank statement is unanswered (%(entries)s).")
@@ -106,16 +109,16 @@ def open_question_warnings(member_pk: int) -> list[str]:
 
 def may_have_paid_warnings(fees: Iterable[Fee]) -> list[str]:
     """Return a sentence that names those of the fees' members which have a credit in question, if any has."""
-    in_question = credits_in_question({fee.member_id for fee in fees})
+    in_question = unanswered_credits_by_member({fee.member_id for fee in fees})
     if not in_question:
         return []
     message = _("These members may have paid, but a question about a bank statement is unanswered: %(members)s.")
-    return [message % {"members": some_names(list(Member.objects.filter(pk__in=in_question)))}]
+    return [message % {"members": format_short_member_list(list(Member.objects.filter(pk__in=in_question)))}]
 
 
-def credits_in_question(member_pks: Collection[int]) -> dict[int, list[UnansweredEntry]]:
+def unanswered_credits_by_member(member_pks: Collection[int]) -> dict[int, list[UnansweredEntry]]:
     """Return each member's unanswered credits by its primary key, leaving out those after which it has paid."""
-    credits = list(UnansweredEntry.objects.listed().filter(member__in=member_pks, amount__gt=0))
+    credits = list(UnansweredEntry.objects.without_mistakes_or_duplicates().filter(member__in=member_pks, amount__gt=0))
     fees_of = defaultdict(list)
     fees = Fee.objects.filter(member__in={credit.member_id for credit in credits})
     for fee in fees.prefetch_related("notices", Prefetch("payments", Payment.objects.without_cancelled_refunds())):

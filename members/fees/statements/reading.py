@@ -11,13 +11,19 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from cluster_portal.base.uploads.sandbox import read_by
+from cluster_portal.base.uploads.sandbox import run_in_sandbox
 from members.fees.statements import camt
-from members.fees.statements.batches import transfers_of
-from members.fees.statements.keys import Coverage, EqualPayments, first_key
-from members.fees.statements.periods import AccountPeriod, page_number, periods_of
-from members.fees.statements.values import amount_in, day_in, line_of, moment_in, shortened_purpose
-from members.models.tariff import in_groups_of_four
+from members.fees.statements.batches import split_entry_into_transfers
+from members.fees.statements.keys import Coverage, EqualPaymentCounter, first_occurrence_key
+from members.fees.statements.periods import AccountPeriod, covered_periods, page_number
+from members.fees.statements.values import (
+    clean_and_truncate,
+    parse_amount,
+    parse_bank_date,
+    parse_bank_datetime,
+    shortened_purpose,
+)
+from members.models.tariff import format_iban
 
 MEGABYTES_MAX = 10
 BYTES_MAX = MEGABYTES_MAX * 1024**2
@@ -62,25 +68,29 @@ class StatementEntry:
     payer_code: str
     purpose: str
     # The payment has no reference, and the file may omit others of its day. If its key has been saved, it is either
-    # that payment or an equal one. Only the coordinator can tell, and an equal one takes `keys.next_key`.
+    # that payment or an equal one. Only the coordinator can tell, and an equal one takes `keys.next_occurrence_key`.
     is_ambiguous: bool = False
     # The amount may be the sum of several payments, so a notice's number in the purpose does not say whose it is.
     is_lump: bool = False
     # The payer has named this party as the one on whose behalf it pays.
     debtor_name: str = ""
     debtor_code: str = ""
-    # The key is made of these three too, which `keys.first_key` explains.
+    # The key is made of these three too, which `keys.first_occurrence_key` explains.
     account: str = ""
     reference: str = ""
     batch_position: int = 0
 
-    def key_on(self, day: date) -> str:
+    def key_if_booked_on(self, day: date) -> str:
         """Return the key that this payment has in a statement that books it on another day."""
-        return first_key(self.account, self.reference, day, self.amount, self.payer_iban, self.batch_position)
+        return first_occurrence_key(
+            self.account, self.reference, day, self.amount, self.payer_iban, self.batch_position
+        )
 
-    def is_booked_as(self, key: str, day: date) -> bool:
+    def is_same_payment(self, key: str, day: date) -> bool:
         """Return whether an entry with this key and day is this payment, which another file may book some days off."""
-        return key == self.key or (bool(self.reference) and abs((day - self.day).days) <= 7 and key == self.key_on(day))
+        return key == self.key or (
+            bool(self.reference) and abs((day - self.day).days) <= 7 and key == self.key_if_booked_on(day)
+        )
 
 
 @dataclass(frozen=True)
@@ -108,25 +118,27 @@ def read_statement(content: bytes, ibans: Collection[str]) -> Statement:
         raise ValidationError(
             _("This file is an archive, such as ZIP. Unpack it first, and choose the XML file in it.")
         )
-    process = read_by(camt.__file__, content, *ibans)
+    process = run_in_sandbox(camt.__file__, content, *ibans)
     if process.returncode:
         raise ValidationError(REFUSALS.get(process.returncode, NOT_CAMT))
-    return statement_from(json.loads(process.stdout), ibans)
+    return build_statement(json.loads(process.stdout), ibans)
 
 
-def statement_from(found: camt.CamtFile, ibans: Collection[str]) -> Statement:
-    """Interpret what `camt.extract` has found. Raise ValidationError if it is for another account or is absurd."""
+def build_statement(found: camt.CamtFile, ibans: Collection[str]) -> Statement:
+    """Interpret what `camt.py` has found. Raise ValidationError if it is for another account or is absurd."""
     if not found["sections"]:
-        raise ValidationError(_for_another_account(found["other_account"], ibans))
+        raise ValidationError(_wrong_account_error(found["other_account"], ibans))
     today = timezone.localdate()
-    equal_payments = EqualPayments()
+    equal_payments = EqualPaymentCounter()
     entries: dict[str, StatementEntry] = {}
     days = []
     for section in found["sections"]:
-        for entry in _entries_of(section, equal_payments, today):
+        for entry in _parse_section_entries(section, equal_payments, today):
             entries.setdefault(entry.key, entry)
         days += [
-            min(day, today) for text in (section["start"], section["end"], *section["days"]) if (day := day_in(text))
+            min(day, today)
+            for text in (section["start"], section["end"], *section["days"])
+            if (day := parse_bank_date(text))
         ]
     # A payment that is booked for a day to come will be in that day's statement too.
     booked = [entry for entry in entries.values() if entry.day <= today]
@@ -137,63 +149,65 @@ def statement_from(found: camt.CamtFile, ibans: Collection[str]) -> Statement:
         not_booked=found["not_booked"] + len(entries) - len(booked),
         first_day=min(days, default=None),
         last_day=max(days, default=None),
-        periods=periods_of(found["sections"]),
+        periods=covered_periods(found["sections"]),
     )
 
 
-def _entries_of(section: camt.CamtSection, equal_payments: EqualPayments, today: date) -> Iterator[StatementEntry]:
+def _parse_section_entries(
+    section: camt.CamtSection, equal_payments: EqualPaymentCounter, today: date
+) -> Iterator[StatementEntry]:
     """Yield the payments of one of the file's statements."""
     coverage = Coverage(
         name=section["name"],
         is_notification=section["is_notification"],
         page=page_number(section),
-        start=moment_in(section["start"]),
-        end=moment_in(section["end"]),
+        start=parse_bank_datetime(section["start"]),
+        end=parse_bank_datetime(section["end"]),
     )
     for entry in section["entries"]:
-        day, total = _day_and_amount(entry, today)
+        day, total = _parse_day_and_amount(entry, today)
         if not total:
             continue
-        for transfer in transfers_of(entry, total):
+        for transfer in split_entry_into_transfers(entry, total):
             amount = -transfer.amount if entry["is_reversal"] else transfer.amount
-            first = first_key(
+            first = first_occurrence_key(
                 section["account"], transfer.reference, day, amount, transfer.payer_iban, transfer.position
             )
             yield StatementEntry(
-                key=equal_payments.key_for(first, coverage, day, has_reference=bool(transfer.reference)),
+                key=equal_payments.assign_key(first, coverage, day, has_reference=bool(transfer.reference)),
                 day=day,
                 amount=amount,
-                payer_name=line_of(transfer.payer_name, NAME_LENGTH),
+                payer_name=clean_and_truncate(transfer.payer_name, NAME_LENGTH),
                 payer_iban=transfer.payer_iban,
-                payer_code=line_of(transfer.payer_code, CODE_LENGTH),
+                payer_code=clean_and_truncate(transfer.payer_code, CODE_LENGTH),
                 purpose=shortened_purpose(transfer.purpose, PURPOSE_LENGTH),
                 is_ambiguous=not transfer.reference and coverage.may_omit_payments_of(day),
                 is_lump=transfer.is_lump,
-                debtor_name=line_of(transfer.debtor_name, NAME_LENGTH),
-                debtor_code=line_of(transfer.debtor_code, CODE_LENGTH),
+                debtor_name=clean_and_truncate(transfer.debtor_name, NAME_LENGTH),
+                debtor_code=clean_and_truncate(transfer.debtor_code, CODE_LENGTH),
                 account=section["account"],
                 reference=transfer.reference,
                 batch_position=transfer.position,
             )
 
 
-def _day_and_amount(entry: camt.CamtEntry, today: date) -> tuple[date, Decimal]:
+def _parse_day_and_amount(entry: camt.CamtEntry, today: date) -> tuple[date, Decimal]:
     """Return the entry's day and amount. Raise ValidationError if one is absurd, since a guess could lose money."""
-    day = day_in(entry["booked"])
-    amount = amount_in(entry["amount"])
+    day = parse_bank_date(entry["booked"])
+    amount = parse_amount(entry["amount"])
     if day is None or day > today + FAR_AHEAD or amount is None:
         message = _(
             "Entry %(number)d of the statement has a date or an amount that the portal cannot accept: “%(day)s”,"
             " “%(amount)s”. Download the statement again, or choose a period without that entry."
         )
-        written = {"day": line_of(entry["booked"], 35), "amount": line_of(entry["amount"], 35)}
+        written = {"day": clean_and_truncate(entry["booked"], 35), "amount": clean_and_truncate(entry["amount"], 35)}
         raise ValidationError(message % {"number": entry["number"], **written})
     return day, amount
 
 
-def _for_another_account(other: str, ibans: Collection[str]) -> str:
+def _wrong_account_error(other: str, ibans: Collection[str]) -> str:
     """Return the refusal of a file that has no statement for our accounts."""
-    accounts = {"ours": ", ".join(in_groups_of_four(iban) for iban in sorted(ibans)), "other": in_groups_of_four(other)}
+    accounts = {"ours": ", ".join(format_iban(iban) for iban in sorted(ibans)), "other": format_iban(other)}
     if not other:
         return _("The statement names no account. Download the statement of the account %(ours)s.") % accounts
     return (

@@ -13,20 +13,20 @@ from members.fees.statements.findings import (
     Dismissal,
     Doubt,
     EntryFinding,
-    Ground,
-    Lookalike,
+    MatchReason,
+    PossibleDuplicate,
     Receipt,
 )
-from members.fees.statements.ledger_snapshot import Books
+from members.fees.statements.ledger_snapshot import LedgerSnapshot
 from members.fees.statements.reading import StatementEntry
-from members.fees.statements.recognising import Recogniser, plain, squeezed
+from members.fees.statements.recognising import Recogniser, letters_and_digits, normalise_text
 from members.models import BankEntry, Fee
 
 # A reversal is compared with this many credits, and a question offers this many payments.
 COMPARED = 12
 
 
-def pair_reversals(findings: Sequence[EntryFinding], recogniser: Recogniser) -> set[EntryFinding]:
+def pair_reversals_with_credits(findings: Sequence[EntryFinding], recogniser: Recogniser) -> set[EntryFinding]:
     """Pair each reversal with the credit that it surely reverses, stored or in this file, and each credit only once.
 
     Return the reversals that have joined their credits in this file, and so need no row of their own.
@@ -37,7 +37,7 @@ def pair_reversals(findings: Sequence[EntryFinding], recogniser: Recogniser) -> 
         return set()
     amounts = {-reversal.amount for reversal in reversals}
     in_file = {finding.entry.key: finding for finding in findings if not finding.is_reversal}
-    credits = [(credit, credit.entry) for credit in _credits(findings, books) if credit.entry]
+    credits = [(credit, credit.entry) for credit in _reversible_credits(findings, books) if credit.entry]
     # A reversal comes after its credit, so credits enter the index only as their days are reached.
     waiting = sorted((pair for pair in credits if pair[1].amount in amounts), key=lambda pair: pair[0].day)
     waiting.reverse()
@@ -51,20 +51,23 @@ def pair_reversals(findings: Sequence[EntryFinding], recogniser: Recogniser) -> 
     for reversal in reversals:
         while waiting and waiting[-1][0].day <= reversal.entry.day:
             credit, entry = waiting.pop()
-            earlier.add(credit, _clues(entry, recogniser))
-        candidates = earlier.latest(_clues(reversal.entry, recogniser), COMPARED)
+            earlier.add(credit, _pairing_clues(entry, recogniser))
+        candidates = earlier.find_latest_by_clues(_pairing_clues(reversal.entry, recogniser), COMPARED)
         # A credit may have been recorded for another member than it points to.
-        members = [*reversal.clues.members, *(pk for credit in candidates for pk in _members_of(credit, in_file))]
+        members = [
+            *reversal.clues.members,
+            *(pk for credit in candidates for pk in _member_pks_of_credit(credit, in_file)),
+        ]
         reversal.clues = replace(reversal.clues, members=list(dict.fromkeys(members)))
-        if not reversal.dismissal and (refunds := _refunds_by_hand(reversal, candidates, books)):
+        if not reversal.dismissal and (refunds := _matching_manual_refunds(reversal, candidates, books)):
             reversal.doubt = Doubt.LOOKS_RECORDED
             reversal.lookalikes = [*reversal.lookalikes, *refunds]
         if reversal.doubt or reversal.assigned or any((pk, -reversal.amount) in unknown for pk in members):
             continue
-        if -reversal.amount in dismissed or not _is_sure(reversal, candidates, in_file, recogniser):
+        if -reversal.amount in dismissed or not _is_certain_pair(reversal, candidates, in_file, recogniser):
             continue
         credit = candidates[0]
-        if isinstance(credit.entry, BankEntry) and books.was_left_out(reversal.entry):
+        if isinstance(credit.entry, BankEntry) and books.was_dismissed_or_unanswered(reversal.entry):
             reversal.doubt = Doubt.LEFT_OUT_BEFORE
             continue
         earlier.remove(credit)
@@ -72,38 +75,42 @@ def pair_reversals(findings: Sequence[EntryFinding], recogniser: Recogniser) -> 
             in_file[credit.entry.key].reversal = reversal.entry
             joined.add(reversal)
         else:
-            reversal.preselected = _book_reversal(reversal, credit)
+            reversal.preselected = _build_reversal_booking(reversal, credit)
             reversal.bookings = [reversal.preselected]
     return joined
 
 
-def offer_reversals(findings: Sequence[EntryFinding], books: Books) -> None:
+def add_reversal_options(findings: Sequence[EntryFinding], books: LedgerSnapshot) -> None:
     """Give each reversal that has no pair the payments of its members that it could reverse, to choose from."""
-    unpaired = [finding for finding in findings if finding.is_reversal and finding.members and not finding.is_sure]
+    unpaired = [
+        finding for finding in findings if finding.is_reversal and finding.members and not finding.is_certain_match
+    ]
     if not unpaired:
         return
     in_file = {finding.entry.key: finding for finding in findings if not finding.is_reversal}
     paired = {booking.reverses.identity for finding in findings for booking in finding.bookings if booking.reverses}
     paired |= {finding.entry.key for finding in findings if finding.reversal}
     receipts_of = defaultdict(list, {member_pk: list(receipts) for member_pk, receipts in books.by_hand.items()})
-    for credit in _credits(findings, books):
+    for credit in _reversible_credits(findings, books):
         if credit.identity not in paired:
             finding = in_file.get(str(credit.identity))
-            for member_pk in {*_members_of(credit, in_file), *(finding.members if finding else ())}:
+            for member_pk in {*_member_pks_of_credit(credit, in_file), *(finding.members if finding else ())}:
                 receipts_of[member_pk].append(credit)
     for reversal in unpaired:
         possible = [
             receipt
             for receipt in dict.fromkeys(receipt for pk in reversal.members for receipt in receipts_of[pk])
             # The day of a payment that was recorded by hand may be a guess.
-            if (receipt.day <= reversal.entry.day or not receipt.entry) and receipt.reversible
+            if (receipt.day <= reversal.entry.day or not receipt.entry) and receipt.reversible_amount
         ]
-        possible.sort(key=lambda one: (one.reversible != -reversal.amount, abs(one.day - reversal.entry.day)))
+        possible.sort(key=lambda one: (one.reversible_amount != -reversal.amount, abs(one.day - reversal.entry.day)))
         large_enough = [one for one in possible if one.amount >= -reversal.amount]
-        reversal.bookings = [_book_reversal(reversal, receipt) for receipt in (large_enough or possible)[:COMPARED]]
+        reversal.bookings = [
+            _build_reversal_booking(reversal, receipt) for receipt in (large_enough or possible)[:COMPARED]
+        ]
 
 
-def _credits(findings: Sequence[EntryFinding], books: Books) -> list[Receipt]:
+def _reversible_credits(findings: Sequence[EntryFinding], books: LedgerSnapshot) -> list[Receipt]:
     """Return the credits that the bank can still reverse: the stored ones, and the new ones of this file."""
     credits = {
         key: credit for key, credit in books.credits.items() if credit.remaining or not credit.is_reversed_by_bank
@@ -117,14 +124,16 @@ def _credits(findings: Sequence[EntryFinding], books: Books) -> list[Receipt]:
     return list(credits.values())
 
 
-def _members_of(credit: Receipt, in_file: dict[str, EntryFinding]) -> list[int]:
+def _member_pks_of_credit(credit: Receipt, in_file: dict[str, EntryFinding]) -> list[int]:
     """Return the members for which a stored credit counts, or to which a credit of this file points."""
     if isinstance(credit.entry, StatementEntry):
         return list(in_file[credit.entry.key].clues.members)
     return sorted({fee.member_id for fee, amount in credit.standing.items() if amount or credit.returned})
 
 
-def _refunds_by_hand(reversal: EntryFinding, credits: Sequence[Receipt], books: Books) -> list[Lookalike]:
+def _matching_manual_refunds(
+    reversal: EntryFinding, credits: Sequence[Receipt], books: LedgerSnapshot
+) -> list[PossibleDuplicate]:
     """Return the refunds by hand that may be this reversal or a part of it.
 
     Their days may be those of their typing, or that of one of the `credits` which the reversal may take back.
@@ -136,21 +145,21 @@ def _refunds_by_hand(reversal: EntryFinding, credits: Sequence[Receipt], books: 
         for refund in books.refunds.get(member_pk, ())
         if refund.amount >= reversal.amount
         and refund.day >= since
-        and not books.is_another_reversal(refund, reversal.entry)
+        and not books.is_refund_for_other_reversal(refund, reversal.entry)
     ]
     return sorted(refunds, key=lambda refund: (refund.amount, abs(refund.day - reversal.entry.day)))
 
 
-def _clues(entry: BankEntry | StatementEntry, recogniser: Recogniser) -> list[Hashable]:
+def _pairing_clues(entry: BankEntry | StatementEntry, recogniser: Recogniser) -> list[Hashable]:
     """Return what a credit and its reversal may have in common besides the amount, the most telling first."""
-    notices = frozenset(recogniser.numbers_in(plain(entry.purpose))[0])
-    purpose = squeezed(entry.purpose)
+    notices = frozenset(recogniser.numbers_in(normalise_text(entry.purpose))[0])
+    purpose = letters_and_digits(entry.purpose)
     iban = entry.payer_iban
-    clues = [(notices, iban), (notices,), (purpose, iban), (purpose, squeezed(entry.payer_name))]
+    clues = [(notices, iban), (notices,), (purpose, iban), (purpose, letters_and_digits(entry.payer_name))]
     return [(abs(entry.amount), *clue) for clue in [*clues, (iban,)] if all(clue)]
 
 
-def _is_sure(
+def _is_certain_pair(
     reversal: EntryFinding, candidates: list[Receipt], in_file: dict[str, EntryFinding], recogniser: Recogniser
 ) -> bool:
     """Return whether the reversal surely takes back the first of these credits, or one with the same effect."""
@@ -162,17 +171,21 @@ def _is_sure(
         return False
     if not reversal.members:
         # The credit and its reversal point to no member, so the pair is only listed.
-        return any(squeezed(entry.purpose) == squeezed(reversal.entry.purpose) for entry in new)
+        return any(letters_and_digits(entry.purpose) == letters_and_digits(reversal.entry.purpose) for entry in new)
     # Other words, such as „Pavedimas“, may also be those of a credit that was no fee and was never stored.
-    if reversal.clues.ground is not Ground.NOTICE:
+    if reversal.clues.ground is not MatchReason.NOTICE:
         return False
     for credit in candidates:
         entry = credit.entry
-        if entry is None or credit.reversible != -reversal.amount or _has_another_payer(reversal, credit, in_file):
+        if (
+            entry is None
+            or credit.reversible_amount != -reversal.amount
+            or _has_another_payer(reversal, credit, in_file)
+        ):
             return False
-        if set(recogniser.numbers_in(plain(entry.purpose))[0]) != set(reversal.clues.fees):
+        if set(recogniser.numbers_in(normalise_text(entry.purpose))[0]) != set(reversal.clues.fees):
             return False
-        if entry.key in in_file and in_file[entry.key].lookalike:
+        if entry.key in in_file and in_file[entry.key].possible_duplicate:
             return False
     return True
 
@@ -183,10 +196,10 @@ def _has_another_payer(reversal: EntryFinding, credit: Receipt, in_file: dict[st
     # A bank may name the cluster's own account as the one from which a return is paid.
     if credit.entry and credit.entry.payer_iban and iban not in ("", reversal.entry.account):
         return iban != credit.entry.payer_iban
-    return not reversal.clues.payers <= set(_members_of(credit, in_file))
+    return not reversal.clues.payers <= set(_member_pks_of_credit(credit, in_file))
 
 
-def _book_reversal(reversal: EntryFinding, receipt: Receipt) -> Booking:
+def _build_reversal_booking(reversal: EntryFinding, receipt: Receipt) -> Booking:
     """Return the booking that takes the reversal's amount back from the receipt, or as much as remains of it.
 
     It has no shares if the receipt is a credit of this file, whose fees depend on the answer about that credit.

@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.money import ZERO, euros
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.steps import StepRefused
 from members.fees import ledger
 from members.fees.payers import ERASED
@@ -21,14 +21,14 @@ from members.models import BankEntry, Fee, Payment, ReplacedPayment, User
 
 
 @transaction.atomic
-def save(choices: Sequence[Choice], *, by: User) -> None:
+def record_bookings(choices: Sequence[Choice], *, by: User) -> None:
     """Record each entry as its booking says.
 
     The caller must have held the ledger's lock since before matching. Raise StepRefused, and save nothing, if a chosen
     reversal finds less to take back than its answer said.
     """
     credits = [(finding, booking) for finding, booking in choices if not finding.is_reversal]
-    stored = _store([finding.entry for finding, _booking in credits])
+    stored = _get_or_create_bank_entries([finding.entry for finding, _booking in credits])
     rows = _LedgerRows(choices, by)
     for finding, booking in credits:
         rows.add_credit(finding, booking, stored[finding.entry.key])
@@ -43,20 +43,20 @@ def save(choices: Sequence[Choice], *, by: User) -> None:
         if booking.reverses:
             by_bank[finding.entry] = rows.take_back(finding.entry, booking.reverses.identity)
             deducted = -sum(row.amount for row in by_bank[finding.entry])
-            if deducted < min(-finding.amount, booking.reverses.reversible):
+            if deducted < min(-finding.amount, booking.reverses.reversible_amount):
                 message = _(
                     "Nothing was saved, because the payment that you chose for the reversal of %(amount)s on %(day)s "
                     "is not recorded or is already undone. Check that reversal."
                 )
                 raise StepRefused(message % {"amount": euros(-finding.amount), "day": short_date(finding.entry.day)})
-    stored = _store([entry for entry, reversals in by_bank.items() if reversals])
+    stored = _get_or_create_bank_entries([entry for entry, reversals in by_bank.items() if reversals])
     for entry, reversals in by_bank.items():
         for reversal in reversals:
             reversal.bank_entry = stored[entry.key]
-    ledger.record(rows.payments, rows.replacements)
+    ledger.record_payments(rows.payments, rows.replacements)
 
 
-def _store(entries: Sequence[StatementEntry]) -> dict[str, BankEntry]:
+def _get_or_create_bank_entries(entries: Sequence[StatementEntry]) -> dict[str, BankEntry]:
     """Return the stored rows of these entries by their keys, creating those that are missing."""
     found = BankEntry.objects.filter(key__in=[entry.key for entry in entries])
     stored = {row.key: row for row in found.annotate(assigned=Sum("payments__amount", default=ZERO))}
@@ -101,14 +101,14 @@ class _LedgerRows:
         shares = dict(booking.shares)
         for receipt in booking.replaces:
             claimed = credit.amount if booking.is_part else receipt.received
-            reversals = self._reverse(receipt.identity, claimed, Payment.Cause.REPLACED, receipt.day)
+            reversals = self._add_reversals(receipt.identity, claimed, Payment.Cause.REPLACED, receipt.day)
             replaced = -sum((reversal.amount for reversal in reversals), ZERO)
             # The credit shows all that came in, so what has gone back since must not count with it.
             refund = min(claimed - replaced, receipt.returned - self._refunds_passed_on[receipt])
-            refunded = _deduct(shares, refund, receipt.members)
+            refunded = _deduct_from_shares(shares, refund, receipt.members)
             self._refunds_passed_on[receipt] += refunded
             if replaced or refunded:
-                payment_pk = required(receipt.hand_payment_pk)
+                payment_pk = require_not_none(receipt.hand_payment_pk)
                 self.replacements.append(
                     ReplacedPayment(payment_id=payment_pk, bank_entry=entry, amount=replaced, refunded=refunded)
                 )
@@ -124,22 +124,24 @@ class _LedgerRows:
         successors = [one.bank_entry.key for one in self.replacements if one.payment_id == identity]
         for receipt in (identity, *successors):
             rest = sum((row.amount for row in rows), -reversal.amount)
-            rows += self._reverse(receipt, rest, Payment.Cause.RETURNED, reversal.day)
+            rows += self._add_reversals(receipt, rest, Payment.Cause.RETURNED, reversal.day)
         return rows
 
-    def _reverse(self, identity: str | int | None, amount: Decimal, cause: Payment.Cause, day: date) -> list[Payment]:
+    def _add_reversals(
+        self, identity: str | int | None, amount: Decimal, cause: Payment.Cause, day: date
+    ) -> list[Payment]:
         """Add and return the reversals of this amount of a receipt, or of as much as remains of it."""
         reversals = []
         for index, (payment, remaining) in enumerate(self._remaining[identity]):
             if part := min(amount, remaining):
-                reversals.append(ledger.reversal_of(payment, cause, day=day, by=self.by, amount=part))
+                reversals.append(ledger.build_reversal(payment, cause, day=day, by=self.by, amount=part))
                 self._remaining[identity][index] = (payment, remaining - part)
                 amount -= part
         self.payments += reversals
         return reversals
 
 
-def _deduct(shares: dict[Fee, Decimal], amount: Decimal, member_pks: Collection[int]) -> Decimal:
+def _deduct_from_shares(shares: dict[Fee, Decimal], amount: Decimal, member_pks: Collection[int]) -> Decimal:
     """Lower the shares of these members by up to this amount, the last one first. Return what was deducted."""
     rest = amount
     for fee in reversed(shares):

@@ -5,36 +5,38 @@ from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
 
-from members.fees.statements.credits import book_credit, unconfirmed_payments
-from members.fees.statements.findings import MONTH, WEEK, Doubt, EntryFinding, Ground
-from members.fees.statements.ledger_snapshot import Books
+from members.fees.statements.credits import build_credit_booking, unconfirmed_manual_payments
+from members.fees.statements.findings import MONTH, WEEK, Doubt, EntryFinding, MatchReason
+from members.fees.statements.ledger_snapshot import LedgerSnapshot
 from members.models import Fee
 
 # These are the days of entries by their keys, for each member's primary key and amount.
 DaysByAmount = dict[tuple[int, Decimal], dict[str, date]]
 
 
-def tick_sure_credits(findings: Sequence[EntryFinding], books: Books) -> None:
+def preselect_certain_credits(findings: Sequence[EntryFinding], books: LedgerSnapshot) -> None:
     """Preselect each credit that meets the rule, and give every other credit of a member its `doubt`."""
-    days = _days_by_amount(findings, books)
+    days = _entry_days_by_member_and_amount(findings, books)
     left = {fee: fee.left for fee in books.fees.values()}
     credits = [finding for finding in findings if finding.members and not finding.is_reversal and not finding.doubt]
     # A payment for several fees comes last, so that it is split by what the other credits leave to pay.
     for credit in sorted(credits, key=lambda credit: len(credit.clues.fees)):
-        credit.doubt = _first_doubt(credit, books, days, left)
+        credit.doubt = _reason_not_to_preselect(credit, books, days, left)
         if credit.doubt or credit.assigned or credit.dismissal:
             continue
-        if books.was_left_out(credit.entry):
+        if books.was_dismissed_or_unanswered(credit.entry):
             credit.doubt = Doubt.LEFT_OUT_BEFORE
             continue
-        credit.preselected = book_credit(credit, credit.clues.fees, left)
+        credit.preselected = build_credit_booking(credit, credit.clues.fees, left)
         credit.bookings = [credit.preselected]
         if not credit.reversal:
             for fee, amount in credit.preselected.shares:
                 left[fee] -= amount
 
 
-def _first_doubt(credit: EntryFinding, books: Books, days: DaysByAmount, left: dict[Fee, Decimal]) -> Doubt | None:
+def _reason_not_to_preselect(
+    credit: EntryFinding, books: LedgerSnapshot, days: DaysByAmount, left: dict[Fee, Decimal]
+) -> Doubt | None:
     """Return the part of the rule that the credit fails, or None. Of several, the most serious one is returned."""
     if len(credit.members) > 1:
         return Doubt.SEVERAL_MEMBERS
@@ -43,15 +45,15 @@ def _first_doubt(credit: EntryFinding, books: Books, days: DaysByAmount, left: d
     clues = credit.clues
     if member_pk not in books.fees_of:
         return Doubt.NO_FEE
-    fees = [credit.assigned] if credit.assigned else clues.fees or books.open_fees(member_pk)
-    for payment in unconfirmed_payments(credit, [member_pk], books):
+    fees = [credit.assigned] if credit.assigned else clues.fees or books.unpaid_fees_or_latest(member_pk)
+    for payment in unconfirmed_manual_payments(credit, [member_pk], books):
         if entry.day - payment.recorded_on <= MONTH or any(fee in payment.standing for fee in fees):
             return Doubt.PAID_BY_HAND
     if credit.assigned:
         return None
     if not credit.reversal and any(day >= entry.day for day in days.get((member_pk, -entry.amount), {}).values()):
         return Doubt.MAY_BE_REVERSED
-    if clues.ground is not Ground.NOTICE:
+    if clues.ground is not MatchReason.NOTICE:
         return Doubt.NO_NOTICE
     if any(key != entry.key and abs(day - entry.day) <= WEEK for key, day in days[member_pk, entry.amount].items()):
         return Doubt.EQUAL_CREDIT
@@ -64,7 +66,7 @@ def _first_doubt(credit: EntryFinding, books: Books, days: DaysByAmount, left: d
     return None
 
 
-def _days_by_amount(findings: Sequence[EntryFinding], books: Books) -> DaysByAmount:
+def _entry_days_by_member_and_amount(findings: Sequence[EntryFinding], books: LedgerSnapshot) -> DaysByAmount:
     """Index all known credits, and the reversals of which it is not yet known what they take back."""
     days: DaysByAmount = defaultdict(dict)
     for key, credit in books.credits.items():
@@ -75,7 +77,7 @@ def _days_by_amount(findings: Sequence[EntryFinding], books: Books) -> DaysByAmo
         if unanswered.key not in in_file:
             days[unanswered.member_id, unanswered.amount][unanswered.key] = unanswered.day
     for finding in findings:
-        if not finding.is_sure and not finding.dismissal:
+        if not finding.is_certain_match and not finding.dismissal:
             for member_pk in finding.clues.members:
                 days[member_pk, finding.entry.amount][finding.entry.key] = finding.entry.day
     return days

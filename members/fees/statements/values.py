@@ -22,14 +22,14 @@ LIKE_A_NOTICE_NUMBER = re.compile(
 )
 
 
-def amount_in(text: str) -> Decimal | None:
+def parse_amount(text: str) -> Decimal | None:
     """Return the amount with two decimal places, or None if the text is no amount that the portal can store."""
     if not AMOUNT.fullmatch(text):
         return None
     return Decimal(text).quantize(CENT)
 
 
-def moment_in(text: str) -> datetime | None:
+def parse_bank_datetime(text: str) -> datetime | None:
     """Return the time on the bank's own clock, or None if the text is no date or time of this century.
 
     A time with an offset is on that clock already. A time in UTC is converted, so that a payment shortly after midnight
@@ -53,19 +53,19 @@ def has_time(text: str) -> bool:
     return bool(found and found["time"])
 
 
-def day_in(text: str) -> date | None:
+def parse_bank_date(text: str) -> date | None:
     """Return the bank's day, or None if the text is no date or time of this century."""
-    moment = moment_in(text)
+    moment = parse_bank_datetime(text)
     return moment.date() if moment else None
 
 
-def reference_in(text: str) -> str:
+def parse_reference(text: str) -> str:
     """Return the bank's reference, or "" if the text only stands in for one. The standard allows 35 characters."""
     reference = text[:140]
     return "" if NO_REFERENCE.fullmatch(reference) else reference
 
 
-def line_of(text: str, length: int) -> str:
+def clean_and_truncate(text: str, length: int) -> str:
     """Return the text as one clean line of at most this length."""
     if not text:
         return ""
@@ -77,11 +77,11 @@ def shortened_purpose(text: str, length: int) -> str:
     """Return a purpose as one clean line of at most this length. Words are cut first, so notice numbers survive."""
     text = " ".join(text.split())
     if len(text) <= length:
-        return line_of(text, length)
+        return clean_and_truncate(text, length)
     numbers = "…"
     for number in dict.fromkeys(LIKE_A_NOTICE_NUMBER.findall(text)):
         if len(numbers) + len(number) + 2 > length:
             break
         numbers += f" {number};"
     words = LIKE_A_NOTICE_NUMBER.sub("…", text)
-    return line_of(words, length - len(numbers)) + clean_line(numbers.removesuffix(";"))
+    return clean_and_truncate(words, length - len(numbers)) + clean_line(numbers.removesuffix(";"))

@@ -15,8 +15,8 @@ from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.identity.current import identity
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import BadAddress
-from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, queue_mails, without_repeats
-from members.emails import to_people, topic_of
+from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, deduplicate_recipients, queue_mails
+from members.emails import organisation_topic, users_as_recipients
 from members.figures.years import figures_by_member, table_url
 from members.models import Member, Representative, User, YearlyFigures
 
@@ -32,7 +32,7 @@ class MissingFigures:
     not_active: list[YearlyFigures] = field(default_factory=list)
 
     @property
-    def unreached(self) -> list[tuple[str, list[YearlyFigures]]]:
+    def unreachable_groups(self) -> list[tuple[str, list[YearlyFigures]]]:
         """Return each group that cannot be emailed, after a sentence that says why and what to do."""
         groups = [
             (
@@ -54,7 +54,7 @@ class MissingFigures:
         return [(advice, rows) for advice, rows in groups if rows]
 
 
-def unanswered(rows: list[YearlyFigures]) -> MissingFigures:
+def classify_missing_figures(rows: list[YearlyFigures]) -> MissingFigures:
     """Sort the figures that have no answer. A member gets at most one email a day about them."""
     owners: dict[int, list[User]] = defaultdict(list)
     roles = Representative.objects.filter(role=Representative.Role.OWNER, user__is_active=True)
@@ -76,25 +76,27 @@ def unanswered(rows: list[YearlyFigures]) -> MissingFigures:
         elif figures.asked_at and timezone.localdate(figures.asked_at) == timezone.localdate():
             found.emailed_today.append(figures)
         else:
-            found.to_email.append((figures, to_people(reachable)))
+            found.to_email.append((figures, users_as_recipients(reachable)))
     return found
 
 
-def _template(figures: YearlyFigures) -> str:
+def _next_email_template(figures: YearlyFigures) -> str:
     """Return the kind of email that the member gets next."""
     if figures.asked_at:
         return "members/emails/figures_reminder"
     return "members/emails/figures_asked"
 
 
-def _send(figures: YearlyFigures, recipients: list[Recipient], put: Callable[..., None] = queue_mails) -> None:
+def _queue_request_or_reminder(
+    figures: YearlyFigures, recipients: list[Recipient], put: Callable[..., None] = queue_mails
+) -> None:
     """Queue the request or the reminder. Pass a `MailPreview` as `put` to render it without queuing it."""
     put(
-        key=f"{topic_of(figures.member)}:figures:{figures.year}:{timezone.localdate()}",
+        key=f"{organisation_topic(figures.member)}:figures:{figures.year}:{timezone.localdate()}",
         recipients=recipients,
-        template=_template(figures),
+        template=_next_email_template(figures),
         context={"member": figures.member, "year": figures.year},
-        topic=topic_of(figures.member),
+        topic=organisation_topic(figures.member),
     )
 
 
@@ -114,9 +116,9 @@ class AskForFigures(Step[Identity]):
         super().__init__(data, record=identity())
 
     @cached_property
-    def waiting(self) -> MissingFigures:
+    def missing_figures(self) -> MissingFigures:
         """Return the figures that have no answer."""
-        return unanswered(figures_by_member(self.year))
+        return classify_missing_figures(figures_by_member(self.year))
 
     def state(self) -> str:
         """Return the year and the time of its last emails. An answer that arrives meanwhile only spares an email."""
@@ -125,18 +127,18 @@ class AskForFigures(Step[Identity]):
 
     def obstacles(self) -> list[str]:
         """Return why no email would be sent, if that is so."""
-        if self.waiting.to_email:
+        if self.missing_figures.to_email:
             return []
-        if self.waiting.emailed_today:
+        if self.missing_figures.emailed_today:
             return [_("The emails have been sent today. You can send a reminder from tomorrow.")]
-        if self.waiting.unreached:
+        if self.missing_figures.unreachable_groups:
             return [_("None of the members that have not answered can be emailed.")]
         return [_("No member’s answer is missing.")]
 
     def preview(self) -> Preview:
         """Say how many members are asked and how many are reminded, and show the emails."""
-        reminded = len([figures for figures, _recipients in self.waiting.to_email if figures.asked_at])
-        asked = len(self.waiting.to_email) - reminded
+        reminded = len([figures for figures, _recipients in self.missing_figures.to_email if figures.asked_at])
+        asked = len(self.missing_figures.to_email) - reminded
         sentences = []
         if asked:
             message = ngettext(
@@ -151,36 +153,36 @@ class AskForFigures(Step[Identity]):
             )
             sentences.append(message % {"count": reminded})
         sentences.append(_("The email goes to main representatives, who answer after logging in."))
-        if len(self.waiting.to_email) > 1:
+        if len(self.missing_figures.to_email) > 1:
             sentences.append(_("Each member’s email has its own name and link. An example is shown below."))
-        return Preview(sentences, letters=self._example_letters())
+        return Preview(sentences, letters=self._render_example_emails())
 
-    def _example_letters(self) -> list[Letter]:
+    def _render_example_emails(self) -> list[Letter]:
         """Return one example of each kind of email in each language, addressed to everybody who gets one like it."""
         groups: dict[tuple[str, str], list[tuple[YearlyFigures, Recipient]]] = defaultdict(list)
-        for figures, recipients in self.waiting.to_email:
+        for figures, recipients in self.missing_figures.to_email:
             for recipient in recipients:
-                groups[_template(figures), recipient.language].append((figures, recipient))
+                groups[_next_email_template(figures), recipient.language].append((figures, recipient))
         letters = []
         for group in groups.values():
             figures, first = group[0]
             example = MailPreview()
-            _send(figures, [first], put=example)
-            everybody = without_repeats(recipient for _figures, recipient in group)
+            _queue_request_or_reminder(figures, [first], put=example)
+            everybody = deduplicate_recipients(recipient for _figures, recipient in group)
             letters += [replace(letter, recipients=everybody) for letter in example.letters]
         return letters
 
     def take(self, by: User) -> str:
         """Queue the emails, and open the form to the members that could not be emailed as well."""
         now = timezone.now()
-        for figures, recipients in self.waiting.to_email:
-            _send(figures, recipients)
+        for figures, recipients in self.missing_figures.to_email:
+            _queue_request_or_reminder(figures, recipients)
             figures.asked_at = now
             figures.save()
         # The coordinator may reach these members in another way, and they must then find the request.
-        unreached = [*self.waiting.without_representative, *self.waiting.refusing_emails]
+        unreached = [*self.missing_figures.without_representative, *self.missing_figures.refusing_emails]
         YearlyFigures.objects.bulk_create(figures for figures in unreached if figures.pk is None)
-        count = len(self.waiting.to_email)
+        count = len(self.missing_figures.to_email)
         message = ngettext(
             "The email is on its way to %(count)d member.", "The email is on its way to %(count)d members.", count
         )

@@ -8,7 +8,7 @@ from cluster_portal.identity.models import Identity
 from members.models import Member, PublishedTotalEvent, YearlyFiguresEvent
 
 
-def describe(row: YearlyFiguresEvent, before: None) -> Words:
+def _describe_figures_change(row: YearlyFiguresEvent, before: None) -> Words:
     """Return the log's sentence about a request for figures or a change of them."""
     if row.pgh_label == "asked":
         message = _("Asked by email for the figures of %(year)s")
@@ -17,7 +17,7 @@ def describe(row: YearlyFiguresEvent, before: None) -> Words:
     return message % {"year": row.year}, []
 
 
-def describe_totals(row: PublishedTotalEvent, before: None) -> Words:
+def _describe_totals_change(row: PublishedTotalEvent, before: None) -> Words:
     """Return the log's sentence about publishing, correcting or withdrawing totals."""
     # A correction may withdraw one total and leave the others.
     if row.is_correction:
@@ -30,8 +30,12 @@ def describe_totals(row: PublishedTotalEvent, before: None) -> Words:
 
 
 TRAILS = [
-    Trail(YearlyFiguresEvent, {Member: "member"}, describe),
+    Trail(YearlyFiguresEvent, {Member: "member"}, _describe_figures_change),
     Trail(
-        PublishedTotalEvent, {Identity: "cluster"}, describe_totals, has_page=False, annotations={"cluster": Value(1)}
+        PublishedTotalEvent,
+        {Identity: "cluster"},
+        _describe_totals_change,
+        has_page=False,
+        annotations={"cluster": Value(1)},
     ),
 ]

@@ -12,7 +12,7 @@ from cluster_portal.identity.models import Identity
 from members.figures.disclosure import FEWEST_ANSWERS
 from members.figures.outliers import describe_doubtful_answers
 from members.figures.publishing import TotalReview, publish_totals, review_totals, withdraw_totals
-from members.figures.totals import label_of, write_figure
+from members.figures.totals import figure_label, format_figure
 from members.figures.years import table_url
 from members.models import PublishedTotal, User
 
@@ -41,15 +41,17 @@ class PublishTotals(TotalsStep):
 
     def adapt_to(self, user: Account) -> None:
         """Offer the withdrawn totals, the possible corrections, and the home page to those who may edit it."""
-        if restorable := self._restorable():
+        if restorable := self._restorable_totals():
             self.fields["restored"] = forms.MultipleChoiceField(
                 label=_("Show the earlier total again"),
                 help_text=_("Tick a total only if it was right. It comes back unchanged and reveals no later answer."),
-                choices=[(total.name, f"{label_of(total.name)}: {_in_words(total)}") for total in restorable],
+                choices=[(total.name, f"{figure_label(total.name)}: {_describe_total(total)}") for total in restorable],
                 widget=forms.CheckboxSelectMultiple,
                 required=False,
             )
-        choices = [(review.total.name, _correction(review)) for review in self.reviews if review.is_correctable]
+        choices = [
+            (review.total.name, _describe_correction(review)) for review in self.reviews if review.is_correctable
+        ]
         if choices:
             self.fields["corrected"] = forms.MultipleChoiceField(
                 label=_("I confirm that this corrects a mistake"),
@@ -68,8 +70,8 @@ class PublishTotals(TotalsStep):
                 required=not any(review.can_change for review in self.reviews),
             )
 
-    def _restorable(self) -> list[PublishedTotal]:
-        return [review.restorable for review in self.reviews if review.restorable]
+    def _restorable_totals(self) -> list[PublishedTotal]:
+        return [review.restorable_total for review in self.reviews if review.restorable_total]
 
     def extra_context(self) -> dict[str, list[str]]:
         """Name the answers that may be slips, even if their members have confirmed them."""
@@ -78,11 +80,11 @@ class PublishTotals(TotalsStep):
     def state(self) -> str:
         """Return the numbers that the page offers to publish, and the year on the home page."""
         drafts = [
-            f"{review.draft.name}:{review.draft.rounded}:{review.draft.answers}:{review.is_ready}"
+            f"{review.draft.name}:{review.draft.rounded}:{review.draft.answers}:{review.is_ready_to_publish}"
             for review in self.reviews
             if review.draft
         ]
-        withdrawn = [f"{total.name}:{total.rounded}:{total.answers}" for total in self._restorable()]
+        withdrawn = [f"{total.name}:{total.rounded}:{total.answers}" for total in self._restorable_totals()]
         return " ".join([str(self.record.totals_year), *drafts, *withdrawn])
 
     def obstacles(self) -> list[str]:
@@ -91,7 +93,9 @@ class PublishTotals(TotalsStep):
             return []
         if "on_home_page" in self.fields and _has_total_for_home_page(self.reviews):
             return []
-        return [_outcome(review) for review in self.reviews] or [_("No member has given figures for this year yet.")]
+        return [_describe_publishing_outcome(review) for review in self.reviews] or [
+            _("No member has given figures for this year yet.")
+        ]
 
     def clean_restored(self) -> list[str]:
         """Refuse two different totals of one figure, and ask for a tick if the step would do nothing."""
@@ -114,11 +118,11 @@ class PublishTotals(TotalsStep):
             return False
         if "on_home_page" in self.changed_data and any(review.shown for review in self.reviews):
             return False
-        return not any(review.is_ready for review in self.reviews)
+        return not any(review.is_ready_to_publish for review in self.reviews)
 
     def preview(self) -> Preview:
         """Say what becomes of each total, and where the totals are shown."""
-        sentences = [_outcome(review) for review in self.reviews]
+        sentences = [_describe_publishing_outcome(review) for review in self.reviews]
         sentences.append(_("The yearly report shows the published totals. Later answers do not change them."))
         if self.record.totals_year == self.year:
             sentences.append(_("Published totals of employees and turnover are on the home page too."))
@@ -153,7 +157,7 @@ class WithdrawTotals(TotalsStep):
         return _("The totals have been withdrawn.")
 
 
-def can_go_to_home_page(user: Account, year: int, reviews: list[TotalReview]) -> bool:
+def may_put_year_on_home_page(user: Account, year: int, reviews: list[TotalReview]) -> bool:
     """Return whether the user can put on the home page a year whose totals are published already."""
     return _has_total_for_home_page(reviews) and _may_choose_for_home_page(user, year)
 
@@ -166,26 +170,26 @@ def _may_choose_for_home_page(user: Account, year: int) -> bool:
     return works_on(user, DeskArea.SETTINGS) and not Identity.objects.filter(totals_year=year).exists()
 
 
-def _in_words(total: PublishedTotal) -> str:
+def _describe_total(total: PublishedTotal) -> str:
     """Return a rounded total with the number of its answers."""
     message = ngettext("%(total)s (%(count)d answer)", "%(total)s (%(count)d answers)", total.answers)
-    return message % {"total": write_figure(total.value), "count": total.answers}
+    return message % {"total": format_figure(total.value), "count": total.answers}
 
 
-def _outcome(review: TotalReview) -> str:
+def _describe_publishing_outcome(review: TotalReview) -> str:
     """Say what publishing does to a total that is not corrected, and why."""
     label = review.total.label
-    if review.draft and review.is_ready:
+    if review.draft and review.is_ready_to_publish:
         message = _("%(figure)s: the rounded total %(total)s will be published.")
-        return message % {"figure": label, "total": _in_words(review.draft)}
+        return message % {"figure": label, "total": _describe_total(review.draft)}
     if review.shown:
         message = _("%(figure)s: the published total stays %(total)s.")
-        outcome = message % {"figure": label, "total": _in_words(review.shown)}
-    elif review.restorable:
+        outcome = message % {"figure": label, "total": _describe_total(review.shown)}
+    elif review.restorable_total:
         outcome = _("%(figure)s: a total is published only if you tick it below.") % {"figure": label}
     else:
         outcome = _("%(figure)s: the total will not be published.") % {"figure": label}
-    if review.why_withheld and review.restorable:
+    if review.why_withheld and review.restorable_total:
         return " ".join([outcome, _("A new total cannot be published."), review.why_withheld])
     if review.why_withheld:
         return f"{outcome} {review.why_withheld}"
@@ -197,8 +201,11 @@ def _outcome(review: TotalReview) -> str:
     return outcome
 
 
-def _correction(review: TotalReview) -> str:
+def _describe_correction(review: TotalReview) -> str:
     """Say what correcting a total does."""
     if review.draft:
-        return _("%(figure)s: publish %(total)s") % {"figure": review.total.label, "total": _in_words(review.draft)}
+        return _("%(figure)s: publish %(total)s") % {
+            "figure": review.total.label,
+            "total": _describe_total(review.draft),
+        }
     return _("%(figure)s: withdraw the total") % {"figure": review.total.label}

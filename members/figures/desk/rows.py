@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from django.forms.utils import ErrorList
 
-from cluster_portal.base.money import write_amount
+from cluster_portal.base.money import format_amount
 from members.figures.forms import FiguresForm, fingerprint
 from members.models import YearlyFigures
 
@@ -42,7 +42,7 @@ def stored_rows(listed: Sequence[YearlyFigures]) -> list[FiguresRow]:
     for figures in listed:
         stored = {name: getattr(figures, name) for name in labels}
         cells = [
-            FigureCell(name, labels[name], "" if figure is None else write_amount(figure))
+            FigureCell(name, labels[name], "" if figure is None else format_amount(figure))
             for name, figure in stored.items()
         ]
         rows.append(FiguresRow(figures, cells, seen=fingerprint(*stored.values())))

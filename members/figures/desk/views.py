@@ -14,12 +14,12 @@ from cluster_portal.desk import paging
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for, submitted_data
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.site import CoordinatorSite
-from members.figures.desk.asking import AskForFigures, unanswered
-from members.figures.desk.publishing_steps import PublishTotals, TotalsStep, WithdrawTotals, can_go_to_home_page
+from members.figures.desk.asking import AskForFigures, classify_missing_figures
+from members.figures.desk.publishing_steps import PublishTotals, TotalsStep, WithdrawTotals, may_put_year_on_home_page
 from members.figures.desk.rows import stored_rows, submitted_rows
 from members.figures.forms import FiguresForm
 from members.figures.publishing import lock_totals, review_totals
-from members.figures.years import chosen_year, figures_by_member, offered_years, table_url
+from members.figures.years import chosen_year_or_404, figures_by_member, offered_years, table_url
 from members.models import Member, PublishedTotal, YearlyFigures
 
 TITLE = gettext_lazy("Yearly figures")
@@ -27,7 +27,7 @@ TITLE = gettext_lazy("Yearly figures")
 MISSING = "missing"
 
 
-def may_see(request: HttpRequest) -> bool:
+def may_see_figures(request: HttpRequest) -> bool:
     """Return whether the user may see single members' figures at the desk."""
     return works_on(request.user, DeskArea.MEMBERS)
 
@@ -35,33 +35,37 @@ def may_see(request: HttpRequest) -> bool:
 def urls(site: CoordinatorSite) -> list[URLPattern]:
     """Return the URL patterns of the table and of the steps. Only the staff who work on members may open them."""
     member_admin = desk_admin_for(Member)
-    publish = partial(totals_step, member_admin, PublishTotals)
-    withdraw = partial(totals_step, member_admin, WithdrawTotals)
+    publish = partial(_totals_step_view, member_admin, PublishTotals)
+    withdraw = partial(_totals_step_view, member_admin, WithdrawTotals)
     return [
         path("figures/", site.admin_view(partial(table_page, member_admin), part_of=member_admin), name="figures"),
-        path("figures/ask/", site.admin_view(partial(ask, member_admin), part_of=member_admin), name="figures-ask"),
+        path(
+            "figures/ask/",
+            site.admin_view(partial(_ask_for_figures_view, member_admin), part_of=member_admin),
+            name="figures-ask",
+        ),
         path("figures/publish/", site.admin_view(publish, part_of=member_admin), name="figures-publish"),
         path("figures/withdraw/", site.admin_view(withdraw, part_of=member_admin), name="figures-withdraw"),
     ]
 
 
-def ask(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
+def _ask_for_figures_view(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     """Show or take the step that asks for the chosen year's figures."""
     if request.method == "POST":
         member_admin.lock(None)
-    return member_admin.run_step(request, AskForFigures(submitted_data(request), chosen_year(request)))
+    return member_admin.run_step(request, AskForFigures(submitted_data(request), chosen_year_or_404(request)))
 
 
-def totals_step(member_admin: DeskAdmin, step: type[TotalsStep], request: HttpRequest) -> HttpResponse:
+def _totals_step_view(member_admin: DeskAdmin, step: type[TotalsStep], request: HttpRequest) -> HttpResponse:
     """Show or take a step that publishes or withdraws the chosen year's totals."""
     if request.method == "POST":
         lock_totals()
-    return member_admin.run_step(request, step(submitted_data(request), chosen_year(request)))
+    return member_admin.run_step(request, step(submitted_data(request), chosen_year_or_404(request)))
 
 
 def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     """Show the chosen year's figures, or save the edited ones. If any of them is refused, none is saved."""
-    year = chosen_year(request)
+    year = chosen_year_or_404(request)
     if request.method == "POST":
         member_admin.lock(None)
     rows = figures_by_member(year)
@@ -77,7 +81,7 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         forms = _submitted_forms(request.POST, rows)
         _warn_of_removed_members(request, rows)
         if all(form.is_valid() for form in forms):
-            _save(request, forms)
+            _save_changed_forms(request, forms)
             return redirect(table_url(year, page=request.POST.get("p", page.name)))
         table = submitted_rows(forms)
     else:
@@ -93,7 +97,7 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         years=offered_years(),
         reviews=reviews,
         can_publish=any(review.can_change for review in reviews),
-        can_go_to_home_page=can_go_to_home_page(request.user, year, reviews),
+        can_go_to_home_page=may_put_year_on_home_page(request.user, year, reviews),
         can_withdraw=PublishedTotal.objects.filter(year=year, is_withdrawn=False).exists(),
         rows=table,
         page=page,
@@ -102,31 +106,31 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         missing_count=len(missing),
         shows_missing=shows_missing,
         has_asked=has_asked,
-        only_reminds=has_asked and not _has_first_requests(missing),
+        only_reminds=has_asked and not _has_members_not_yet_asked(missing),
     )
 
 
-def _has_first_requests(missing: list[YearlyFigures]) -> bool:
+def _has_members_not_yet_asked(missing: list[YearlyFigures]) -> bool:
     """Return whether the step that asks for figures would email a member that has not been asked yet."""
     not_asked = [figures for figures in missing if figures.asked_at is None]
-    return bool(not_asked and unanswered(not_asked).to_email)
+    return bool(not_asked and classify_missing_figures(not_asked).to_email)
 
 
-def _is_on_page(data: QueryDict, member_id: int) -> bool:
+def _has_submitted_row(data: QueryDict, member_id: int) -> bool:
     """Return whether the submitted table had a row for this member."""
     return f"{member_id}-seen" in data
 
 
 def _submitted_forms(data: QueryDict, rows: list[YearlyFigures]) -> list[FiguresForm]:
     """Return a bound form for each of the rows that the submitted table had."""
-    submitted = [figures for figures in rows if _is_on_page(data, figures.member_id)]
+    submitted = [figures for figures in rows if _has_submitted_row(data, figures.member_id)]
     return [FiguresForm(data, figures, prefix=str(figures.member_id)) for figures in submitted]
 
 
 def _warn_of_removed_members(request: HttpRequest, rows: list[YearlyFigures]) -> None:
     """Quote what was typed for members that have dropped out of the year since the page was opened, as by a merge."""
     for member in Member.with_mistakes.exclude(pk__in=[figures.member_id for figures in rows]):
-        if not _is_on_page(request.POST, member.pk):
+        if not _has_submitted_row(request.POST, member.pk):
             continue
         form = FiguresForm(request.POST, YearlyFigures(), prefix=str(member.pk))
         if form.edited:
@@ -135,7 +139,7 @@ def _warn_of_removed_members(request: HttpRequest, rows: list[YearlyFigures]) ->
             messages.warning(request, message % {"member": member, "typed": typed})
 
 
-def _save(request: HttpRequest, forms: list[FiguresForm]) -> None:
+def _save_changed_forms(request: HttpRequest, forms: list[FiguresForm]) -> None:
     """Save the valid forms that change something, and tell the user how many there were."""
     changed = [form for form in forms if form.changes]
     for form in changed:

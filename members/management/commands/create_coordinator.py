@@ -12,14 +12,14 @@ from django.db import transaction
 from django.utils import timezone
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.text.cleaning import clean_address
+from cluster_portal.base.text.cleaning import clean_email_address
 from cluster_portal.desk.permissions import DeskArea, is_coordinator
 from cluster_portal.operations.command import ServerCommand
-from members.accounts.attempts import owner
-from members.accounts.log_in_by_code import account_of
-from members.accounts.one_time_link import SECONDS, new_link
+from members.accounts.attempts import find_user_by_email
+from members.accounts.log_in_by_code import get_or_create_verified_user
+from members.accounts.one_time_link import SECONDS, issue_log_in_url
 from members.models import Representative, User
-from members.people.email_addresses import release
+from members.people.email_addresses import delete_unverified_address
 
 
 class Command(ServerCommand):
@@ -37,13 +37,13 @@ class Command(ServerCommand):
 
     def handle(self, *args: Any, address: str, administrator: bool, **options: Any) -> None:
         """Give the account with this email address staff access, creating it if needed, and print a log-in link."""
-        address = clean_address(address).lower()
+        address = clean_email_address(address).lower()
         try:
             validate_email(address)
         except ValidationError as error:
             raise CommandError(f"“{address}” is no email address: write it as in ona@example.org.") from error
         person, description = grant_desk_access(address, as_administrator=administrator)
-        link = new_link(person)
+        link = issue_log_in_url(person)
         until = timezone.localtime(timezone.now() + timedelta(seconds=SECONDS))
         self.stdout.write(f"{person.email} {description}")
         self.stdout.write(f"This link lets them in once, until {until:%Y-%m-%d %H:%M}; earlier ones no longer work:")
@@ -60,8 +60,8 @@ def grant_desk_access(address: str, *, as_administrator: bool) -> tuple[User, st
     """
     # All code that changes permissions locks the table of roles before any account, to avoid deadlocks.
     lock_table(Representative)
-    release(address)
-    account = owner(address) or account_of(address)
+    delete_unverified_address(address)
+    account = find_user_by_email(address) or get_or_create_verified_user(address)
     person = User.objects.select_for_update().get(pk=account.pk)
     if not person.is_active:
         raise CommandError(f"The account of {address} is closed: open it at the desk, or choose another address.")

@@ -13,7 +13,7 @@ from django.utils import translation
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.shortening import shorten
-from members.import_export.column_titles import recognised
+from members.import_export.column_titles import match_titles_to_fields
 from members.import_export.importing import Importer, RowEffect
 from members.import_export.reading import MemberTable, read_table
 from members.models import Member, Tag
@@ -41,7 +41,7 @@ class Command(BaseCommand):
                 raise CommandError(f"{file}: {error.strerror}.") from error
             except ValidationError as error:
                 raise CommandError(f"{file}: {' '.join(error.messages)}") from error
-            columns = recognised(table.titles)
+            columns = match_titles_to_fields(table.titles)
             self.check_header(file, table, columns)
             if not dry_run:
                 lock_table(Member)
@@ -50,7 +50,7 @@ class Command(BaseCommand):
             if importer.errors:
                 raise CommandError(f"Nothing was imported: {len(importer.errors)} error(s) in {file}.")
             for effect in importer.effects:
-                self.stdout.write(describe_effect(effect))
+                self.stdout.write(_describe_member_change(effect))
             if not dry_run:
                 for consequence in importer.write():
                     self.stderr.write(consequence)
@@ -88,7 +88,7 @@ class Command(BaseCommand):
     def report_problems(self, importer: Importer) -> None:
         """Print the ignored rows, the skipped formula errors and the validation errors to stderr."""
         for line, text in importer.left_out:
-            self.stderr.write(f"line {line}: left out, as it is not about a member: {quoted(text)}")
+            self.stderr.write(f"line {line}: left out, as it is not about a member: {_quote_and_truncate(text)}")
         for line, column in importer.skipped_cells:
             self.stderr.write(f"line {line}, column {column}: a formula error was skipped; a stored value stays.")
         for line, column, reason, _name in importer.errors:
@@ -102,15 +102,18 @@ class Command(BaseCommand):
             self.stdout.write(f"Offers and needs without an English name: {count}. To give them names: {url}")
 
 
-def describe_effect(effect: RowEffect) -> str:
+def _describe_member_change(effect: RowEffect) -> str:
     """Return one line of output: "+ name" for a new member, or "~ name" and the changes for an updated one."""
     if effect.is_new:
         return f"+ {effect.member.name}"
-    changes = [f"{column} {quoted(old)} → {quoted(new)}" for column, (old, new) in effect.changes.items()]
+    changes = [
+        f"{column} {_quote_and_truncate(old)} → {_quote_and_truncate(new)}"
+        for column, (old, new) in effect.changes.items()
+    ]
     return f"~ {effect.member.name}: {', '.join(changes)}"
 
 
-def quoted(value: object) -> str:
+def _quote_and_truncate(value: object) -> str:
     """Format a value for the command's output: in quotation marks, on one line, and shortened if it is long."""
     if value is None:
         text = ""

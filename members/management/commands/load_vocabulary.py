@@ -5,7 +5,7 @@ from pathlib import Path
 
 from django.core.management.base import BaseCommand
 
-from cluster_portal.identity.management.refusals import faults_printed
+from cluster_portal.identity.management.refusals import print_faults_and_exit
 from members.vocabulary.loading import load_vocabulary
 from members.vocabulary.reading import DEFAULT_FILE
 
@@ -22,6 +22,6 @@ class Command(BaseCommand):
 
     def handle(self, *args: object, file: Path, **options: object) -> None:
         """Load the file. If it has errors, print them, save nothing and exit with status 1."""
-        with faults_printed(self, file):
+        with print_faults_and_exit(self, file):
             count = load_vocabulary(file)
         self.stdout.write(f"The portal has the vocabulary of {file}: {count} new term(s).")

@@ -10,9 +10,9 @@ from django.db import transaction
 from django.utils.text import slugify
 
 from cluster_portal.country.lt.codes import check_digit
-from members.bulk_creation import NewMember, add_members
+from members.bulk_creation import NewMember, bulk_create_members
 from members.models import Area, Kind, Member, Municipality
-from members.vocabulary.loading import extend_default
+from members.vocabulary.loading import add_new_default_terms
 from members.vocabulary.reading import DEFAULT_FILE, TermEntry, read_vocabulary
 
 PLACES = [
@@ -79,13 +79,15 @@ class Command(BaseCommand):
         """Create `count` random example members for benchmarks, skipping those whose company code already exists."""
         if not 0 <= count <= 1_000_000:
             raise CommandError("N must be from 0 to 1,000,000.")
-        extend_default()
+        add_new_default_terms()
         terms = list(read_vocabulary(DEFAULT_FILE).terms.values())
         random = Random(seed)
         places = list(Municipality.objects.order_by("code"))
         areas = list(Area.objects.order_by("slug"))
         first_code = 80_000_000 + seed % 19 * 1_000_000
-        members = [make_member(random, f"{first_code + index:08}", index, places, terms) for index in range(count)]
+        members = [
+            _build_random_member(random, f"{first_code + index:08}", index, places, terms) for index in range(count)
+        ]
         existing_codes = set(Member.objects.values_list("company_code", flat=True))
         members = [member for member in members if member.company_code not in existing_codes]
 
@@ -93,15 +95,15 @@ class Command(BaseCommand):
         for member in members:
             area_count = min(len(areas), random.randint(1, 3))
             new_members.append(NewMember(member, random.sample(areas, area_count)))
-        add_members(new_members)
+        bulk_create_members(new_members)
         self.stdout.write(f"{len(members)} made, {count - len(members)} were there already.")
 
 
-def make_member(
+def _build_random_member(
     random: Random, code_prefix: str, index: int, places: list[Municipality], terms: list[TermEntry]
 ) -> Member:
     """Return a random, unsaved member. `code_prefix` is its company code without the check digit."""
-    offers = _similar_terms(random, terms)
+    offers = _pick_random_related_terms(random, terms)
     work = offers[0]
     trade = TRADES[work.group]
     seeks = [term for term in random.sample(terms, 2) if term not in offers]
@@ -131,7 +133,7 @@ def make_member(
     )
 
 
-def _similar_terms(random: Random, terms: list[TermEntry]) -> list[TermEntry]:
+def _pick_random_related_terms(random: Random, terms: list[TermEntry]) -> list[TermEntry]:
     """Return one to four terms that one organisation might offer. The vocabulary lists such terms together."""
     first = random.randrange(len(terms))
     neighbours = terms[first : first + random.randint(1, 4)]

@@ -9,7 +9,7 @@ from news.models import Post
 TERMS = ("answer_by", "offers", "who_reads")
 
 
-def keep_emails_true(post: Post, before: Post) -> None:
+def refresh_unsent_emails(post: Post, before: Post) -> None:
     """Cancel or replace the unsent emails about a call for partners that an edit has made out of date.
 
     Closing the call cancels its invitations. Changing its text, deadline, offers or the readers of answers queues them
@@ -17,13 +17,13 @@ def keep_emails_true(post: Post, before: Post) -> None:
     is the post as it was before the edit.
     """
     if post.member_id != before.member_id:
-        forwarding.recall(post.answers.all())
+        forwarding.cancel_answer_emails(post.answers.all())
     if not post.takes_answers or post.answer_by != before.answer_by:
         OutgoingMail.objects.filter(topic=post.topic, kind="closes").recall()
     has_other_terms = any(getattr(post, name) != getattr(before, name) for name in TERMS)
     if before.takes_answers and not post.takes_answers:
-        emails.recall(post)
+        emails.cancel_unsent_announcements(post)
     elif post.takes_answers and has_other_terms:
-        emails.renew_invitations(post)
+        emails.requeue_unsent_invitations(post)
     elif post.takes_answers:
-        emails.renew_text_of_invitations(post, before)
+        emails.requeue_invitations_if_edited(post, before)

@@ -5,14 +5,14 @@ from collections.abc import Iterable
 from django.utils.formats import date_format
 from django.utils.translation import gettext
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.base.text.typed_lists import listed
 from members.models import Member, Tag
 from news.models import Post
 
 
-def as_called(post: Post) -> list[str]:
+def describe_call_for_publishing(post: Post) -> list[str]:
     """Return the publishing page's notes on a call for partners, as a list of sentences.
 
     They give its deadline, the members who will be emailed, and what it seeks that no member offers. A closed call gets
@@ -20,7 +20,7 @@ def as_called(post: Post) -> list[str]:
     """
     if not post.takes_answers:
         return [gettext("The partner search is closed, so nobody can answer. Check its last day.")]
-    deadline = date_format(required(post.answer_by), "DATE_FORMAT")
+    deadline = date_format(require_not_none(post.answer_by), "DATE_FORMAT")
     sentences = [gettext("Members can answer until %(day)s.") % {"day": deadline}]
     if post.acting_author():
         sentences.append(gettext("The answers will also go to the person who proposed the search."))
@@ -28,7 +28,7 @@ def as_called(post: Post) -> list[str]:
     matching = post.matching_members()
     if matching:
         message = gettext("Members whose offers match (%(count)d): %(names)s")
-        sentences.append(message % {"count": len(matching), "names": _shortened_names(matching)})
+        sentences.append(message % {"count": len(matching), "names": _truncated_member_list(matching)})
 
     offered = {name for member in matching for name in member.offers}
     tags = post.tags()
@@ -39,6 +39,6 @@ def as_called(post: Post) -> list[str]:
     return sentences
 
 
-def _shortened_names(members: Iterable[Member]) -> str:
+def _truncated_member_list(members: Iterable[Member]) -> str:
     """Return the members' names separated by commas, truncated to 600 characters."""
     return shorten(", ".join(member.name for member in members), 600)

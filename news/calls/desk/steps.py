@@ -65,7 +65,7 @@ class RemoveAnswer(Step[Post]):
     is_final = True
     from_address = ("who",)
 
-    def answer(self) -> CallAnswer:
+    def selected_answer(self) -> CallAnswer:
         """Return the answer named by the query parameter `who`. Raise StepRefused if it has been deleted."""
         found = self.record.answers.filter(pk=parse_pk(CallAnswer, self.initial.get("who", ""))).first()
         if found is None:
@@ -75,11 +75,11 @@ class RemoveAnswer(Step[Post]):
     def preview(self) -> Preview:
         """Warn on the confirmation page that the member's answer will be deleted for good."""
         message = gettext("The answer of “%(name)s” will be deleted, and nobody is emailed. This cannot be undone.")
-        return Preview([message % {"name": self.answer()}])
+        return Preview([message % {"name": self.selected_answer()}])
 
     def take(self, by: User) -> str:
         """Delete the member's answer to the call without emailing anybody, and return the success message."""
-        self.answer().delete()
+        self.selected_answer().delete()
         return gettext("The answer has been removed.")
 
 

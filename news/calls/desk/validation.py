@@ -6,17 +6,17 @@ from typing import Any
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from news.events.desk.validation import passes_before_publication
+from news.events.desk.validation import before_publication_message
 from news.models import CallAnswer, Post
 
 
-def call_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
+def call_field_errors(typed: dict[str, Any], stored: Post) -> dict[str, str]:
     """Validate the call-for-partners fields of a post's form, and return error messages by field name.
 
     `typed` is the form's cleaned data, and `stored` is the post before the edit. The caller must hold its row lock.
     """
     day = typed["answer_by"]
-    if day and day != stored.answer_by and (fault := year_fault(day)):
+    if day and day != stored.answer_by and (fault := mistyped_year_error(day)):
         return {"answer_by": fault}
     if not typed["is_call"]:
         if CallAnswer.objects.standing().filter(post=stored.pk).exists():
@@ -27,11 +27,11 @@ def call_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
     if not day:
         return {"answer_by": _("Enter the last day to answer.")}
     if stored.is_scheduled and day < timezone.localdate(stored.published_at):
-        return {"answer_by": passes_before_publication(stored)}
+        return {"answer_by": before_publication_message(stored)}
     return {}
 
 
-def year_fault(day: date) -> str:
+def mistyped_year_error(day: date) -> str:
     """Return an error message if the year of a call's last day is probably mistyped, or else an empty string."""
     if abs(day.year - timezone.localdate().year) > 10:
         return _("Check the year: it is more than ten years from now.")

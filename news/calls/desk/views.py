@@ -7,18 +7,18 @@ from django.utils.translation import pgettext
 
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.reports.desk.views import FILES
-from members.import_export.downloads import title, workbook
+from members.import_export.downloads import build_workbook, column_title
 from news.models import CallAnswer, Post
 
 
-def as_workbook(post: Post) -> bytes:
+def _answers_workbook(post: Post) -> bytes:
     """Return an XLSX file with the call's answers, leaving out withdrawn ones."""
     columns = ("member", "text", "name", "email", "changed_at")
     rows = [
         [row.member.name, row.text, row.name, row.email, f"{timezone.localtime(row.changed_at):%Y-%m-%d %H:%M}"]
         for row in post.answers.standing().select_related("member")
     ]
-    return workbook([[title(CallAnswer._meta.get_field(name)) for name in columns], *rows])
+    return build_workbook([[column_title(CallAnswer._meta.get_field(name)) for name in columns], *rows])
 
 
 def download_answers(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
@@ -28,4 +28,4 @@ def download_answers(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> Ht
         raise Http404
     name = pgettext("file name", "answers") + f"-{post.slug}.xlsx"
     disposition = {"Content-Disposition": content_disposition_header(as_attachment=True, filename=name)}
-    return HttpResponse(as_workbook(post), content_type=FILES["xlsx"], headers=disposition)
+    return HttpResponse(_answers_workbook(post), content_type=FILES["xlsx"], headers=disposition)

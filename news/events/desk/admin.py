@@ -20,7 +20,7 @@ from cluster_portal.desk.admin import DeskAdmin, parse_pk
 from cluster_portal.desk.permissions import DeskArea
 from members.models import Member
 from news.events import registering
-from news.events.namesakes import find_namesake
+from news.events.namesakes import find_duplicate_registration
 from news.models import Registration
 
 
@@ -53,7 +53,7 @@ class CorrectionForm(EditForm):
             return typed
         stored = self.instance
         corrected = Registration(stored.pk, email=stored.email, **{name: typed[name] for name in self.names})
-        if find_namesake(stored.post, corrected):
+        if find_duplicate_registration(stored.post, corrected):
             raise forms.ValidationError(gettext("%(name)s is on the list already.") % {"name": typed["name"]})
         return typed
 
@@ -107,7 +107,7 @@ class RegistrationAdmin(DeskAdmin):
 
     def lock(self, object_id: str | None) -> None:
         """Lock the registration's post, since every change of a registration takes that lock."""
-        registering.locked_for(Registration.objects.filter(pk=parse_pk(Registration, object_id or "")))
+        registering.lock_posts_of_registrations(Registration.objects.filter(pk=parse_pk(Registration, object_id or "")))
 
     def log_change(self, request: HttpRequest, obj: Registration, message: Any) -> Any:
         """Log the correction in the event's history instead of the registration's.

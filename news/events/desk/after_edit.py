@@ -5,7 +5,7 @@ from django.http import HttpRequest
 from django.utils.translation import gettext
 
 from news.events import registering
-from news.events.desk.steps import recipients, unreachable
+from news.events.desk.steps import describe_unreachable_people, registration_recipients
 from news.events.desk.validation import warnings_after_change
 from news.models import Post
 
@@ -15,12 +15,12 @@ def notify_of_change(request: HttpRequest, post: Post, before: Post) -> None:
 
     Places that the edit added are given to the waiting list. `before` is the post as it was before the edit.
     """
-    concerned, moved_up = registering.changed(post, before)
-    if count := len(recipients(concerned)):
+    concerned, moved_up = registering.notify_and_refill_after_edit(post, before)
+    if count := len(registration_recipients(concerned)):
         messages.success(request, gettext("Emails about the change being sent: %(count)d.") % {"count": count})
     if moved_up:
         messages.success(request, gettext("Given a place: %(names)s.") % {"names": ", ".join(map(str, moved_up))})
-    for sentence in unreachable(concerned or moved_up):
+    for sentence in describe_unreachable_people(concerned or moved_up):
         messages.warning(request, sentence)
     if before.is_event:
         for sentence in warnings_after_change(post, before):

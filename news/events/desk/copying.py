@@ -14,13 +14,13 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.uploads.files import NoStorage
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step, StepRefused
 from members.models import User
 from news.desk.forms import DAY_AND_TIME
-from news.events.desk.validation import is_distant
+from news.events.desk.validation import is_implausibly_distant
 from news.mail import audiences
 from news.models import TEXTS, Document, Post
 
@@ -30,7 +30,7 @@ EDIT_BUTTON = "_edit"
 WEEK = timedelta(days=7)
 
 
-def proposed_start(start: datetime) -> datetime:
+def same_weekday_next_month(start: datetime) -> datetime:
     """Return the same weekday and local time in the next month, such as 10:00 on its second Tuesday.
 
     If that day is today or has passed, a later month is taken.
@@ -38,7 +38,7 @@ def proposed_start(start: datetime) -> datetime:
     local = timezone.localtime(start)
     day = local.date()
     while day <= max(local.date(), timezone.localdate()):
-        day = _same_weekday_in(_first_of_next_month(day), like=local.date())
+        day = _same_weekday_in_month(_first_of_next_month(day), like=local.date())
     return datetime.combine(day, local.time(), local.tzinfo)
 
 
@@ -48,7 +48,7 @@ def _first_of_next_month(day: date) -> date:
     return day.replace(day=length) + timedelta(days=1)
 
 
-def _same_weekday_in(first_of_month: date, like: date) -> date:
+def _same_weekday_in_month(first_of_month: date, like: date) -> date:
     """Return the day that has the same place in this month as `like` in its own. A fifth Monday becomes the last."""
     first_such_day = first_of_month + timedelta(days=(like.weekday() - first_of_month.weekday()) % 7)
     day = first_such_day + WEEK * ((like.day - 1) // 7)
@@ -57,14 +57,14 @@ def _same_weekday_in(first_of_month: date, like: date) -> date:
     return day
 
 
-def moved_copy(event: Post, start: datetime) -> Post:
+def build_rescheduled_copy(event: Post, start: datetime) -> Post:
     """Return an unsaved draft like the event, whose end and last day to register have moved with its start.
 
     A last day that would have passed already is left out, so that people can register.
     """
     # Arithmetic on local times follows the clock, so the hours stay the same when summer time begins or ends.
-    old_start = timezone.localtime(required(event.starts_at))
-    duration = timezone.localtime(required(event.ends_at)) - old_start
+    old_start = timezone.localtime(require_not_none(event.starts_at))
+    duration = timezone.localtime(require_not_none(event.ends_at)) - old_start
     new_start = timezone.localtime(start)
     copy = Post(is_event=True, starts_at=new_start, ends_at=new_start + duration)
     for name in COPIED_FIELDS:
@@ -110,7 +110,7 @@ class CopyEvent(Step[Post]):
         """Propose next month's date, and offer the event's files and its waiting list if it has any."""
         super().__init__(*args, record=record, **kwargs)
         if record.starts_at:
-            self.initial["starts_at"] = proposed_start(record.starts_at)
+            self.initial["starts_at"] = same_weekday_next_month(record.starts_at)
         self.set_up_files_field()
         self.set_up_waiting_field()
 
@@ -127,7 +127,7 @@ class CopyEvent(Step[Post]):
 
     def set_up_waiting_field(self) -> None:
         """Name the people on the waiting list below the checkbox, or remove it if nobody there can be emailed."""
-        names = [person.name for person in audiences.left_waiting(self.record)]
+        names = [person.name for person in audiences.recipients_left_on_waiting_list(self.record)]
         if names:
             self.fields["invites_waiting"].help_text = ", ".join(names)
         else:
@@ -143,7 +143,7 @@ class CopyEvent(Step[Post]):
     def clean_starts_at(self) -> datetime:
         """Return the start of the new event. Raise ValidationError if it has passed or its year looks mistyped."""
         start: datetime = self.cleaned_data["starts_at"]
-        if is_distant(start):
+        if is_implausibly_distant(start):
             raise forms.ValidationError(gettext("Check the year: it is more than ten years from now."))
         if start <= timezone.now():
             raise forms.ValidationError(gettext("This time has passed. Choose a later one."))
@@ -179,7 +179,7 @@ class CopyEvent(Step[Post]):
     @transaction.atomic
     def save_copy(self, start: datetime) -> Post:
         """Save and return the draft of the new event, with the chosen files."""
-        copy = moved_copy(self.record, start)
+        copy = build_rescheduled_copy(self.record, start)
         if self.cleaned_data.get("invites_waiting"):
             copy.waiting_list_of = self.record
         lock_table(Post)

@@ -3,8 +3,8 @@
 from django.utils import timezone
 from django.utils.translation import gettext
 
-from cluster_portal.reports.documents import of_cluster
-from members.import_export.downloads import title, workbook
+from cluster_portal.reports.documents import render_branded_pdf
+from members.import_export.downloads import build_workbook, column_title
 from news.events.desk import door
 from news.models import Post, Registration
 
@@ -12,9 +12,9 @@ from news.models import Post, Registration
 BLANK_LINES = 5
 
 
-def attendance_list(post: Post) -> bytes:
+def sign_in_sheet_pdf(post: Post) -> bytes:
     """Return the sign-in sheet as a PDF. Funders ask for the participants' signatures."""
-    people = [[str(row), row.comes_from] for row in door.by_name(post.registrations.participants())]
+    people = [[str(row), row.comes_from] for row in door.sorted_by_name(post.registrations.participants())]
     texts = {
         "title": gettext("List of participants"),
         "event": post.title,
@@ -23,10 +23,10 @@ def attendance_list(post: Post) -> bytes:
         "rows": people + [["", ""]] * BLANK_LINES,
         "signed": gettext("Organiser’s name and signature"),
     }
-    return of_cluster("attendance.typ", texts)
+    return render_branded_pdf("attendance.typ", texts)
 
 
-def as_workbook(post: Post) -> bytes:
+def registrations_workbook(post: Post) -> bytes:
     """Return an XLSX file with all registrations, including cancelled ones, in the order in which they were made."""
     columns = ("name", "member", "organisation", "email", "status", "attended", "created_at")
     rows = [
@@ -41,7 +41,7 @@ def as_workbook(post: Post) -> bytes:
         ]
         for row in post.registrations.select_related("member")
     ]
-    return workbook([[title(Registration._meta.get_field(name)) for name in columns], *rows])
+    return build_workbook([[column_title(Registration._meta.get_field(name)) for name in columns], *rows])
 
 
 def _attendance_label(row: Registration, post: Post) -> str:

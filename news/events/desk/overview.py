@@ -8,28 +8,28 @@ from django.utils.translation import gettext, pgettext
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.navigation import Subject
-from news.desk.actions import Action, invitation
-from news.desk.mailings import mailings_about
+from news.desk.actions import Action, invite_action
+from news.desk.mailings import mailings_to_respondents
 from news.events.desk import door
 from news.events.desk.steps import AddAttendee
-from news.events.status_labels import Mark, state_of
-from news.mail.inviting import InvitationsSent, invitations_sent
+from news.events.status_labels import StatusLabel, event_state_label
+from news.mail.inviting import InvitationsSent, summarise_sent_invitations
 from news.models import Post, Registration
 
 
-def context(request: HttpRequest, post: Post) -> dict[str, object]:
+def overview_context(request: HttpRequest, post: Post) -> dict[str, object]:
     """Return the context of the event's overview. The number of queries does not depend on the number of people."""
-    counts = door.counts(post)
+    counts = door.count_attendance(post)
     # Several parts of the page ask for the free places, and each would count them again.
     post.places_taken = counts.coming
-    invited = invitations_sent(post)
-    invite = invitation(post, invited)
+    invited = summarise_sent_invitations(post)
+    invite = invite_action(post, invited)
     main = _main_action(post, counts, invited)
     has_list = not post.is_hidden or post.registrations.exists()
     values: dict[str, object] = {
-        "tab": _tab(request.GET.get("tab", ""), has_list),
-        "state": _state(post),
-        "hours": _hours(post),
+        "tab": _active_tab_name(request.GET.get("tab", ""), has_list),
+        "state": _header_status_label(post),
+        "hours": _format_day_and_hours(post),
         "counts": counts,
         "invitation": invite,
         "main_action": main,
@@ -39,24 +39,24 @@ def context(request: HttpRequest, post: Post) -> dict[str, object]:
     if not has_list:
         return values
 
-    selection = door.Selection(request.GET)
+    selection = door.AttendeeFilter(request.GET)
     rows = post.registrations
-    participants = selection.lines(door.by_name(rows.participants()))
-    waiting = selection.lines(list(rows.waiting().filter(attended=False).select_related("member")))
+    participants = selection.filtered_lines(door.sorted_by_name(rows.participants()))
+    waiting = selection.filtered_lines(list(rows.waiting().filter(attended=False).select_related("member")))
     if not AddAttendee.obstacle(post):
         values["adding"] = AddAttendee(record=post)
     return values | {
-        "figures": figures(post, counts),
+        "figures": headline_figures(post, counts),
         "selection": selection,
         "participants": participants,
         "waiting": waiting,
         "is_nobody_found": selection.search and not any(line.is_found for line in participants + waiting),
-        "cancelled": door.by_name(rows.filter(status=Registration.State.CANCELLED)),
+        "cancelled": door.sorted_by_name(rows.filter(status=Registration.State.CANCELLED)),
         "next_actions": [action for action in _next_actions(post, counts, invite) if action != main],
     }
 
 
-def figures(post: Post, counts: door.Counts) -> list[Figure]:
+def headline_figures(post: Post, counts: door.AttendanceCounts) -> list[Figure]:
     """Return the figures above the tabs: places, attendance from the event's day on, and the waiting list."""
     overview = Subject(Post, post.pk).url
     shows_places = post.places and not post.cancelled_at
@@ -69,7 +69,7 @@ def figures(post: Post, counts: door.Counts) -> list[Figure]:
         if post.is_over:
             label = pgettext("number of people", "Attended")
         found.append(Figure(label, counts.present, overview, total=counts.participants))
-    elif invited := invitations_sent(post).people:
+    elif invited := summarise_sent_invitations(post).people:
         found.append(Figure(pgettext("number of people", "Invited"), invited, f"{overview}?tab=emails"))
     if counts.waiting:
         label = pgettext("number of people", "Waiting")
@@ -82,7 +82,7 @@ def figures(post: Post, counts: door.Counts) -> list[Figure]:
     return found
 
 
-def _tab(wanted: str, has_list: bool) -> str:
+def _active_tab_name(wanted: str, has_list: bool) -> str:
     """Return the name of the tab to show. An event for which nobody could register yet opens at its details."""
     if wanted in ("emails", "details"):
         return wanted
@@ -91,14 +91,14 @@ def _tab(wanted: str, has_list: bool) -> str:
     return "details"
 
 
-def _state(post: Post) -> Mark | None:
+def _header_status_label(post: Post) -> StatusLabel | None:
     """Return the state to show beside the title, or None if it is enough to say that the post is not published."""
     if post.is_hidden and not post.cancelled_at:
         return None
-    return state_of(post)
+    return event_state_label(post)
 
 
-def _hours(post: Post) -> str:
+def _format_day_and_hours(post: Post) -> str:
     """Return the event's day and hours briefly, as in "Today, 10:00–13:00"."""
     start = timezone.localtime(post.starts_at)
     end = timezone.localtime(post.ends_at)
@@ -110,7 +110,7 @@ def _hours(post: Post) -> str:
     return f"{day}, {start:%H:%M} – {day_in_words(end)}, {end:%H:%M}"
 
 
-def _slides(post: Post) -> Action:
+def _email_attendees_action(post: Post) -> Action:
     """Return the action that writes to the people who attended."""
     url = reverse("admin:news_post_write", args=[post.pk], query={"group": "attended"})
     return Action(gettext("Send slides to those who came"), url, "mail")
@@ -118,10 +118,10 @@ def _slides(post: Post) -> Action:
 
 def _has_written_to_attendees(post: Post) -> bool:
     """Return whether an email has been sent to the group of those who attended."""
-    return mailings_about(post).filter(groups__contains=["attended"], sent_at__isnull=False).exists()
+    return mailings_to_respondents(post).filter(groups__contains=["attended"], sent_at__isnull=False).exists()
 
 
-def _main_action(post: Post, counts: door.Counts, invited: InvitationsSent) -> Action | None:
+def _main_action(post: Post, counts: door.AttendanceCounts, invited: InvitationsSent) -> Action | None:
     """Return the action for the header's filled button, or None.
 
     A draft's filled button is "Publish", and on the event's day it is "Add a walk-in".
@@ -129,15 +129,15 @@ def _main_action(post: Post, counts: door.Counts, invited: InvitationsSent) -> A
     if post.is_hidden or post.cancelled_at:
         return None
     if post.is_over and counts.present and not _has_written_to_attendees(post):
-        return _slides(post)
+        return _email_attendees_action(post)
     # The invitation that was ordered with the publication is queued a moment later.
     is_invited = invited.people or post.to_members_by_id
     if is_invited or post.takes_attendance or post.free_places() == 0:
         return None
-    return invitation(post, invited)
+    return invite_action(post, invited)
 
 
-def _next_actions(post: Post, counts: door.Counts, invite: Action | None) -> list[Action]:
+def _next_actions(post: Post, counts: door.AttendanceCounts, invite: Action | None) -> list[Action]:
     """Return what the coordinator is likely to do next in the event's present state, the most pressing first."""
     form = reverse("admin:news_post_change", args=[post.pk])
     is_held = post.has_begun and not post.cancelled_at
@@ -154,7 +154,7 @@ def _next_actions(post: Post, counts: door.Counts, invite: Action | None) -> lis
         url = reverse("admin:news_post_pdf", args=[post.pk])
         actions.append(Action(gettext("Print the sign-in sheet"), url, "printer"))
     if is_held and counts.participants and (counts.present or not post.is_over):
-        actions.append(_slides(post))
+        actions.append(_email_attendees_action(post))
     if not post.is_ahead or counts.waiting:
         url = reverse("admin:news_post_copy", args=[post.pk])
         actions.append(Action(gettext("Copy to a new date"), url, "copy"))

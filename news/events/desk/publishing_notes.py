@@ -5,7 +5,7 @@ from django.utils.translation import gettext
 from news.models import Post
 
 
-def as_announced(post: Post) -> str:
+def describe_event_for_publishing(post: Post) -> str:
     """Return the publishing page's note on an event: its time, its venue, and who may register until when.
 
     If registration is closed, a warning replaces the last part.

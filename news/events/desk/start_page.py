@@ -10,13 +10,13 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.database import count_of
+from cluster_portal.base.database import count_subquery
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.text.bilingual import BilingualF
-from cluster_portal.country.lt.search import bare
+from cluster_portal.country.lt.search import normalised_text_expression
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.desk.rows import Row, Source, facts
+from cluster_portal.desk.rows import Row, Source, join_with_dots
 from cluster_portal.desk.start_page import FigureSource, NewEntry
 from news.desk.start_page import POST_PAGE, TITLE
 from news.models import Post, Registration
@@ -25,10 +25,10 @@ from news.models.event import ONLINE_VENUE
 TIME_TO_FOLLOW_UP = timedelta(days=14)
 
 _REGISTRATIONS = Registration.objects.filter(post=OuterRef("pk"))
-BOOKED = count_of(_REGISTRATIONS.coming())
-ON_WAITING_LIST = count_of(_REGISTRATIONS.waiting())
-PARTICIPANTS = count_of(_REGISTRATIONS.participants())
-PRESENT = count_of(_REGISTRATIONS.filter(attended=True))
+BOOKED = count_subquery(_REGISTRATIONS.coming())
+ON_WAITING_LIST = count_subquery(_REGISTRATIONS.waiting())
+PARTICIPANTS = count_subquery(_REGISTRATIONS.participants())
+PRESENT = count_subquery(_REGISTRATIONS.filter(attended=True))
 # People were expected, but nobody is marked as present.
 IS_UNTICKED = Exists(_REGISTRATIONS.coming().exclude(name="")) & ~Exists(_REGISTRATIONS.filter(attended=True))
 LACKS_LINK = ExpressionWrapper(Q(online_url="") & (Q(venue="") | Q(venue__iregex=ONLINE_VENUE)), BooleanField())
@@ -39,48 +39,50 @@ def _midnight(days_ahead: int = 0) -> datetime:
     return timezone.make_aware(datetime.combine(timezone.localdate() + timedelta(days=days_ahead), time()))
 
 
-def _events() -> QuerySet[Post]:
+def _published_uncancelled_events() -> QuerySet[Post]:
     """Return the published events that have not been cancelled."""
     return Post.objects.live().filter(is_event=True, cancelled_at=None)
 
 
 def todays_events() -> QuerySet[Post]:
     """Return the events of which any part falls on today, even if they have already ended."""
-    return _events().filter(starts_at__lt=_midnight(days_ahead=1), ends_at__gt=_midnight())
+    return _published_uncancelled_events().filter(starts_at__lt=_midnight(days_ahead=1), ends_at__gt=_midnight())
 
 
-def later_events() -> QuerySet[Post]:
+def _events_after_today() -> QuerySet[Post]:
     """Return the events that start after today."""
-    return _events().filter(starts_at__gte=_midnight(days_ahead=1))
+    return _published_uncancelled_events().filter(starts_at__gte=_midnight(days_ahead=1))
 
 
 def just_ended_events() -> QuerySet[Post]:
     """Return the events that ended in the two weeks before today, except those whose attendance is still unticked."""
     today = _midnight()
-    return _events().filter(~IS_UNTICKED, ends_at__range=(today - TIME_TO_FOLLOW_UP, today))
+    return _published_uncancelled_events().filter(~IS_UNTICKED, ends_at__range=(today - TIME_TO_FOLLOW_UP, today))
 
 
 def search_registrations(query: str) -> QuerySet:
     """Return the registrations whose name or email address contains `query`."""
-    registrations = Registration.objects.alias(bare_name=bare("name"))
-    return registrations.filter(Q(bare_name__contains=bare(Value(query))) | Q(email__icontains=query))
+    registrations = Registration.objects.alias(bare_name=normalised_text_expression("name"))
+    return registrations.filter(
+        Q(bare_name__contains=normalised_text_expression(Value(query))) | Q(email__icontains=query)
+    )
 
 
-def _start(row: Row) -> str:
+def _format_event_start(row: Row) -> str:
     """Return the hour at which the event starts, or its first day if that has passed."""
     if row.day < timezone.localdate():
         return gettext("since %(day)s") % {"day": day_in_words(row.day)}
     return date_format(timezone.localtime(row.moment), "TIME_FORMAT")
 
 
-def _link_reminder(row: Row) -> str:
+def _missing_online_link_reminder(row: Row) -> str:
     """Return a reminder if the event is online and has no link to join yet."""
     if row.details["lacks_link"]:
         return gettext("the link to join is missing")
     return ""
 
 
-def _places(row: Row) -> str:
+def _describe_places_taken(row: Row) -> str:
     """Say how many places are taken, or how many people wait for one."""
     if row.details["waiting"]:
         return gettext("full, %(waiting)d waiting") % row.details
@@ -89,10 +91,10 @@ def _places(row: Row) -> str:
     return gettext("%(booked)d registered") % row.details
 
 
-def _describe_todays(row: Row) -> str:
+def _describe_todays_event(row: Row) -> str:
     """Say when and where the event is, and how many people have arrived."""
     arrived = gettext("%(present)d of %(participants)d arrived") % row.details
-    return facts(_start(row), row.details["venue"], arrived, _link_reminder(row))
+    return join_with_dots(_format_event_start(row), row.details["venue"], arrived, _missing_online_link_reminder(row))
 
 
 TODAY = [
@@ -104,7 +106,7 @@ TODAY = [
         label=TITLE,
         moment="starts_at",
         row_title=_("Today: %(name)s"),
-        describe=_describe_todays,
+        describe=_describe_todays_event,
         details={"venue": "venue", "present": PRESENT, "participants": PARTICIPANTS, "lacks_link": LACKS_LINK},
         icon="list-checks",
         button=_("Open the door list"),
@@ -114,7 +116,7 @@ WAITING = [
     Source(
         name="events-unticked",
         title=_("Tick who came to the events"),
-        records=lambda user: _events().filter(IS_UNTICKED, ends_at__lte=timezone.now()),
+        records=lambda user: _published_uncancelled_events().filter(IS_UNTICKED, ends_at__lte=timezone.now()),
         page=POST_PAGE,
         label=TITLE,
         moment="ends_at",
@@ -140,20 +142,22 @@ DATES = [
     Source(
         name="events",
         title=_("Event"),
-        records=lambda user: later_events(),
+        records=lambda user: _events_after_today(),
         page=POST_PAGE,
         label=TITLE,
         moment="starts_at",
-        describe=lambda row: facts(_start(row), _places(row), _link_reminder(row)),
+        describe=lambda row: join_with_dots(
+            _format_event_start(row), _describe_places_taken(row), _missing_online_link_reminder(row)
+        ),
         details={"booked": BOOKED, "places": "places", "waiting": ON_WAITING_LIST, "lacks_link": LACKS_LINK},
         is_event=True,
     )
 ]
 
 
-def next_event() -> Figure | None:
+def _summarise_next_event() -> Figure | None:
     """Count the places that are taken at the first event after today."""
-    event = later_events().order_by("starts_at", "pk").values("pk", "starts_at", "places", booked=BOOKED).first()
+    event = _events_after_today().order_by("starts_at", "pk").values("pk", "starts_at", "places", booked=BOOKED).first()
     if event is None:
         return None
     day = timezone.localdate(event["starts_at"])
@@ -166,7 +170,7 @@ def next_event() -> Figure | None:
     )
 
 
-FIGURES = [FigureSource(next_event, DeskArea.NEWS)]
+FIGURES = [FigureSource(_summarise_next_event, DeskArea.NEWS)]
 NEW = [
     NewEntry(
         title=_("Event"),
@@ -182,7 +186,7 @@ SEARCHED = [
         title=_("Registrations for events"),
         records=search_registrations,
         page="admin:news_registration_change",
-        describe=lambda row: facts(row.details["event"], row.details["email"]),
+        describe=lambda row: join_with_dots(row.details["event"], row.details["email"]),
         details={"event": BilingualF("post__title"), "email": "email"},
         icon="ticket",
     )

@@ -12,7 +12,12 @@ from cluster_portal.base.erased import FORGOTTEN
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.steps import Preview, Step, StepRefused
-from cluster_portal.mail.outbox import Recipient, closed_addresses, deliverable_recipients, forget_mails
+from cluster_portal.mail.outbox import (
+    Recipient,
+    anonymise_emails,
+    deactivated_account_addresses,
+    deliverable_recipients,
+)
 from members.models import Member, User
 from news.events import emails, registering
 from news.models import Post, Registration
@@ -20,20 +25,20 @@ from news.models.registration import NAME_LENGTH, RegistrationQuerySet
 from news.respondents import Respondent
 
 
-def recipients(rows: Iterable[Registration]) -> list[Recipient]:
+def registration_recipients(rows: Iterable[Registration]) -> list[Recipient]:
     """Return one email recipient for each email address in these registrations, except deactivated accounts.
 
     A recipient's `name` lists all the people who were registered from that email address.
     """
     people = []
-    for email, registrations in emails.by_address(rows).items():
+    for email, registrations in emails.group_registrations_by_address(rows).items():
         people.append(Recipient(email, registrations[-1].language, ", ".join(map(str, registrations))))
     return deliverable_recipients("", people)
 
 
-def unreachable(rows: Iterable[Registration]) -> list[str]:
+def describe_unreachable_people(rows: Iterable[Registration]) -> list[str]:
     """Return sentences that name the registered people who cannot be emailed, and say why."""
-    closed = closed_addresses()
+    closed = deactivated_account_addresses()
     names: dict[str, list[str]] = {}
     for row in rows:
         if row.name and not row.email:
@@ -143,23 +148,23 @@ class RegistrationStep(EventStep):
             return gettext("The event has started.")
         return ""
 
-    def row(self, among: RegistrationQuerySet) -> Registration:
+    def selected_registration(self, among: RegistrationQuerySet) -> Registration:
         """Return the registration named by the query parameter `who`. Raise StepRefused if it is not in `among`."""
         row = among.filter(pk=parse_pk(Registration, self.initial.get("who", ""))).first()
         if row is None:
             raise StepRefused(gettext("This registration has changed in the meantime. Look at the list again."))
         return row
 
-    def successor(self, row: Registration) -> list[str]:
+    def describe_who_gets_place(self, row: Registration) -> list[str]:
         """Return sentences that name the waiting person who gets the place if the registration `row` is cancelled.
 
         A second sentence warns if that person cannot be emailed. The list is empty if nobody gets a place.
         """
         if not self.record.is_ahead or row.status != Registration.State.COMING:
             return []
-        first = list(registering.in_line(self.record)[:1])
+        first = list(registering.eligible_waiting_list(self.record)[:1])
         message = gettext("The place goes to %(name)s, who is first on the waiting list.")
-        return [message % {"name": one} for one in first] + unreachable(first)
+        return [message % {"name": one} for one in first] + describe_unreachable_people(first)
 
 
 class GivePlace(RegistrationStep):
@@ -167,13 +172,13 @@ class GivePlace(RegistrationStep):
 
     def preview(self) -> Preview:
         """Say on the confirmation page that the event gets an extra place, who gets it and who is emailed."""
-        row = self.row(registering.in_line(self.record))
+        row = self.selected_registration(registering.eligible_waiting_list(self.record))
         sentence = gettext("The event gets one more place, and it goes to %(name)s.") % {"name": row}
-        return Preview([sentence, *unreachable([row])], recipients([row]))
+        return Preview([sentence, *describe_unreachable_people([row])], registration_recipients([row]))
 
     def take(self, by: User) -> str:
         """Add a place to the event for the chosen waiting person, email them, and return the success message."""
-        row = self.row(registering.in_line(self.record))
+        row = self.selected_registration(registering.eligible_waiting_list(self.record))
         registering.give_extra_place(self.record, row)
         return gettext("Given a place: %(names)s.") % {"names": row}
 
@@ -184,13 +189,13 @@ class CancelRegistration(RegistrationStep):
 
     def preview(self) -> Preview:
         """Say on the confirmation page whose registration is cancelled, who gets the place and who is emailed."""
-        row = self.row(self.record.registrations.active())
+        row = self.selected_registration(self.record.registrations.active())
         sentence = gettext("%(name)s will be removed from the list.") % {"name": row}
-        return Preview([sentence, *self.successor(row)], recipients([row]))
+        return Preview([sentence, *self.describe_who_gets_place(row)], registration_recipients([row]))
 
     def take(self, by: User) -> str:
         """Cancel the registration, email the person, pass their place to the waiting list, and return a message."""
-        row = self.row(self.record.registrations.active())
+        row = self.selected_registration(self.record.registrations.active())
         registering.cancel(self.record, row.pk)
         return gettext("Registration cancelled: %(name)s.") % {"name": row}
 
@@ -208,10 +213,10 @@ class EraseRegistration(RegistrationStep):
 
     def preview(self) -> Preview:
         """Warn on the confirmation page that the erasure is final, and say who gets the freed place."""
-        row = self.row(self.record.registrations.exclude(name=""))
+        row = self.selected_registration(self.record.registrations.exclude(name=""))
         message = gettext("The name and address of %(name)s will be erased from this event. This cannot be undone.")
         counted = gettext("Somebody who was present is still counted; anybody else leaves the list and gets no email.")
-        return Preview([message % {"name": row}, counted, *self.successor(row)])
+        return Preview([message % {"name": row}, counted, *self.describe_who_gets_place(row)])
 
     def take(self, by: User) -> str:
         """Erase the registration's personal data, cancel it unless the person attended, and return a message.
@@ -219,12 +224,12 @@ class EraseRegistration(RegistrationStep):
         If the email address has no other registration for the event, it is also erased from the emails to participants.
         """
         rows = self.record.registrations
-        row = self.row(rows.exclude(name=""))
+        row = self.selected_registration(rows.exclude(name=""))
         if not row.attended:
             registering.set_status([row], Registration.State.CANCELLED)
-        registering.erase(rows.filter(pk=row.pk))
+        registering.anonymise_registrations(rows.filter(pk=row.pk))
         if not rows.filter(email=row.email).exists():
-            forget_mails(emails.mails_to_registered(self.record).filter(to=row.email), FORGOTTEN)
+            anonymise_emails(emails.emails_to_participants(self.record).filter(to=row.email), FORGOTTEN)
         return gettext("The personal data have been erased.")
 
 
@@ -252,7 +257,7 @@ class CancelEvent(EventStep):
             _("To postpone it instead, change its time: the registrations stay."),
         ]
         rows = self.record.registrations.active()
-        return Preview([*sentences, *unreachable(rows)], recipients(rows))
+        return Preview([*sentences, *describe_unreachable_people(rows)], registration_recipients(rows))
 
     def take(self, by: User) -> str:
         """Cancel the event, email the entered reason to the registered people, and return the success message."""

@@ -7,15 +7,15 @@ from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from news.models import Post, Registration
-from news.models.event import day_and_hour
+from news.models.event import format_date_and_time
 
 # An event that starts later by less than this does not count as postponed.
 HALF_A_DAY = timedelta(hours=12)
 
 
-def event_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
+def event_field_errors(typed: dict[str, Any], stored: Post) -> dict[str, str]:
     """Validate the event fields of a post's form, and return error messages by field name.
 
     Besides invalid dates, this refuses changes that would harm the people who have already registered. `typed` is the
@@ -37,7 +37,7 @@ def event_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
         faults["starts_at"] = _("Enter when the event starts.")
     elif start <= timezone.now() and stored.is_ahead and rows.active().exists():
         faults["starts_at"] = _("This time has passed, and people have registered. Check the date.")
-    elif start > timezone.now() and is_on_record(stored):
+    elif start > timezone.now() and _is_too_late_to_reschedule(stored):
         faults["starts_at"] = _(
             "This event has taken place, and its list is on record. Write a new post for the next one."
         )
@@ -52,7 +52,7 @@ def event_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
         if typed["places"] < given:
             message = _("Places given already: %(count)d. To have fewer, cancel some registrations first.")
             faults["places"] = message % {"count": given}
-    return _schedule_faults(typed, stored) | faults
+    return _dates_before_publication_errors(typed, stored) | faults
 
 
 def _fields_with_distant_years(typed: dict[str, Any], stored: Post) -> list[str]:
@@ -63,38 +63,38 @@ def _fields_with_distant_years(typed: dict[str, Any], stored: Post) -> list[str]
     names = []
     for name in ("starts_at", "ends_at", "last_day"):
         value = typed[name]
-        if value and value != getattr(stored, name) and is_distant(value):
+        if value and value != getattr(stored, name) and is_implausibly_distant(value):
             names.append(name)
     return names
 
 
-def is_distant(day: date) -> bool:
+def is_implausibly_distant(day: date) -> bool:
     """Return whether the day is over ten years in the past or the future."""
     return abs(day.year - timezone.localdate().year) > 10
 
 
-def _schedule_faults(typed: dict[str, Any], stored: Post) -> dict[str, str]:
+def _dates_before_publication_errors(typed: dict[str, Any], stored: Post) -> dict[str, str]:
     """Return error messages by field name for the event's dates that precede the post's scheduled publication.
 
     `typed` is the form's cleaned data, and `stored` is the post before the edit.
     """
     faults = {}
     if stored.is_scheduled and typed["starts_at"] and typed["starts_at"] <= stored.published_at:
-        faults["starts_at"] = passes_before_publication(stored)
+        faults["starts_at"] = before_publication_message(stored)
     if stored.is_scheduled and typed["last_day"] and typed["last_day"] < timezone.localdate(stored.published_at):
-        faults["last_day"] = passes_before_publication(stored)
+        faults["last_day"] = before_publication_message(stored)
     return faults
 
 
-def passes_before_publication(post: Post) -> str:
+def before_publication_message(post: Post) -> str:
     """Return the error message for a date that is earlier than the post's scheduled publication."""
     message = _(
         "The post is scheduled for %(time)s, after this date. Choose a later date, or publish the post earlier."
     )
-    return message % {"time": day_and_hour(timezone.localtime(post.published_at))}
+    return message % {"time": format_date_and_time(timezone.localtime(post.published_at))}
 
 
-def stays_closed(typed: dict[str, Any], stored: Post) -> bool:
+def is_postponed_with_expired_deadline(typed: dict[str, Any], stored: Post) -> bool:
     """Return whether the edit postpones the event but keeps a registration deadline that has already passed.
 
     `typed` is the form's cleaned data, and `stored` is the post before the edit.
@@ -123,12 +123,15 @@ def warnings_after_change(post: Post, before: Post) -> list[str]:
     day = {"day": date_format(post.last_day, "DATE_FORMAT")}
     if not post.is_open:
         return [_("Registration is closed: its last day was %(day)s.") % day]
-    if post.last_day == before.last_day and required(post.starts_at) - required(before.starts_at) > HALF_A_DAY:
+    if (
+        post.last_day == before.last_day
+        and require_not_none(post.starts_at) - require_not_none(before.starts_at) > HALF_A_DAY
+    ):
         return [_("The event was postponed, but the last day to register is still %(day)s.") % day]
     return []
 
 
-def is_on_record(stored: Post) -> bool:
+def _is_too_late_to_reschedule(stored: Post) -> bool:
     """Return whether an event that has begun can no longer be moved to a future date.
 
     That is so if anybody attended. It is also so if the post is unpublished and has registrations, because those people

@@ -19,17 +19,17 @@ from cluster_portal.reports.desk.views import FILES
 from news.desk.overview import post_overview
 from news.events import registering
 from news.events.desk import door, overview
-from news.events.desk.downloads import as_workbook, attendance_list
+from news.events.desk.downloads import registrations_workbook, sign_in_sheet_pdf
 from news.events.desk.steps import AddAttendee
 from news.models import Post
 
 
-def _door_state(post: Post, counts: door.Counts) -> dict[str, object]:
+def _attendance_json_data(post: Post, counts: door.AttendanceCounts) -> dict[str, object]:
     """Return what `static/js/door.js` shows after a tick: who is present, the counts, and the figures by label."""
     return {
         "present": list(post.registrations.listed().filter(attended=True).values_list("pk", flat=True)),
         "counts": asdict(counts),
-        "figures": {str(figure.label): figure.number for figure in overview.figures(post, counts)},
+        "figures": {str(figure.label): figure.number for figure in overview.headline_figures(post, counts)},
     }
 
 
@@ -46,9 +46,9 @@ def download_participants(post_admin: DeskAdmin, request: HttpRequest, pk: int, 
     post = _get_event_or_404(post_admin, request, pk)
     name = pgettext("file name", "participants") + f"-{timezone.localdate(post.starts_at)}-{post.slug}.{kind}"
     if kind == "pdf":
-        content = attendance_list(post)
+        content = sign_in_sheet_pdf(post)
     else:
-        content = as_workbook(post)
+        content = registrations_workbook(post)
     disposition = content_disposition_header(as_attachment=True, filename=name)
     return HttpResponse(content, content_type=FILES[kind], headers={"Content-Disposition": disposition})
 
@@ -91,9 +91,9 @@ def save_attendance_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -
     post = _get_event_or_404(post_admin, request, pk)
     wants_json = request.get_preferred_type(["text/html", "application/json"]) == "application/json"
     url = Subject(Post, pk).url
-    present, absent = door.posted_ticks(post, request.POST)
+    present, absent = door.parse_posted_attendance(post, request.POST)
     try:
-        changed = door.mark(post, present, absent)
+        changed = door.mark_attendance(post, present, absent)
     except registering.RegistrationRefused as refusal:
         if wants_json:
             return JsonResponse({"error": str(refusal)}, status=HTTPStatus.CONFLICT)
@@ -102,14 +102,14 @@ def save_attendance_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -
     if changed:
         _log_attendance(post_admin, request, post)
 
-    counts = door.counts(post)
+    counts = door.count_attendance(post)
     message = gettext("Saved. Present: %(count)d.") % {"count": counts.present}
     if wants_json:
-        return JsonResponse({"message": message, **_door_state(post, counts)})
+        return JsonResponse({"message": message, **_attendance_json_data(post, counts)})
     messages.success(request, message)
     named = present | absent
     if len(named) == 1:
-        url += door.Selection(request.POST).leading_to(named.pop())
+        url += door.AttendeeFilter(request.POST).url_suffix_for_row(named.pop())
     return redirect(url)
 
 

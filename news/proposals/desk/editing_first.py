@@ -28,7 +28,7 @@ class ProposedPostForm(PostForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Fill the form from the proposal. Its member is shown, but cannot be changed."""
         if self.proposal and not self.obstacle():
-            kwargs["instance"] = accepting.draft_of(self.proposal)
+            kwargs["instance"] = accepting.build_draft_post(self.proposal)
         super().__init__(*args, **kwargs)
         if "member" in self.fields:
             self.fields["member"].disabled = True

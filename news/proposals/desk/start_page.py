@@ -4,11 +4,11 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from cluster_portal.desk.rows import Row, Source, Urgency, facts
+from cluster_portal.desk.rows import Row, Source, Urgency, join_with_dots
 from members.models import Member
 from news.desk.start_page import POST_PAGE, TITLE
 from news.models import Post, Proposal
-from news.proposals.emails import with_untold_author
+from news.proposals.emails import posts_with_unnotified_author
 
 
 def _proposals_to_decide() -> QuerySet[Proposal]:
@@ -16,9 +16,9 @@ def _proposals_to_decide() -> QuerySet[Proposal]:
     return Proposal.objects.waiting().filter(member__status=Member.Status.ACTIVE)
 
 
-def _describe(row: Row) -> str:
+def _describe_waiting_proposal(row: Row) -> str:
     """Say which member proposes which kind of post, and since when it waits."""
-    return facts(row.details["member"], Proposal.Kind(row.details["kind"]).label, row.age)
+    return join_with_dots(row.details["member"], Proposal.Kind(row.details["kind"]).label, row.age)
 
 
 TO_REVIEW = Source(
@@ -29,7 +29,7 @@ TO_REVIEW = Source(
     label="title",
     moment="sent_at",
     row_title=_("Review the proposed post “%(name)s”"),
-    describe=_describe,
+    describe=_describe_waiting_proposal,
     details={"member": "member__name", "kind": "kind"},
     icon="newspaper",
     urgency=Urgency.DECISION,
@@ -41,7 +41,7 @@ WAITING = [
     Source(
         name="proposed-drafts",
         title=_("Publish the drafts that members have proposed"),
-        records=lambda user: with_untold_author().filter(status=Post.Status.DRAFT),
+        records=lambda user: posts_with_unnotified_author().filter(status=Post.Status.DRAFT),
         only_if=lambda: Post.objects.filter(status=Post.Status.DRAFT, author__isnull=False),
         page=POST_PAGE,
         label=TITLE,

@@ -19,9 +19,9 @@ from news.proposals import accepting, emails
 CHANGED_BY_AUTHOR = _("The author has changed the proposal since you opened it, so nothing was done. Read it again.")
 
 
-def preview_of(proposal: Proposal) -> Post:
+def build_preview_post(proposal: Proposal) -> Post:
     """Return the post that the proposal would become, for showing it and counting its recipients. Never save it."""
-    post = accepting.draft_of(proposal)
+    post = accepting.build_draft_post(proposal)
     # Django refuses to query the relations of a post without a primary key. No stored post has 0, so they are empty.
     post.pk = 0
     post.slug = Post.free_slug(post.title_lt)
@@ -38,13 +38,13 @@ class PublishProposal(PublishingStep[Proposal]):
 
     def __init__(self, data: QueryDict | None, proposal: Proposal, *, may_email_all: bool) -> None:
         """Set up the form with the same choices of recipients as for any other post."""
-        self.post = preview_of(proposal)
+        self.post = build_preview_post(proposal)
         self.why_not_acceptable = accepting.why_not_acceptable(proposal)
         super().__init__(data, record=proposal, unpublished=[self.post], may_email_all=may_email_all)
 
     def state(self) -> str:
         """Return the proposal's fingerprint, so that nothing is published that the coordinator has not seen."""
-        return accepting.fingerprint(self.record)
+        return accepting.proposal_content_hash(self.record)
 
     def obstacles(self) -> list[str]:
         """Return why the proposal cannot be published as it is, and what to do about it."""
@@ -105,7 +105,7 @@ class ReturnProposal(Step[Proposal]):
 
     def state(self) -> str:
         """Return the proposal's fingerprint, so that the note is about the text that the author has now."""
-        return accepting.fingerprint(self.record)
+        return accepting.proposal_content_hash(self.record)
 
     @classmethod
     def obstacle(cls, record: Proposal) -> str:
@@ -123,7 +123,7 @@ class ReturnProposal(Step[Proposal]):
         if self.record.author.language == "en":
             sentences.append(gettext("The author reads the portal in English."))
         mail = MailPreview()
-        emails.tell_of_return(self.record, self.data.get("note", "")[:NOTE_LENGTH] or "…", put=mail)
+        emails.notify_author_of_return(self.record, self.data.get("note", "")[:NOTE_LENGTH] or "…", put=mail)
         return Preview(sentences, letters=mail.letters)
 
     def take(self, by: User) -> str:
@@ -133,7 +133,7 @@ class ReturnProposal(Step[Proposal]):
         proposal.returned_at = timezone.now()
         proposal.save(update_fields=["note", "returned_at"])
         if accepting.author_has_access(proposal):
-            emails.tell_of_return(proposal, proposal.note)
+            emails.notify_author_of_return(proposal, proposal.note)
         return gettext("Returned to its author: “%(title)s”.") % {"title": proposal.title}
 
     def back_url(self) -> str:

@@ -10,14 +10,14 @@ from news.desk.preview import render_preview
 from news.permissions import may_email_all_members
 from news.proposals.accepting import GONE, find_proposal
 from news.proposals.desk.start_page import TO_REVIEW
-from news.proposals.desk.steps import PublishProposal, ReturnProposal, preview_of
+from news.proposals.desk.steps import PublishProposal, ReturnProposal, build_preview_post
 
 
 def review_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
     """Show the proposal and what publishing it would do. On POST, publish it."""
     proposal = find_proposal(pk, lock=request.method == "POST")
     if proposal is None:
-        return _report_gone(request)
+        return _redirect_from_missing_proposal(request)
     step = PublishProposal(submitted_data(request), proposal, may_email_all=may_email_all_members(request.user))
     return post_admin.run_step(request, step)
 
@@ -26,7 +26,7 @@ def return_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpRes
     """Ask for the note to the author. On POST, return the proposal with it."""
     proposal = find_proposal(pk, lock=request.method == "POST")
     if proposal is None:
-        return _report_gone(request)
+        return _redirect_from_missing_proposal(request)
     return post_admin.run_step(request, ReturnProposal(submitted_data(request), record=proposal))
 
 
@@ -34,8 +34,8 @@ def preview_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpRe
     """Render the page that the proposal would have on the site, in the language in which it is written."""
     proposal = find_proposal(pk)
     if proposal is None:
-        return _report_gone(request)
-    return render_preview(request, preview_of(proposal), proposal.language)
+        return _redirect_from_missing_proposal(request)
+    return render_preview(request, build_preview_post(proposal), proposal.language)
 
 
 def count_waiting_proposals(request: HttpRequest) -> int:
@@ -43,7 +43,7 @@ def count_waiting_proposals(request: HttpRequest) -> int:
     return sum(group.total for group in ToDoList(request.user, [TO_REVIEW]).groups())
 
 
-def _report_gone(request: HttpRequest) -> HttpResponse:
+def _redirect_from_missing_proposal(request: HttpRequest) -> HttpResponse:
     """Redirect to the start page, with a message that the proposal no longer exists."""
     messages.warning(request, GONE)
     return redirect("admin:index")

@@ -12,7 +12,7 @@ from django.utils import timezone, translation
 from applications.models import Application, Attachment, Ballot, Recusal, Status, Vote
 from applications.vote_links import VoteLink
 from applications.workflow import balloting, joining, voting
-from applications.workflow.transitions import guard_lifted
+from applications.workflow.transitions import allow_ballot_writes
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Tag
 from members.people.voters import create_voter
@@ -183,7 +183,7 @@ def test_a_link_ends_with_the_ballot_and_with_the_role(client, application, link
     founders[0].voter.is_active = True
     founders[0].voter.save()
     assert client.get(link).status_code == 200
-    with guard_lifted():
+    with allow_ballot_writes():
         Ballot.objects.update(
             opened_at=timezone.now() - timedelta(days=2), closes_at=timezone.now() - timedelta(seconds=1)
         )
@@ -281,7 +281,7 @@ def test_ballots_that_end_on_one_day_stand_in_the_order_in_which_they_were_opene
     client, application, coordinator, founders
 ):
     opened = [application, *(factories.voting(factories.person(), coordinator) for _number in range(2))]
-    with guard_lifted():
+    with allow_ballot_writes():
         for application in reversed(opened):  # Without ORDER BY, PostgreSQL returns an updated row last.
             Ballot.objects.filter(application=application).update(reminded_at=timezone.now())
             Application.objects.filter(pk=application.pk).update(summary_lt="Kita")

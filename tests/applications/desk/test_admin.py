@@ -14,7 +14,7 @@ from django.utils.html import strip_tags
 from applications.models import Application, DecisionRule, Status
 from applications.vote_links import VoteLink
 from applications.workflow import balloting, joining, voting
-from applications.workflow.transitions import guard_lifted
+from applications.workflow.transitions import allow_ballot_writes
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative
 from news.models import Post
@@ -145,7 +145,7 @@ def test_the_index_tells_a_vote_without_a_quorum_from_one_that_all_founders_left
     for founder in founders:
         voting.recuse(lapsed[0], founder.voter, "competitor")
     voting.recuse(lapsed[1], founders[0].voter, "competitor")
-    with guard_lifted():
+    with allow_ballot_writes():
         Application.objects.filter(pk=lapsed[1].pk).update(status=Status.LAPSED)
     found = waits(desk)
     assert (found["applications-recused"], found["applications-inquorate"]) == (["Alfa"], ["Beta"])

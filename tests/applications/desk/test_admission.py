@@ -8,7 +8,7 @@ from django.utils import timezone
 
 from applications.models import Status
 from applications.workflow import admission, voting
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import Member
@@ -165,7 +165,10 @@ def test_the_emails_shown_before_an_admission_are_those_that_it_sends(desk, appl
     desk.post(url(application, "admit"))
     mail_new_posts()
     sent = OutgoingMail.objects.filter(key__startswith="post:")
-    assert {(mail.to, mail.subject, required(mail.content).text, required(mail.content).html) for mail in sent} == shown
+    assert {
+        (mail.to, mail.subject, require_not_none(mail.content).text, require_not_none(mail.content).html)
+        for mail in sent
+    } == shown
 
 
 def test_a_second_admission_is_refused_with_the_present_status(desk, application, coordinator):

@@ -7,7 +7,7 @@ from django.urls import reverse
 
 from applications.desk import dossier
 from applications.models import Application
-from members.desk.duplicates import near_codes
+from members.desk.duplicates import codes_one_typo_away
 from members.models import Member
 from tests.support import factories
 
@@ -34,7 +34,7 @@ def application(db, submitted):
 
 
 def alike(application) -> dict[str, list[str]]:
-    return {str(one.record): one.words for one in dossier.alike(application)}
+    return {str(one.record): one.words for one in dossier.find_similar_records(application)}
 
 
 @pytest.mark.parametrize(
@@ -75,7 +75,7 @@ def test_other_applications_come_with_the_one_that_may_be_closed(client, coordin
     rival = factories.submitted(factories.person(), **OURS)
     factories.application(factories.person(), **OURS)  # Drafts are private, so this one is not listed.
     other = factories.submitted(applicant, name="Nieko bendra")
-    found = {one.record: one for one in dossier.alike(application)}
+    found = {one.record: one for one in dossier.find_similar_records(application)}
     assert found.keys() == {rival, other}
     assert found[rival].words[:2] == ["tas pats įmonės kodas", "tas pats PVM mokėtojo kodas"]
     assert (found[rival].duplicate, found[other].duplicate) == (rival, None)
@@ -99,7 +99,7 @@ def test_the_overview_stays_within_its_queries_with_similar_records(
 
 
 def test_near_codes_are_one_slip_away():
-    codes = near_codes("301844044")
+    codes = codes_one_typo_away("301844044")
     assert {"301844045", "901844044", "031844044"} <= codes
     assert not {"301844044", "301844055"} & codes
 

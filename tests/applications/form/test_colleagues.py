@@ -9,10 +9,10 @@ from django.urls import reverse
 
 from applications.models import Application, ApplicationAccessRequest, Colleague
 from applications.workflow import admission, joining
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative, User
-from members.people.invitations import ask
+from members.people.invitations import submit_access_request
 from tests.support import factories
 from tests.support.desk_pages import waits
 from tests.support.markup import markup
@@ -36,8 +36,8 @@ def invited(draft: Application, role: str, email: str = "", **fields: Any) -> Us
     person = factories.person(email or None, **fields)
     page = reverse("applications:colleagues", args=[draft.pk])
     assert browser(draft.applicant).post(page, {"email": person.email, "role": role}).url == page
-    mail = required(OutgoingMail.objects.filter(to=person.email).order_by("pk").last())
-    path = required(re.search(r"https?://[^/]+(\S*/(?:kvietimas|invitation)/\S+/)", mail.text))[1]
+    mail = require_not_none(OutgoingMail.objects.filter(to=person.email).order_by("pk").last())
+    path = require_not_none(re.search(r"https?://[^/]+(\S*/(?:kvietimas|invitation)/\S+/)", mail.text))[1]
     name = {"first_name": "Petras", "last_name": "Petraitis"}
     assert browser(person).post(path, name).url.endswith(f"/{draft.pk}/")
     return person
@@ -145,8 +145,10 @@ def test_another_invitation_changes_the_role(draft):
     person = invited(draft, "viewer", "petras@example.org")
     page = reverse("applications:colleagues", args=[draft.pk])
     browser(draft.applicant).post(page, {"email": person.email, "role": "editor"})
-    mail = required(OutgoingMail.objects.filter(to=person.email, key__startswith="colleague:").order_by("pk").last())
-    browser(person).post(required(re.search(r"https?://[^/]+(/kvietimas/\S+/)", mail.text))[1])
+    mail = require_not_none(
+        OutgoingMail.objects.filter(to=person.email, key__startswith="colleague:").order_by("pk").last()
+    )
+    browser(person).post(require_not_none(re.search(r"https?://[^/]+(/kvietimas/\S+/)", mail.text))[1])
     assert Colleague.objects.of(person).get().role == "editor"
 
 
@@ -172,7 +174,7 @@ def test_who_filled_it_in_edits_the_members_page(draft, applicant, coordinator, 
     viewer = invited(draft, "viewer")
     approved = factories.approved(applicant, coordinator, founders)
     Colleague.objects.update(organisation=approved)
-    member = required(admission.admit(approved, coordinator).member)
+    member = require_not_none(admission.admit(approved, coordinator).member)
     assert set(member.representatives.values_list("user", "role")) == {(applicant.pk, "owner"), (editor.pk, "editor")}
     announced = OutgoingMail.objects.filter(key__startswith="post:")
     assert announced.filter(to=editor.email).count() == 1
@@ -182,12 +184,16 @@ def test_who_filled_it_in_edits_the_members_page(draft, applicant, coordinator, 
 def test_a_colleague_asks_for_access_and_the_applicant_gives_it(applicant, coordinator):
     application = factories.submitted(applicant, name="Slaptas vardas")
     person = factories.person("petras@example.org")
-    asked = ask(ApplicationAccessRequest(person=person, organisation=application, asked_for="301844044"))
+    asked = submit_access_request(
+        ApplicationAccessRequest(person=person, organisation=application, asked_for="301844044")
+    )
     assert "Slaptas" not in browser(person).get(asked.get_absolute_url()).content.decode()
     assert browser(person).get(application.get_absolute_url()).status_code == 404
     assert browser(applicant).post(asked.get_absolute_url(), {"role": "viewer"}).status_code == 302
     assert browser(person).get(application.get_absolute_url()).status_code == 200
     User.objects.filter(pk=applicant.pk).update(is_active=False)
-    other = ask(ApplicationAccessRequest(person=factories.person(), organisation=application, asked_for="301844044"))
+    other = submit_access_request(
+        ApplicationAccessRequest(person=factories.person(), organisation=application, asked_for="301844044")
+    )
     assert ApplicationAccessRequest.waiting_for_coordinator().get() == other
     assert "applications-access" in waits(browser(coordinator))

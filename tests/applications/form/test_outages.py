@@ -13,7 +13,7 @@ from django.utils import timezone
 from applications.models import Application
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.models import UnsentForm
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.tasks import forget_expired
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area
@@ -33,7 +33,12 @@ def draft(applicant):
 
 
 def activity(**changes) -> dict:
-    return {"areas": [required(Area.objects.first()).pk], "summary_lt": "Gaminame.", "motivation": TEXT, **changes}
+    return {
+        "areas": [require_not_none(Area.objects.first()).pk],
+        "summary_lt": "Gaminame.",
+        "motivation": TEXT,
+        **changes,
+    }
 
 
 def log_in(client, url: str, person, **extra):

@@ -13,9 +13,9 @@ from pypdf import PdfReader
 from applications.desk import dossier
 from applications.form.forms import ACCESS_SALT
 from applications.models import Application, Attachment, Revision
-from applications.models.revision import clarifications
+from applications.models.revision import answered_questions
 from applications.workflow import balloting, closing, joining
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.current import forget
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
@@ -60,8 +60,8 @@ def test_what_was_submitted_stays_as_it_was(clarified):
 
 def test_a_difference_is_only_what_changed(clarified, django_assert_num_queries):
     with django_assert_num_queries(3):
-        ((revision, changes),) = clarifications(clarified)
-        found = {change.label: change.sides for change in changes}
+        ((revision, changes),) = answered_questions(clarified)
+        found = {change.label: change.word_diff for change in changes}
     assert revision.number == 2
     assert found.keys() == {"Santrauka (lietuviškai)", "Interesai klasteryje", "Priedai"}
     summary = found["Santrauka (lietuviškai)"]
@@ -130,9 +130,9 @@ def test_a_copy_to_read_and_to_keep(client, clarified, applicant):
 def test_the_confirmation_brings_the_copy_for_archives_and_screen_readers(applicant):
     application = factories.submitted(applicant, motivation="Norime augti 🚀\n\n漢")
     mail = OutgoingMail.objects.get(to=applicant.email, key__contains=":application_submitted:")
-    content = required(mail.content)
+    content = require_not_none(mail.content)
     assert content.file_name == f"{application.reference}.pdf"
-    copy = bytes(required(content.file))
+    copy = bytes(require_not_none(content.file))
     assert [standard for standard in (b"pdfaid:part", b"pdfuaid:part") if standard not in copy] == []
     assert "Norime augti 🚀\n□" in PdfReader(BytesIO(copy)).pages[0].extract_text()
     assert application.reference in content.text
@@ -166,7 +166,7 @@ def test_who_applies_again_is_known_with_the_reason(client, applicant, coordinat
     earlier = factories.rejected(applicant, coordinator, founders, name="Alfa", company_code="", without_code=True)
     closing.reject(earlier, coordinator, "Dar nieko negaminate.")
     again = factories.submitted(applicant, name="Alfa", company_code="301844044")
-    first = dossier.alike(again)[0]
+    first = dossier.find_similar_records(again)[0]
     assert (first.record, first.reason) == (earlier, "Dar nieko negaminate.")
     log_in(client, coordinator)
     page = client.get(reverse("admin:applications_application_overview", args=[again.pk])).content.decode()
@@ -177,4 +177,4 @@ def test_an_erased_contact_person_is_in_no_copy(clarified):
     assert clarified.revisions.filter(answers__has_key="contact_name").count() == 2
     clarified.revisions.all().forget_contact()
     assert clarified.revisions.filter(answers__has_key="contact_name").count() == 0
-    assert [change.label for change in clarifications(clarified)[0].changes] != []
+    assert [change.label for change in answered_questions(clarified)[0].changes] != []

@@ -17,7 +17,7 @@ from applications.models import Application, Status
 from applications.workflow import admission, balloting, closing, joining, voting
 from applications.workflow.joining import PROMPTS
 from cluster_portal.base.models import UnsentForm
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Member, Municipality, Representative, User
 from tests.support import factories
@@ -52,7 +52,7 @@ def organisation(**changes) -> dict[str, str]:
 
 def activity(**changes) -> dict:
     return {
-        "areas": [required(Area.objects.first()).pk],
+        "areas": [require_not_none(Area.objects.first()).pk],
         "summary_lt": "Gaminame.",
         "offers": "frezavimas, tekinimas",
         "motivation": "Norime.",
@@ -191,7 +191,7 @@ def test_who_applies_in_english_writes_the_summary_in_english_alone(signed_in, a
     answer = signed_in.post(path, {**activity(summary_en="We mill."), "summary_lt": ""})
     assert answer.url.endswith("/review/")
     draft.refresh_from_db()
-    assert (draft.summary, admission.member_to_be(draft).summary_en) == ("We mill.", "We mill.")
+    assert (draft.summary, admission.build_unsaved_member(draft).summary_en) == ("We mill.", "We mill.")
     for begun in ({}, {"summary_en": "", "description_en": "We mill steel."}):
         Application.objects.filter(pk=draft.pk).update(**begun)
         assert (
@@ -216,7 +216,7 @@ def test_what_else_the_database_refuses_of_a_draft_is_told_as_no_open_applicatio
     """Only the constraint that allows one open application is turned into a message for the user."""
     draft.outside_decision = "Posėdis"
     with pytest.raises(IntegrityError, match="outside_decision_admits"):
-        views.save(HttpRequest(), SECTION_FORMS["activity"](instance=draft))
+        views.save_valid_fields(HttpRequest(), SECTION_FORMS["activity"](instance=draft))
 
 
 def test_what_else_the_database_refuses_of_a_submission_is_told_as_no_open_application(draft, monkeypatch):
@@ -230,7 +230,7 @@ def test_what_else_the_database_refuses_of_a_submission_is_told_as_no_open_appli
 
 def test_what_is_missing_comes_in_the_order_of_the_form(signed_in, applicant):
     draft = Application.objects.create(applicant=applicant)
-    asked = list(joining.missing_fields(draft))
+    asked = list(joining.missing_field_errors(draft))
     assert asked.pop() == "consent"
     in_the_form = [name for form in SECTION_FORMS.values() for name in getattr(form, "base_fields", {})]
     assert asked == [name for name in in_the_form if name in asked]
@@ -408,7 +408,7 @@ def test_who_belongs_to_a_known_organisation_asks_its_people_for_access(signed_i
     other = factories.submitted(factories.person())
     for number, whose in (("121215434", owner), (other.company_code, other.applicant)):
         refused = errors(signed_in.post(NEW["lt"], code(company_code=number)))["company_code"][0]
-        url = required(re.search(r'href="([^"]+)"', refused))[1]
+        url = require_not_none(re.search(r'href="([^"]+)"', refused))[1]
         shown = page(signed_in.get(url))
         assert ("Žinomieji" in shown, other.name in shown, number in shown) == (False, False, True)
         asked = signed_in.post(url, {"message": "Dirbu čia.", "first_name": "Rasa", "last_name": "Vadovė"})
@@ -424,7 +424,7 @@ def test_who_asks_for_access_gives_a_name_where_the_portal_has_none(client):
     Representative.objects.create(member=factories.member(company_code="121215434"), user=owner, role="owner")
     client.force_login(nameless)
     refused = client.post(NEW["lt"], code(company_code="121215434", first_name="Rasa", last_name="Vadovė"))
-    url = required(re.search(r'href="([^"]+)"', errors(refused)["company_code"][0]))[1]
+    url = require_not_none(re.search(r'href="([^"]+)"', errors(refused)["company_code"][0]))[1]
     assert list(client.get(url).context["form"].fields) == ["message"]  # The name was entered on the previous page.
     User.objects.filter(pk=nameless.pk).update(first_name="", last_name="")
     assert errors(client.post(url, {"message": "Dirbu čia."})) == {
@@ -457,7 +457,7 @@ def test_a_question_goes_to_the_coordinator_and_the_answer_to_who_asks(signed_in
     signed_in.post(address(draft, "klausti"), {"question": "Ar tinka universitetas?"})
     mail = OutgoingMail.objects.get(to=coordinator.email)
     assert "> Ar tinka universitetas?" in mail.text
-    assert required(mail.content).reply_to == applicant.email
+    assert require_not_none(mail.content).reply_to == applicant.email
 
 
 def test_a_draft_that_was_left_is_remembered_once(draft, applicant, monkeypatch):
@@ -619,7 +619,7 @@ def test_choices_are_given_back_in_words(signed_in, applicant):
     response = signed_in.post(address(application, "organisation"), organisation(kind="institution"))
     assert dict(response.context["typed"])["Savivaldybė"] == Municipality.objects.get(pk="LT-25").name
     assert "Mokslo" in dict(response.context["typed"])["Organizacijos tipas"]
-    area = required(Area.objects.first())
+    area = require_not_none(Area.objects.first())
     response = signed_in.post(address(application, "activity"), activity(areas=[area.pk]))
     assert area.name in dict(response.context["typed"]).values()
 

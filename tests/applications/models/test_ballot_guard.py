@@ -9,7 +9,7 @@ from django.utils import timezone
 from applications.exceptions import Refused, VotingClosed
 from applications.models import Ballot, Recusal, Vote
 from applications.workflow import balloting, voting
-from applications.workflow.transitions import guard_lifted
+from applications.workflow.transitions import allow_ballot_writes
 from tests.support import factories
 from tests.support.applications.guarded_tables import (
     CHANGES,
@@ -51,7 +51,7 @@ def test_the_history_stays_protected_with_the_guard_lifted(records, table):
         with (
             pytest.raises(DatabaseError, match=REFUSED_FOR_GOOD),
             transaction.atomic(),
-            guard_lifted(),
+            allow_ballot_writes(),
             connection.cursor() as cursor,
         ):
             cursor.execute(sql)
@@ -109,7 +109,7 @@ def test_it_is_back_after_a_failure_within_the_step(records, monkeypatch):
     def fail(*arguments, **about):  # This simulates a broken email template.
         raise RuntimeError
 
-    monkeypatch.setattr("applications.emails.tell_staff", fail)
+    monkeypatch.setattr("applications.emails.email_staff", fail)
     with pytest.raises(RuntimeError):
         voting.recuse(records.application, records.founders[2].voter, "competitor")
     assert guard_setting() != "open"
@@ -120,7 +120,7 @@ def test_it_is_back_after_a_failure_within_the_step(records, monkeypatch):
 def test_it_is_back_after_the_database_itself_refused_a_row(records):
     with (
         pytest.raises(DatabaseError),
-        voting.cast_vote.step(records.application, records.founders[1].voter) as locked,
+        voting.cast_vote.locked_transaction(records.application, records.founders[1].voter) as locked,
     ):
         Vote.objects.create(
             ballot=locked.ballot,
@@ -136,7 +136,10 @@ def test_it_is_back_after_the_database_itself_refused_a_row(records):
 def test_it_is_not_lifted_for_a_step_that_is_not_legal(records):
     factories.past_deadline(records.application)
     balloting.close_voting(records.application, None)
-    with pytest.raises(VotingClosed), voting.cast_vote.step(records.application, records.founders[2].voter):
+    with (
+        pytest.raises(VotingClosed),
+        voting.cast_vote.locked_transaction(records.application, records.founders[2].voter),
+    ):
         pytest.fail("it opened")
     assert refused()
 
@@ -165,7 +168,7 @@ def test_nonsense_is_refused_with_the_guard_lifted(records, sql, constraint):
     with (
         pytest.raises(DatabaseError, match=constraint),
         transaction.atomic(),
-        guard_lifted(),
+        allow_ballot_writes(),
         connection.cursor() as cursor,
     ):
         cursor.execute(sql.format(**numbers))

@@ -37,7 +37,7 @@ def test_it_is_open_in_no_other_connection_meanwhile():
     guarded = create_records()
     outside = psycopg2.connect(database_url())
     try:
-        with voting.cast_vote.step(guarded.application, guarded.founders[2].voter):
+        with voting.cast_vote.locked_transaction(guarded.application, guarded.founders[2].voter):
             assert guard_setting() == "open"
             with pytest.raises(psycopg2.Error, match=REFUSED_BY_GUARD):
                 outside.cursor().execute("UPDATE applications_vote SET choice = 'for'")

@@ -17,7 +17,7 @@ from applications.exceptions import Refused, VotingClosed
 from applications.models import Application, Ballot, DecisionRule, Status
 from applications.vote_links import VoteLink
 from applications.workflow import balloting, joining, voting
-from applications.workflow.transitions import guard_lifted
+from applications.workflow.transitions import allow_ballot_writes
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Representative
 from tests.support import factories
@@ -136,7 +136,7 @@ def test_the_early_end_is_never_past_the_deadline(client, clock, application, fo
     client.force_login(founders[4].voter)
     page = client.get(reverse("ballots:detail", args=[application.pk])).content.decode()
     assert "Iki 2027 m. gegužės 15 d. pabaigos" in page.replace("\xa0", " ")
-    with pytest.raises(IntegrityError, match="closes_early_or_on_time"), transaction.atomic(), guard_lifted():
+    with pytest.raises(IntegrityError, match="closes_early_or_on_time"), transaction.atomic(), allow_ballot_writes():
         Ballot.objects.update(closes_early_at=ballot.closes_at + timedelta(seconds=1))
 
 

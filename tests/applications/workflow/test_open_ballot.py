@@ -7,14 +7,14 @@ from django.utils import timezone, translation
 
 from applications import tasks
 from applications.exceptions import LinkSpent, NotEntitled, Refused, VotingClosed, WrongStatus
-from applications.minutes_text import words_of
+from applications.minutes_text import build_minutes_text
 from applications.models import Application, Ballot, DecisionRule, Status, Vote
 from applications.vote_links import VoteLink
 from applications.workflow import admission, balloting, closing, voting
 from applications.workflow.transitions import VERBS, Actor
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
-from members.desk.steps import take_step
+from members.desk.steps import apply_step_by_kind
 from members.models import Representative
 from tests.support import factories
 from tests.support.applications.verbs import arguments, record, steps
@@ -132,7 +132,7 @@ def test_the_coordinator_records_nothing_over_a_founders_own_word(application, c
 @pytest.mark.parametrize("step", ["end-founding", "suspend", "end"])
 def test_no_vote_is_recorded_for_a_founder_that_can_no_longer_vote(step, application, coordinator, founders):
     """There would be nobody to notify who could object to the vote."""
-    take_step(founders[0], step)
+    apply_step_by_kind(founders[0], step)
     with pytest.raises(Refused):
         record(application, coordinator, founders[0])
     assert application.ballot.votes.count() == 0
@@ -296,10 +296,13 @@ def test_what_was_decided_outside_the_portal_leads_to_admission(application, coo
     application.refresh_from_db()
     assert (application.status, application.member) == (Status.LAPSED, None)
     admitted = admission.admit(application, coordinator, outside_decision=f" {MEETING} ")
-    assert (admitted.status, required(admitted.member).name) == (Status.ADMITTED, application.name)
-    content = required(admitted.minutes.last()).content
-    assert (content["outcome"], content["admission"]["member"]) == ("inquorate", required(admitted.member).number)
-    words = str(words_of(required(admitted.minutes.last()), "lt"))
+    assert (admitted.status, require_not_none(admitted.member).name) == (Status.ADMITTED, application.name)
+    content = require_not_none(admitted.minutes.last()).content
+    assert (content["outcome"], content["admission"]["member"]) == (
+        "inquorate",
+        require_not_none(admitted.member).number,
+    )
+    words = str(build_minutes_text(require_not_none(admitted.minutes.last()), "lt"))
     assert f"Ne portale priimtas sprendimas: {MEETING}" in words
     assert admitted.history.last().outside_decision == MEETING
 

@@ -22,7 +22,7 @@ from applications.models import Application, Ballot, ClosingReason, DecisionRule
 from applications.vote_links import VoteLink
 from applications.workflow import balloting
 from applications.workflow.transitions import VERBS, Actor
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 from members.people.voters import create_voter
 from tests.support import factories
@@ -364,7 +364,7 @@ def check(history: History) -> None:
         assert ballot.outcome == replay.closings[-1] == ballot.tally().if_closed_now
         assert ballot.outcome == reference_count.verdict(replay.positions, *replay.rule)
         # The last minutes list exactly the extensions and reopenings that happened.
-        course = Counter(event["event"] for event in required(application.minutes.last()).content["course"])
+        course = Counter(event["event"] for event in require_not_none(application.minutes.last()).content["course"])
         assert course["extend_voting"] == replay.steps["extend_voting"]
         assert course["reopen_voting"] == replay.steps["reopen_voting"]
 

@@ -256,7 +256,7 @@ def test_a_failure_in_the_middle_of_an_admission_leaves_nothing(standing, coordi
     def fail(*arguments):  # This simulates a broken email template.
         raise RuntimeError
 
-    monkeypatch.setattr("applications.emails.member_admitted", fail)
+    monkeypatch.setattr("applications.emails.notify_of_admission", fail)
     with pytest.raises(RuntimeError):
         admission.admit(application, coordinator)
     application.refresh_from_db()

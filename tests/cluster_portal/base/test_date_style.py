@@ -110,5 +110,7 @@ def test_the_english_desk_has_one_style(client, demo):
 @pytest.mark.django_db
 def test_english_emails_and_their_examples_have_one_style(demo):
     texts = [mail.text for mail in OutgoingMail.objects.filter(language="en")]
-    texts += [words.example(kind, "en", words.default_words(kind, "en"))["text"] for kind in KINDS.values()]
+    texts += [
+        words.render_example_email(kind, "en", words.default_wording(kind, "en"))["text"] for kind in KINDS.values()
+    ]
     assert OTHER_STYLE.findall("\n".join(texts)) == []

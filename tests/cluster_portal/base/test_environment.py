@@ -12,7 +12,7 @@ NAMES = re.findall(r"^(\w+)=(.*)", (ROOT / ".env.example").read_text(), re.M)
 
 def test_every_variable_of_the_example_is_known_and_its_example_right():
     assert {name for name, _value in NAMES} == set(environment.WANTED)
-    assert environment.wrong(dict(NAMES)) == {}
+    assert environment.invalid_variables(dict(NAMES)) == {}
 
 
 @pytest.mark.parametrize(
@@ -53,7 +53,7 @@ def test_every_variable_of_the_example_is_known_and_its_example_right():
     ],
 )
 def test_a_value_that_nobody_can_have_meant_is_named(name, values):
-    assert [value for value in values if set(environment.wrong({name: value})) != {name}] == []
+    assert [value for value in values if set(environment.invalid_variables({name: value})) != {name}] == []
 
 
 @pytest.mark.parametrize(
@@ -72,20 +72,20 @@ def test_a_value_that_nobody_can_have_meant_is_named(name, values):
     ],
 )
 def test_what_is_meant_is_taken(name, value):
-    assert environment.wrong({name: value}) == {}
+    assert environment.invalid_variables({name: value}) == {}
 
 
 def test_a_log_in_with_a_token_needs_all_its_variables_a_mailbox_and_encryption():
     some = {**environment.NOWHERE, "EMAIL_OAUTH_CLIENT_ID": "1"}
-    assert environment.missing(some) == ["EMAIL_OAUTH_TENANT", "EMAIL_OAUTH_CLIENT_SECRET"]
-    assert environment.usable(some) == some
+    assert environment.missing_variables(some) == ["EMAIL_OAUTH_TENANT", "EMAIL_OAUTH_CLIENT_SECRET"]
+    assert environment.sanitise_environment(some) == some
     right = ["smtp+tls://a%40b.example@mail.example:587", "smtps://a:old@mail.example", "smtp://a@127.0.0.1:25"]
     wrong = ["smtp://a@mail.example:587", "smtp+tls://mail.example:587", "smtp+tls://:a@mail.example"]
-    assert [url for url in right + wrong if environment.wrong({**some, "EMAIL_URL": url})] == wrong
+    assert [url for url in right + wrong if environment.invalid_variables({**some, "EMAIL_URL": url})] == wrong
 
 
 def test_the_doctor_goes_on_without_what_is_wrong_or_missing():
     given = {"DATABASE_URL": "nothing", "SECRET_KEY": "x", "MAIL_RATE": "-5", "DEMO": "", "PATH": "/bin"}
-    usable = environment.usable(given)
+    usable = environment.sanitise_environment(given)
     assert usable == {**environment.NOWHERE, "SECRET_KEY": "x", "PATH": "/bin"}
-    assert environment.refusal(usable) == ""
+    assert environment.describe_bad_variables(usable) == ""

@@ -8,7 +8,7 @@ from django.utils import translation
 from hypothesis import given
 from hypothesis import strategies as st
 
-from cluster_portal.base.money import CENT, AmountField, euros, read_amount
+from cluster_portal.base.money import CENT, AmountField, euros, parse_amount
 
 
 @pytest.mark.parametrize("language", ["lt", "en"])
@@ -32,21 +32,21 @@ from cluster_portal.base.money import CENT, AmountField, euros, read_amount
 )
 def test_an_amount_is_read_as_people_type_it(language, typed, amount):
     with translation.override(language):
-        assert read_amount(typed) == Decimal(amount)
+        assert parse_amount(typed) == Decimal(amount)
 
 
 @pytest.mark.parametrize(
     "typed", ["€", "-5", "1e3", "NaN", "12 00", "1,2,3", "1.200.50", "1 200.000,5", "0.500", "6OO", "٦٠٠", "600 USD"]
 )
 def test_what_is_not_clearly_an_amount_is_refused(typed):
-    assert read_amount(typed) is None
+    assert parse_amount(typed) is None
 
 
 @pytest.mark.parametrize(("language", "thousands", "slip"), [("lt", "1.200", "1,200"), ("en", "1,200", "1.200")])
 def test_three_digits_after_the_decimal_mark_are_refused(language, thousands, slip):
     with translation.override(language):
-        assert read_amount(thousands) == 1200
-        assert read_amount(slip) is None
+        assert parse_amount(thousands) == 1200
+        assert parse_amount(slip) is None
 
 
 @pytest.mark.parametrize(
@@ -62,7 +62,7 @@ def test_an_amount_is_written_in_the_readers_language(language, written):
 @given(cents=st.integers(0, 10**14), language=st.sampled_from(["lt", "en"]))
 def test_what_the_portal_writes_can_be_pasted_back(cents, language):
     with translation.override(language):
-        assert read_amount(euros(cents * CENT)) == cents * CENT
+        assert parse_amount(euros(cents * CENT)) == cents * CENT
 
 
 @pytest.mark.parametrize(

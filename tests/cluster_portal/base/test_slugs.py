@@ -5,8 +5,8 @@ from django.core.exceptions import ValidationError
 from django.db import connection
 
 from applications.models import Minutes
-from cluster_portal.base.numbering import next_number
-from cluster_portal.base.slugs import is_of_another_page
+from cluster_portal.base.numbering import lock_and_get_next_number
+from cluster_portal.base.slugs import clashes_with_other_url
 from members.models import Member
 from news.models import Post
 from tests.support import factories
@@ -25,7 +25,7 @@ pytestmark = pytest.mark.django_db
     ],
 )
 def test_an_address_of_another_page_is_known(model, slug, other):
-    assert is_of_another_page(model, slug) is other
+    assert clashes_with_other_url(model, slug) is other
 
 
 @pytest.mark.parametrize("slug", ["prenumerata", "subscribe"])
@@ -62,10 +62,10 @@ def test_the_desk_refuses_an_address_of_another_page(client, coordinator):
 
 
 def test_numbers_go_on_from_the_highest_under_a_lock(django_assert_num_queries):
-    assert next_number(Member) == 1
+    assert lock_and_get_next_number(Member) == 1
     factories.member("Alfa", number=41)
-    assert next_number(Member) == 42
-    assert next_number(Minutes, "sequence", year=2026) == 1
+    assert lock_and_get_next_number(Member) == 42
+    assert lock_and_get_next_number(Minutes, "sequence", year=2026) == 1
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT relation::regclass::text FROM pg_locks WHERE mode = 'ShareRowExclusiveLock' AND pid ="

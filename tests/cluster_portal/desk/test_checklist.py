@@ -9,7 +9,7 @@ from django.utils import timezone
 
 from cluster_portal import __version__
 from cluster_portal.desk.models import Snooze
-from cluster_portal.desk.start_page import CHECKLIST, checklist
+from cluster_portal.desk.start_page import CHECKLIST, open_setup_items
 from cluster_portal.desk.tasks import forget_snoozed
 from cluster_portal.identity.models import Identity
 from cluster_portal.operations.models import Backup
@@ -46,7 +46,7 @@ def adopt_the_rule(desk, coordinator) -> None:
 def back_up() -> None:
     """Record a local backup, check that it does not count, and then record one stored elsewhere."""
     for folder, is_apart in (("/var/backups", False), ("/mnt/nas", True)):
-        assert "/admin/operations/backup/" in [item.address for item in checklist(User.objects.get())]
+        assert "/admin/operations/backup/" in [item.address for item in open_setup_items(User.objects.get())]
         Backup.objects.create(made_at=timezone.now(), path=f"{folder}/a.tar", size=2_000_000, is_apart=is_apart)
 
 
@@ -83,7 +83,7 @@ def test_each_item_is_done_when_the_data_say_so_and_the_list_goes_with_the_last(
         assert f'href="{address}"' in page
         do()
         left.remove(address)
-        assert [item.address for item in checklist(coordinator)] == left
+        assert [item.address for item in open_setup_items(coordinator)] == left
     assert "Pirmieji" not in desk.get("/admin/").content.decode()
 
 

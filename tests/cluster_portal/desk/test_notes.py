@@ -9,7 +9,7 @@ from django.utils import timezone
 
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.navigation import Subject
-from cluster_portal.desk.notes import tasks_of
+from cluster_portal.desk.notes import open_tasks_assigned_to
 from members.privacy.erasure import anonymise
 from tests.support import factories
 from tests.support.markup import markup
@@ -110,7 +110,7 @@ def test_notes_and_tasks_are_of_those_who_work_on_what_they_are_about(client, co
     client.post(reverse("admin:desk_task_add"), {**task, "assignee": coordinator.pk})
     kept = Task.objects.get()
     Task.objects.filter(pk=kept.pk).update(assignee=writer)  # The assignee has lost access to applications.
-    assert not tasks_of(writer).exists()
+    assert not open_tasks_assigned_to(writer).exists()
     client.force_login(writer)
     assert "Paskambinti" not in client.get(f"/admin/log/?of=desk.task:{kept.pk}").content.decode()
     client.post(reverse("admin:desk_task_add"), {**task, "assignee": coordinator.pk})

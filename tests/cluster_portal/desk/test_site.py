@@ -10,7 +10,7 @@ from django.urls import resolve, reverse
 from django.utils import timezone
 
 from cluster_portal.desk.admin import DeskAdmin
-from cluster_portal.desk.site import page_of_view
+from cluster_portal.desk.site import admin_of_view
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Mailing, User
@@ -29,7 +29,7 @@ def test_only_the_portals_own_pages_are_on_the_site():
 def test_the_page_of_a_view_is_known_however_the_view_is_wrapped(name):
     """Permission for a page covers all its URLs, so each view must be traceable to its page."""
     address = reverse(f"admin:{name}", args=[] if name.endswith("export") else [1])
-    page: Any = page_of_view(resolve(address).func)
+    page: Any = admin_of_view(resolve(address).func)
     assert name.startswith(f"{page.opts.app_label}_{page.opts.model_name}")
 
 

@@ -161,7 +161,7 @@ def test_the_bar_counts_the_applications_that_wait_for_a_decision(desk, coordina
     factories.submitted(factories.person())
     factories.voting(factories.person(), coordinator)
     factories.approved(factories.person(), coordinator, founders)
-    badges = {section.name: section.badge for section in desk.get("/admin/help/").context["navigation"]}
+    badges = {section.name: section.badge_count for section in desk.get("/admin/help/").context["navigation"]}
     assert badges["applications"] == 2
 
 

@@ -175,7 +175,7 @@ def test_any_other_picture_is_a_logo_on_pages_in_documents_and_as_an_icon(pictur
     assert logo in markup(stranger.get("/"))
     icon = Image.open(BytesIO(stranger.get("/favicon.ico").content)).convert("RGB")
     assert icon.getpixel((24, 24))[1] < 100  # The icon is neither white nor empty.
-    assert documents.record("Įrašas", "", "", []).startswith(b"%PDF")
+    assert documents.render_record_pdf("Įrašas", "", "", []).startswith(b"%PDF")
     assert save(desk, "looks", sender_name="Klasteris").status_code == 302  # Saving again keeps the logo.
     assert logo in markup(stranger.get("/"))
 

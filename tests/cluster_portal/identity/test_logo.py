@@ -6,7 +6,7 @@ import pytest
 from django.core.exceptions import ValidationError
 from django.utils import translation
 
-from cluster_portal.identity.logo import DEPTH_MAX, LENGTH_MAX, clean_mark, coloured, in_page
+from cluster_portal.identity.logo import DEPTH_MAX, LENGTH_MAX, recolour_logo, render_logo_html, sanitise_logo_svg
 from cluster_portal.identity.models import PLAIN_MARK
 
 HEAD = '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 10 10" fill="currentColor">'
@@ -41,7 +41,7 @@ def drawing(inner: str, attributes: str = "") -> str:
     ],
 )
 def test_what_is_no_drawing_is_left_out(inner):
-    assert clean_mark(drawing(inner)) == HEAD + DOT + "</svg>"
+    assert sanitise_logo_svg(drawing(inner)) == HEAD + DOT + "</svg>"
 
 
 @pytest.mark.parametrize(
@@ -61,9 +61,9 @@ def test_what_is_no_drawing_is_left_out(inner):
     ],
 )
 def test_an_attribute_that_is_more_than_a_looks_is_left_out(attributes):
-    assert clean_mark(drawing("", attributes)) == HEAD + DOT + "</svg>"
+    assert sanitise_logo_svg(drawing("", attributes)) == HEAD + DOT + "</svg>"
     shape = f'<rect width="1" height="1" {attributes}/>'
-    assert clean_mark(drawing(shape)) == f'{HEAD}<rect width="1" height="1"/>{DOT}</svg>'
+    assert sanitise_logo_svg(drawing(shape)) == f'{HEAD}<rect width="1" height="1"/>{DOT}</svg>'
 
 
 BILLION = (
@@ -101,7 +101,7 @@ REFUSED = {
 def test_a_file_that_is_no_drawing_of_shapes_is_refused_in_words(what):
     text, words = REFUSED[what]
     with translation.override("en"), pytest.raises(ValidationError) as refused:
-        clean_mark(text)
+        sanitise_logo_svg(text)
     assert words in " ".join(refused.value.messages)
 
 
@@ -116,7 +116,7 @@ def test_a_drawing_of_a_drawing_program_stays_what_it_looks_like():
     <rect x="1" width="2" height="2" rx="0.5" opacity=".5"/>
   </g>
 </svg>"""  # noqa: E501
-    assert clean_mark(text) == (
+    assert sanitise_logo_svg(text) == (
         '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 16" fill="currentColor">'
         '<g transform="translate(1, 2) scale(.5)" fill="#00FF00" stroke-width="2">'
         '<path d="M 0,0 C 1,1 2,2 3,3 z" fill="currentColor"/>'
@@ -134,13 +134,13 @@ def test_a_drawing_of_a_drawing_program_stays_what_it_looks_like():
     ],
 )
 def test_a_cleaned_mark_is_its_own_clean_form(text):
-    kept = clean_mark(text)
+    kept = sanitise_logo_svg(text)
     assert KEPT.fullmatch(kept)
-    assert clean_mark(kept) == kept
+    assert sanitise_logo_svg(kept) == kept
 
 
 def test_the_mark_takes_the_colour_of_its_place():
-    kept = clean_mark(drawing('<path d="M0 0H1" stroke="CURRENTCOLOR"/>'))
-    assert "currentcolor" not in coloured(kept, "#7a1f5c").lower()
-    assert coloured(kept, "#7a1f5c").count("#7a1f5c") == 2
-    assert in_page(kept, 40).startswith('<svg class="brand-mark" width="40" height="40" aria-hidden="true"')
+    kept = sanitise_logo_svg(drawing('<path d="M0 0H1" stroke="CURRENTCOLOR"/>'))
+    assert "currentcolor" not in recolour_logo(kept, "#7a1f5c").lower()
+    assert recolour_logo(kept, "#7a1f5c").count("#7a1f5c") == 2
+    assert render_logo_html(kept, 40).startswith('<svg class="brand-mark" width="40" height="40" aria-hidden="true"')

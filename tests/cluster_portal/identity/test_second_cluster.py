@@ -16,7 +16,7 @@ from pypdf import PdfReader
 
 from applications.models import Application, DecisionRule
 from applications.workflow import admission
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.identity import cluster_file
 from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import OutgoingMail
@@ -51,7 +51,7 @@ def create_records() -> Member:
     applicant = factories.person("nauja@example.org", language="en")
     DecisionRule.objects.create(objection_hours=0)
     approved = factories.approved(applicant, coordinator, founders[:2], name="Uosio laiptai")
-    return required(admission.admit(approved, coordinator).member)
+    return require_not_none(admission.admit(approved, coordinator).member)
 
 
 def shown(client, path: str) -> str:
@@ -113,7 +113,7 @@ def test_no_mail_does(second):
     }
     assert ours(texts) == {}
     assert {mail.language for mail in mails} == {"lt", "en"}
-    wire = message_bytes(required(OutgoingMail.objects.filter(content__isnull=False).first())).decode()
+    wire = message_bytes(require_not_none(OutgoingMail.objects.filter(content__isnull=False).first())).decode()
     assert "From: Mediena <siuntejas@mediena.example>" in wire
     assert any("Medžio g. 1" in text for text in texts.values())
 
@@ -143,7 +143,7 @@ def test_no_share_picture_does(second, monkeypatch):
     monkeypatch.setattr(social_image.ImageDraw.ImageDraw, "text", noted)
     for language in ("lt", "en"):
         with translation.override(language):
-            social_image.share_picture(second)
+            social_image.render_social_image(second)
     assert ours(written) == {}
     assert {"Baltijos medienos klasteris #7a1f5c", "Baltic Wood cluster #7a1f5c"} <= set(written.values())
 
@@ -151,8 +151,8 @@ def test_no_share_picture_does(second, monkeypatch):
 def test_the_colours_come_from_the_second_cluster(client, second):
     with translation.override("lt"):
         page = shown(client, reverse("home"))
-    sheet = required(re.search(r'href="(/colours/[^"]+)"', page))[1]
+    sheet = require_not_none(re.search(r'href="(/colours/[^"]+)"', page))[1]
     response = client.get(sheet)
     assert "--primary:#7a1f5c;" in response.content.decode()
     assert response["Cache-Control"] == "public, max-age=31536000, immutable"
-    assert cluster_file.record_of("founders", "azuolo-namai")
+    assert cluster_file.loaded_record_pk("founders", "azuolo-namai")

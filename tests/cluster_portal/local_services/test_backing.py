@@ -96,7 +96,7 @@ def test_the_server_of_root_finds_its_programs_in_a_folder_of_root_alone(tmp_pat
     (private / "program").touch(0o755)
     code = "import os, sys; print(os.getuid(), os.access(sys.argv[1], os.X_OK))"
     command = [sys.executable, "-c", code, str(private / "program")]
-    Child("access", command, tmp_path, owner=(65534, 65534)).finish(TIMEOUT)
+    Child("access", command, tmp_path, owner=(65534, 65534)).wait_for_success(TIMEOUT)
     assert (tmp_path / "access.log").read_text() == "65534 True\n"
 
 

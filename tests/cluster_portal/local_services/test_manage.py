@@ -52,7 +52,7 @@ def test_another_python_finds_the_servers_that_make_has_installed(tmp_path, monk
     program.parent.mkdir(parents=True)
     program.touch()
     monkeypatch.setattr(processes, "ROOT", tmp_path)
-    assert processes.server_program("pg_example") == program
+    assert processes.find_server_binary("pg_example") == program
 
 
 @pytest.mark.parametrize("terminal", [ASCII_OUTPUT, ASCII_LOCALE])

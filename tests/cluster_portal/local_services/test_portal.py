@@ -11,8 +11,8 @@ import pytest
 from cluster_portal.local_services.__main__ import reset
 from cluster_portal.local_services.backing import BackingServices
 from cluster_portal.local_services.environment import use_local_environment
-from cluster_portal.local_services.folder import LocalServiceError, keep_state
-from cluster_portal.local_services.portal import check
+from cluster_portal.local_services.folder import LocalServiceError, update_state
+from cluster_portal.local_services.portal import check_data_dir_and_port
 from tests.support.processes import free_port
 from tests.support.supervisor import (
     TIMEOUT,
@@ -79,7 +79,7 @@ def test_a_port_that_only_root_may_use_is_named_as_such(data_dir: Path, monkeypa
 
     monkeypatch.setattr(socket, "create_server", refused)
     with pytest.raises(LocalServiceError, match=r"^Only root may use the port 80 here: .*“PORT=8000 make run”"):
-        check(data_dir, 80)
+        check_data_dir_and_port(data_dir, 80)
 
 
 def test_a_folder_that_cannot_be_made_is_refused(tmp_path: Path) -> None:
@@ -140,7 +140,7 @@ def test_manage_py_takes_what_is_missing_from_the_portal_that_runs(
     with BackingServices(data_dir, database_url="postgres://ours", redis_url="redis://ours"):
         with pytest.raises(LocalServiceError, match="database is not running"):
             added()  # The database is still being prepared.
-        keep_state(data_dir, environment=kept)
+        update_state(data_dir, environment=kept)
         assert added() == added(DEBUG="1") == added(DATABASE_URL="", DEMO="") == kept
         assert added(DATABASE_URL="postgres://other", DEBUG="1") == nothing | {
             "DATABASE_URL": "postgres://other",

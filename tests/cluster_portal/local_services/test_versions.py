@@ -7,7 +7,7 @@ import pytest
 from django.db import connection
 
 from cluster_portal.local_services.backing import BackingServices
-from cluster_portal.local_services.prepare import refuse_other_version
+from cluster_portal.local_services.prepare import refuse_unknown_migrations
 from tests.support.processes import free_port
 from tests.support.supervisor import environment, refusal
 
@@ -19,13 +19,13 @@ OLD_DATA = """
 
 
 def test_what_this_version_made_fits(db) -> None:
-    refuse_other_version()
+    refuse_unknown_migrations()
 
 
 def test_a_migration_of_a_package_is_the_packages_affair(db) -> None:
     with connection.cursor() as cursor:
         cursor.execute("INSERT INTO django_migrations (app, name, applied) VALUES ('account', '0099_of_old', now())")
-    refuse_other_version()
+    refuse_unknown_migrations()
 
 
 @pytest.mark.slow

@@ -13,11 +13,11 @@ from django.db import OperationalError
 from django.db.models import F
 from django.utils import timezone
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail import claims, delivery, outbox, send_rate
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
-from cluster_portal.mail.outages import growing_pause
-from cluster_portal.mail.refusals import About
+from cluster_portal.mail.outages import backoff_delay
+from cluster_portal.mail.refusals import RefusalScope
 from cluster_portal.mail.smtp import DeliveryUnknown, Refusal
 from tests.support.mail.sink import queued, state
 from tests.support.processes import free_port
@@ -177,9 +177,9 @@ def test_without_a_mail_server_only_a_demo_counts_mail_as_sent(settings):
 
 
 def test_pauses_grow_up_to_four_hours():
-    pauses = [growing_pause(n, delivery.LONGEST_RETRY).total_seconds() for n in (1, 2, 12)]
+    pauses = [backoff_delay(n, delivery.LONGEST_RETRY).total_seconds() for n in (1, 2, 12)]
     days = (
-        sum(growing_pause(n, delivery.LONGEST_RETRY).total_seconds() for n in range(1, delivery.MAX_ATTEMPTS)) / 86400
+        sum(backoff_delay(n, delivery.LONGEST_RETRY).total_seconds() for n in range(1, delivery.MAX_ATTEMPTS)) / 86400
     )
     assert 11 < pauses[0] < 19
     assert 23 < pauses[1] < 37
@@ -249,7 +249,7 @@ def test_a_rate_too_slow_for_this_run_leaves_the_rest_for_later(sink, settings):
 def test_a_clock_put_back_stops_neither_mail_nor_rate(sink, settings):
     settings.MAIL_RATE = 6000
     Pace.objects.create(pk=1, next_at=timezone.now() + timedelta(hours=2))
-    assert required(send_rate.reserve_slot(60)) < 10
+    assert require_not_none(send_rate.reserve_slot(60)) < 10
     Pace.objects.update(next_at=timezone.now())
     mail = queued(due_at=timezone.now() + timedelta(hours=2))
     OutgoingMail.objects.update(created_at=timezone.now() + timedelta(hours=2))
@@ -263,7 +263,7 @@ def test_old_contents_are_pruned_and_the_log_stays(sink):
     old["queued"] = queued("laukia@example.org")
     Content.objects.update(created_at=timezone.now() - timedelta(days=200))
     fresh = queued("nauja@example.org", status="sent", sent_at=timezone.now())
-    assert outbox.prune(timedelta(days=180)) == 2
+    assert outbox.delete_old_email_bodies(timedelta(days=180)) == 2
     for mail in (*old.values(), fresh):
         mail.refresh_from_db()
     kept = {status for status, mail in old.items() if mail.content}
@@ -274,20 +274,20 @@ def test_old_contents_are_pruned_and_the_log_stays(sink):
 @pytest.mark.parametrize("answer", ["451 later", "250 OK", "550 no"])
 def test_what_is_taken_back_while_it_is_on_its_way_is_not_tried_again(sink, monkeypatch, answer):
     mail = queued()
-    converse = delivery.converse
+    converse = delivery.transmit_email
 
     def meanwhile(smtp, one, waiting, files):
         assert OutgoingMail.objects.all().recall() == 1
         assert state(mail)[0] == "sending"
         converse(smtp, one, waiting, files)
 
-    monkeypatch.setattr(delivery, "converse", meanwhile)
+    monkeypatch.setattr(delivery, "transmit_email", meanwhile)
     sink.at_data = answer
     delivery.deliver_due()
     assert state(mail)[0] == {"451 later": "discarded", "250 OK": "sent", "550 no": "discarded"}[answer]
 
 
-@pytest.mark.parametrize("late", [None, Refusal(About.ADDRESS, 550, b"no"), DeliveryUnknown("gone")])
+@pytest.mark.parametrize("late", [None, Refusal(RefusalScope.ADDRESS, 550, b"no"), DeliveryUnknown("gone")])
 def test_a_late_outcome_does_not_touch_what_another_worker_has_claimed_since(sink, monkeypatch, late):
     mail = queued()
 
@@ -297,12 +297,12 @@ def test_a_late_outcome_does_not_touch_what_another_worker_has_claimed_since(sin
         if late:
             raise late
 
-    monkeypatch.setattr(delivery, "converse", meanwhile)
+    monkeypatch.setattr(delivery, "transmit_email", meanwhile)
     delivery.deliver_due()
     assert state(mail) == ("sending", 1)
 
 
-@pytest.mark.parametrize(("late", "status"), [(None, "sent"), (Refusal(About.ADDRESS, 550, b"no"), "failed")])
+@pytest.mark.parametrize(("late", "status"), [(None, "sent"), (Refusal(RefusalScope.ADDRESS, 550, b"no"), "failed")])
 def test_whoever_sent_it_knows_best_even_after_the_lease(sink, monkeypatch, late, status):
     mail = queued()
 
@@ -311,7 +311,7 @@ def test_whoever_sent_it_knows_best_even_after_the_lease(sink, monkeypatch, late
         if late:
             raise late
 
-    monkeypatch.setattr(delivery, "converse", meanwhile)
+    monkeypatch.setattr(delivery, "transmit_email", meanwhile)
     delivery.deliver_due()
     assert state(mail) == (status, 1)
 
@@ -325,9 +325,9 @@ def test_a_sent_email_is_saved_before_the_next_one_leaves_and_even_if_the_next_c
     def meanwhile(smtp, one, waiting, files):
         seen.append(list(statuses.all()))
         if len(seen) == 2:
-            monkeypatch.setattr(claims, "_claimable", lambda urgent: 1 / 0)
+            monkeypatch.setattr(claims, "_lock_due_emails_query", lambda urgent: 1 / 0)
 
-    monkeypatch.setattr(delivery, "converse", meanwhile)
+    monkeypatch.setattr(delivery, "transmit_email", meanwhile)
     with pytest.raises(ZeroDivisionError):
         delivery.deliver_due()
     assert seen == [["sending", "queued", "queued"], ["sent", "sending", "queued"]]
@@ -359,7 +359,9 @@ def woken(monkeypatch):
     from cluster_portal.mail import tasks
 
     seconds = []
-    monkeypatch.setattr(tasks.outbox, "wake_up", lambda after=timedelta(): seconds.append(after.total_seconds()))
+    monkeypatch.setattr(
+        tasks.outbox, "trigger_delivery", lambda after=timedelta(): seconds.append(after.total_seconds())
+    )
     return seconds
 
 
@@ -442,16 +444,16 @@ def test_a_backlog_gets_one_helper_unless_a_rate_is_set_or_the_server_takes_noth
     from cluster_portal.mail import tasks
 
     asked = []
-    monkeypatch.setattr(outbox, "wake_up", lambda after=None, task=None: asked.append(task))
+    monkeypatch.setattr(outbox, "trigger_delivery", lambda after=None, task=None: asked.append(task))
     monkeypatch.setattr(delivery, "BACKLOG", 1)
     queued()
-    assert not delivery.needs_help()
+    assert not delivery.needs_second_worker()
     queued("kita@example.org")
     settings.MAIL_RATE = 30
-    assert not delivery.needs_help()
+    assert not delivery.needs_second_worker()
     settings.MAIL_RATE = 0
     Stoppage.objects.create(answer="554 no")
-    assert not delivery.needs_help()
+    assert not delivery.needs_second_worker()
     Stoppage.objects.all().delete()
     # The helper is called only after the run has connected, because a server may allow only one connection.
     port = settings.EMAIL_PORT
@@ -466,7 +468,7 @@ def test_a_backlog_gets_one_helper_unless_a_rate_is_set_or_the_server_takes_noth
 def test_a_helper_that_cannot_connect_postpones_nothing(sink, settings):
     settings.EMAIL_PORT = free_port()
     queued()
-    assert (delivery.deliver_due(is_helper=True), delivery.due().count(), Stoppage.objects.count()) == (0, 1, 0)
+    assert (delivery.deliver_due(is_helper=True), delivery.due_emails().count(), Stoppage.objects.count()) == (0, 1, 0)
 
 
 @pytest.mark.parametrize("reply", ["432 4.3.2 Concurrent connections limit exceeded", "554 5.7.1 Blocked"])
@@ -486,5 +488,7 @@ def test_a_helper_opens_no_second_connection(sink):
 def test_an_outage_that_another_worker_reports_meanwhile_ends_with_the_last_email(sink, monkeypatch):
     queued()
     queued("kita@example.org")
-    monkeypatch.setattr(delivery, "converse", lambda *_: Stoppage.objects.create(answer="421 Too many connections"))
+    monkeypatch.setattr(
+        delivery, "transmit_email", lambda *_: Stoppage.objects.create(answer="421 Too many connections")
+    )
     assert (delivery.deliver_due(), Stoppage.objects.count()) == (2, 0)

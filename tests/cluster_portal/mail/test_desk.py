@@ -7,7 +7,7 @@ import pytest
 from django.contrib.admin.models import LogEntry
 from django.utils import timezone
 
-from cluster_portal.base.restored import mark_as_copy
+from cluster_portal.base.restored import mark_database_as_restored
 from cluster_portal.identity.models import Identity, SecondFactor
 from cluster_portal.mail.delivery import deliver_due
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Subscription, Wording
@@ -239,7 +239,7 @@ def test_the_page_of_a_test_email_that_nobody_sends_stands_still_after_a_minute(
 def test_a_restored_portal_sends_no_test_email(desk, sink):
     page = f"{LIST}test/"
     desk.post(page)
-    mark_as_copy(timezone.now(), is_drill=False)
+    mark_database_as_restored(timezone.now(), is_drill=False)
     answer = desk.get(page)
     said = answer.content.decode()
     assert ("Refresh" in answer, "Laiškas neišsiųstas" in said, "Siųsti bandomąjį" in said) == (False, True, False)

@@ -11,7 +11,7 @@ from django.db.models import F
 from cluster_portal.mail import delivery, outbox
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import Content, OutgoingMail
-from cluster_portal.mail.words import default_words
+from cluster_portal.mail.words import default_wording
 from members import emails
 from members.accounts.adapter import AccountAdapter
 from members.models import MemberInvitation
@@ -31,16 +31,16 @@ def invite(person):
     invitation = MemberInvitation(
         pk=1, organisation=factories.member(), email=person.email, invited_by=person, role="editor"
     )
-    emails.invited(invitation, None, "an-invitations-secret")
+    emails.email_invitation(invitation, None, "an-invitations-secret")
 
 
 EXPIRING = {
     "log-in": (about_account("account/email/login_code", code="ABC"), timedelta(minutes=10)),
-    "enquiry": (lambda person: emails.message_code(person.email, "ABC"), timedelta(hours=1)),
+    "enquiry": (lambda person: emails.email_code_to_message_author(person.email, "ABC"), timedelta(hours=1)),
     "address": (about_account("account/email/email_confirmation", activate_url=LINK), timedelta(days=3)),
     "password": (about_account("account/email/password_reset_key", password_reset_url=LINK), timedelta(days=3)),
     "stopped change": (about_account("members/emails/change_stopped", password_reset_url=LINK), timedelta(days=3)),
-    "second factor": (lambda person: emails.reset_second_factor(person, person, "/"), timedelta(days=3)),
+    "second factor": (lambda person: emails.email_second_factor_reset_link(person, person, "/"), timedelta(days=3)),
     "subscription": (lambda person: ask_to_confirm_subscription(person.email, "lt"), timedelta(days=7)),
     "invitation": (invite, timedelta(days=7)),
 }
@@ -89,7 +89,7 @@ def test_every_kind_that_may_carry_a_code_says_how_long_it_is_valid():
         kind.template
         for kind in KINDS.values()
         if kind.valid_for is None
-        and (kind.urgent or kind.placeholder("code") or " is valid " in default_words(kind, "en").text)
+        and (kind.urgent or kind.placeholder("code") or " is valid " in default_wording(kind, "en").text)
     }
     # Nothing in these expires.
     assert lasting == {"account/email/unknown_account", "mail/emails/test", "news/emails/confirm_registration"}

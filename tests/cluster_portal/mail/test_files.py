@@ -11,7 +11,7 @@ from django.db import InternalError, connection, transaction
 from cluster_portal.base.uploads.disk import Disk
 from cluster_portal.mail import delivery, outbox, views
 from cluster_portal.mail.models import Content, MailFile, OutgoingMail, Stoppage
-from cluster_portal.operations.backup.files import named_files
+from cluster_portal.operations.backup.files import referenced_file_paths
 from tests.support import factories
 from tests.support.mail.sink import queued, state
 from tests.support.members.privacy import downloaded
@@ -125,14 +125,14 @@ def test_a_file_is_backed_up_and_lasts_as_long_as_an_email_has_its_text(sink, dj
     with django_capture_on_commit_callbacks(execute=True):
         file = with_file("a", "b")
     delivery.deliver_due()
-    assert f"private/{file.file.name}" in named_files()
+    assert f"private/{file.file.name}" in referenced_file_paths()
     Content.objects.update(created_at=file.uploaded_at - timedelta(days=2))
     OutgoingMail.objects.filter(to="a@example.org").update(status="failed", sent_at=None)
-    outbox.prune(timedelta(days=1))
+    outbox.delete_old_email_bodies(timedelta(days=1))
     assert MailFile.objects.count() == 1
     outbox.discard(OutgoingMail.objects.all())
     with django_capture_on_commit_callbacks(execute=True):
-        outbox.prune(timedelta(days=1))
+        outbox.delete_old_email_bodies(timedelta(days=1))
     assert (MailFile.objects.count(), file.file.storage.exists(file.file.name)) == (0, False)
 
 
@@ -140,7 +140,7 @@ def test_a_file_is_deleted_after_an_older_version_has_deleted_its_text():
     with_file("a")
     with connection.cursor() as cursor:
         cursor.execute("UPDATE mail_outgoingmail SET content_id = NULL; DELETE FROM mail_content")
-    outbox.prune(timedelta(days=1))
+    outbox.delete_old_email_bodies(timedelta(days=1))
     assert not MailFile.objects.exists()
 
 
@@ -149,9 +149,9 @@ def test_the_download_names_the_file_and_erasing_its_last_recipient_deletes_it(c
     with_file("a", "b")
     client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")
     assert NAME in str(downloaded(client)[0])
-    outbox.forget("a@example.org", "erased@example.invalid")
+    outbox.erase_email_address("a@example.org", "erased@example.invalid")
     assert MailFile.objects.count() == 1
-    outbox.forget("b@example.org", "erased@example.invalid")
+    outbox.erase_email_address("b@example.org", "erased@example.invalid")
     assert MailFile.objects.count() == 0
 
 
@@ -163,6 +163,6 @@ def test_the_desk_and_the_demo_serve_a_file_only_with_its_own_email(client, rf, 
     assert url in client.get(f"/admin/mail/outgoingmail/{mail.pk}/change/").text
     assert client.get(url).getvalue() == PDF
     assert client.get(f"/admin/mail/outgoingmail/{queued().pk}/file/{file.pk}/").status_code == 404
-    in_demo = views.demo_mail(rf.get("/", {"mail": mail.pk, "file": file.pk}))
+    in_demo = views.demo_inbox_view(rf.get("/", {"mail": mail.pk, "file": file.pk}))
     with in_demo.file_to_stream as served:
         assert served.read() == PDF

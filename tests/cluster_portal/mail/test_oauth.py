@@ -53,7 +53,7 @@ def install(settings, tmp_path):
         }
         file = tmp_path / "smtp.env"
         file.write_text("".join(f"{name}={value}\n" for name, value in details.items()))
-        return checks.mail_settings(file)
+        return checks.read_and_test_mail_settings(file)
 
     return check
 
@@ -177,7 +177,7 @@ def test_the_token_servers_certificate_is_checked(settings, tmp_path, monkeypatc
         "EMAIL_OAUTH_CLIENT_SECRET": SECRET,
         "EMAIL_OAUTH_TOKEN_URL": microsoft.token_url,
     }
-    assert environment.wrong(variables) == {}
+    assert environment.invalid_variables(variables) == {}
 
 
 @pytest.mark.parametrize(("module", "requests"), [(oauth, 0), (connection, 1)], ids=["secret", "token"])
@@ -192,5 +192,5 @@ def test_wrong_variables_are_named_and_not_tried(microsoft, settings, install):
         install(CLIENT_SECRET="")
     with pytest.raises(Refusal, match=r"^CLIENT_ID in .* must be"):
         install(CLIENT_ID=SECRET)
-    settings.ENVIRONMENT_FAULTS = environment.refusal({"EMAIL_OAUTH_TENANT": "a/b"})
+    settings.ENVIRONMENT_FAULTS = environment.describe_bad_variables({"EMAIL_OAUTH_TENANT": "a/b"})
     assert (services.mail_server().state, microsoft.requests) == (State.FAULT, [])

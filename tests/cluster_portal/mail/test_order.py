@@ -11,7 +11,7 @@ from applications import emails as application_emails
 from cluster_portal.mail import claims, delivery, outbox
 from cluster_portal.mail.models import LETTER, REMINDER, OutgoingMail
 from cluster_portal.mail.outbox import Recipient
-from news.calls.desk.after_edit import keep_emails_true
+from news.calls.desk.after_edit import refresh_unsent_emails
 from news.events import registering
 from news.mail import emails
 from news.tasks import remind_of_calls
@@ -66,7 +66,7 @@ def move(event, venue):
     before = copy(event)
     event.venue = venue
     event.save()
-    registering.changed(event, before)
+    registering.notify_and_refill_after_edit(event, before)
 
 
 def of_event(kind, **fields):
@@ -160,10 +160,10 @@ def test_a_failed_invitation_is_not_sent_again_to_a_cancelled_event(sink, event)
 @pytest.mark.parametrize("outcome", ["queued", "failed"])
 def test_an_invitation_that_is_being_sent_during_a_change_is_replaced(sink, event, outcome):
     emails.queue_invitations(event, [Recipient(ONA, "en")], "news")
-    mail = claims.claim()
+    mail = claims.claim_next_email()
     move(event, "Utena")
-    assert claims.claim() is None
-    delivery.DeliveryRun(None).record(delivery.Attempt(mail, outcome))
+    assert claims.claim_next_email() is None
+    delivery.DeliveryRun(None).save_attempt_with_retry(delivery.Attempt(mail, outcome))
     outbox.resend(OutgoingMail.objects.all())
     deliver(sink)
     [message] = inbox(sink)
@@ -179,7 +179,7 @@ def test_a_closed_call_is_neither_sent_nor_reminded_of(sink, clock_in_may, coord
     deliver(sink, DEFERRED)
     before = copy(call)
     call.answer_by = at(6, 0).date()
-    keep_emails_true(call, before)
+    refresh_unsent_emails(call, before)
     deliver(sink)
     assert sink.received == []
 
@@ -197,9 +197,9 @@ def test_a_deferred_letter_still_arrives_and_before_the_cancellation(sink, event
 def test_emails_about_an_application_keep_their_order(sink, applicant):
     application = factories.application(applicant)
     to = [Recipient(ONA, "en")]
-    application_emails.queue(application, "draft_reminder", to)
+    application_emails.queue_application_email(application, "draft_reminder", to)
     deliver(sink, DEFERRED)
-    application_emails.queue(application, "application_withdrawn", to)
+    application_emails.queue_application_email(application, "application_withdrawn", to)
     deliver(sink)
     in_order = OutgoingMail.objects.filter(to=ONA).order_by("pk")
     assert [message["Message-ID"].strip() for message in inbox(sink)] == [mail.message_id for mail in in_order]
@@ -210,7 +210,7 @@ def test_a_second_worker_takes_other_emails_but_not_the_next_of_the_same_person(
     of_event("event_changed")
     other_person = queued(topic="post:1", series="event:1", occasion="a")
     other_topic = queued(ONA, topic="post:2", series="event:2", occasion="a")
-    assert [claims.claim() for _worker in range(4)] == [first, other_person, other_topic, None]
+    assert [claims.claim_next_email() for _worker in range(4)] == [first, other_person, other_topic, None]
 
 
 @pytest.mark.parametrize(

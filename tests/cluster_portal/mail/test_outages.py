@@ -124,7 +124,7 @@ def test_a_limit_pauses_an_email_also_after_the_clock_was_set_back(sink):
     queued()
     sink.at_data = LIMIT
     run(every=-timedelta(hours=1))
-    assert (Stoppage.objects.get().tries, delivery.due().count()) == (1, 0)
+    assert (Stoppage.objects.get().tries, delivery.due_emails().count()) == (1, 0)
 
 
 def test_a_limit_is_an_outage_also_for_an_email_that_was_put_off_before(sink):
@@ -191,7 +191,7 @@ def test_an_erased_address_does_not_stay_in_the_alarm(sink):
     sink.at_recipient = "554 <Ona@example.org>: Relay access denied"
     queued("Ona@example.org")
     run()
-    outbox.forget("ona@example.org", "x@erased.invalid")
+    outbox.erase_email_address("ona@example.org", "x@erased.invalid")
     assert "Ona@" not in desk_alarm()
 
 
@@ -208,7 +208,7 @@ def test_a_refused_sender_costs_no_attempt_and_one_try_at_a_time(sink):
 
 
 def test_pauses_grow_to_two_minutes():
-    pauses = [outages.growing_pause(tries, outages.LONGEST_STOP).total_seconds() for tries in (1, 2, 9999)]
+    pauses = [outages.backoff_delay(tries, outages.LONGEST_STOP).total_seconds() for tries in (1, 2, 9999)]
     assert [11 < pauses[0] < 19, 23 < pauses[1] < 37, 95 < pauses[2] < 145] == [True, True, True]
 
 

@@ -87,24 +87,24 @@ def test_one_transaction_wakes_a_worker_once(application, django_capture_on_comm
     with django_capture_on_commit_callbacks() as callbacks, transaction.atomic():
         for number in range(3):
             welcome(application, Recipient("a@example.org", "lt"), key=str(number))
-    assert [callback for callback in callbacks if callback is outbox.wake_up] == [outbox.wake_up]
+    assert [callback for callback in callbacks if callback is outbox.trigger_delivery] == [outbox.trigger_delivery]
 
 
 @pytest.mark.slow
 def test_a_broker_that_is_down_or_hangs_holds_nobody_up(tmp_path):
     def is_reached():
-        outbox.wake_up()
+        outbox.trigger_delivery()
         return broker.waiting() > 0
 
     with Broker(tmp_path) as broker, broker_at(broker.url):
         eventually(is_reached)
         os.kill(broker.process.pid, signal.SIGSTOP)
         with waits_for_broker() as while_hung:
-            outbox.wake_up()
+            outbox.trigger_delivery()
         broker.stop()
         with waits_for_broker() as while_down:
             for _more_than_the_pool_holds in range(2 * app.conf.broker_pool_limit):
-                outbox.wake_up()
+                outbox.trigger_delivery()
         broker.start()
         eventually(is_reached)
     assert 1 <= sum(while_hung) <= 2
@@ -117,7 +117,7 @@ def test_a_forgotten_address_leaves_only_the_line(application, applicant):
     welcome(application, Recipient("A@example.org", "lt"))
     Subscription.objects.choose("a@example.org", "news", True, "lt")
     BadAddress.objects.create(address="a@example.org", answer="550")
-    outbox.forget("a@example.org", "person-1@anonymised.invalid")
+    outbox.erase_email_address("a@example.org", "person-1@anonymised.invalid")
     mail = OutgoingMail.objects.get()
     assert (mail.to, mail.status, mail.text) == ("person-1@anonymised.invalid", "discarded", "")
     assert [model.objects.count() for model in (Content, Subscription, BadAddress)] == [0, 0, 0]

@@ -5,7 +5,7 @@ from email import message_from_bytes, policy
 
 import pytest
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import BadAddress, OutgoingMail, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
@@ -37,7 +37,7 @@ def announce(applicant):
 
 
 def link(mail):
-    return required(re.search(r"http://[^/]+(/mail/leave/\S+)", mail.text))[1]
+    return require_not_none(re.search(r"http://[^/]+(/mail/leave/\S+)", mail.text))[1]
 
 
 def test_an_announcement_is_left_in_one_click_without_cookie_or_log_in(announce, client):
@@ -46,7 +46,7 @@ def test_an_announcement_is_left_in_one_click_without_cookie_or_log_in(announce,
     assert message["List-Unsubscribe"].strip() == f"<{first.leave_url}>"
     assert message["List-Unsubscribe-Post"] == "List-Unsubscribe=One-Click"
     assert link(first) != link(second)
-    assert first.leave_url in required(message.get_body(["html"])).get_content()
+    assert first.leave_url in require_not_none(message.get_body(["html"])).get_content()
     answer = client.post(link(first), {"List-Unsubscribe": "One-Click"})
     assert (answer.status_code, dict(answer.cookies)) == (200, {})
     assert [mail.to for mail in announce(("a@EXAMPLE.org", "lt"), ("b@example.org", "en"), key="b")] == [
@@ -149,5 +149,5 @@ def test_one_letter_for_all_is_each_ones_own_however_long_its_lines(announce, le
         assert message["List-Unsubscribe"].strip() == f"<{mail.leave_url}>"
         for kind, words in (("plain", mail.text), ("html", mail.html)):
             assert mail.leave_url in words
-            assert required(message.get_body([kind])).get_content().split() == words.split()
+            assert require_not_none(message.get_body([kind])).get_content().split() == words.split()
         assert b"leave.invalid" not in message_bytes(mail)

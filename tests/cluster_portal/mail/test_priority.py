@@ -15,7 +15,7 @@ from cluster_portal.mail import claims, delivery, send_rate, smtp
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import OutgoingMail, Pace
 from cluster_portal.mail.outbox import Recipient, queue_mails
-from cluster_portal.mail.words import default_words
+from cluster_portal.mail.words import default_wording
 from tests.support.mail.sink import queued, state
 
 pytestmark = pytest.mark.django_db
@@ -140,4 +140,4 @@ def test_a_code_leaves_while_the_server_takes_its_time_over_another_email(sink, 
 def test_a_code_lives_as_long_as_its_mail_says_longer_than_the_slowest_queue():
     assert project.ACCOUNT_LOGIN_BY_CODE_TIMEOUT == 10 * 60
     for language, words in (("lt", r"galioja 10 minučių"), ("en", r"valid for 10 minutes")):
-        assert re.search(words, default_words(KINDS["account/email/login_code"], language).text)
+        assert re.search(words, default_wording(KINDS["account/email/login_code"], language).text)

@@ -9,7 +9,7 @@ from cluster_portal.mail import delivery
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from members.models import Representative
-from news.mail.audiences import subscribers
+from news.mail.audiences import subscriber_audience
 from news.mail.emails import send_post
 from news.models import Post
 from tests.support import factories
@@ -73,7 +73,7 @@ def test_subscribers_whose_accounts_are_closed_get_no_news(applicant):
         Subscription.objects.choose(address, "news", True, "lt")
     close(applicant)
     post = Post.objects.create(slug="x", title_lt="X", title_en="X", body_lt="x")
-    send_post(post, subscribers(post))
+    send_post(post, subscriber_audience(post))
     assert recipients() == ["skaitytoja@example.org"]
 
 

@@ -154,7 +154,7 @@ def test_a_sending_limit_pauses_all_emails_and_costs_no_attempt(sink, stage, ans
     delivery.deliver_due()
     assert {state(mail) for mail in mails} == {("queued", 0)}
     next_to_try = min(mails, key=lambda mail: mail.due_at)
-    assert (next_to_try.claimed_at, delivery.due().count()) == (None, 0)
+    assert (next_to_try.claimed_at, delivery.due_emails().count()) == (None, 0)
     assert Stoppage.objects.get().is_sending_limit
 
 

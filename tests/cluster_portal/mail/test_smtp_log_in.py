@@ -43,7 +43,7 @@ def test_the_servers_own_reason_is_shown(settings, tmp_path, answer, hangs_up, s
     queued()
     try:
         with pytest.raises(Refusal) as installer:
-            checks.log_in("127.0.0.1", server.port, "portal", PASSWORD, tmp_path / "smtp.env")
+            checks.check_smtp_login("127.0.0.1", server.port, "portal", PASSWORD, tmp_path / "smtp.env")
         doctor = services.mail_server()
         delivery.deliver_due()
     finally:
@@ -71,5 +71,5 @@ def test_the_portal_and_the_installer_greet_with_the_sites_host(sink, settings, 
     delivery.deliver_due()
     file = tmp_path / "smtp.env"
     file.write_text(f"HOST=127.0.0.1\nPORT={settings.EMAIL_PORT}\nFROM=portal@example.org\n")
-    checks.mail_settings(file, host.strip("[]"))
+    checks.read_and_test_mail_settings(file, host.strip("[]"))
     assert sink.greetings == [greeting, greeting]

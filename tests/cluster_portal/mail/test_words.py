@@ -12,7 +12,15 @@ from django.template import Engine
 from cluster_portal.mail import words
 from cluster_portal.mail.kinds import KINDS, EmailKind, Placeholder
 from cluster_portal.mail.models import Wording
-from cluster_portal.mail.words import Words, compose, current, default_words, example, faults, filled
+from cluster_portal.mail.words import (
+    Words,
+    current_wording,
+    default_wording,
+    fill_placeholders,
+    render_email,
+    render_example_email,
+    wording_errors,
+)
 from tests.catalogue import NOT_PROSE, WORD
 
 KIND = EmailKind(
@@ -29,7 +37,7 @@ LANGUAGES = [code for code, _name in settings.LANGUAGES]
 
 
 def composed(text, subject="Subject", **context):
-    return compose(KIND, "en", {**CONTEXT, **context}, Words(subject, text))
+    return render_email(KIND, "en", {**CONTEXT, **context}, Words(subject, text))
 
 
 @pytest.mark.django_db
@@ -37,8 +45,8 @@ def composed(text, subject="Subject", **context):
 @pytest.mark.parametrize("template", KINDS)
 def test_every_default_email_keeps_the_rules_and_is_whole(template, language):
     kind = KINDS[template]
-    assert faults(kind, *default_words(kind, language)) == []
-    mail = example(kind, language, default_words(kind, language))
+    assert wording_errors(kind, *default_wording(kind, language)) == []
+    mail = render_example_email(kind, language, default_wording(kind, language))
     assert mail["subject"] == mail["subject"].strip() != ""
     assert ".." not in mail["text"]  # Lithuanian dates end in a full stop, so a date must not end a sentence.
     for part in (mail["text"], mail["html"]):
@@ -85,7 +93,7 @@ def test_the_english_of_the_emails_is_spelled_right():
         "enquiry",
     }
     for template, kind in KINDS.items():
-        text = NOT_PROSE.sub(" ", re.sub(r"\{\w+\}|\]\([^)]*\)", " ", " ".join(default_words(kind, "en"))))
+        text = NOT_PROSE.sub(" ", re.sub(r"\{\w+\}|\]\([^)]*\)", " ", " ".join(default_wording(kind, "en"))))
         unknown = {word for word in WORD.findall(text) if len(word) > 1 and word.lower() not in right}
         assert {word for word in unknown if not speller.spell(word)} == set(), template
 
@@ -168,7 +176,7 @@ def test_an_email_greets_once_whether_or_not_the_passage_in_it_does(template, ty
     placeholders = tuple(
         replace(one, example=f"{begins}We meet on Monday.") if one.name == typed else one for one in kind.placeholders
     )
-    mail = words.example(replace(kind, placeholders=placeholders), "en", words.default_words(kind, "en"))
+    mail = words.render_example_email(replace(kind, placeholders=placeholders), "en", words.default_wording(kind, "en"))
     assert "We meet on Monday." in mail["text"]
     assert mail["text"].count("Hello,") == 1
 
@@ -207,12 +215,12 @@ def test_a_subject_is_one_line_and_not_endless():
     ],
 )
 def test_faults_are_named(text, fault):
-    [found] = faults(KIND, "Subject", text)
+    [found] = wording_errors(KIND, "Subject", text)
     assert fault in found
 
 
 def test_a_link_may_lead_to_an_email_address():
-    assert faults(KIND, "Subject", "[Write to us](mailto:info@example.org)") == []
+    assert wording_errors(KIND, "Subject", "[Write to us](mailto:info@example.org)") == []
 
 
 @pytest.mark.parametrize(
@@ -220,7 +228,7 @@ def test_a_link_may_lead_to_an_email_address():
 )
 def test_codes_and_links_stay_out_of_the_subject_which_staff_read(template, name):
     kind = KINDS[template]
-    [found] = faults(kind, f"A {{{name}}}", default_words(kind, "lt").text)
+    [found] = wording_errors(kind, f"A {{{name}}}", default_wording(kind, "lt").text)
     assert f"{{{name}}}" in found
 
 
@@ -236,12 +244,12 @@ def test_codes_and_links_stay_out_of_the_subject_which_staff_read(template, name
     ],
 )
 def test_no_address_carries_a_link_or_code_off(text, fits):
-    assert (faults(KINDS["applications/emails/please_vote"], "Vote", text) == []) == fits
+    assert (wording_errors(KINDS["applications/emails/please_vote"], "Vote", text) == []) == fits
 
 
 def test_an_email_that_needs_its_code_is_refused_without_it():
-    assert faults(KINDS["account/email/login_code"], "Code", "No code") != []
-    assert faults(KIND, "S", "[x]({page}) [y](https://example.org/a)") == []
+    assert wording_errors(KINDS["account/email/login_code"], "Code", "No code") != []
+    assert wording_errors(KIND, "S", "[x]({page}) [y](https://example.org/a)") == []
 
 
 @pytest.mark.parametrize(
@@ -253,30 +261,30 @@ def test_an_email_that_needs_its_code_is_refused_without_it():
     ],
 )
 def test_what_tells_founders_of_staff_says_it_in_any_words(template, text):
-    [found] = faults(KINDS[template], "News", text)
+    [found] = wording_errors(KINDS[template], "News", text)
     assert "Tekste būtinas" in found
 
 
 @pytest.mark.django_db
 def test_the_coordinators_words_take_precedence_over_the_default_ones():
     kind = KINDS["account/email/login_code"]
-    assert current(kind, "lt") == default_words(kind, "lt")
+    assert current_wording(kind, "lt") == default_wording(kind, "lt")
     Wording.objects.create(template=kind.template, language="lt", subject="Kodas", text="# {code}")
-    assert current(kind, "lt") == Words("Kodas", "# {code}")
-    assert current(kind, "en") == default_words(kind, "en")
+    assert current_wording(kind, "lt") == Words("Kodas", "# {code}")
+    assert current_wording(kind, "en") == default_wording(kind, "en")
 
 
 @pytest.mark.django_db
 def test_words_that_no_longer_fit_do_not_stop_what_they_are_mailed_for():
     kind = KINDS["account/email/login_code"]
     Wording.objects.create(template=kind.template, language="lt", subject="{gone}", text="# {code}")
-    assert compose(kind, "lt", {"code": "A-1"})["subject"] == default_words(kind, "lt").subject
+    assert render_email(kind, "lt", {"code": "A-1"})["subject"] == default_wording(kind, "lt").subject
 
 
 def test_a_full_stop_after_a_value_that_ends_in_one_is_not_doubled():
     values = {"day": "2027 m. gruodžio 9 d.", "name": "Alfa Inc.", "plain": "Alfa"}
-    assert filled("Iki {day}. {name}. {plain}.", values) == "Iki 2027 m. gruodžio 9 d. Alfa Inc. Alfa."
-    assert filled("{name}... {day}, {name}", values) == "Alfa Inc.... 2027 m. gruodžio 9 d., Alfa Inc."
+    assert fill_placeholders("Iki {day}. {name}. {plain}.", values) == "Iki 2027 m. gruodžio 9 d. Alfa Inc. Alfa."
+    assert fill_placeholders("{name}... {day}, {name}", values) == "Alfa Inc.... 2027 m. gruodžio 9 d., Alfa Inc."
 
 
 @pytest.mark.django_db

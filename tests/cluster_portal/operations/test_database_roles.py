@@ -58,7 +58,7 @@ def test_all_work_is_done_without_owning_a_table(portal_role):
     seals.make_seal()
     Tag.objects.create(name_lt="lazeris")
     Tag.objects.create(name_lt="pjovimas").absorb(Tag.objects.filter(name_lt="lazeris"))
-    outbox.forget(applicant.email, "person-1@anonymised.invalid")
+    outbox.erase_email_address(applicant.email, "person-1@anonymised.invalid")
     for rule in retention.RULES.values():
         rule.erase(timedelta(days=rule.days))
     call_command("clearsessions")

@@ -15,7 +15,7 @@ from django.conf import settings
 from django.core.management import CommandError, call_command
 from django.db import connection
 
-from cluster_portal.base.database import connected_with
+from cluster_portal.base.database import override_connection_settings
 from cluster_portal.local_services.postgres import RUNTIME_ROLE
 from cluster_portal.operations.checks import database, record
 from cluster_portal.operations.checks.finding import State
@@ -39,7 +39,7 @@ def url(name, role=OWNER):
 
 
 def execute(name, sql):
-    with connected_with(NAME=name, USER=OWNER), connection.cursor() as cursor:
+    with override_connection_settings(NAME=name, USER=OWNER), connection.cursor() as cursor:
         cursor.execute(sql)
         return cursor.fetchall() if cursor.description else []
 
@@ -104,7 +104,7 @@ def test_migrate_is_the_owner_and_all_else_is_not(really_migrated):
         # After an upgrade, the runtime role must be able to use the new tables too.
         execute(name, "CREATE TABLE of_a_later_version (id int)")
         migrate(name, demo="0")
-        with connected_with(NAME=name, USER=RUNTIME_ROLE):
+        with override_connection_settings(NAME=name, USER=RUNTIME_ROLE):
             call_command("seed_cluster")
             with connection.cursor() as cursor:
                 cursor.execute("INSERT INTO of_a_later_version VALUES (1)")
@@ -120,7 +120,7 @@ def test_two_databases_from_the_snapshot_share_no_identifier_and_no_time():
     values = set()
     for purpose in ("first", "second"):
         with new_database(purpose) as name:
-            with connected_with(NAME=name, USER=OWNER):
+            with override_connection_settings(NAME=name, USER=OWNER):
                 load_snapshot_if_empty()
             [mark_and_time] = execute(name, "SELECT DISTINCT mark, applied FROM public_mark, django_migrations")
             values.update(mark_and_time)
@@ -128,7 +128,7 @@ def test_two_databases_from_the_snapshot_share_no_identifier_and_no_time():
 
 
 def test_asking_about_the_migrations_leaves_an_empty_database_without_tables():
-    with new_database("empty") as name, connected_with(NAME=name, USER=OWNER):
+    with new_database("empty") as name, override_connection_settings(NAME=name, USER=OWNER):
         call_command("migrate", "--plan", stdout=io.StringIO())
         with pytest.raises(SystemExit):
             call_command("migrate", "--check")

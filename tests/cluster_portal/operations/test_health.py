@@ -28,7 +28,7 @@ def at_work():
     """Record fresh heartbeats for Celery beat and the worker."""
     heartbeats._next.clear()
     for process in heartbeats.PROCESSES:
-        heartbeats.beat(process)
+        heartbeats.record_heartbeat(process)
 
 
 def test_load_balancers_name_any_host_and_need_no_redis(client, settings):
@@ -80,7 +80,7 @@ def test_a_process_whose_connection_was_cut_is_seen_again_at_its_next_turn(at_wo
         cursor.execute("SELECT pg_backend_pid()")
         on_server(f"SELECT pg_terminate_backend({cursor.fetchone()[0]})")
     heartbeats._next.clear()
-    heartbeats.beat("worker")
+    heartbeats.record_heartbeat("worker")
     assert Heartbeat.objects.get().process == "worker"
 
 

@@ -8,9 +8,9 @@ from django.core.management import call_command
 from django.db import connection
 from django.utils import timezone
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.operations import seals
-from cluster_portal.operations.mail_kinds import command
+from cluster_portal.operations.mail_kinds import seal_check_command
 from cluster_portal.operations.models import Seal
 from members.privacy.erasure import anonymise
 from tests.support import factories
@@ -85,9 +85,9 @@ def doctor(capsys, *arguments: str) -> tuple[int, dict[str, dict]]:
 )
 def test_every_later_change_breaks_its_own_seal(records, change, broken):
     made = list(Seal.objects.order_by("pk"))
-    assert seals.broken() == []
+    assert seals.broken_seal_times() == []
     as_superuser(change)
-    assert seals.broken() == [made[number].sealed_at for number in broken]
+    assert seals.broken_seal_times() == [made[number].sealed_at for number in broken]
 
 
 def test_erasing_a_person_breaks_no_seal(records):
@@ -97,7 +97,7 @@ def test_erasing_a_person_breaks_no_seal(records):
     for person in (draft.applicant, withdrawn.applicant):
         anonymise(person)
     seals.make_seal()
-    assert seals.broken() == []
+    assert seals.broken_seal_times() == []
 
 
 def test_the_doctor_names_the_day_and_knows_an_emailed_value(records, capsys):
@@ -105,7 +105,7 @@ def test_the_doctor_names_the_day_and_knows_an_emailed_value(records, capsys):
     states = {name: found[name]["state"] for name in ("roles", "guards", "record", "erasing")}
     # The roles check warns because the test role owns the tables.
     assert states == {"roles": "warning", "guards": "ok", "record": "ok", "erasing": "ok"}
-    emailed = command(required(Seal.objects.last()).value).split()[2:]
+    emailed = seal_check_command(require_not_none(Seal.objects.last()).value).split()[2:]
     assert doctor(capsys, *emailed)[1]["seal"]["state"] == "ok"
 
     as_superuser("UPDATE applications_minutes SET sequence = sequence + 1")

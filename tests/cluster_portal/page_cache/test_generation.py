@@ -15,10 +15,10 @@ from django.utils import timezone
 
 from applications.models import Application, DecisionRule
 from applications.workflow import admission
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import Announcement, Subscription
-from cluster_portal.page_cache.generation import BYTES_MAX, Generation, read
+from cluster_portal.page_cache.generation import BYTES_MAX, Generation, query_generation
 from members.models import Area, County, FeeClass, FeeSettings, Member, Municipality, Tag
 from news.models import Post
 from tests.support import factories
@@ -65,7 +65,7 @@ CHANGES = {
     "areas of a member": lambda: Member.objects.get().areas.set(Area.objects.all()[:1]),
     "area": lambda: Area.objects.update(name_en="Other"),
     "new area": lambda: Area.objects.create(slug="nauja", name_lt="Nauja", name_en="New"),
-    "removed area": lambda: required(Area.objects.first()).delete(),
+    "removed area": lambda: require_not_none(Area.objects.first()).delete(),
     "municipality": lambda: Municipality.objects.filter(pk="LT-25").update(name_en="Other"),
     "county": lambda: County.objects.update(name_en="Other"),
     "tag": lambda: Tag.objects.get().rename("šviestuvai", "lights"),
@@ -85,42 +85,42 @@ CHANGES = {
 @pytest.mark.slow
 @pytest.mark.parametrize("change", CHANGES.values(), ids=CHANGES)
 def test_every_change_makes_another_generation(change, alfa):
-    before = read()
+    before = query_generation()
     change()
-    assert read() != before
+    assert query_generation() != before
 
 
 def test_an_admission_and_its_decision_make_another_generation(founders, coordinator, applicant):
     approved = factories.approved(applicant, coordinator, founders)
-    seen = [read()]
+    seen = [query_generation()]
     admission.admit(approved, coordinator)
-    seen.append(read())
+    seen.append(query_generation())
     Application.objects.filter(pk=approved.pk).update(decided_at=timezone.now())  # The member's page shows this date.
-    seen.append(read())
+    seen.append(query_generation())
     assert len(set(seen)) == 3
 
 
 def test_what_no_public_page_shows_leaves_the_generation_alone(founders, coordinator, client):
-    before = read()
+    before = query_generation()
     draft = factories.application(factories.person())
     Application.objects.filter(pk=draft.pk).update(motivation="Kita")
     Subscription.objects.choose("a@example.org", Announcement.NEWS, True, "lt")
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     client.get("/admin/")
-    assert read() == before
+    assert query_generation() == before
 
 
 def test_what_is_rolled_back_or_not_yet_committed_leaves_the_generation_alone(alfa):
-    before = read()
+    before = query_generation()
     with transaction.atomic():
         Member.objects.update(summary_lt="Kitaip")
         transaction.set_rollback(True)
-    assert read() == before
+    assert query_generation() == before
     with psycopg2.connect(database_url()) as other, other.cursor() as cursor:
         cursor.execute("UPDATE members_member SET summary_lt = 'Kitaip'")
-        assert read() == before
+        assert query_generation() == before
     other.close()
-    assert read() != before
+    assert query_generation() != before
 
 
 @pytest.mark.parametrize("members_only", [False, True])
@@ -133,17 +133,17 @@ def test_a_planned_post_that_comes_due_makes_another_generation(monkeypatch, mem
         slug="a", title_lt="A", body_lt="A", status="published", members_only=members_only, published_at=soon
     )
     Post.objects.create(slug="b", title_lt="B", body_lt="B", published_at=soon - timedelta(seconds=0.1))
-    before = read()
+    before = query_generation()
     at(soon - timedelta(milliseconds=1))
-    assert read() == before
+    assert query_generation() == before
     at(soon)
-    assert read() != before
+    assert query_generation() != before
 
 
 def test_an_event_makes_another_generation_when_registration_closes_when_it_starts_and_when_it_ends(monkeypatch):
     def at(moment):
         monkeypatch.setattr("django.utils.timezone.now", lambda: moment)
-        return read()
+        return query_generation()
 
     event = factories.event(last_day=timezone.localdate() + timedelta(days=5))
     closing = timezone.make_aware(datetime.combine(event.last_day + timedelta(days=1), time()))
@@ -159,9 +159,9 @@ def test_a_new_year_makes_another_generation_because_last_years_news_then_shows_
     published_at = new_year - timedelta(days=3)
     Post.objects.create(slug="a", title_lt="A", body_lt="A", status="published", published_at=published_at)
     monkeypatch.setattr("django.utils.timezone.now", lambda: new_year - timedelta(milliseconds=1))
-    before = read()
+    before = query_generation()
     monkeypatch.setattr("django.utils.timezone.now", lambda: new_year)
-    assert read() != before
+    assert query_generation() != before
 
 
 def test_changes_at_once_neither_wait_nor_hide_one_another(alfa):
@@ -175,12 +175,12 @@ def test_changes_at_once_neither_wait_nor_hide_one_another(alfa):
                     " ORDER BY slug OFFSET %s LIMIT 1)",
                     [number],
                 )
-        seen = [read()]
+        seen = [query_generation()]
         for number in (1, 2, 0):
             others[number].commit()
-            seen.append(read())
+            seen.append(query_generation())
             Member.objects.update(summary_lt=f"Kitaip {number}")  # This deletes the marks that it can see.
-            seen.append(read())
+            seen.append(query_generation())
     finally:
         for other in others:
             other.close()
@@ -224,8 +224,8 @@ def test_a_process_asks_at_most_twice_a_second(alfa, settings, monkeypatch):
 def test_what_is_made_is_kept_for_its_generation_alone():
     process = Generation()
     process.reset(("one",))
-    process.store((("before",), "a"), "old", 3)
-    process.store((("one",), "b"), "new", 3)
+    process.cache_if_current((("before",), "a"), "old", 3)
+    process.cache_if_current((("one",), "b"), "new", 3)
     assert process.entries == {(("one",), "b"): "new"}
     process.reset(("two",))
     assert process.entries == {}
@@ -235,7 +235,7 @@ def test_where_there_is_no_more_room_the_others_go():
     process = Generation()
     process.reset(("one",))
     for number in range(10_000):
-        process.store((("one",), number), number, 16_384)
+        process.cache_if_current((("one",), number), number, 16_384)
         assert process.entries[("one",), number] == number
         assert len(process.entries) <= BYTES_MAX // 16_384
 
@@ -252,11 +252,11 @@ def test_nobody_waits_for_another_ones_question_to_the_database(settings, monkey
         assert answered.wait(30)
         return ("old",)
 
-    monkeypatch.setattr("cluster_portal.page_cache.generation.read", slow)
+    monkeypatch.setattr("cluster_portal.page_cache.generation.query_generation", slow)
     with ThreadPoolExecutor(1) as other:
         first = other.submit(process.current)
         assert asking.wait(30)
-        monkeypatch.setattr("cluster_portal.page_cache.generation.read", lambda: ("new",))
+        monkeypatch.setattr("cluster_portal.page_cache.generation.query_generation", lambda: ("new",))
         seen = process.current()
         answered.set()
         assert (seen, first.result(30), process.value) == (("new",), ("old",), ("new",))
@@ -270,7 +270,7 @@ def test_every_table_that_a_public_page_reads_is_watched(client, founders, coord
     member.offers = ["LED"]
     member.municipality_id = "LT-25"
     member.save()
-    post = required(Post.objects.first())
+    post = require_not_none(Post.objects.first())
     fee_settings()
     Identity.objects.update(totals_year=2025)
     paths = [

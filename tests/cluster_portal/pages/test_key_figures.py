@@ -6,7 +6,7 @@ import pytest
 from django.utils import translation
 
 from cluster_portal.identity.models import Identity
-from cluster_portal.pages.key_figures import counted_members, key_figures
+from cluster_portal.pages.key_figures import active_members_to_count, key_figures
 from members.figures.publishing import publish_totals
 from tests.support.figures.factories import YEAR, answer, member
 
@@ -17,7 +17,7 @@ def shown(language: str = "en", **cluster) -> list[tuple]:
     if "totals_year" in cluster:
         publish_totals(cluster["totals_year"])
     with translation.override(language):
-        return [tuple(figure) for figure in key_figures(Identity(**cluster), counted_members())]
+        return [tuple(figure) for figure in key_figures(Identity(**cluster), active_members_to_count())]
 
 
 def test_a_cluster_of_which_little_is_known_shows_its_beginning():

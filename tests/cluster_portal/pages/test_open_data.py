@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.models import Identity, Licence
 from news.models import Post
 from tests.support import factories
@@ -16,7 +16,9 @@ pytestmark = pytest.mark.django_db
 
 def linked(client, path: str) -> dict[str, dict]:
     """Return the page's JSON-LD objects by type."""
-    text = required(re.search(r'<script type="application/ld\+json">(.*?)</script>', markup(client.get(path))))[1]
+    text = require_not_none(re.search(r'<script type="application/ld\+json">(.*?)</script>', markup(client.get(path))))[
+        1
+    ]
     return {each["@type"]: each for each in json.loads(text)["@graph"]}
 
 

@@ -8,7 +8,7 @@ from django.core.files.storage import default_storage
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from news.models import Post
 from tests.support import factories
 
@@ -24,7 +24,7 @@ def test_the_sitemap_has_every_public_page_in_both_languages(client, db, setting
     root = ElementTree.fromstring(client.get("/sitemap.xml").content)
     found = {}
     for url in root.findall("m:url", MAP):
-        address = required(url.findtext("m:loc", namespaces=MAP)).removeprefix("https://klasteris.example")
+        address = require_not_none(url.findtext("m:loc", namespaces=MAP)).removeprefix("https://klasteris.example")
         found[address] = {link.get("hreflang") for link in url.findall("x:link", MAP)}
     lithuanian = [
         "/",

@@ -12,8 +12,8 @@ from pypdf import PdfReader
 
 from applications.workflow import voting
 from cluster_portal.identity.current import identity
-from cluster_portal.reports.tables import READINESS, YEAR, figures, fill
-from members.desk.steps import take_step
+from cluster_portal.reports.tables import READINESS, YEAR, compute_tables, summary_figure_rows
+from members.desk.steps import apply_step_by_kind
 from members.models import Mailing, MembershipStep
 from news.models import Post
 from tests.support import factories
@@ -30,7 +30,7 @@ def desk(client, coordinator):
 
 def counted(year: int) -> dict[str, list]:
     """Return the values of the year's figures that are not zero, by label."""
-    return {row.label: list(row.values) for row in figures(year) if any(row.values)}
+    return {row.label: list(row.values) for row in summary_figure_rows(year) if any(row.values)}
 
 
 def test_the_board_reads_who_joined_who_left_and_the_figures_that_are_not_zero():
@@ -50,14 +50,14 @@ def test_the_board_reads_who_joined_who_left_and_the_figures_that_are_not_zero()
 def test_what_was_undone_or_came_later_changes_no_figure_of_a_year():
     last = timezone.localdate().year - 1
     member = factories.member("Alfa", joined_on=date(last - 1, 5, 1))
-    take_step(member, "end", day=date(last, 7, 1), reason="Per klaidą.")
-    take_step(member, "readmit", day=date(last, 7, 1))
+    apply_step_by_kind(member, "end", day=date(last, 7, 1), reason="Per klaidą.")
+    apply_step_by_kind(member, "readmit", day=date(last, 7, 1))
     factories.member("Alfa UAB", joined_on=date(last - 1, 6, 1), status="merged", merged_into=member)
     # This step comes from the duplicate record, whose membership ended before the merge.
     MembershipStep.objects.create(member=member, kind="end", day=date(last, 3, 1), joined_on=date(last, 2, 1))
     back = factories.member("Beta", joined_on=date(last - 1, 1, 1))
     for kind, day in (("end", date(last, 12, 31)), ("readmit", timezone.localdate())):
-        take_step(back, kind, day=day, reason="x")
+        apply_step_by_kind(back, kind, day=day, reason="x")
     before = numbers(YEAR, last - 1)
     assert (list(before["joined"]), counted(last - 1)["Priimta narių"], "left" in before) == (
         ["Beta", "Alfa"],
@@ -101,8 +101,8 @@ def test_a_number_leads_to_as_many_records(desk, applicant, coordinator, founder
         Post.objects.create(status="published", published_at=moment, **texts)
         Mailing.objects.create(author=coordinator, sent_by=coordinator, sent_at=moment)
     checked = 0
-    readiness = [row for filled in fill(READINESS, this) for row in filled.rows]
-    for row in [*figures(this), *figures(this - 1), *readiness]:
+    readiness = [row for filled in compute_tables(READINESS, this) for row in filled.rows]
+    for row in [*summary_figure_rows(this), *summary_figure_rows(this - 1), *readiness]:
         if row.address.partition("?")[0].endswith("/") and "cl" in (page := desk.get(row.address).context):
             assert (page["cl"].result_count, str(row)) == (row.values[0] or 0, str(row))
             checked += 1
@@ -111,7 +111,7 @@ def test_a_number_leads_to_as_many_records(desk, applicant, coordinator, founder
 
 
 def test_what_is_not_known_is_no_zero(desk):
-    found = {filled.table.name: filled.rows for filled in fill(READINESS, timezone.localdate().year)}
+    found = {filled.table.name: filled.rows for filled in compute_tables(READINESS, timezone.localdate().year)}
     assert {value for rows in found.values() for row in rows for value in row.values[:1]}.isdisjoint({0, ""})
     assert "duomenų nėra" in desk.get(reverse("admin:report-readiness")).content.decode()
 

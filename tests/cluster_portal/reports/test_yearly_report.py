@@ -16,7 +16,7 @@ from cluster_portal.identity.models import Identity
 from cluster_portal.reports.building import yearly_report
 from cluster_portal.reports.models import ReportIntroduction
 from cluster_portal.reports.parts import BarChart, Listing, Prose
-from cluster_portal.reports.permissions import records_began
+from cluster_portal.reports.permissions import portal_setup_date
 from members.figures.publishing import publish_totals
 from members.models import Fee, MembershipStep, YearlyFigures
 from news.models import CallAnswer, CallPartner, Post, Registration
@@ -29,7 +29,7 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture(autouse=True)
 def year(db, monkeypatch):
     """Move the clock to June of the second year after the portal was set up, and return that year."""
-    year = records_began().year + 2
+    year = portal_setup_date().year + 2
     monkeypatch.setattr("django.utils.timezone.now", lambda: noon(year, 6))
     with translation.override("en"):
         yield year

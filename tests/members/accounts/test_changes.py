@@ -15,7 +15,7 @@ from django.utils import timezone
 from django.utils.timezone import localtime
 
 from cluster_portal.base.requests.sessions import end_sessions
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import AccountChange, Representative, User
 from members.tasks import forget_account_changes
@@ -46,7 +46,7 @@ def is_in(client: Client) -> bool:
 def stop_link(what: str, to: str = OLD) -> str:
     """Return the path of the undo link in the one email that notifies `to` of the change `what`."""
     mail = OutgoingMail.objects.get(to=to, key__contains=f"/{what}:")
-    return required(re.search(r"https?://[^/\s]+(/\S*(?:atsaukti-pakeitima|stop-change)/\S+)", mail.text))[1]
+    return require_not_none(re.search(r"https?://[^/\s]+(/\S*(?:atsaukti-pakeitima|stop-change)/\S+)", mail.text))[1]
 
 
 def test_a_session_left_open_changes_nothing_of_the_account(person):
@@ -91,7 +91,7 @@ def test_who_has_no_password_logs_in_again_before_a_change(person):
     assert again["Location"].startswith(reverse("account_request_login_code"))
     assert not is_in(thief)
     thief.post(again["Location"], {"email": OLD, "next": reverse("account_set_password")})
-    code = required(re.search(r"^[A-Z0-9]{3,}-?[A-Z0-9]+$", OutgoingMail.objects.get().text, re.M))[0]
+    code = require_not_none(re.search(r"^[A-Z0-9]{3,}-?[A-Z0-9]+$", OutgoingMail.objects.get().text, re.M))[0]
     thief.post(reverse("account_confirm_login_code"), {"code": code})
     # Access to the mailbox counts as proof of owning the account.
     assert thief.get(reverse("account_set_password")).status_code == 200

@@ -14,7 +14,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils.translation import override
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 from members.models import LogIn, User
 from tests.support import factories
@@ -45,7 +45,7 @@ def test_an_address_with_an_account_logs_in(client, applicant):
 
 def test_the_log_in_page_sends_a_code_when_asked_and_on_enter_unless_a_password_was_typed(client, applicant):
     page = markup(client.get(reverse("account_login")))
-    assert required(re.search(r'<button[^>]* formaction="([^"]*)"', page))[1] == ASK
+    assert require_not_none(re.search(r'<button[^>]* formaction="([^"]*)"', page))[1] == ASK
     assert Client().post(ASK, {"login": NEW, "password": ""}).url == ENTER
     assert code_for(NEW)
     assert '<button type="submit" name="code"' in page
@@ -57,7 +57,7 @@ def test_the_log_in_page_sends_a_code_when_asked_and_on_enter_unless_a_password_
 def test_a_refused_password_leaves_one_press_to_a_code(client):
     by_code(NEW)
     refused = client.post(reverse("account_login"), {"login": NEW, "password": "bandau", "next": "/balsavimai/"})
-    form = required(re.search(rf'<form[^>]* action="{ASK}">.*?</form>', markup(refused), re.S))[0]
+    form = require_not_none(re.search(rf'<form[^>]* action="{ASK}">.*?</form>', markup(refused), re.S))[0]
     asked = client.post(ASK, dict(re.findall(r'name="(email|next)" value="([^"]*)"', form)))
     assert client.post(asked.url, {"code": code_for(NEW), "next": "/balsavimai/"}).url == "/balsavimai/"
     assert asked.url == f"{ENTER}?next=%2Fbalsavimai%2F"

@@ -10,7 +10,7 @@ from django.contrib.auth import hashers
 from django.test import Client
 
 from cluster_portal.mail.models import OutgoingMail
-from members.accounts.log_ins import browser
+from members.accounts.log_ins import describe_user_agent
 from members.models import LogIn
 from tests.support import factories
 
@@ -225,4 +225,4 @@ def test_the_time_of_an_answer_does_not_tell_who_has_an_account(path, data, monk
     ],
 )
 def test_browsers_are_named_as_people_call_them(user_agent, words):
-    assert browser(user_agent) == words
+    assert describe_user_agent(user_agent) == words

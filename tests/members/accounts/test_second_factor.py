@@ -21,7 +21,7 @@ from django.urls import reverse
 from django.utils.translation import gettext
 
 from applications.models import Attachment
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.models import Identity, SecondFactor
 from cluster_portal.mail.models import OutgoingMail
 from members.accounts.second_factor import SecondFactorAdapter
@@ -105,7 +105,7 @@ def test_what_staff_see_outside_of_the_desk_asks_for_the_second_factor_too(real,
 def test_a_new_password_by_email_does_not_pass_the_second_factor(client, applicant):
     codes = enrol(applicant)
     client.post(reverse("account_reset_password"), {"email": applicant.email})
-    link = required(re.search(r"https?://[^/\s]+(/\S+/reset/key/\S+)", OutgoingMail.objects.get().text))[1]
+    link = require_not_none(re.search(r"https?://[^/\s]+(/\S+/reset/key/\S+)", OutgoingMail.objects.get().text))[1]
     form = client.get(link, follow=True).redirect_chain[-1][0]
     client.post(form, {"password1": "upė teka pro pilį"})
     assert client.get(reverse("my-details")).status_code == 302
@@ -138,7 +138,7 @@ def test_the_mailbox_is_no_second_factor_for_a_session_left_open(applicant):
     assert not OutgoingMail.objects.exists()  # A logged-in user is not sent a code.
     assert client.post(reverse("account_email"), change)["Location"].startswith(reverse("mfa_reauthenticate"))
     client.post(reverse("account_reset_password"), {"email": applicant.email})
-    link = required(re.search(r"https?://[^/\s]+(/\S+/reset/key/\S+)", OutgoingMail.objects.get().text))[1]
+    link = require_not_none(re.search(r"https?://[^/\s]+(/\S+/reset/key/\S+)", OutgoingMail.objects.get().text))[1]
     form = client.get(link, follow=True).redirect_chain[-1][0]
     client.post(form, {"password1": "upė teka pro pilį"})
     # The password reset has ended the session.
@@ -212,7 +212,7 @@ def test_a_lost_second_factor_is_reset_by_a_superuser_and_the_person(client, coo
     client.post(reset_address(coordinator))
     mail = OutgoingMail.objects.get()
     assert (mail.to, mail.confidential) == (coordinator.email, True)
-    address = required(re.search(r"https?://[^/\s]+(/\S*atkurti-prisijungima/\S+)", mail.text))[1]
+    address = require_not_none(re.search(r"https?://[^/\s]+(/\S*atkurti-prisijungima/\S+)", mail.text))[1]
 
     stranger = Client()
     for look in (stranger.get, stranger.head):

@@ -10,8 +10,8 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
 from applications.workflow.admission import admit
-from members.contacts.listing import contact_counts, entries_of, listed_people, search_people
-from members.contacts.question import question_for
+from members.contacts.listing import build_contact_entries, contact_counts, listed_people, search_people
+from members.contacts.question import opt_in_form_if_unanswered
 from members.contacts.views import PAGE_SIZE
 from members.models import Member, MemberAccessRequest, Representative, User
 from members.people import invitations
@@ -77,7 +77,7 @@ def test_a_person_of_several_members_is_listed_once_with_the_active_ones(alfa, o
     suspended = factories.member("Gama", status="suspended")
     for member in (alfa, beta, suspended):
         Representative.objects.create(member=member, user=ona, role="owner")
-    assert entries_of(listed_people()) == [(ona, [beta, alfa])]
+    assert build_contact_entries(listed_people()) == [(ona, [beta, alfa])]
     assert list(search_people("beta")) == [ona]
     assert not search_people("gama")
     assert contact_counts().in_words == "1 kontaktas iš 2 organizacijų"
@@ -170,7 +170,7 @@ def test_a_request_without_an_answer_decides_nothing(client, newcomer):
 
 def test_those_who_cannot_be_listed_are_not_asked(client, alfa, newcomer):
     Member.objects.filter(pk=alfa.pk).update(status="suspended")
-    assert question_for(newcomer) is None
+    assert opt_in_form_if_unanswered(newcomer) is None
     assert client.post(ANSWER, {"answer": "yes"}).status_code == 403
     assert "in_contacts" not in client.get(DETAILS).context["form"].fields
 
@@ -249,7 +249,7 @@ def test_the_choice_is_in_the_download_and_is_erased(client, ona):
 
 def give_role_by_request(client, coordinator, person, member, role):
     request = MemberAccessRequest.objects.create(organisation=member, person=person, asked_for=member.name)
-    invitations.answer(request, coordinator, role)
+    invitations.grant_or_decline_request(request, coordinator, role)
 
 
 def give_role_at_the_desk(client, coordinator, person, member, role):

@@ -23,11 +23,11 @@ from django.utils import timezone
 from applications.exceptions import NotEntitled
 from applications.models import Application, Status, Vote
 from applications.workflow import joining, voting
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Member, Municipality, Representative, User
-from members.permissions import founder_of
+from members.permissions import founder_user_votes_for
 from members.tasks import forget_sessions
 from news.models import Post
 from tests.support import factories
@@ -69,7 +69,7 @@ def test_a_new_person_gets_an_email_and_logs_in_by_a_code(desk, client, founders
     new = {"email": "Nauja@Example.org", "first_name": "Nauja", "last_name": "Balsuotoja", "language": "en", **roles}
     assert desk.post(page("user_add"), new).status_code == 302
     user = User.objects.get(email="nauja@example.org")
-    assert (user.has_usable_password(), user.is_staff, founder_of(user)) == (False, False, founders[0])
+    assert (user.has_usable_password(), user.is_staff, founder_user_votes_for(user)) == (False, False, founders[0])
     mail = OutgoingMail.objects.get()
     assert (mail.to, mail.subject) == (
         "nauja@example.org",
@@ -214,13 +214,13 @@ def test_a_change_of_status_says_what_it_does_and_does_it(desk, founders):
     assert "Nurodykite priežastį" in desk.post(address).content.decode()
     assert desk.post(address, {"reason": "Paprašė."}).status_code == 302
     member.refresh_from_db()
-    assert (member.status, founder_of(member.voter)) == ("former", None)
+    assert (member.status, founder_user_votes_for(member.voter)) == ("former", None)
     history = desk.get(page("member_overview", member.pk)).content.decode().split('id="timeline"')[1]
     assert "aktyvus → buvęs" in history
     assert "coordinator@example.org" in history
     assert "Nieko nepakeista" in desk.post(address, follow=True).content.decode()
     desk.post(page("member_step", member.pk, "readmit"))
-    assert founder_of(member.voter) == member
+    assert founder_user_votes_for(member.voter) == member
 
 
 def test_a_founder_that_leaves_does_not_vote_any_more(desk, coordinator, founders):
@@ -331,7 +331,7 @@ def test_an_erased_person_leaves_no_draft_no_session_and_no_name_in_the_log(
     with django_capture_on_commit_callbacks(execute=True):
         desk.post(page("user_anonymise", applicant.pk))
     assert Application.objects.count() == 0
-    assert not attachment.file.storage.exists(required(attachment.file.name))
+    assert not attachment.file.storage.exists(require_not_none(attachment.file.name))
     assert Session.objects.count() == sessions - 1
     written = str(list(LogEntry.objects.values_list("object_repr", "change_message")))
     for word in ("Nepakartojama", "applicant@example.org"):

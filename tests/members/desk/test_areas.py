@@ -3,8 +3,8 @@
 import pytest
 from django.urls import reverse
 
-from cluster_portal.base.forms.changes import in_words
-from cluster_portal.base.required import required
+from cluster_portal.base.forms.changes import format_field_value
+from cluster_portal.base.required import require_not_none
 from members.models import Area, AreaEvent, Member
 from tests.support import factories
 from tests.support.processes import after
@@ -37,7 +37,7 @@ def record(desk, area: Area, **changes) -> dict:
 
 def test_a_new_area_gets_an_address_comes_last_and_is_a_choice_at_once(desk, coordinator, applicant):
     assert desk.post(ADD, NEW).status_code == 302
-    area = required(Area.objects.last())
+    area = require_not_none(Area.objects.last())
     assert (area.slug, area.name_en) == ("zaliasis-vandenilis", "Green hydrogen")
     event = AreaEvent.objects.get(pgh_obj=area)
     assert (event.pgh_label, event.pgh_context.metadata["user"]) == ("insert", coordinator.pk)
@@ -49,7 +49,7 @@ def test_a_new_area_gets_an_address_comes_last_and_is_a_choice_at_once(desk, coo
 
 
 def test_an_area_has_a_name_in_both_languages_that_no_other_has(desk):
-    used = required(Area.objects.first())
+    used = require_not_none(Area.objects.first())
     for typed, refusal in (
         ({"name_en": ""}, "Įrašykite anglišką pavadinimą."),
         ({"name_lt": " "}, "Įrašykite lietuvišką pavadinimą."),
@@ -62,7 +62,7 @@ def test_an_area_has_a_name_in_both_languages_that_no_other_has(desk):
 
 def test_an_area_keeps_its_address_when_it_is_renamed_and_another_gets_another(desk):
     desk.post(ADD, NEW)
-    area = required(Area.objects.last())
+    area = require_not_none(Area.objects.last())
     renamed = record(desk, area, name_lt="Vandenilis", name_en="Hydrogen")
     assert desk.post(change(area), renamed).status_code == 302
     area.refresh_from_db()
@@ -72,7 +72,7 @@ def test_an_area_keeps_its_address_when_it_is_renamed_and_another_gets_another(d
         ("update", "Hydrogen"),
     ]
     desk.post(ADD, NEW)
-    assert required(Area.objects.last()).slug == "zaliasis-vandenilis-2"
+    assert require_not_none(Area.objects.last()).slug == "zaliasis-vandenilis-2"
 
 
 @pytest.mark.django_db(transaction=True)
@@ -102,7 +102,7 @@ def test_the_order_is_changed_on_the_list(desk):
 
 
 def test_an_area_in_use_is_not_removed_and_the_page_says_by_what(desk, applicant):
-    area = required(Area.objects.first())
+    area = require_not_none(Area.objects.first())
     factories.member("Alfa").areas.add(area)
     factories.application(applicant).areas.add(area)
     for answer in (desk.get(delete(area)), desk.post(delete(area), follow=True)):
@@ -114,7 +114,7 @@ def test_an_area_in_use_is_not_removed_and_the_page_says_by_what(desk, applicant
 
 
 def test_a_refused_removal_does_not_warn_of_unsaved_changes(desk):
-    area = required(Area.objects.first())
+    area = require_not_none(Area.objects.first())
     factories.member("Alfa").areas.add(area)
     page = desk.post(delete(area)).content.decode()
     assert "Ši sritis naudojama" in page
@@ -131,13 +131,13 @@ def test_an_area_that_nothing_uses_is_removed_and_its_history_stays(desk, coordi
     assert (event.name_lt, event.pgh_context.metadata["user"]) == (area.name_lt, coordinator.pk)
     assert f'value="{area.slug}"' not in desk.get("/nariai/").content.decode()
     of_a_member = Member._meta.get_field("areas")
-    assert in_words(of_a_member, [area.pk, other.pk]) == f"(pašalinta); {other.name_lt}"
+    assert format_field_value(of_a_member, [area.pk, other.pk]) == f"(pašalinta); {other.name_lt}"
 
 
 @pytest.mark.django_db(transaction=True)
 def test_an_area_that_is_being_chosen_in_this_moment_is_not_removed(coordinator, client):
     client.force_login(coordinator)
-    area = required(Area.objects.first())
+    area = require_not_none(Area.objects.first())
     member = factories.member("Alfa")
     answer = after(lambda: member.areas.add(area), lambda: client.post(delete(area)))
     assert "Ši sritis naudojama (nariai: 1)." in answer.content.decode()
@@ -146,5 +146,5 @@ def test_an_area_that_is_being_chosen_in_this_moment_is_not_removed(coordinator,
 
 def test_areas_are_the_coordinators(client, applicant):
     client.force_login(applicant)
-    area = required(Area.objects.first())
+    area = require_not_none(Area.objects.first())
     assert [client.get(path).status_code for path in (LIST, ADD, change(area), delete(area))] == [403] * 4

@@ -9,7 +9,7 @@ from django.urls import reverse
 from django.utils.formats import date_format
 from django.utils.timezone import localdate
 
-from cluster_portal.desk.permissions import DeskArea, staff
+from cluster_portal.desk.permissions import DeskArea, staff_with_access
 from cluster_portal.mail.models import OutgoingMail
 from members.models import LogIn, User
 from members.tasks import end_colleagues
@@ -51,7 +51,7 @@ def test_a_colleague_works_at_the_desk_until_the_last_day(coordinator):
     assert desk.get(members).status_code == 200
     assert end_colleagues() == 0
     User.objects.filter(pk=ona.pk).update(desk_until=today - timedelta(days=1))
-    assert (desk.get(members).status_code, ona in staff()) == (403, False)
+    assert (desk.get(members).status_code, ona in staff_with_access()) == (403, False)
     assert end_colleagues() == 1
     LogIn.objects.create(user=ona, client="127.0.0.1", means="password")
     log = markup(browser(coordinator).get("/admin/log/"))

@@ -11,8 +11,8 @@ from lxml import html
 
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import MailFile, OutgoingMail, Subscription
-from members.desk.merging import merge
-from members.desk.steps import take_step
+from members.desk.merging import merge_members
+from members.desk.steps import apply_step_by_kind
 from members.models import Mailing, Member, Representative, User
 from tests.support import factories
 from tests.support.forms import filled_in
@@ -219,7 +219,7 @@ def test_who_leaves_after_being_chosen_gets_nothing_and_is_named(desk, kind):
     for member in (alfa, beta, old):
         owner(f"{member.name.lower()}@example.org", member)
     page = write(desk, [alfa, beta, old])
-    take_step(beta, kind, reason="Paprašė.")
+    apply_step_by_kind(beta, kind, reason="Paprašė.")
     assert left_out(desk.get(page)) == [["Beta"]]
     send(desk, page)
     assert set(sent()) == {"alfa@example.org", "sena@example.org"}
@@ -283,7 +283,7 @@ def test_a_draft_keeps_its_files_until_they_or_it_are_removed(desk):
     alfa = factories.member()
     owner("a@example.org", alfa)
     page = write(desk, [alfa], new_files=[pdf("a.pdf"), pdf("b.pdf")])
-    outbox.prune(timedelta())
+    outbox.delete_old_email_bodies(timedelta())
     first, second = MailFile.objects.all()
     seen = desk.get(page).context["seen"]
     desk.post(page.replace("send", "change"), {**TYPED, "removed_files": [first.pk]})
@@ -315,7 +315,7 @@ def test_a_missed_member_stays_chosen_and_is_named_but_its_timeline_lacks_the_em
     assert set(Mailing.objects.get().members.all()) == {alfa, beta}
     assert html.fromstring(desk.get(page).text).xpath("//*[@class='left-out']/a/text()") == ["Beta"]
     assert (has_email(alfa), has_email(beta)) == (True, False)
-    merge(beta, alfa, {}, Mailing.objects.get().author)
+    merge_members(beta, alfa, {}, Mailing.objects.get().author)
     assert has_email(beta)
 
 

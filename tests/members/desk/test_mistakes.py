@@ -9,14 +9,14 @@ from django.urls import reverse
 from django.utils import timezone
 
 from applications.models import Application
-from applications.workflow.admission import admit, already_member
+from applications.workflow.admission import admit, already_member_message
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.reports.tables import READINESS, YEAR, figures, fill
-from members.certificates import issue
-from members.desk.merging import merge
-from members.desk.steps import take_step
-from members.mailings import new_mailing
+from cluster_portal.reports.tables import READINESS, YEAR, compute_tables, summary_figure_rows
+from members.certificates import issue_certificate
+from members.desk.merging import merge_members
+from members.desk.steps import apply_step_by_kind
+from members.mailings import create_draft_mailing
 from members.models import (
     Departure,
     Member,
@@ -27,7 +27,7 @@ from members.models import (
     Representative,
 )
 from members.people.contact_persons import invite_contacts
-from members.people.invitations import ask_for_access
+from members.people.invitations import request_member_access
 from news.models import CallAnswer, Post, Registration
 from tests.support import factories
 from tests.support.members.import_export import load
@@ -53,8 +53,12 @@ def firm():
 
 def reports() -> list:
     this = timezone.localdate().year
-    filled = [*fill(YEAR, this - 1), *fill(YEAR, this), *fill(READINESS, this)]
-    rows = [*figures(this - 1), *figures(this), *(row for table in filled for row in table.rows)]
+    filled = [*compute_tables(YEAR, this - 1), *compute_tables(YEAR, this), *compute_tables(READINESS, this)]
+    rows = [
+        *summary_figure_rows(this - 1),
+        *summary_figure_rows(this),
+        *(row for table in filled for row in table.rows),
+    ]
     return [(row.label, row.values) for row in rows]
 
 
@@ -66,7 +70,7 @@ def test_the_reports_are_as_if_it_had_never_been_entered(desk, coordinator, was_
     firm = factories.member(NAME, joined_on=date(this - 1, 5, 1))
     ReceivedMessage.objects.create(id=1, member=firm)
     if was_ended:
-        take_step(firm, "end", coordinator, reason="Klaida")
+        apply_step_by_kind(firm, "end", coordinator, reason="Klaida")
     assert reports() != before
     remove(desk, firm)
     assert reports() == before
@@ -74,7 +78,7 @@ def test_the_reports_are_as_if_it_had_never_been_entered(desk, coordinator, was_
 
 def test_it_leaves_every_list(client, desk, coordinator, firm):
     other = factories.member("Svetimas vardas")
-    draft = new_mailing(Member.objects.all(), coordinator)
+    draft = create_draft_mailing(Member.objects.all(), coordinator)
     public = ["/nariai/", "/nariai/export.csv", "/api/v1/members"]
     at_desk = [
         "/admin/members/member/",
@@ -109,7 +113,7 @@ def test_the_history_keeps_the_record_which_nothing_changes_any_more(desk, firm)
 
 def test_its_code_is_free_and_the_same_row_makes_a_new_member(desk, firm, tmp_path):
     remove(desk, firm)
-    assert already_member(Application(company_code=CODE)) == ""
+    assert already_member_message(Application(company_code=CODE)) == ""
     out, err = load(tmp_path, f"name,company_code\n{NAME},{CODE}\n")
     assert (out, err) == (f"+ {NAME}\n1 added, 0 updated, 0 unchanged.\n", "")
     new = Member.objects.get()
@@ -120,10 +124,10 @@ def test_its_people_are_out_and_nothing_of_it_waits(client, desk, coordinator, f
     invite_contacts(Member.objects.all(), coordinator)
     owner = factories.person("jonas@example.org")
     Representative.objects.create(member=firm, user=owner, role="owner")
-    ask_for_access(factories.person(), firm, NAME)
+    request_member_access(factories.person(), firm, NAME)
     RecordChange.objects.create(member=firm, asked_by=owner, after={"name": "Kita"})
     Departure.objects.create(member=firm, asked_by=owner, day=timezone.localdate(), reason="Ne nariai")
-    certificate = issue(firm, coordinator)
+    certificate = issue_certificate(firm, coordinator)
     preview = desk.get(step_of(firm)).text
     assert str(owner) in preview
     assert certificate.number in preview
@@ -169,11 +173,11 @@ def test_founders_and_members_admitted_by_ballot_are_refused(desk, coordinator, 
         return bool(remove(desk, member).context.get("obstacles")) and Member.objects.filter(pk=member.pk).exists()
 
     assert is_refused(admitted)
-    merge(firm, admitted, {}, coordinator)
+    merge_members(firm, admitted, {}, coordinator)
     assert is_refused(firm)
     assert is_refused(factories.founder())
     former_founder = Member.objects.founders().filter(is_coordinator=False, ballots__isnull=False).first()
-    take_step(former_founder, "end-founding", coordinator)
+    apply_step_by_kind(former_founder, "end-founding", coordinator)
     assert is_refused(former_founder)
 
 

@@ -13,7 +13,7 @@ from cluster_portal.desk.log import reading, trails
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.mail.models import BadAddress, Subscription
 from members.desk.contacts import contacts_of
-from members.mailings import new_mailing, send
+from members.mailings import create_draft_mailing, send_mailing
 from members.models import (
     Area,
     Departure,
@@ -62,7 +62,7 @@ def test_the_contact_person_comes_first_and_closed_accounts_last():
     represent(alfa, "buves@example.org", is_active=False, first_name="Rasa", last_name="Rasaitė")
     represent(alfa, "tomas@example.org", "editor")
     represent(alfa, "ona@example.org", first_name="Ona", job_title="Direktorė")
-    assert [(str(contact), contact.position) for contact in contacts_of(alfa)] == [
+    assert [(str(contact), contact.job_title_and_roles) for contact in contacts_of(alfa)] == [
         ("Rasa Rasaitė", "kontaktinis asmuo"),
         ("Ona", "Direktorė · pagrindinis atstovas"),
         ("tomas@example.org", "redaktorius"),
@@ -157,7 +157,9 @@ def test_an_email_is_not_in_the_timeline_of_a_member_that_was_left_out(desk, coo
         represent(member, address)
     BadAddress.objects.create(address="atmeta@example.org")
     Subscription.objects.choose("ne@example.org", "mailings", False, "lt")
-    send(new_mailing(Member.objects.all(), coordinator, subject_lt="Sveiki", text_lt="Tekstas."), coordinator)
+    send_mailing(
+        create_draft_mailing(Member.objects.all(), coordinator, subject_lt="Sveiki", text_lt="Tekstas."), coordinator
+    )
     timelines = [desk.get(overview(member), {"show": "emails"}).context["timeline"] for member in members]
     assert [len(timeline.entries) for timeline in timelines] == [1, 1, 0, 0]
 
@@ -219,7 +221,7 @@ def test_rows_that_report_nothing_do_not_cut_the_history_short(monkeypatch):
     silent = trails.Trail(
         YearlyConfirmation, {Member: "member"}, lambda row, before: None, "confirmed_at", "confirmed_by"
     )
-    monkeypatch.setattr(reading, "TRAILS", [trails.history_of(Member), silent])
+    monkeypatch.setattr(reading, "TRAILS", [trails.history_table_trail(Member), silent])
     assert len(reading.lines_about(alfa, at_least=2)) == 1
 
 

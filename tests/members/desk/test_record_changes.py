@@ -10,7 +10,7 @@ from django.urls import reverse
 from PIL import Image
 
 from cluster_portal.mail.models import OutgoingMail
-from members.desk.merging import obstacles
+from members.desk.merging import describe_merge_obstacles
 from members.models import Member, MemberAddress, RecordChange, Representative
 from tests.support import factories
 from tests.support.markup import markup
@@ -246,7 +246,7 @@ def test_a_chosen_logo_stays_where_another_field_is_refused(client, member, peop
 
 def test_a_record_with_a_question_that_waits_is_not_merged_away(member, people):
     other = factories.member("Alfa plius")
-    assert obstacles(other, member) == []
+    assert describe_merge_obstacles(other, member) == []
     RecordChange.objects.create(member=member, asked_by=people[0], after={"name": "A"})
-    assert len(obstacles(other, member)) == 1
-    assert obstacles(member, other) == []
+    assert len(describe_merge_obstacles(other, member)) == 1
+    assert describe_merge_obstacles(member, other) == []

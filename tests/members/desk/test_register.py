@@ -14,7 +14,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.desk.models import Note, SavedFilter
-from members.certificates import issue
+from members.certificates import issue_certificate
 from members.models import Area, Mailing, Member, MembershipStep, Representative, Tag
 from news.models import Post
 from tests.support import factories
@@ -166,7 +166,7 @@ def test_of_two_certificates_the_one_of_the_record_that_stays_is_valid(desk, coo
     other = factories.member("Alfa UAB")
     area = Area.objects.all()[0]
     other.areas.add(area)
-    valid, second = (issue(member, coordinator) for member in (kept, other))
+    valid, second = (issue_certificate(member, coordinator) for member in (kept, other))
     draft, sent = (Mailing.objects.create(author=coordinator) for _number in range(2))
     Mailing.objects.filter(pk=sent.pk).update(sent_at=timezone.now(), sent_by=coordinator)
     for mailing in (draft, sent):

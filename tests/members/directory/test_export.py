@@ -70,7 +70,7 @@ def test_a_file_of_many_members_takes_as_many_statements_as_one_of_few(client, k
 def test_who_comes_when_too_many_are_served_is_told_when_to_come_again(client, path, limit, monkeypatch):
     factories.member("Alfa")
     monkeypatch.setattr(f"members.directory.{limit}", full := ConcurrencyLimit(1))
-    with full.slot():
+    with full.occupy_slot():
         answer = client.get(path)
     page = answer.content.decode()
     assert (answer.status_code, answer["Retry-After"]) == (503, "10")
@@ -117,10 +117,10 @@ def test_so_many_at_once_so_many_wait_and_nobody_more(monkeypatch):
     for _round in range(2):
         with ExitStack() as working:
             for _number in range(2):
-                working.enter_context(limit.slot())
-            with pytest.raises(Busy), limit.slot():  # The wait times out and frees its place in the queue.
+                working.enter_context(limit.occupy_slot())
+            with pytest.raises(Busy), limit.occupy_slot():  # The wait times out and frees its place in the queue.
                 pass
-        with limit.slot():
+        with limit.occupy_slot():
             pass
 
 

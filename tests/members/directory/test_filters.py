@@ -8,7 +8,7 @@ from django.db import connection
 from django.http import QueryDict
 from django.test.utils import CaptureQueriesContext
 
-from members.directory.offers_and_needs import commonest
+from members.directory.offers_and_needs import tags_by_frequency
 from members.directory.query import DirectoryQuery
 from members.directory.views import FEW
 from members.models import Area, Tag
@@ -59,7 +59,7 @@ def test_each_choice_leads_to_members_and_no_other_does(client, mixed):
                     if FACETS.get(name, name) == FACETS.get(each.name, each.name):
                         del instead[name]
                 instead.appendlist(each.name, value)
-                wanted = DirectoryQuery.read(instead)
+                wanted = DirectoryQuery.from_params(instead)
                 leads = value in each.chosen or (not wanted.errors and wanted.members.exists())
                 assert (query, each.name, value, value in offered) == (query, each.name, value, leads)
 
@@ -87,7 +87,7 @@ def test_who_finds_nothing_asks_the_coordinator_for_it(client):
 
 
 def test_of_equally_common_offers_those_looked_for_come_first():
-    assert commonest([["a", "b"], ["b", "c"]], [["c"]]) == ["b", "c", "a"]
+    assert tags_by_frequency([["a", "b"], ["b", "c"]], [["c"]]) == ["b", "c", "a"]
 
 
 def choices(client, query: str) -> list[tuple[str, bool]]:
@@ -170,7 +170,7 @@ def test_the_table_shows_who_seeks_what_it_is_filtered_by_beside_who_offers_it(c
         assert words in answer.content.decode()
         if not words:
             [row] = answer.context["page_obj"].object_list
-            assert (row.tag.value, row.pairs) == ("LED", 1)
+            assert (row.tag.value, row.supplier_customer_pair_count) == ("LED", 1)
 
 
 def test_the_map_counts_members_and_leads_to_them(client):

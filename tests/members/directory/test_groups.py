@@ -5,7 +5,7 @@ from unittest.mock import patch
 
 import pytest
 
-from members.directory.partners import demand_for, partners_of
+from members.directory.partners import find_potential_customers, find_potential_partners
 from members.directory.views import FEW
 from members.models import Member
 from members.vocabulary.loading import load_vocabulary
@@ -72,9 +72,9 @@ def test_a_narrower_offer_meets_a_broader_need_and_says_how(members):
         return [(partner.member.name, partner.shared_tags) for partner in partners]
 
     customers = [("Beta", "CNC frezavimas"), ("Gama", "mechaninis apdirbimas (CNC frezavimas)")]
-    assert reasons(partners_of(members["Alfa"], 5).customers) == customers
-    assert sorted(reasons(demand_for([members["Alfa"]], 5).partners)) == customers
-    assert reasons(partners_of(members["Gama"], 5).suppliers) == [
+    assert reasons(find_potential_partners(members["Alfa"], 5).customers) == customers
+    assert sorted(reasons(find_potential_customers([members["Alfa"]], 5).partners)) == customers
+    assert reasons(find_potential_partners(members["Gama"], 5).suppliers) == [
         ("Alfa", "CNC frezavimas (mechaninis apdirbimas)"),
         ("Beta", "mechaninis apdirbimas"),
     ]
@@ -82,14 +82,14 @@ def test_a_narrower_offer_meets_a_broader_need_and_says_how(members):
 
 def test_offers_that_meet_the_same_need_name_it_once(db):
     factories.member(offers=["CNC frezavimas", "mechaninis apdirbimas", "tekinimas"])
-    [supplier] = partners_of(factories.member(seeks=["mechaninis apdirbimas"]), 5).suppliers
+    [supplier] = find_potential_partners(factories.member(seeks=["mechaninis apdirbimas"]), 5).suppliers
     assert supplier.shared_tags == "mechaninis apdirbimas; CNC frezavimas, tekinimas (mechaninis apdirbimas)"
 
 
 def test_a_need_in_other_words_is_met_and_only_the_partners_that_are_shown_are_loaded(members):
     factories.member("Zeta", seeks=["frezavimo CNC darbai", "dažymas milteliais", "žvakės"])
     with patch.object(Member, "from_db", wraps=Member.from_db) as loading:
-        [partner] = partners_of(members["Alfa"], 1).customers
+        [partner] = find_potential_partners(members["Alfa"], 1).customers
     assert (partner.member.name, loading.call_count) == ("Zeta", 1)
     assert "frezavimo CNC darbai (CNC frezavimas)" in partner.shared_tags
 

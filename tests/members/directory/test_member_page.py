@@ -14,7 +14,7 @@ from django.test.utils import CaptureQueriesContext
 from PIL import Image
 
 from applications.workflow import admission, balloting, voting
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.models import Identity
 from members.directory.highlight import highlight
 from members.models import Area, Member, Tag
@@ -61,7 +61,7 @@ def test_the_decision_of_admission_is_named(client, founders, coordinator, appli
     approved = factories.approved(applicant, coordinator, founders, name="Naujas")
     admission.admit(approved, coordinator)
     member = Member.objects.get(name="Naujas")
-    minutes = required(approved.minutes.first())
+    minutes = require_not_none(approved.minutes.first())
     page = client.get(member.get_absolute_url()).content.decode()
     assert f"protokolas Nr.\xa0{minutes.number}" in page
 

@@ -10,10 +10,10 @@ import pytest
 from django.db import connection
 from django.utils.html import strip_tags
 
-from cluster_portal.country.lt.search import root
-from members.directory.partners import partners_of
+from cluster_portal.country.lt.search import verb_noun_root
+from members.directory.partners import find_potential_partners
 from members.models import Member, Tag, TagGroup
-from news.calls.mail_kinds import wanted_offers
+from news.calls.mail_kinds import describe_wanted_offers
 from news.models import Post
 from tests.support import factories
 from tests.support.markup import markup
@@ -150,8 +150,11 @@ def test_a_partner_search_reaches_exactly_those_who_offer_what_it_asks_for(suppl
 
 def test_a_need_and_its_suppliers_are_shown_to_each_other(suppliers):
     buyer = factories.member("Pirkėjas", seeks=["metalinių rėmų miltelinis dažymas"])
-    assert [partner.member.name for partner in partners_of(buyer, 9).suppliers] == ["Alfa", "Beta"]
-    assert [member.name for member in Member.objects.all() if partners_of(member, 9).customers] == ["Alfa", "Beta"]
+    assert [partner.member.name for partner in find_potential_partners(buyer, 9).suppliers] == ["Alfa", "Beta"]
+    assert [member.name for member in Member.objects.all() if find_potential_partners(member, 9).customers] == [
+        "Alfa",
+        "Beta",
+    ]
 
 
 def test_a_search_shows_partial_matches_after_the_full_ones_and_the_api_has_only_the_full_ones(client, suppliers):
@@ -286,12 +289,12 @@ def test_semicolons_separate_offers_if_one_has_a_comma(client):
     factories.member("Alfa", offers=offers)
     call = factories.call(offers=offers)
     pages = [strip_tags(markup(client.get(path))) for path in ("/nariai/", "/", call.get_absolute_url())]
-    for text in (*pages, wanted_offers({"post": call})):
+    for text in (*pages, describe_wanted_offers({"post": call})):
         assert "dažymas; dėžės, 500 vnt." in text.lower()
 
 
 def test_a_short_verb_shares_its_root_with_its_process():
-    assert root("tekinti") == root("tekinimas") == root("tekintojas")
+    assert verb_noun_root("tekinti") == verb_noun_root("tekinimas") == verb_noun_root("tekintojas")
 
 
 def test_a_denial_or_a_need_within_a_sentence_offers_nothing(client):

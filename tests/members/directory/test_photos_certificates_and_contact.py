@@ -10,10 +10,10 @@ from django.core.files.storage import default_storage
 from django.test import Client
 from django.urls import reverse
 
-from cluster_portal.base.uploads.photos import small_copy
-from cluster_portal.operations.backup.files import named_files
-from members.desk.steps import take_step
-from members.directory.gallery import gallery
+from cluster_portal.base.uploads.photos import small_copy_name
+from cluster_portal.operations.backup.files import referenced_file_paths
+from members.desk.steps import apply_step_by_kind
+from members.directory.gallery import arrange_photos_in_rows
 from members.models import Member, MemberPhoto, Representative
 from members.privacy import erasure
 from tests.support import factories
@@ -38,7 +38,7 @@ def add_photos(member: Member, count: int, **fields) -> list[MemberPhoto]:
     photos = []
     for position in range(count):
         name = f"{uuid4().hex[:16]}-1440x960.webp"
-        files = {"file": ContentFile(b"large", name), "small": ContentFile(b"small", small_copy(name))}
+        files = {"file": ContentFile(b"large", name), "small": ContentFile(b"small", small_copy_name(name))}
         photos.append(member.photos.create(position=position, **files, **fields))
     return photos
 
@@ -73,7 +73,7 @@ def is_stored(photo: MemberPhoto) -> bool:
 def test_photographs_are_arranged_by_their_number_and_shapes(shapes, expected):
     """The letters stand for landscape, portrait, square and a wide panorama."""
     found = []
-    for row in gallery(MemberPhoto(file=f"photos/a-{SIZES[shape]}.webp") for shape in shapes):
+    for row in arrange_photos_in_rows(MemberPhoto(file=f"photos/a-{SIZES[shape]}.webp") for shape in shapes):
         numbers = "".join(str(frame.number) for frame in row.frames)
         found.append(f"{numbers} mosaic" if row.is_mosaic else numbers)
     assert found == expected
@@ -151,13 +151,13 @@ def test_the_files_of_a_photograph_are_public_only_while_its_member_is_active(de
         role = Representative.objects.create(member=organisation, user=factories.person(), role="editor")
         clients[who] = Client()
         clients[who].force_login(role.user)
-    for url, content in ((photo.url, b"large"), (small_copy(photo.url), b"small")):
+    for url, content in ((photo.url, b"large"), (small_copy_name(photo.url), b"small")):
         assert {who for who, client in clients.items() if client.get(url).getvalue() == content} == expected
 
 
 def test_backups_and_moves_take_both_files_of_a_photograph():
     [photo] = add_photos(factories.member("Alfa"), 1)
-    assert named_files() == {f"media/{photo.file}", f"media/{photo.small}"}
+    assert referenced_file_paths() == {f"media/{photo.file}", f"media/{photo.small}"}
 
 
 # When they go
@@ -202,7 +202,7 @@ def test_a_record_entered_by_mistake_keeps_no_photograph_and_no_name(desk, djang
 def test_the_name_ends_with_the_membership_and_the_photographs_wait_for_a_return(coordinator, step, name):
     member = factories.member("Alfa", public_contact=ONA)
     add_photos(member, 1)
-    take_step(member, step, coordinator, reason="Paprašė")
+    apply_step_by_kind(member, step, coordinator, reason="Paprašė")
     member.refresh_from_db()
     assert (member.public_contact, member.photos.count()) == (name, 1)
 
@@ -215,7 +215,9 @@ def test_an_erased_person_leaves_the_pages_of_their_own_members_and_namesakes_st
     factories.member("Zeta", public_contact=ONA)
     for member in (represented, with_colleague):
         Representative.objects.create(member=member, user=ona, role="editor")
-    assert "Nario „Alfa“ puslapyje šis asmuo nebebus nurodytas kaip kontaktinis." in erasure.effects(ona)
+    assert "Nario „Alfa“ puslapyje šis asmuo nebebus nurodytas kaip kontaktinis." in erasure.describe_erasure_effects(
+        ona
+    )
     erasure.anonymise(ona)
     assert list(Member.objects.values_list("public_contact", flat=True)) == ["", "", "Ona Kitokia", ONA]
 

@@ -8,7 +8,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail
-from members.desk.steps import end_confirmed
+from members.desk.steps import end_due_memberships
 from members.fees import ledger
 from members.fees.access import amount_on_leaving
 from members.models import Departure, Fee, Member
@@ -142,7 +142,7 @@ def departure(client, fee, applicant):
 
 def let_the_day_come() -> None:
     Departure.objects.update(confirmed_day=timezone.localdate())
-    end_confirmed()
+    end_due_memberships()
 
 
 def test_the_answer_takes_effect_on_the_confirmed_day_for_the_fees_that_it_was_about(fee, departure):

@@ -17,12 +17,12 @@ from applications.workflow.admission import admit
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import discard, resend
-from members.desk.merging import merge
-from members.desk.reports import who_joined
-from members.desk.steps import end_confirmed
+from members.desk.merging import merge_members
+from members.desk.reports import joined_member_rows
+from members.desk.steps import end_due_memberships
 from members.fees import ledger, notices
-from members.fees.account import account_of
-from members.fees.yearly_amounts import to_propose
+from members.fees.account import load_member_account
+from members.fees.yearly_amounts import members_without_yearly_fee
 from members.models import (
     Departure,
     Fee,
@@ -126,7 +126,7 @@ def test_a_leaving_member_gets_no_notice_for_a_dropped_year(desk, member, travel
     assert reverse("admin:fees-notices", args=[2025]) not in desk.get("/admin/").text
     assert len(desk.get(reverse("admin:fee-notice", args=[dropped.pk])).context["obstacles"]) == 1
     travel(NEW_YEAR)
-    end_confirmed()
+    end_due_memberships()
     assert books(member) == [(0, 0)]
 
 
@@ -139,9 +139,9 @@ def test_exactly_the_fees_that_a_departure_leaves_alone_are_sent(desk, member, t
     fees.fee(member, year=2025, kind="entry")
     confirm_departure(desk, member, choice, day)
     fees.fee(member, year=2023)
-    to_send = list(notices.to_send())
+    to_send = list(notices.fees_awaiting_first_notice())
     travel(day)
-    end_confirmed()
+    end_due_memberships()
     assert to_send == list(member.fees.filter(amount=600))
 
 
@@ -168,7 +168,7 @@ def test_a_departure_holds_back_notices_and_reminders_until_it_is_withdrawn(desk
     desk.force_login(owner)
     desk.post(reverse("stay-in-cluster", args=[member.slug]))
     assert waiting() == before
-    assert notices.to_remind().count() == 1
+    assert notices.overdue_fees_to_remind_of().count() == 1
 
 
 @pytest.mark.parametrize("status", ["queued", "failed", "uncertain"])
@@ -212,7 +212,9 @@ def test_a_cancelled_notice_goes_once_if_the_payment_is_undone(member):
 
 
 def undo(payment):
-    ledger.record([ledger.reversal_of(payment, Payment.Cause.MISTAKE, day=payment.day, by=payment.recorded_by)])
+    ledger.record_payments(
+        [ledger.build_reversal(payment, Payment.Cause.MISTAKE, day=payment.day, by=payment.recorded_by)]
+    )
 
 
 def deliver():
@@ -270,7 +272,7 @@ def test_recording_needs_no_query_for_each_member(desk, coordinator):
         send(*unpaid)
         OutgoingMail.objects.update(status="sent", sent_at=timezone.now())
         with CaptureQueriesContext(connection) as captured:
-            ledger.record([Payment(fee=fee, amount=600, day=APRIL, recorded_by=coordinator) for fee in unpaid])
+            ledger.record_payments([Payment(fee=fee, amount=600, day=APRIL, recorded_by=coordinator) for fee in unpaid])
         return len(captured)
 
     assert count_queries(1) == count_queries(3)
@@ -301,7 +303,7 @@ def test_a_reminder_names_debts_and_sent_fees_but_no_proposal(desk, member):
     [text] = waiting()
     assert "Liko sumokėti: 1 077 €" in text
     assert "paskirtis: MP-2024-001, MP-2024-002" in text
-    assert account_of(member).to_pay == 1077
+    assert load_member_account(member).to_pay == 1077
     fees.fee(member, year=2022, kind="debt")
     assert waiting() == []
 
@@ -323,7 +325,7 @@ def test_a_former_member_is_told_of_the_debt_that_stays(desk, member, travel, la
     if is_ahead:
         confirm_departure(desk, member)
         travel(NEW_YEAR)
-        end_confirmed()
+        end_due_memberships()
     else:
         end(desk, member, APRIL, "keep", tells="on")
     assert [line in text for text in waiting()] == [True]
@@ -363,7 +365,7 @@ def test_the_waiting_email_about_a_debt_follows_the_books_until_it_has_left(desk
 
 def test_the_waiting_email_about_a_debt_gets_the_new_account(debt, coordinator):
     FeeSettings.objects.update(iban="LT601010012345678901")
-    notices.account_changed(coordinator)
+    notices.update_emails_for_new_bank_account(coordinator)
     assert ["LT60 1010" in text for text in waiting()] == [True]
 
 
@@ -372,7 +374,7 @@ def test_an_email_about_a_debt_that_is_not_wanted_is_not_replaced(desk, member, 
     if cause == "discarded":
         discard(OutgoingMail.objects.all())
     elif cause == "merged into a member":
-        merge(factories.member(contact_email="kitas@example.org"), member, {}, coordinator)
+        merge_members(factories.member(contact_email="kitas@example.org"), member, {}, coordinator)
     else:
         readmit(desk, member, APRIL)
     if cause == "ended again in silence":
@@ -505,7 +507,7 @@ def test_a_fee_that_an_ending_dropped_is_proposed_again_after_a_late_readmission
     press(desk, "fees-propose", 2024)
     assert ledger.balance(member) == 300
     press(desk, "fee-waive", member.fees.latest("pk").pk)
-    assert member not in to_propose(2024)
+    assert member not in members_without_yearly_fee(2024)
 
 
 @pytest.mark.slow
@@ -612,7 +614,7 @@ def test_an_old_failed_email_that_a_fee_is_paid_gives_no_new_last_day(desk, memb
     travel(date(2025, 3, 1))
     if is_upgraded:
         copies.update(status="failed")
-        ledger.reversal_of(half, Payment.Cause.MISTAKE, day=half.day, by=half.recorded_by).save()
+        ledger.build_reversal(half, Payment.Cause.MISTAKE, day=half.day, by=half.recorded_by).save()
         upgrade()
     else:
         copies.filter(to=unreached.email).update(status="failed")
@@ -628,7 +630,7 @@ def test_a_dropped_fee_that_is_revived_and_then_waived_is_not_proposed(desk, mem
     readmit(desk, member, JULY)
     press(desk, "fee-amount", fee.pk, amount="300")
     press(desk, "fee-waive", fee.pk)
-    assert member not in to_propose(2024)
+    assert member not in members_without_yearly_fee(2024)
 
 
 def test_a_readmission_that_was_undone_years_ago_makes_no_later_day_recent(desk, member, travel):
@@ -645,7 +647,7 @@ def test_the_report_does_not_give_an_undone_readmission_as_the_day_of_joining(de
     end(desk, member, APRIL, "")
     readmit(desk, member, JULY)
     end(desk, member, JULY, "")
-    assert ["2024-02-01" in str(row) for row in who_joined(2024)] == [True]
+    assert ["2024-02-01" in str(row) for row in joined_member_rows(2024)] == [True]
 
 
 def test_no_ending_is_dated_before_a_real_absence(desk, member):
@@ -659,7 +661,7 @@ def test_undoing_a_confirmed_departure_restores_only_what_nobody_has_changed_sin
     changed, _entered_again, _untouched = (fees.fee(member, year=year) for year in (2023, 2024, 2025))
     confirm_departure(desk, member, "waive")
     travel(NEW_YEAR)
-    end_confirmed()
+    end_due_memberships()
     ledger.change_amount(changed, Decimal(10))
     fees.fee(member, "20", year=2024)
     readmit(desk, member, NEW_YEAR)
@@ -725,7 +727,7 @@ def test_what_a_merged_duplicate_has_paid_for_the_year_stays_paid(desk, member, 
     fee = fees.fee(member, year=2024)
     fees.payment(fee, "300")
     fees.payment(fees.fee(duplicate, year=2024), "200")
-    merge(member, duplicate, {}, coordinator)
+    merge_members(member, duplicate, {}, coordinator)
     press(desk, "fee-waive", fee.pk)
     assert ledger.balance(member) == 0
 

@@ -14,11 +14,11 @@ from cluster_portal.identity.models import Identity, SecondFactor
 from cluster_portal.mail.models import OutgoingMail
 from members.fees import demo, ledger
 from members.fees.demo_statement import sample_statement
-from members.fees.mail.recipients import payers
-from members.fees.statements.findings import Ground
-from members.fees.statements.matching import match
-from members.fees.statements.saving import save
-from members.figures.demo import example_figures
+from members.fees.mail.recipients import payers_by_member
+from members.fees.statements.findings import MatchReason
+from members.fees.statements.matching import match_entries
+from members.fees.statements.saving import record_bookings
+from members.figures.demo import create_example_figures
 from members.figures.disclosure import published_totals
 from members.models import BankEntry, Fee, FeeClass, Payment, PaymentNotice, YearlyFigures
 from tests.support import factories
@@ -42,8 +42,8 @@ def create_demo():
         )
         for slug, entry in EXAMPLES.items()
     }
-    demo.example_fees(members, coordinator)
-    example_figures(list(members.values()))
+    demo.create_example_fees(members, coordinator)
+    create_example_figures(list(members.values()))
     return members
 
 
@@ -76,13 +76,13 @@ def test_on_any_day_only_the_example_members_have_fees_in_every_state_and_figure
 
     statement = read(sample_statement())
     sure, for_two, by_hand, part, suggested, unmatched = sorted(
-        match(statement.entries).findings, key=lambda finding: (not finding.members, finding.entry.day)
+        match_entries(statement.entries).findings, key=lambda finding: (not finding.members, finding.entry.day)
     )
-    assert [sure.is_sure, for_two.is_sure, part.is_sure] == [True] * 3
+    assert [sure.is_certain_match, for_two.is_certain_match, part.is_certain_match] == [True] * 3
     assert (sure.preselected.left, for_two.preselected.left, len(for_two.preselected.shares)) == (0, 0, 2)
-    assert (by_hand.is_sure, by_hand.bookings[0].replaces_equal_amount) == (False, True)
+    assert (by_hand.is_certain_match, by_hand.bookings[0].replaces_equal_amount) == (False, True)
     assert part.preselected.left > 0
-    assert (suggested.clues.ground, suggested.members) == (Ground.NAME, [yearly[demo.ALSO_DUE].member_id])
+    assert (suggested.clues.ground, suggested.members) == (MatchReason.NAME, [yearly[demo.ALSO_DUE].member_id])
     assert (unmatched.bookings, statement.other_currencies) == ([], 1)
 
 
@@ -90,7 +90,7 @@ def test_notices_reach_the_example_members_that_have_no_representative():
     members = create_demo()
     # The demo's user represents this one, and reads its notices.
     del members[demo.DUE]
-    found = payers([member.pk for member in members.values()])
+    found = payers_by_member([member.pk for member in members.values()])
     for slug, member in members.items():
         assert [recipient.email for recipient in found[member.pk].recipients] == [f"{slug}@example.org"]
 
@@ -102,11 +102,11 @@ def test_the_sample_counts_only_once_even_if_it_is_downloaded_again_next_year(cl
     address = reverse("admin:fees-sample-statement")
     assert address in client.get(reverse("admin:fees-statement")).text
     entries = read(client.get(address).content).entries
-    save(match(entries).preselected(), by=staff_member())
+    record_bookings(match_entries(entries).preselected(), by=staff_member())
 
     later = timezone.now() + timedelta(days=400)
     monkeypatch.setattr(timezone, "now", lambda: later)
-    again = match(read(sample_statement()).entries)
+    again = match_entries(read(sample_statement()).entries)
     assert (again.recorded, again.preselected()) == (3, [])
 
 

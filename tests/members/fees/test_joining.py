@@ -8,7 +8,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from applications.workflow.admission import admit
-from members.desk.steps import take_step
+from members.desk.steps import apply_step_by_kind
 from members.fees.joining import RECENTLY, FirstFees
 from members.models import Fee, Member
 from tests.support import factories
@@ -72,7 +72,7 @@ def test_a_member_entered_at_the_desk_is_charged_only_if_it_joined_recently(clie
 @pytest.fixture
 def former(client, coordinator):
     member = factories.member(joined_on=timezone.localdate() - timedelta(days=30))
-    take_step(member, "end", day=timezone.localdate() - timedelta(days=10))
+    apply_step_by_kind(member, "end", day=timezone.localdate() - timedelta(days=10))
     client.force_login(coordinator)
     return member
 

@@ -21,7 +21,7 @@ def paid(member):
 
 
 def reverse(original, cause=Payment.Cause.MISTAKE, **more):
-    ledger.record([ledger.reversal_of(original, cause, day=DAY, by=staff_member(), **more)])
+    ledger.record_payments([ledger.build_reversal(original, cause, day=DAY, by=staff_member(), **more)])
 
 
 def test_a_payment_covers_its_own_fee_before_older_ones():
@@ -45,7 +45,7 @@ def test_an_overpayment_waits_for_the_next_fee_and_its_reversal_reopens_that_fee
 
 def test_an_overpayment_never_covers_another_members_fee():
     generous, other = fee(), fee()
-    ledger.record(
+    ledger.record_payments(
         [
             Payment(fee=one, amount=amount, day=DAY, recorded_by=staff_member())
             for one, amount in [(generous, 900), (other, 1)]

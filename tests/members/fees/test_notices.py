@@ -11,9 +11,9 @@ from pypdf import PdfReader
 from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
 from cluster_portal.mail.outbox import resend
 from members.fees import ledger, notices
-from members.fees.desk.rows import rows_of
+from members.fees.desk.rows import load_fee_rows
 from members.fees.mail.recipients import payer_of
-from members.fees.notice_pdf import pdf_file
+from members.fees.notice_pdf import render_notices_pdf
 from members.models import Billing, Fee, FeeSettings, Member, PaymentNotice, Representative
 from tests.support import factories
 from tests.support.fees import factories as fees
@@ -53,7 +53,7 @@ def pages(content):
 
 def change(fee, amount, by):
     ledger.change_amount(fee, Decimal(amount))
-    return notices.amount_changed(fee, by)
+    return notices.notify_of_new_amount(fee, by)
 
 
 def test_the_email_and_its_pdf_state_what_is_left_and_how_to_pay(staff, member):
@@ -104,7 +104,7 @@ def test_a_new_amount_replaces_the_notice_and_recalls_its_waiting_email(staff, m
     assert "replaces notice MP-2031-001" in mail.text
     assert "replaces notice MP-2031-001" in pages(mail.content.file)[0]
     assert resend(OutgoingMail.objects.exclude(pk=mail.pk)) == 0
-    assert "€600" in pages(pdf_file([PaymentNotice.objects.first()], "en").content)[0]
+    assert "€600" in pages(render_notices_pdf([PaymentNotice.objects.first()], "en").content)[0]
 
 
 def test_the_other_notice_of_a_recalled_email_is_still_sent(staff, member):
@@ -176,10 +176,10 @@ def test_the_preview_of_a_change_counts_the_overpayment_of_another_fee(staff, me
     ledger.change_amount(fee, Decimal(400))
     fees.notice(fee)
     with translation.override("en"):
-        assert notices.preview_of_change(fee, Decimal(350)).lines == [
+        assert notices.preview_amount_change(fee, Decimal(350)).lines == [
             "A new notice for €50 replaces notice MP-2031-001."
         ]
-        assert "nothing is left" in notices.preview_of_change(fee, Decimal(300)).lines[0]
+        assert "nothing is left" in notices.preview_amount_change(fee, Decimal(300)).lines[0]
     assert Fee.objects.get(pk=fee.pk).amount == 400
 
 
@@ -187,16 +187,16 @@ def test_a_notice_is_sent_again_only_while_it_is_true(staff, member):
     fee = fees.fee(member, year=YEAR)
     first = fees.notice(fee, due_in=3)
     Member.objects.update(legal_name="", company_code="")
-    assert notices.send_again(fee, staff).notices == [first]
+    assert notices.resend_notice(fee, staff).notices == [first]
     deliver()
 
     fees.payment(fee, "100")
-    [second] = notices.send_again(fee, staff).notices
+    [second] = notices.resend_notice(fee, staff).notices
     assert (second.sequence, second.to_pay, second.due_on) == (2, 500, first.due_on)
     deliver()
 
     FeeSettings.objects.update(iban="LT601010012345678901")
-    notices.send_again(fee, staff)
+    notices.resend_notice(fee, staff)
     assert "LT60 1010 0123 4567 8901" in waiting()[0].text
 
 
@@ -233,7 +233,7 @@ def test_the_longest_names_fit_on_one_page_and_stay_text(staff):
     fee = fees.fee(factories.member(legal_name=name), "9999999.99")
     fees.notice(fee)
     fees.payment(fee, "1")
-    file = pdf_file(notices.send_notices([fee], staff).notices, "lt")
+    file = render_notices_pdf(notices.send_notices([fee], staff).notices, "lt")
     [page] = pages(file.content)
     assert "#panic() *ŽŪB*" in page
     assert b"pdfuaid" in file.content
@@ -242,7 +242,7 @@ def test_the_longest_names_fit_on_one_page_and_stay_text(staff):
 def test_the_desk_calls_a_notice_sent_only_after_its_email_has_left(staff, member):
     def last_steps():
         with translation.override("en"):
-            return [row.last_step.split()[1] for row in rows_of(Fee.objects.order_by("pk"))]
+            return [row.last_event_text.split()[1] for row in load_fee_rows(Fee.objects.order_by("pk"))]
 
     in_one_email = [fees.fee(member, "100", year=YEAR), fees.fee(member, "100", year=YEAR + 1)]
     without_address = fees.fee(factories.member("Beta"), "100", year=YEAR)

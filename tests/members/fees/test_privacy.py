@@ -14,7 +14,7 @@ from django.utils import timezone
 from cluster_portal.operations.retention import RULES
 from members.fees import ledger
 from members.models import BankEntry, Billing, Payment, Representative, YearlyFigures
-from members.privacy.download import download
+from members.privacy.download import build_personal_data_zip
 from members.privacy.erasure import anonymise
 from tests.support import factories
 from tests.support.fees import factories as fees
@@ -52,7 +52,7 @@ def test_the_download_has_the_members_fees_and_only_the_payments_made_for_it_in_
     paid_by("Jonas Kitas", fee)
     paid_by("Ona Žiūkienė")
 
-    archive = ZipFile(BytesIO(download(ona)))
+    archive = ZipFile(BytesIO(build_personal_data_zip(ona)))
     data = json.loads(archive.read(archive.namelist()[0]))
     (organisation,) = data["organisations"]
     assert [one["payer_name"] for one in data["person"]["bank_payments"]] == ["ZIUKIENE ONA"]

@@ -8,8 +8,8 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail
-from members.desk.merging import merge
-from members.desk.steps import take_step
+from members.desk.merging import merge_members
+from members.desk.steps import apply_step_by_kind
 from members.fees import ledger, notices
 from members.models import Billing, Fee, FeeClass, Member, Payment
 from tests.support import factories
@@ -71,7 +71,7 @@ def test_a_mistake_has_its_fees_waived_and_its_queued_notices_recalled(desk, col
 def test_a_member_whose_money_really_came_is_no_mistake(colleague, fee, coordinator, cause, status):
     payment = fees.payment(fee)
     if cause:
-        ledger.record([ledger.reversal_of(payment, cause, day=payment.day, by=coordinator)])
+        ledger.record_payments([ledger.build_reversal(payment, cause, day=payment.day, by=coordinator)])
     assert "€" not in colleague.post(mistake_url(fee), REASON).text
     assert status_of(fee) == status
 
@@ -83,7 +83,7 @@ def test_a_merge_keeps_every_payment_and_notice_of_two_fees_for_one_year(fee, co
     fees.payment(fee, "100")
     fees.payment(second, "200")
     fees.fee(second.member, "40", year=2099)
-    merge(kept, second.member, {}, coordinator)
+    merge_members(kept, second.member, {}, coordinator)
     assert list(kept.fees.values_list("amount", "paid")) == [(600, 300), (0, 0), (40, 0)]
     assert set(kept.fees.exclude(notices=None).values_list("notices", flat=True)) == numbers
     assert ledger.balance(kept) == 340
@@ -95,25 +95,25 @@ def test_of_two_fees_the_one_that_was_sent_stays(desk, coordinator, kind):
     kept = fees.fee(kind=kind).member
     sent = fees.fee(amount="500", kind=kind)
     fees.notice(sent)
-    merge(kept, sent.member, {}, coordinator)
+    merge_members(kept, sent.member, {}, coordinator)
     assert list(kept.fees.unpaid()) == [sent]
 
 
 def test_the_fee_of_an_earlier_membership_in_the_same_year_stays_owed(desk, coordinator):
     former = factories.member(joined_on=date(2020, 1, 1))
-    take_step(former, "end", day=date(2024, 4, 1))
+    apply_step_by_kind(former, "end", day=date(2024, 4, 1))
     former.refresh_from_db()
     kept = factories.member(joined_on=date(2024, 9, 1))
     fees.fee(former, "150", year=2024)
     fees.fee(kept, "200", year=2024)
-    merge(kept, former, {}, coordinator)
+    merge_members(kept, former, {}, coordinator)
     assert list(kept.fees.values_list("kind", "amount")) == [("debt", 150), ("yearly", 200)]
 
 
 def test_a_queued_notice_for_the_waived_fee_is_not_sent(fee, coordinator):
     second = fees.fee(factories.member(contact_email="kitas@example.org"))
     notices.send_notices([fee, second], coordinator)
-    merge(fee.member, second.member, {}, coordinator)
+    merge_members(fee.member, second.member, {}, coordinator)
     assert OutgoingMail.objects.get(recalled=False).topic == f"fee:{fee.pk}"
 
 
@@ -121,7 +121,7 @@ def test_a_merge_fills_the_gaps_in_the_billing_details(desk, coordinator):
     kept, other = factories.member(), factories.member()
     Billing.objects.create(member=kept, email="lieka@example.org")
     Billing.objects.create(member=other, email="kitas@example.org", fee_class=FeeClass.objects.get())
-    merge(kept, other, {}, coordinator)
+    merge_members(kept, other, {}, coordinator)
     billing = Billing.objects.get()
     assert (billing.member, billing.email, billing.fee_class) == (kept, "lieka@example.org", FeeClass.objects.get())
 

@@ -7,10 +7,10 @@ from django.urls import reverse
 from django.utils import timezone
 
 from members.fees import ledger
-from members.fees.account import account_of
+from members.fees.account import load_member_account
 from members.models import Billing, BillingEvent, FeeClass, Member, Payment, Representative
-from members.people.access import contact_replaced, removing
-from members.people.email_addresses import move_along
+from members.people.access import clean_up_replaced_contact, cleaning_up_lost_roles
+from members.people.email_addresses import move_data_to_new_address
 from tests.support import factories
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
@@ -37,7 +37,7 @@ def page_of(member):
 
 def reverse_payment(payment, cause, amount=None):
     by = fees.staff_member()
-    ledger.record([ledger.reversal_of(payment, cause, day=timezone.localdate(), by=by, amount=amount)])
+    ledger.record_payments([ledger.build_reversal(payment, cause, day=timezone.localdate(), by=by, amount=amount)])
 
 
 def test_a_suspended_members_main_representative_sees_the_balance_without_proposals(client, member):
@@ -84,11 +84,11 @@ def test_an_overpayment_shows_until_it_has_paid_a_whole_proposal(member):
     paid = fees.fee(member, year=2030)
     fees.payment(paid, "700")
     proposal = fees.fee(member, year=2031)
-    account = account_of(member)
+    account = load_member_account(member)
     assert (account.fees, account.to_pay, account.overpaid) == ([paid], 0, 100)
 
     fees.payment(paid, "520")
-    account = account_of(member)
+    account = load_member_account(member)
     assert (account.fees, account.to_pay, account.overpaid) == ([proposal, paid], 0, 20)
 
 
@@ -106,10 +106,10 @@ def test_a_fee_says_how_much_of_it_an_overpayment_covered(client, member):
 def test_the_member_sees_returned_money_but_not_the_desks_corrections(member):
     fee = fees.fee(member)
     reverse_payment(fees.payment(fee, "6000"), Payment.Cause.MISTAKE)
-    assert account_of(member).fees == []
+    assert load_member_account(member).fees == []
     reverse_payment(fees.payment(fee, "650"), Payment.Cause.REPLACED)
     reverse_payment(fees.payment(fee, "650"), Payment.Cause.RETURNED, Decimal(50))
-    account = account_of(member)
+    account = load_member_account(member)
     assert [movement.amount for movement in account.movements] == [-50, 650]
     assert (account.to_pay, account.overpaid) == (0, 0)
 
@@ -158,10 +158,10 @@ def test_the_desk_adds_a_first_billing_email_and_returns_to_the_step_that_lacked
 def test_the_billing_email_follows_its_person_and_goes_when_they_are_removed(client, member):
     person = log_in(client, member, "editor", email="new@example.org")
     Billing.objects.create(member=member, email="Old@example.org")
-    contact_replaced(member, "old@example.org", "Ona")
-    move_along("old@example.org", person.email)
+    clean_up_replaced_contact(member, "old@example.org", "Ona")
+    move_data_to_new_address("old@example.org", person.email)
     assert Billing.objects.get().email == "new@example.org"
 
-    with removing(member.representatives.all()):
+    with cleaning_up_lost_roles(member.representatives.all()):
         member.representatives.all().delete()
     assert Billing.objects.get().email == ""

@@ -10,7 +10,12 @@ from django.urls import reverse
 from django.utils import timezone, translation
 
 from cluster_portal.mail.models import OutgoingMail
-from members.fees.yearly_amounts import months_left, proposals_for, share, to_propose
+from members.fees.yearly_amounts import (
+    members_without_yearly_fee,
+    months_to_charge,
+    prorate_amount,
+    suggest_yearly_fees,
+)
 from members.models import Billing, Departure, Fee, FeeClass, Member, YearlyFigures
 from tests.support import factories
 from tests.support.fees import factories as fees
@@ -39,7 +44,7 @@ def saved() -> dict[str, Decimal]:
     ],
 )
 def test_the_month_of_joining_counts_in_full(joined_on, yearly, amount):
-    assert share(Decimal(yearly), months_left(joined_on, YEAR)) == Decimal(amount)
+    assert prorate_amount(Decimal(yearly), months_to_charge(joined_on, YEAR)) == Decimal(amount)
 
 
 def test_only_active_members_of_the_year_without_a_yearly_fee_are_proposed(applicant, coordinator):
@@ -59,8 +64,8 @@ def test_only_active_members_of_the_year_without_a_yearly_fee_are_proposed(appli
     fees.fee(factories.member("Entry fee only"), year=YEAR, kind=Fee.Reason.ENTRY)
     leaving("Leaves before", date(YEAR, 1, 1))
     leaving("Leaves during", date(YEAR, 1, 2))
-    proposals = proposals_for(list(to_propose(YEAR)), YEAR)
-    assert {proposal.member.name: len(proposal.doubts) for proposal in proposals} == {
+    proposals = suggest_yearly_fees(list(members_without_yearly_fee(YEAR)), YEAR)
+    assert {proposal.member.name: len(proposal.amount_warnings) for proposal in proposals} == {
         "Entry fee only": 0,
         "Joined on the last day": 0,
         "Leaves during": 1,
@@ -79,8 +84,8 @@ def test_the_class_is_the_chosen_one_or_goes_by_the_latest_known_size():
         YearlyFigures.objects.create(member=grown, year=year, employees=employees)
     fees.fee(grown, "300", year=YEAR - 1)
     small = factories.member(employees=49, joined_on=date(YEAR, 10, 5))
-    proposals = proposals_for([chosen, grown, small, factories.member()], YEAR)
-    assert [(proposal.amount, proposal.doubts) for proposal in proposals] == [
+    proposals = suggest_yearly_fees([chosen, grown, small, factories.member()], YEAR)
+    assert [(proposal.amount, proposal.amount_warnings) for proposal in proposals] == [
         (0, []),
         (1200, []),
         (75, []),
@@ -96,7 +101,7 @@ def test_one_press_saves_proposed_changed_and_waived_amounts_and_sends_nothing(d
     answer = desk.post(URL, {**filled_in(desk.get(URL), "seen"), **typed})
     assert answer.url == f"/admin/fees/?year={YEAR}"
     assert saved() == {"A": 600, "B": Decimal("1200.50"), "C": 0}
-    assert list(to_propose(YEAR)) == [later]
+    assert list(members_without_yearly_fee(YEAR)) == [later]
     assert not OutgoingMail.objects.exists()
 
 

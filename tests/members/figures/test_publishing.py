@@ -12,7 +12,7 @@ from django.db.models import F
 from django.test import Client
 
 from cluster_portal.identity.models import Identity
-from members.desk.merging import merge
+from members.desk.merging import merge_members
 from members.figures.reports import chapter
 from members.models import Member, YearlyFigures
 from tests.support import factories
@@ -159,7 +159,9 @@ def test_what_hides_nothing_is_not_a_fourth_change(desk, published, coordinator,
         change(published[3:], turnover=5)
         change(published[3:], turnover=1_012_345)
     elif no_change == "merged":
-        merge(Member.objects.get(pk=member().pk), Member.objects.get(pk=published[4].member_id), {}, coordinator)
+        merge_members(
+            Member.objects.get(pk=member().pk), Member.objects.get(pk=published[4].member_id), {}, coordinator
+        )
     elif no_change == "new key":
         settings.SECRET_KEY = "another key"
     choose(None)

@@ -6,10 +6,10 @@ from decimal import Decimal
 import pytest
 from django.utils import timezone
 
-from members.desk.merging import merge
+from members.desk.merging import merge_members
 from members.figures.disclosure import why_withheld
-from members.figures.totals import Total, totals
-from members.figures.years import members_of, usual_year
+from members.figures.totals import Total, calculate_totals
+from members.figures.years import default_year, members_at_year_end
 from members.models import Member, MembershipStep, YearlyFigures, YearlyFiguresEvent
 from tests.support.figures.factories import YEAR, answer, known, member
 
@@ -26,7 +26,7 @@ def test_each_total_counts_its_own_answers_and_zero_is_an_answer():
     answer(employees=10, turnover=Decimal("1200000.50"), exports=0)
     answer(employees=5)
     answer(year=YEAR - 1, employees=1000)
-    found = [(total.name, total.value, total.answers) for total in totals(YEAR)]
+    found = [(total.name, total.value, total.answers) for total in calculate_totals(YEAR)]
     assert found == [("employees", 15, 2), ("turnover", Decimal("1200000.50"), 1), ("exports", 0, 1)]
 
 
@@ -64,17 +64,17 @@ def test_a_year_has_those_who_were_members_on_its_last_day():
     ]
     for one in [*counted, *others]:
         answer(one, employees=1)
-    assert set(members_of(YEAR)) == set(counted)
-    assert totals(YEAR)[0].value == len(counted)
+    assert set(members_at_year_end(YEAR)) == set(counted)
+    assert calculate_totals(YEAR)[0].value == len(counted)
 
 
 def test_the_desk_opens_last_year_unless_it_had_no_members_or_this_year_was_asked_for():
     member(joined_on=date(YEAR + 1, 1, 1))
-    assert usual_year() == YEAR + 1
+    assert default_year() == YEAR + 1
     old = member()
-    assert usual_year() == YEAR
+    assert default_year() == YEAR
     YearlyFigures.objects.create(member=old, year=YEAR + 1, asked_at=timezone.now())
-    assert usual_year() == YEAR + 1
+    assert default_year() == YEAR + 1
 
 
 @pytest.mark.parametrize("asked", ["Alfa", "Beta"])
@@ -86,7 +86,7 @@ def test_merging_keeps_every_known_figure_and_logs_no_new_request(asked, coordin
     answer(other, year=YEAR - 1, research=3)
     YearlyFigures.objects.filter(member__name=asked, year=YEAR).update(asked_at=timezone.now())
 
-    merge(Member.objects.get(pk=kept.pk), Member.objects.get(pk=other.pk), {}, coordinator)
+    merge_members(Member.objects.get(pk=kept.pk), Member.objects.get(pk=other.pk), {}, coordinator)
 
     assert known(kept) == {"employees": 10, "turnover": 500, "exports": 0}
     assert known(kept, YEAR - 1) == {"research": 3}

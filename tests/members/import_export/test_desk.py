@@ -15,8 +15,8 @@ from openpyxl import Workbook, load_workbook
 
 from cluster_portal.mail.outbox import Recipient
 from members.desk.merging import Merge
-from members.desk.steps import take_step
-from members.import_export.column_titles import recognised
+from members.desk.steps import apply_step_by_kind
+from members.import_export.column_titles import match_titles_to_fields
 from members.import_export.reading import read_table
 from members.models import Area, Member, MemberInvitation, Municipality, Representative, Transfer, Upload, User
 from members.people.contact_persons import invite_contacts
@@ -199,7 +199,7 @@ def test_nobody_joins_after_having_left(desk):
         factories.member(name, joined_on=day)
         for name, day in (("Alfa", date(2020, 1, 1)), ("Alfa UAB", date(2025, 1, 1)))
     )
-    take_step(member, "suspend", day=date(2024, 1, 1), reason="x")
+    apply_step_by_kind(member, "suspend", day=date(2024, 1, 1), reason="x")
     page = choose(desk, "name;joined_on\nAlfa;2025-01-01\n")
     assert "Narys įstojo ne vėliau kaip 2024-01-01" in text(page)
     form = Merge({"joined_on": "other"}, record=member, initial={"other": other.pk})
@@ -294,7 +294,7 @@ def test_the_contacts_in_an_offices_list_are_the_contact_persons_and_not_public(
     ],
 )
 def test_only_what_is_headed_as_public_is_taken_for_a_public_contact(column, titles):
-    assert [recognised([title]) for title in titles] == [[column]] * len(titles)
+    assert [match_titles_to_fields([title]) for title in titles] == [[column]] * len(titles)
 
 
 def test_who_says_which_column_is_which_sees_what_is_not_public(desk):
@@ -431,7 +431,7 @@ def test_the_columns_that_the_portal_writes_are_known_in_both_languages(desk, co
         titles = next(
             csv.reader(io.StringIO(download(desk, words="people", ending="csv").decode("utf-8-sig")), delimiter=";")
         )
-        assert None not in recognised(titles)
+        assert None not in match_titles_to_fields(titles)
 
 
 # Downloading

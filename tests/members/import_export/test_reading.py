@@ -6,8 +6,8 @@ from datetime import date
 import pytest
 from openpyxl import Workbook
 
-from cluster_portal.country.lt.days import months_come_first, possible_days
-from members.import_export.column_titles import recognised
+from cluster_portal.country.lt.days import months_come_first, parse_possible_dates
+from members.import_export.column_titles import match_titles_to_fields
 from members.import_export.reading import read_table
 
 TITLES = ["Pavadinimas", "Įmonės kodas", "Savivaldybė"]
@@ -158,7 +158,9 @@ def test_letters_are_read_in_the_encodings_of_windows(encoding):
     ],
 )
 def test_usual_titles_are_known(column, titles):
-    assert {title: recognised([title])[0] for title in titles.split(", ")} == dict.fromkeys(titles.split(", "), column)
+    assert {title: match_titles_to_fields([title])[0] for title in titles.split(", ")} == dict.fromkeys(
+        titles.split(", "), column
+    )
 
 
 @pytest.mark.parametrize(
@@ -182,13 +184,15 @@ def test_usual_titles_are_known(column, titles):
     ],
 )
 def test_days_are_read_as_people_write_them(text):
-    assert possible_days(text) == [date(2020, 4, 27)]
+    assert parse_possible_dates(text) == [date(2020, 4, 27)]
 
 
 def test_a_day_that_may_be_another_one_is_read_as_the_others_of_its_column_show():
-    assert possible_days("03/04/2020") == [date(2020, 4, 3), date(2020, 3, 4)]
-    assert possible_days("03.04.2020") == [date(2020, 4, 3)]
-    assert [possible_days(text) for text in ("2020", "2020-04", "27.04.20", "2020-02-30", "netrukus")] == [[]] * 5
+    assert parse_possible_dates("03/04/2020") == [date(2020, 4, 3), date(2020, 3, 4)]
+    assert parse_possible_dates("03.04.2020") == [date(2020, 4, 3)]
+    assert [parse_possible_dates(text) for text in ("2020", "2020-04", "27.04.20", "2020-02-30", "netrukus")] == [
+        []
+    ] * 5
     orders = [
         months_come_first(days) for days in (["03/04/2020", "27/04/2020"], ["3/4/2020", "4/27/2020"], ["3/4/2020"])
     ]

@@ -9,7 +9,7 @@ from django.test import Client
 from django.urls import reverse
 
 from cluster_portal.base.database import lock_table
-from members.desk.steps import take_step
+from members.desk.steps import apply_step_by_kind
 from members.models import Member, Representative, Tag
 from tests.support import factories
 from tests.support.processes import after
@@ -19,11 +19,11 @@ Act = tuple[models.Model, Callable[[], Any]]  # This pairs a row with a function
 
 
 def status(member: Member) -> Act:
-    return member, lambda: take_step(member, "suspend")
+    return member, lambda: apply_step_by_kind(member, "suspend")
 
 
 def part(member: Member) -> Act:
-    return member, lambda: take_step(member, "found")
+    return member, lambda: apply_step_by_kind(member, "found")
 
 
 def posted(member: Member, address: str, person: Any, **rows: str) -> Act:

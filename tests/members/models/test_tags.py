@@ -5,7 +5,7 @@ import re
 import pytest
 from django.urls import reverse
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from members.directory.views import FEW
 from members.models import Member, MemberEvent, Tag, TagName
 from tests.support import factories
@@ -81,7 +81,7 @@ def test_laying_out_the_search_leaves_no_history():
 def test_an_areas_words_find_its_members_while_they_are_in_it():
     from members.models import Area
 
-    area = required(Area.objects.first())
+    area = require_not_none(Area.objects.first())
     member = factories.member("A")
     member.areas.add(area)
     assert list(Member.objects.search("komunikacija")) == [member]
@@ -165,7 +165,7 @@ def test_the_coordinator_merges_after_seeing_what_happens(desk):
 
 
 def test_one_tag_cannot_be_merged(desk):
-    chosen = {"action": "merge", "_selected_action": [required(Tag.objects.first()).pk]}
+    chosen = {"action": "merge", "_selected_action": [require_not_none(Tag.objects.first()).pk]}
     done = desk.post(reverse("admin:members_tag_changelist"), chosen, follow=True)
     assert "Pasirinkite bent dvi žymas" in done.content.decode()
     assert Tag.objects.count() == 2

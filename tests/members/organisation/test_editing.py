@@ -14,8 +14,8 @@ from django.utils import timezone
 from django.utils.html import strip_tags
 from PIL import Image
 
-from cluster_portal.base.required import required
-from cluster_portal.base.uploads.pictures import redrawn
+from cluster_portal.base.required import require_not_none
+from cluster_portal.base.uploads.pictures import reencode_in_sandbox
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members.models import Area, Member, RecordChange, Representative, RepresentativeEvent, Tag, User
 from members.organisation import logo
@@ -60,7 +60,7 @@ def picture(format="PNG") -> SimpleUploadedFile:
 
 def test_the_coordinators_staff_are_told_what_was_changed_each_in_their_language(client, member, people, coordinator):
     factories.person("colleague@example.org", is_staff=True, language="en")
-    area = required(Area.objects.first())
+    area = require_not_none(Area.objects.first())
     data = opened(client, people[0]) | {"summary_lt": "Nauja santrauka", "areas": [area.pk], "offers": "lazeriai"}
     assert client.post(PAGE, data).url == PAGE
     mails = {mail.to: mail for mail in OutgoingMail.objects.all()}
@@ -201,9 +201,9 @@ def test_nobody_waits_at_a_lock_while_a_logo_is_made_small(client, people, coord
                 " WHERE mode = 'ShareRowExclusiveLock' AND pid = pg_backend_pid()"
             )
             locks.append(cursor.fetchall())
-        return redrawn(*arguments)
+        return reencode_in_sandbox(*arguments)
 
-    monkeypatch.setattr(logo, "redrawn", scaled)
+    monkeypatch.setattr(logo, "reencode_in_sandbox", scaled)
     page = RECORD
     data = opened(client, people[0], RECORD)
     if at_the_desk:

@@ -14,7 +14,7 @@ from django.utils import timezone
 
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members.models import Member, Representative, YearlyConfirmation
-from members.organisation.yearly_confirmation import ask_owners, link
+from members.organisation.yearly_confirmation import send_confirmation_requests, signed_confirmation_url
 from tests.support import desk_pages, factories
 from tests.support.markup import markup
 
@@ -55,7 +55,7 @@ def test_an_owner_is_asked_once_and_reminded_twice_and_then_the_coordinator_sees
     for days, members in ((0, 1), (0, 0), (13, 0), (1, 1), (14, 1), (14, 0), (100, 0)):
         assert not (waits(client, coordinator) and len(subjects) < 3)
         let_pass(days)
-        assert ask_owners() == members, days
+        assert send_confirmation_requests() == members, days
         subjects = list(OutgoingMail.objects.order_by("pk").values_list("to", "subject"))
     reminder = ("ona@example.org", "Primename: patvirtinkite organizacijos „Alfa“ duomenis")
     assert subjects == [("ona@example.org", "Ar organizacijos „Alfa“ duomenys vis dar teisingi?"), reminder, reminder]
@@ -63,19 +63,19 @@ def test_an_owner_is_asked_once_and_reminded_twice_and_then_the_coordinator_sees
 
 
 def test_only_who_was_not_confirmed_for_a_year_and_has_an_owner_is_asked(member):
-    assert ask_owners() == 0  # The member has no owner yet.
+    assert send_confirmation_requests() == 0  # The member has no owner yet.
     Representative.objects.create(member=member, user=factories.person(), role="owner")
     Member.objects.update(confirmed_on=timezone.localdate() - timedelta(days=300))
-    assert ask_owners() == 0
+    assert send_confirmation_requests() == 0
     Member.objects.update(confirmed_on=None, status="suspended")
-    assert ask_owners() == 0
+    assert send_confirmation_requests() == 0
     Member.objects.update(status="active")
-    assert ask_owners() == 1
+    assert send_confirmation_requests() == 1
 
 
 def test_one_press_confirms_and_looking_confirms_nothing(client, member, owner, coordinator):
-    ask_owners()
-    address = link(YearlyConfirmation.objects.get(), owner)
+    send_confirmation_requests()
+    address = signed_confirmation_url(YearlyConfirmation.objects.get(), owner)
     assert address in OutgoingMail.objects.get().text
     BadAddress.objects.create(address="petras@example.org", answer="550")
     page = client.get(address, follow=True)
@@ -89,11 +89,11 @@ def test_one_press_confirms_and_looking_confirms_nothing(client, member, owner, 
     client.post(shown)
     assert YearlyConfirmation.objects.get().confirmed_at == given.confirmed_at
     let_pass(100)
-    assert (ask_owners(), waits(client, coordinator)) == (0, False)
+    assert (send_confirmation_requests(), waits(client, coordinator)) == (0, False)
 
 
 def test_saving_the_page_answers_as_well_and_its_button_goes(client, member, owner):
-    ask_owners()
+    send_confirmation_requests()
     client.force_login(owner, backend="django.contrib.auth.backends.ModelBackend")
     page = reverse("edit-organisation", args=[member.slug])
     assert "Viskas teisinga" in client.get(page).content.decode()
@@ -103,8 +103,8 @@ def test_saving_the_page_answers_as_well_and_its_button_goes(client, member, own
 
 @pytest.mark.parametrize("change", [QuerySet.delete, lambda roles: roles.update(role="voter")])
 def test_a_former_owners_link_confirms_nothing(client, member, owner, change):
-    ask_owners()
-    address = client.get(link(YearlyConfirmation.objects.get(), owner)).url
+    send_confirmation_requests()
+    address = client.get(signed_confirmation_url(YearlyConfirmation.objects.get(), owner)).url
     change(Representative.objects.filter(user=owner))
     for answer in (client.get(address), client.post(address)):
         assert (answer.status_code, "Nebesate pagrindinis" in answer.content.decode()) == (410, True)
@@ -112,9 +112,9 @@ def test_a_former_owners_link_confirms_nothing(client, member, owner, change):
 
 
 def test_a_forwarded_link_shows_and_confirms_nothing_while_somebody_else_is_logged_in(client, member, owner):
-    ask_owners()
+    send_confirmation_requests()
     client.force_login(factories.person("jonas@example.org"), backend="django.contrib.auth.backends.ModelBackend")
-    page = client.get(link(YearlyConfirmation.objects.get(), owner), follow=True)
+    page = client.get(signed_confirmation_url(YearlyConfirmation.objects.get(), owner), follow=True)
     shown = page.wsgi_request.path
     for answer in (page, client.post(shown)):
         assert (answer.status_code, "Jūs prisijungę kaip jonas@example.org" in answer.content.decode()) == (403, True)
@@ -133,7 +133,7 @@ def test_a_link_that_is_none_says_so(client):
 def test_two_workers_at_once_ask_once(member, owner):
     def work() -> int:
         try:
-            return ask_owners()
+            return send_confirmation_requests()
         finally:
             connection.close()
 

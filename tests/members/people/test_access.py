@@ -14,21 +14,21 @@ from cluster_portal.mail.models import Content, OutgoingMail, Subscription
 from cluster_portal.mail.outbox import Recipient, resendable
 from cluster_portal.mail.topics import TOPICS
 from members import emails, mailings
-from members.desk.merging import merge
+from members.desk.merging import merge_members
 from members.desk.steps import STEPS
-from members.desk.steps.applying import apply_step
+from members.desk.steps.applying import apply_membership_step
 from members.fees.mail.emails import email_remaining_debt
 from members.fees.mail.recipients import payer_of
-from members.fees.notices import send_again, send_notices
+from members.fees.notices import resend_notice, send_notices
 from members.fees.reminders import send_reminders
 from members.models import Billing, Fee, FeeSettings, Member, MemberInvitation, PaymentNotice, Representative, User
 from members.people import invitations
-from members.people.access import public_email_replaced
+from members.people.access import recall_emails_to_old_public_address
 from members.people.named_fields import NAMING_FIELDS
 from members.people.roles import set_roles
 from members.people.waiting_emails import KEEPS
 from members.privacy.erasure import anonymise
-from news.mail.audiences import all_members
+from news.mail.audiences import all_members_audience
 from news.mail.emails import queue_invitations, send_post
 from tests.support import factories
 from tests.support.desk_pages import waits
@@ -50,7 +50,9 @@ def remove(member: Member, by: str = "jonas") -> None:
 def hand_over(member: Member) -> None:
     member.representatives.filter(user=account("jonas")).delete()
     invitation = MemberInvitation(organisation=member, email="jonas@example.org", role="successor")
-    assert invitations.accept(invitations.invite(invitation, account("ona")), account("jonas"))
+    assert invitations.accept_invitation(
+        invitations.save_and_send_invitation(invitation, account("ona")), account("jonas")
+    )
 
 
 def enter_billing_email(member: Member, who: str, address: str) -> None:
@@ -148,7 +150,7 @@ def test_a_merge_does_not_hide_who_entered_the_billing_email_or_whom_an_email_co
     queue(f"member:{alfa.pk}", "figures_asked")
     kept = factories.member("Beta")
     with pghistory.context(user=coordinator.pk):
-        merge(kept, alfa, {}, coordinator)
+        merge_members(kept, alfa, {}, coordinator)
     remove(kept)
     assert Billing.objects.get().email == ""
     assert waiting(kind="figures_asked") == []
@@ -161,7 +163,7 @@ def test_the_desk_is_asked_to_send_a_notice_for_which_nobody_remained(alfa, coor
     assert waiting(kind="notice") == []
     assert waits(desk)["fees-recalled"] == ["Alfa"]
     represent(alfa, "ona")
-    send_again(Fee.objects.get(), coordinator)
+    resend_notice(Fee.objects.get(), coordinator)
     assert waiting(kind="notice") == ["ona"]
     assert not waits(desk).get("fees-recalled")
 
@@ -239,19 +241,23 @@ def test_she_keeps_what_she_gets_for_another_member_or_as_staff(alfa, coordinato
 def test_a_subscriber_keeps_only_public_posts(alfa, coordinator, members_only, left):
     Subscription.objects.choose("ona@example.org", "news", True, "lt")
     post = factories.call(members_only=members_only)
-    send_post(post, all_members(post, coordinator))
+    send_post(post, all_members_audience(post, coordinator))
     remove(alfa)
     assert waiting(topic=post.topic, to="ona@example.org") == left
 
 
 def write_to(member: Member, by: User, **fields) -> None:
     members = Member.objects.filter(pk=member.pk)
-    mailings.send(mailings.new_mailing(members, by, subject_lt="Tema", text_lt="Tekstas", **fields), by)
+    mailings.send_mailing(
+        mailings.create_draft_mailing(members, by, subject_lt="Tema", text_lt="Tekstas", **fields), by
+    )
 
 
 def test_a_mandatory_notice_and_a_buyers_message_go_to_whoever_remains(alfa, coordinator, applicant):
     write_to(alfa, coordinator, duty="įstatai")
-    emails.message(alfa, emails.to_people([account("ona")]), applicant, None, "Užsakymas", "Tekstas", "1")
+    emails.email_message_to_member(
+        alfa, emails.users_as_recipients([account("ona")]), applicant, None, "Užsakymas", "Tekstas", "1"
+    )
     remove(alfa)
     assert waiting(kind="notice") == waiting(kind="message") == ["jonas"]
     edit_person("jonas", {"is_active": None})
@@ -262,16 +268,16 @@ def test_a_mandatory_notice_and_a_buyers_message_go_to_whoever_remains(alfa, coo
 
 
 def test_a_buyers_message_goes_to_the_staff_once_if_the_membership_ends(alfa, coordinator, applicant):
-    people = emails.to_people([account("ona"), account("jonas")])
-    emails.message(alfa, people, applicant, None, "Užsakymas", "Tekstas", "1")
-    apply_step(STEPS["end"], alfa, coordinator, reason="Išstojo")
+    people = emails.users_as_recipients([account("ona"), account("jonas")])
+    emails.email_message_to_member(alfa, people, applicant, None, "Užsakymas", "Tekstas", "1")
+    apply_membership_step(STEPS["end"], alfa, coordinator, reason="Išstojo")
     passed_on = OutgoingMail.objects.unsent().get(kind="message")
     assert passed_on.to == coordinator.email
     assert passed_on.full_subject == "Please pass on to the member – New enquiry: Užsakymas"
 
 
 def test_an_email_to_a_suspended_member_survives_a_lowered_role(alfa, coordinator):
-    apply_step(STEPS["suspend"], alfa, coordinator, reason="Skola")
+    apply_membership_step(STEPS["suspend"], alfa, coordinator, reason="Skola")
     write_to(alfa, coordinator)
     edit_member(alfa, {"representatives-0-role": "editor"})
     assert "ona" in waiting(topic__startswith="mailing:")
@@ -279,7 +285,9 @@ def test_an_email_to_a_suspended_member_survives_a_lowered_role(alfa, coordinato
 
 def test_a_buyers_message_survives_a_replaced_contact_that_is_put_back(coordinator, applicant):
     beta = factories.member("Beta", contact_email="old@example.org")
-    emails.message(beta, emails.to_people([account("old")]), applicant, None, "Užsakymas", "Tekstas", "1")
+    emails.email_message_to_member(
+        beta, emails.users_as_recipients([account("old")]), applicant, None, "Užsakymas", "Tekstas", "1"
+    )
     edit_member(beta, {"contact_email": "new@example.org"})
     edit_member(beta, {"contact_email": "old@example.org"})
     assert waiting(kind="message") == ["old"]
@@ -294,11 +302,12 @@ def test_a_member_does_not_miss_a_mandatory_notice_that_she_keeps_for_another(
 ):
     represent(factories.member("Beta"), "ona")
     members = Member.objects.filter(name__in=chosen)
-    mailings.send(
-        mailings.new_mailing(members, coordinator, subject_lt="Tema", text_lt="Tekstas", duty="įstatai"), coordinator
+    mailings.send_mailing(
+        mailings.create_draft_mailing(members, coordinator, subject_lt="Tema", text_lt="Tekstas", duty="įstatai"),
+        coordinator,
     )
     if is_suspended:
-        apply_step(STEPS["suspend"], alfa, coordinator, reason="Skola")
+        apply_membership_step(STEPS["suspend"], alfa, coordinator, reason="Skola")
     assert waiting(kind="notice") == ["ona"]
     remove(alfa)
     assert waiting(kind="notice") == left
@@ -306,14 +315,16 @@ def test_a_member_does_not_miss_a_mandatory_notice_that_she_keeps_for_another(
 
 def test_a_valid_invitation_still_goes_to_a_replaced_public_email(alfa):
     Member.objects.update(email="petras@example.org")
-    invitations.invite(MemberInvitation(organisation=alfa, email="petras@example.org", role="editor"), account("ona"))
+    invitations.save_and_send_invitation(
+        MemberInvitation(organisation=alfa, email="petras@example.org", role="editor"), account("ona")
+    )
     edit_member(alfa, {"email": "info@example.org"})
     assert waiting(kind="invitation") == ["petras"]
 
 
 def test_a_replaced_public_email_costs_an_import_one_query_if_nothing_waits(alfa, django_assert_num_queries):
     with django_assert_num_queries(1):
-        public_email_replaced(alfa, "old@example.org")
+        recall_emails_to_old_public_address(alfa, "old@example.org")
 
 
 def test_she_keeps_the_answer_to_her_request_to_help_with_an_application(alfa, applicant):
@@ -343,7 +354,7 @@ def readmit(member: Member, founders: list[Member]) -> None:
 def test_a_readmission_shuts_out_those_who_do_not_come_back(alfa, coordinator, founders):
     enter_billing_email(alfa, "ona", "private@example.net")
     send_notice(alfa)
-    apply_step(STEPS["end"], alfa, coordinator, reason="Išstojo", tells=True)
+    apply_membership_step(STEPS["end"], alfa, coordinator, reason="Išstojo", tells=True)
     readmit(alfa, founders)
     assert waiting(kind="notice") == ["jonas"]
     assert waiting(to="ona@example.org") == []
@@ -354,7 +365,7 @@ def test_a_readmission_shuts_out_those_who_do_not_come_back(alfa, coordinator, f
 def test_a_readmitted_member_is_not_told_that_it_owes_as_a_former_one(alfa, coordinator, founders, who):
     enter_billing_email(alfa, who, "private@example.net")
     fee = fees.notice(fees.fee(alfa)).fee
-    apply_step(STEPS["end"], alfa, coordinator, reason="Išstojo")
+    apply_membership_step(STEPS["end"], alfa, coordinator, reason="Išstojo")
     email_remaining_debt(payer_of(alfa.pk), [fee], FeeSettings.objects.get())
     readmit(alfa, founders)
     assert waiting(topic=f"fee:{fee.pk}") == []
@@ -377,8 +388,10 @@ def test_a_lowered_role_loses_only_its_own_emails(founders, applicant, coordinat
 def test_the_end_of_a_membership_leaves_only_its_own_news_and_the_debt(alfa, coordinator):
     send_notice(alfa)
     queue(f"member:{alfa.pk}", "confirmation_asked")
-    invitations.invite(MemberInvitation(organisation=alfa, email="new@example.org", role="editor"), account("ona"))
-    apply_step(STEPS["end"], alfa, coordinator, reason="Išstojo", tells=True)
+    invitations.save_and_send_invitation(
+        MemberInvitation(organisation=alfa, email="new@example.org", role="editor"), account("ona")
+    )
+    apply_membership_step(STEPS["end"], alfa, coordinator, reason="Išstojo", tells=True)
     assert set(OutgoingMail.objects.unsent().values_list("kind", flat=True)) == {"notice", "step"}
 
 
@@ -441,9 +454,11 @@ def test_every_email_field_of_a_member_has_a_decision_for_a_removal():
 
 
 def test_the_staff_get_no_message_that_has_reached_the_member(alfa, coordinator, applicant):
-    emails.message(alfa, emails.to_people([account("ona"), account("jonas")]), applicant, None, "Tema", "Tekstas", "1")
+    emails.email_message_to_member(
+        alfa, emails.users_as_recipients([account("ona"), account("jonas")]), applicant, None, "Tema", "Tekstas", "1"
+    )
     OutgoingMail.objects.filter(to=account("jonas").email).update(status="sent", sent_at=timezone.now())
-    apply_step(STEPS["end"], alfa, coordinator, reason="Išstojo")
+    apply_membership_step(STEPS["end"], alfa, coordinator, reason="Išstojo")
     assert waiting(kind="message") == []
 
 
@@ -451,7 +466,9 @@ def test_a_person_keeps_a_notice_that_is_also_for_her_suspended_member(alfa, coo
     beta = factories.member("Beta", status="suspended")
     represent(beta, "ona")
     both = Member.objects.filter(pk__in=[alfa.pk, beta.pk])
-    mailings.send(mailings.new_mailing(both, coordinator, subject_lt="Tema", text_lt="T", duty="įstatai"), coordinator)
+    mailings.send_mailing(
+        mailings.create_draft_mailing(both, coordinator, subject_lt="Tema", text_lt="T", duty="įstatai"), coordinator
+    )
     remove(alfa)
     assert sorted(waiting(kind="notice")) == ["jonas", "ona"]
 

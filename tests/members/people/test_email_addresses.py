@@ -7,7 +7,7 @@ from django.urls import reverse
 
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members.models import User
-from members.people.email_addresses import may_be_corrected, people_with
+from members.people.email_addresses import may_staff_correct_address, users_with_address
 from members.people.voters import create_voter
 from tests.support import factories
 from tests.support.forms import filled_in
@@ -27,7 +27,7 @@ def claimed():
 
 
 def test_an_address_that_another_account_only_claims_is_free(claimed):
-    assert not people_with(OWNER).exists()  # The coordinator can therefore still add the real owner.
+    assert not users_with_address(OWNER).exists()  # The coordinator can therefore still add the real owner.
     Client().post(reverse("account_reset_password"), {"email": OWNER})
     assert not OutgoingMail.objects.filter(to=OWNER, key__contains="password_reset_key").exists()
     assert str(by_code(OWNER).get(reverse("my-details")).wsgi_request.user) == OWNER
@@ -93,5 +93,5 @@ def test_nobody_takes_over_a_vote_or_the_desk_by_correcting_an_address():
     voter = User.objects.create_user("a@example.org")
     colleague = User.objects.create_user("b@example.org", is_staff=True)
     create_voter(factories.member("Alfa", is_founder=True), voter)
-    assert not may_be_corrected(voter)
-    assert not may_be_corrected(colleague)
+    assert not may_staff_correct_address(voter)
+    assert not may_staff_correct_address(colleague)

@@ -6,7 +6,7 @@ import pytest
 
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.topics import emails_hidden_from
-from members.desk.merging import merge
+from members.desk.merging import merge_members
 from members.models import MemberInvitation
 from members.people import invitations
 from tests.support import factories
@@ -33,13 +33,13 @@ def appoint(member, by, who="rasa"):
 
 def invite_herself(member, by):
     invitation = MemberInvitation(organisation=member, email=by.email, role="owner")
-    invitations.accept(invitations.invite(invitation, by), by)
+    invitations.accept_invitation(invitations.save_and_send_invitation(invitation, by), by)
 
 
 def merge_her_own(member, by):
     hers = factories.member("Beta")
     represent(hers, "rasa")
-    merge(member, hers, {}, by)
+    merge_members(member, hers, {}, by)
 
 
 def import_herself(member, by):
@@ -53,7 +53,9 @@ WAYS = {
     "second account": lambda member, by: appoint(member, by, "rasa+2"),
     "person's form": lambda member, by: edit_person("rasa", new_role("representations", member=member.pk), by),
     "invitation": invite_herself,
-    "request": lambda member, by: invitations.answer(invitations.ask_for_access(by, member, "Alfa"), by, "owner"),
+    "request": lambda member, by: invitations.grant_or_decline_request(
+        invitations.request_member_access(by, member, "Alfa"), by, "owner"
+    ),
     "contact": lambda member, by: edit_member(member, {"contact_email": "Rasa@example.org"}, by),
     "public email": lambda member, by: edit_member(member, {"email": by.email}, by),
     "merge": merge_her_own,

@@ -12,11 +12,11 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 from django.utils import timezone
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import BadAddress, OutgoingMail
-from members.desk.merging import merge
+from members.desk.merging import merge_members
 from members.models import Member, MemberAccessRequest, MemberInvitation, Representative, RepresentativeEvent, User
-from members.people.invitations import ask_for_access
+from members.people.invitations import request_member_access
 from members.people.voters import create_voter
 from members.privacy.erasure import anonymise
 from tests.support import factories
@@ -59,8 +59,10 @@ def invite(owner: User, email: str = "petras@example.org", role: str = "editor")
 
 def link(email: str = "petras@example.org") -> str:
     """Return the path of the latest invitation sent to this email address."""
-    mail = required(OutgoingMail.objects.filter(to=email, key__startswith="memberinvitation").order_by("pk").last())
-    return required(re.search(r"https?://[^/]+(/kvietimas/\S+/)", mail.text))[1]
+    mail = require_not_none(
+        OutgoingMail.objects.filter(to=email, key__startswith="memberinvitation").order_by("pk").last()
+    )
+    return require_not_none(re.search(r"https?://[^/]+(/kvietimas/\S+/)", mail.text))[1]
 
 
 def notices(recipient: str) -> list[str]:
@@ -255,7 +257,7 @@ def test_a_founders_owner_appoints_a_voter_who_waits_and_agrees_to_leave_it_with
     assert "niekas negalės balsuoti" in markup(browser(owner).get(f"{voter}pasalinti/"))
     assert browser(owner).post(voter, {"role": "editor", "without_voter": founder.pk}).status_code == 302
     assert browser(owner).post(f"{PAGE}{owner.pk}/", {"role": "owner", "votes": "on"}).status_code == 302
-    assert required(founder.representatives.get(role="voter").waits_until) > timezone.now()
+    assert require_not_none(founder.representatives.get(role="voter").waits_until) > timezone.now()
     assert founder.representatives.get(role="voter").user == owner
 
 
@@ -308,8 +310,8 @@ def test_the_people_page_costs_the_same_however_many_there_are(alfa, owner):
 def test_who_asks_for_access_learns_nothing_and_the_owner_answers(alfa, owner):
     Member.objects.filter(pk=alfa.pk).update(name="Slaptas vardas")
     person = factories.person("petras@example.org", first_name="Petras")
-    asked = ask_for_access(person, alfa, "301844044", "Dirbu rinkodaroje.")
-    assert ask_for_access(person, alfa, "301844044") == asked
+    asked = request_member_access(person, alfa, "301844044", "Dirbu rinkodaroje.")
+    assert request_member_access(person, alfa, "301844044") == asked
     [mail] = OutgoingMail.objects.all()
     assert mail.to == "ona@example.org"
     assert "Petras (petras@example.org)" in mail.text
@@ -325,7 +327,7 @@ def test_who_asks_for_access_learns_nothing_and_the_owner_answers(alfa, owner):
     declined = OutgoingMail.objects.get(to="petras@example.org")
     assert "301844044" in declined.text
     assert "Slaptas" not in declined.text + declined.subject + browser(person).get(page).content.decode()
-    again = ask_for_access(person, alfa, "301844044").get_absolute_url()
+    again = request_member_access(person, alfa, "301844044").get_absolute_url()
     assert browser(owner).post(again, {"role": "editor"}).status_code == 302
     assert roles(alfa) == {("ona@example.org", "owner"), ("petras@example.org", "editor")}
     # This repeats the request, as from a second window.
@@ -343,7 +345,7 @@ def waits_at_the_desk() -> bool:
 
 
 def test_the_coordinator_answers_where_there_is_no_owner_or_none_has_answered(alfa, owner, coordinator):
-    asked = ask_for_access(factories.person("petras@example.org"), alfa, "Alfa")
+    asked = request_member_access(factories.person("petras@example.org"), alfa, "Alfa")
     assert not waits_at_the_desk()
     MemberAccessRequest.objects.update(asked_at=timezone.now() - timedelta(days=7))
     assert waits_at_the_desk()
@@ -445,7 +447,7 @@ def test_an_invitation_ends_when_the_desk_corrects_the_contact_persons_address(c
 def test_erasing_a_person_covers_invitations_and_requests(alfa, owner):
     person = factories.person("petras@example.org")
     invite(owner)
-    ask_for_access(person, alfa, "Alfa")
+    request_member_access(person, alfa, "Alfa")
     anonymise(person)
     assert (MemberInvitation.objects.count(), MemberAccessRequest.objects.count()) == (0, 0)
 
@@ -454,11 +456,11 @@ def test_merging_two_members_keeps_one_request_and_no_open_invitation(alfa, owne
     other = factories.member("Alfa 2")
     person = factories.person()
     for member in (alfa, other):
-        ask_for_access(person, member, "Alfa")
+        request_member_access(person, member, "Alfa")
         MemberInvitation.objects.create(
             organisation=member, email="a@example.org", mailbox="a@example.org", role="editor", invited_by=owner
         )
-    merge(alfa, other, {}, coordinator)
+    merge_members(alfa, other, {}, coordinator)
     assert MemberAccessRequest.objects.get().organisation == alfa
     assert MemberInvitation.objects.get(revoked_at=None).organisation == alfa
 

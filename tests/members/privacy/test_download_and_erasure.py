@@ -102,7 +102,11 @@ def test_no_line_is_left_of_a_table_that_is_gone():
 def test_every_value_has_a_lithuanian_label():
     def labels(language: str) -> set[tuple[str, str, str]]:
         with override(language):
-            return {(part.key, path, download.label(part, path)) for part in parts for path in part.fields.split()}
+            return {
+                (part.key, path, download.translated_column_label(part, path))
+                for part in parts
+                for path in part.fields.split()
+            }
 
     parts = [*TABLES, *OF_MEMBER]
     assert labels("lt") & labels("en") == set()
@@ -162,7 +166,7 @@ def test_an_editor_gets_nothing_of_the_organisation(client, somebody):
 
 def test_nothing_of_an_address_that_was_never_confirmed(client, somebody):
     strangers = "stranger@example.org"
-    emails.account_made(factories.person(strangers))
+    emails.email_account_created(factories.person(strangers))
     EmailAddress.objects.create(user=somebody, email=strangers, verified=False)
     client.force_login(somebody, backend="django.contrib.auth.backends.ModelBackend")
     assert strangers not in {mail["to"] for mail in downloaded(client)[0]["person"]["emails"]}

@@ -11,7 +11,7 @@ from cluster_portal.base.dates import day_in_words
 from cluster_portal.mail.models import OutgoingMail
 from members.models import ErasureRequest, Member, Representative, User
 from members.privacy import erasure
-from members.privacy.erasure import in_a_month
+from members.privacy.erasure import add_one_month
 from tests.support import factories
 from tests.support.forms import filled_in
 
@@ -49,7 +49,7 @@ def test_a_person_asks_once_and_may_take_it_back(client, applicant):
 def test_the_desk_shows_who_asks_and_until_when(client, coordinator, applicant):
     log_in(client, applicant)
     client.post(ASK)
-    due = in_a_month(timezone.localdate())
+    due = add_one_month(timezone.localdate())
     log_in(client, coordinator)
     start = client.get(reverse("admin:index")).content.decode()
     assert f"Ištrinti asmens duomenis: {applicant.email}" in start
@@ -143,11 +143,11 @@ def test_erasing_ends_the_request_and_its_last_email_is_forgotten(client, coordi
     assert outcomes() == ["erased"]
     last = OutgoingMail.objects.get(to=applicant.email)
     assert last.subject == "Jūsų duomenys ištrinti"
-    erasure.forget_told()  # The last email is still queued, so it must not be erased yet.
+    erasure.anonymise_sent_erasure_emails()  # The last email is still queued, so it must not be erased yet.
     last.refresh_from_db()
     assert (last.to, last.status) == (applicant.email, "queued")
     OutgoingMail.objects.filter(pk=last.pk).update(status="sent", sent_at=timezone.now())
-    erasure.forget_told()
+    erasure.anonymise_sent_erasure_emails()
     last.refresh_from_db()
     assert (last.to, last.status, last.content) == (User.objects.get(pk=applicant.pk).email, "sent", None)
 
@@ -174,7 +174,7 @@ def test_the_database_keeps_one_open_request_a_person(applicant):
     ],
 )
 def test_a_month_ends_on_the_same_day_or_the_last(asked, due):
-    assert in_a_month(asked) == due
+    assert add_one_month(asked) == due
 
 
 def test_who_takes_it_back_while_the_coordinators_page_is_open_is_not_erased(client, coordinator, applicant):

@@ -63,7 +63,7 @@ def food(tmp_path) -> Path:
 
 
 def upgrade() -> None:
-    loading.extend_default()
+    loading.add_new_default_terms()
 
 
 def tag(name: str) -> Tag:

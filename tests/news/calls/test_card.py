@@ -7,7 +7,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
 from members.models import Member, Representative, Tag, User
-from members.people.represented import represented_by
+from members.people.represented import members_represented_by
 from news.calls.card import OpenCall, open_calls_for
 from news.models import CallAnswer
 from tests.support import factories
@@ -19,7 +19,7 @@ pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("members")]
 
 def rows(who: str) -> list[OpenCall]:
     user = User.objects.get(email=f"{who}@example.org")
-    return open_calls_for(user, list(represented_by(user.email)))
+    return open_calls_for(user, list(members_represented_by(user.email)))
 
 
 def proposed_by(member: Member, slug: str, **fields):

@@ -7,9 +7,9 @@ import pytest
 from django.db import connection
 from lxml import html
 
-from members.desk.merging import merge
+from members.desk.merging import merge_members
 from members.models import Member
-from news.calls.reports import joint_projects
+from news.calls.reports import joint_project_rows
 from news.desk import mistakes
 from news.models import CallPartner, Post
 from news.tasks import mail_new_posts
@@ -33,7 +33,7 @@ def submit(desk, call: Post, step: str, **changes):
 
 
 def projects(year: int) -> list:
-    return [row.values for row in joint_projects(year)]
+    return [row.values for row in joint_project_rows(year)]
 
 
 def partners(call: Post) -> list[str]:
@@ -141,7 +141,7 @@ def test_a_members_part_is_downloaded_follows_a_merge_and_goes_with_a_mistake(me
     alone = factories.call("kitas", outcome="Pastatėme")
     for call, name in ((both, "Alfa"), (both, "Beta"), (both, "Gama"), (alone, "Beta")):
         CallPartner.objects.create(post=call, member=members[name])
-    merge(members["Alfa"], members["Beta"], {}, coordinator)
-    mistakes.detach(members["Gama"])
+    merge_members(members["Alfa"], members["Beta"], {}, coordinator)
+    mistakes.detach_mistaken_member(members["Gama"])
     assert (partners(both), partners(alone)) == (["Alfa"], ["Alfa"])
     assert "Pastatėme" in str(downloaded(logged_in("alfa"))[0])

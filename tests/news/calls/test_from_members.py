@@ -8,7 +8,7 @@ from django.utils import timezone
 
 from cluster_portal.desk.models import Snooze
 from cluster_portal.mail.models import Content, OutgoingMail, Subscription
-from members.desk.merging import merge
+from members.desk.merging import merge_members
 from members.models import Representative, User
 from members.people.roles import set_roles
 from members.privacy.erasure import anonymise
@@ -200,7 +200,10 @@ def test_the_proposing_member_is_not_invited(call, members, coordinator):
     Subscription.objects.create(address="gama@example.org", announcement="news", wanted=True, language="lt")
     Post.objects.update(is_mailed=True, to_members_by=coordinator)
     mail_new_posts()
-    assert sorted(inviting.invitations(call).values_list("to", flat=True)) == ["alfa@example.org", "beta@example.org"]
+    assert sorted(inviting.invitation_emails(call).values_list("to", flat=True)) == [
+        "alfa@example.org",
+        "beta@example.org",
+    ]
     assert list(call.matching_members()) == [members["Alfa"]]
 
 
@@ -212,20 +215,20 @@ def test_the_text_leaves_the_outbox_with_the_answer(desk, call, members, coordin
         Representative.objects.filter(member=members["Beta"]).update(role="editor")
         anonymise(User.objects.get(email="beta@example.org"))
     elif how == "address":
-        privacy.forget("beta@example.org")
+        privacy.erase_responses_of_address("beta@example.org")
     elif how == "age":
         clock(at(15, 9) + timedelta(days=730))
-        privacy.erase_old(timedelta(days=730))
+        privacy.erase_old_responses(timedelta(days=730))
     elif how == "removal":
         who = call.answers.get().pk
         desk.post(f"/admin/news/post/{call.pk}/remove-answer/?who={who}", {"who": who})
     elif how == "merge":
         answer(call, "alfa", "Vėlesnis")
-        merge(members["Alfa"], members["Beta"], {}, coordinator)
+        merge_members(members["Alfa"], members["Beta"], {}, coordinator)
     elif how == "post":
         call.delete()
     else:
-        mistakes.detach(members["Beta"])
+        mistakes.detach_mistaken_member(members["Beta"])
     assert not Content.objects.filter(text__contains="Nepakartojama").exists()
     assert not OutgoingMail.objects.filter(status="failed").exists()
 

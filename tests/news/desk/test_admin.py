@@ -9,8 +9,8 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone, translation
 
-from members.desk.merging import merge
-from news.announcement import announce
+from members.desk.merging import merge_members
+from news.announcement import publish_new_member_post
 from news.models import Post
 from tests.support import factories
 from tests.support.markup import markup
@@ -188,7 +188,7 @@ def test_a_correction_is_shown_below_the_post_with_its_day_in_both_languages(des
 
 
 def test_an_announcement_that_is_saved_as_it_stands_has_not_changed(desk):
-    announced = announce(factories.member("Beta", summary_lt="Gamina."))
+    announced = publish_new_member_post(factories.member("Beta", summary_lt="Gamina."))
     shown = desk.get(change(announced)).context["adminform"].form
     desk.post(change(announced), {name: shown[name].value() or "" for name in shown.fields})
     saved = Post.objects.get()
@@ -241,7 +241,7 @@ def test_posts_with_the_name_of_a_record_that_was_merged_away_wait_too(coordinat
     planned = post(member=other, title_lt="Alfa atidaro cechą", published_at=timezone.now() + timedelta(days=3))
     post(slug="b", member=other, title_lt="Atidaromas cechas")
     assert not Post.objects.misnamed()
-    merge(kept, other, {}, coordinator)
+    merge_members(kept, other, {}, coordinator)
     found = Post.objects.misnamed().get()
     assert found == planned
     assert timezone.now() - found.renamed_at < timedelta(minutes=1)

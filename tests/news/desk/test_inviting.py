@@ -63,13 +63,13 @@ def test_an_event_published_in_silence_is_sent_later_to_those_who_have_not_regis
     event = factories.event(is_mailed=False)
     for who in ("beta", "ateis"):
         register(event, who)
-    assert inviting.invitations_sent(event) == (0, None)
+    assert inviting.summarise_sent_invitations(event) == (0, None)
     shown = desk.get(page(event)).text
     assert "Kvietimas: Mokymai" in shown
     assert "/renginiai/nuoroda/" not in shown
     assert "Siunčiama laiškų: 3." in invite(desk, event, "all", "subscribers").text
     assert queued() == ["alfa", "gama", "svecias"]
-    assert inviting.invitations_sent(event) == (3, timezone.now())
+    assert inviting.summarise_sent_invitations(event) == (3, timezone.now())
 
 
 def test_the_invitation_is_shown_as_its_readers_see_it_without_a_personal_link(desk):
@@ -140,7 +140,7 @@ def test_a_second_press_or_a_stale_tab_repeats_nothing_but_a_new_page_does(desk,
     desk.post(page(invited), {"to": "unanswered"})
     assert queued() == []
     invite(desk, invited, "unanswered")
-    assert (len(mails("alfa")), inviting.invitations_sent(invited).people) == (3, 4)
+    assert (len(mails("alfa")), inviting.summarise_sent_invitations(invited).people) == (3, 4)
 
 
 def test_those_who_opted_out_or_lost_access_are_not_invited_again(desk, invited):

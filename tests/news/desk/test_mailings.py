@@ -11,7 +11,7 @@ from cluster_portal.mail.models import LETTER, OutgoingMail, Subscription, Wordi
 from cluster_portal.reports.tables import READINESS
 from members.models import Mailing, Member
 from news import privacy, tasks
-from news.desk.emails_tab import count_rows, rows_about
+from news.desk.emails_tab import count_rows, email_rows_for_post
 from news.events import emails, registering
 from news.models import Post
 from tests.support import factories
@@ -141,7 +141,7 @@ def test_the_report_counts_only_emails_to_members(desk, coordinator, event):
 
 
 def test_the_tab_has_a_row_for_each_written_email_and_for_each_batch(desk, event):
-    emails.reminder(event, {"ona@example.org", "john@example.org"})
+    emails.email_reminder(event, {"ona@example.org", "john@example.org"})
     OutgoingMail.objects.filter(kind="reminder").update(status="sent", sent_at=event.published_at)
     page = draft(desk, event, subject_lt="Skaidrės")
     desk.post(page, {"test": ""})
@@ -149,7 +149,7 @@ def test_the_tab_has_a_row_for_each_written_email_and_for_each_batch(desk, event
     send(desk, page)
     OutgoingMail.objects.filter(kind=LETTER, to="ona@example.org").update(status="failed")
     registering.call_off(event, "")
-    rows = rows_about(event, links_to_outbox=True)
+    rows = email_rows_for_post(event, links_to_outbox=True)
     assert [(row.title, row.recipients, row.failed) for row in rows] == [
         ("Juodraštis", 0, 0),
         ("Pranešimas apie atšaukimą", 3, 0),
@@ -163,9 +163,9 @@ def test_the_tab_has_a_row_for_each_written_email_and_for_each_batch(desk, event
 def test_what_was_written_to_participants_is_kept_as_long_as_their_registrations(desk, coordinator, event):
     send(desk, draft(desk, event))
     to_members = Mailing.objects.create(author=coordinator)
-    privacy.erase_old(timedelta(days=1))
+    privacy.erase_old_responses(timedelta(days=1))
     assert Mailing.objects.count() == 2
-    privacy.erase_old(timedelta())
+    privacy.erase_old_responses(timedelta())
     assert Mailing.objects.get() == to_members
 
 
@@ -225,7 +225,7 @@ def test_a_notice_to_all_members_belongs_to_those_who_work_on_members(desk, meet
 
 def test_a_notice_to_all_members_outlives_the_registrations_and_the_event(desk, meeting):
     page = notice(desk, meeting)
-    privacy.erase_old(timedelta())
+    privacy.erase_old_responses(timedelta())
     Post.objects.update(status="draft")
     desk.post(f"/admin/news/post/{meeting.pk}/delete/", {"post": "yes"})
     assert not Post.objects.exists()

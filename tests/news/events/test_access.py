@@ -9,17 +9,17 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.base.database import lock_for_share
-from members.desk.merging import merge
-from members.desk.steps import end_confirmed, take_step
+from members.desk.merging import merge_members
+from members.desk.steps import apply_step_by_kind, end_due_memberships
 from members.models import AccountChange, Departure, Member, MemberInvitation, Representative, User
-from members.people.access import preview_of_removal
-from members.people.invitations import invite
+from members.people.access import describe_person_removal
+from members.people.invitations import save_and_send_invitation
 from members.people.roles import set_roles
-from members.permissions import keeps_vote
+from members.permissions import lock_and_check_is_voter
 from members.privacy.erasure import anonymise
 from members.tasks import forget_account_changes
 from news.events import emails, registering
-from news.mail.audiences import all_members
+from news.mail.audiences import all_members_audience
 from news.mail.emails import send_post
 from news.models import Post, Registration
 from news.tasks import free_places_left_over
@@ -97,7 +97,7 @@ def erase(alfa, desk):
 def end_founding(alfa, desk):
     Member.objects.filter(pk=alfa.pk).update(is_founder=True)
     ona().representations.update(role="voter")
-    take_step(alfa, "end-founding", reason="Sutarta")
+    apply_step_by_kind(alfa, "end-founding", reason="Sutarta")
 
 
 @pytest.mark.slow
@@ -131,7 +131,9 @@ def test_every_way_of_removing_a_person_clears_the_contact_and_passes_their_plac
 
 
 def test_an_invitation_from_before_the_removal_is_revoked(alfa):
-    invite(MemberInvitation(organisation=alfa, email="ona@example.org", role="owner"), alfa.owners().get())
+    save_and_send_invitation(
+        MemberInvitation(organisation=alfa, email="ona@example.org", role="owner"), alfa.owners().get()
+    )
     set_roles(alfa, ona(), [], ona())
     assert MemberInvitation.objects.get().revoked_at is not None
 
@@ -185,19 +187,19 @@ def test_an_end_that_was_confirmed_for_a_later_day_frees_the_places_on_that_day(
     register(meeting, "ona")
     tomorrow = timezone.localdate() + timedelta(days=1)
     Departure.objects.create(member=alfa, day=tomorrow, reason="Išeiname", asked_by=ona())
-    take_step(alfa, "end", coordinator, tomorrow, "Išeina")
+    apply_step_by_kind(alfa, "end", coordinator, tomorrow, "Išeina")
     assert statuses(meeting) == {"Ona": "coming"}
     Departure.objects.update(confirmed_day=timezone.localdate())
-    end_confirmed()
+    end_due_memberships()
     assert statuses(meeting) == {"Ona": "cancelled"}
 
 
 def test_a_person_who_represents_two_members_keeps_the_place_until_both_are_gone(alfa, beta, meeting):
     represent(beta, "ona")
     register(meeting, "ona")
-    take_step(alfa, "end", reason="Išeina")
+    apply_step_by_kind(alfa, "end", reason="Išeina")
     assert list(meeting.registrations.values_list("status", "member")) == [("coming", beta.pk)]
-    take_step(beta, "suspend", reason="Nemoka")
+    apply_step_by_kind(beta, "suspend", reason="Nemoka")
     assert statuses(meeting) == {"Ona": "cancelled"}
 
 
@@ -211,7 +213,7 @@ def test_a_replaced_contact_person_loses_the_place(way, beta, meeting, desk, coo
         file.write_text("name,contact_email\nBeta,kitas@example.org\n")
         call_command("import_members", str(file))
     else:
-        merge(factories.member(contact_email="kitas@example.org"), beta, {}, coordinator)
+        merge_members(factories.member(contact_email="kitas@example.org"), beta, {}, coordinator)
     assert statuses(meeting) == {"Benas": "cancelled"}
 
 
@@ -226,7 +228,7 @@ def test_a_contact_person_whose_address_is_corrected_keeps_the_place(beta, meeti
 def test_a_removed_person_loses_the_place_that_somebody_else_took_for_her(alfa, beta, meeting, address):
     registering.add_by_hand(meeting, Registration(name="Ona Onaite", member=alfa, email=address, language="lt"))
     register(meeting, "benas")
-    assert any("Ona Onaite" in sentence for sentence in preview_of_removal(alfa, ona()))
+    assert any("Ona Onaite" in sentence for sentence in describe_person_removal(alfa, ona()))
     set_roles(alfa, ona(), [], ona())
     assert statuses(meeting) == {"Ona Onaite": "cancelled", "Benas": "coming"}
     assert ("Registracija atšaukta" in subjects("vadovas")) == bool(address)
@@ -249,7 +251,7 @@ def test_a_removed_person_whom_the_coordinator_adds_comes_as_a_guest(alfa, meeti
 
 def test_cancelling_the_event_leaves_the_email_about_a_withdrawn_place(beta, meeting):
     register(meeting, "benas")
-    take_step(beta, "suspend", reason="Nemoka")
+    apply_step_by_kind(beta, "suspend", reason="Nemoka")
     registering.call_off(meeting, "")
     assert "Registracija atšaukta" in subjects("benas")
 
@@ -269,7 +271,7 @@ def test_a_vote_that_is_under_way_ends_before_its_voter_is_removed(founders):
     after(
         lambda: lock_for_share(Member.objects.filter(pk=founder.pk)),
         lambda: set_roles(founder, founder.voter, [], founder.voter),
-        then=lambda: may_vote.append(keeps_vote(founder.voter, founder)),
+        then=lambda: may_vote.append(lock_and_check_is_voter(founder.voter, founder)),
     )
     assert (may_vote, founder.voter.representations.exists()) == ([True], False)
 
@@ -290,7 +292,7 @@ def test_who_was_left_on_the_list_by_an_earlier_version_gets_neither_a_place_nor
 
     Post.objects.update(places=2)
     meeting.registrations.filter(name="Ona").update(status="coming")
-    emails.reminder(meeting, {"ona@example.org"})
+    emails.email_reminder(meeting, {"ona@example.org"})
     assert not was_sent_the_link("ona")
     assert JOIN in Client().get(link(meeting, "cezaris"), follow=True).content.decode()
     assert JOIN not in Client().get(link(meeting, "ona"), follow=True).content.decode()
@@ -310,7 +312,7 @@ def test_a_waiting_email_for_members_is_not_sent_to_somebody_who_is_out(step, is
     delta = factories.member("Delta")
     represent(delta, "jonas")
     call = factories.call(members_only=True, is_closed_early=is_closed_early)
-    send_post(call, all_members(call, coordinator))
+    send_post(call, all_members_audience(call, coordinator))
     assert len(mails("benas")) == 1
     for member in (beta, gama):
         page = reverse(f"admin:{step}", args=[member.pk])

@@ -9,7 +9,7 @@ from django.test.utils import CaptureQueriesContext
 
 from members.models import Member, Representative
 from news.events import registering
-from news.events.organisations import organisations_coming
+from news.events.organisations import render_attending_members
 from news.respondents import Respondent
 from tests.support import factories
 from tests.support.markup import markup
@@ -29,7 +29,7 @@ def representative(name: str):
 
 
 def names_shown(event, reader) -> list[str]:
-    return re.findall(r">([^<]+)</a>", organisations_coming(event, reader))
+    return re.findall(r">([^<]+)</a>", render_attending_members(event, reader))
 
 
 def as_user(user) -> Client:

@@ -14,7 +14,7 @@ from icalendar import Calendar
 from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import Announcement, Content, OutgoingMail, Subscription
 from members.models import Representative
-from members.people.email_addresses import move_along
+from members.people.email_addresses import move_data_to_new_address
 from news.events import registering
 from news.events.registering import RegistrationRefused
 from news.models import Post, Registration
@@ -229,7 +229,7 @@ def test_registrations_follow_their_person_to_a_new_address():
     register(event, "ona", "Ona", "Kolegė")
     register(event, "nauja", "Ona")
     register(event, "jonas")
-    move_along("Ona@example.org", "nauja@example.org")
+    move_data_to_new_address("Ona@example.org", "nauja@example.org")
     assert list(event.registrations.coming().values_list("name", "email")) == [
         ("Kolegė", "nauja@example.org"),
         ("Ona", "nauja@example.org"),
@@ -270,11 +270,11 @@ def test_however_many_act_at_once_no_place_is_given_twice_and_nobody_waits_while
     event = factories.event(places=3)
 
     def change_places(places: int) -> None:
-        post = registering.locked(event.pk)
+        post = registering.lock_post(event.pk)
         before = copy(post)
         post.places = max(places, post.registrations.coming().count())
         post.save()
-        registering.changed(post, before)
+        registering.notify_and_refill_after_edit(post, before)
 
     def check() -> None:
         """Check the places and the waiting list, using one query to get a consistent snapshot."""
@@ -296,7 +296,7 @@ def test_however_many_act_at_once_no_place_is_given_twice_and_nobody_waits_while
                         for row in event.registrations.active().filter(email=f"{who}@example.org")[:1]:
                             registering.cancel(event, row.pk)
                     elif roll < 0.9:
-                        registering.erase(Registration.objects.filter(email=f"{who}@example.org"))
+                        registering.anonymise_registrations(Registration.objects.filter(email=f"{who}@example.org"))
                     else:
                         change_places(dice.randint(1, 8))
                 check()

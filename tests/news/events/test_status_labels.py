@@ -8,7 +8,7 @@ from django.utils import translation
 
 from members.models import Member, Representative
 from news.events import registering
-from news.events.status_labels import COMING_SHOWN, coming_events, marked_events
+from news.events.status_labels import COMING_SHOWN, label_events_for_user, labelled_coming_events
 from news.respondents import Respondent
 from tests.support import factories
 from tests.support.markup import markup
@@ -31,7 +31,7 @@ def ona():
 
 def shown(post, user) -> tuple[list[str], str]:
     with translation.override("en"):
-        (event,) = marked_events([post], user)
+        (event,) = label_events_for_user([post], user)
     return [mark.word for mark in event.marks], event.invitation
 
 
@@ -107,7 +107,7 @@ def test_the_start_page_has_the_next_events_and_her_own_that_began_or_were_cance
     for day in range(10, 10 + COMING_SHOWN):
         factories.event(f"d{day}", starts_at=at(day, 10), members_only=True)
     clock(at(6, 11))
-    assert [event.post.slug for event in coming_events(ona)] == ["hers-began", "hers-cancelled", "d10", "d11"]
+    assert [event.post.slug for event in labelled_coming_events(ona)] == ["hers-began", "hers-cancelled", "d10", "d11"]
 
 
 def test_a_later_event_is_shown_too_if_she_is_registered_or_waiting(ona, clock):
@@ -118,7 +118,7 @@ def test_a_later_event_is_shown_too_if_she_is_registered_or_waiting(ona, clock):
     register(booked, "ona", ONA)
     register(full, "guest")
     register(full, "ona", ONA)
-    assert [event.post for event in coming_events(ona)] == [*first, booked, full]
+    assert [event.post for event in labelled_coming_events(ona)] == [*first, booked, full]
 
 
 @pytest.mark.parametrize("path", ["/nariams/", "/renginiai/"])

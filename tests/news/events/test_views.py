@@ -151,7 +151,7 @@ def test_strangers_cannot_flood_a_mailbox_and_an_address_that_never_confirms_is_
     assert [answer.status_code for answer in answers] == [200] * 5 + [422]
     assert 'value="ona@example.org"' in answers[-1].text
     clock(at(11, 10, 1))
-    assert (confirmations.forget_unconfirmed(), OutgoingMail.objects.count()) == (5, 0)
+    assert (confirmations.delete_expired_confirmations(), OutgoingMail.objects.count()) == (5, 0)
 
 
 def test_a_mailbox_gets_five_links_a_day_from_all_clients_together(client):

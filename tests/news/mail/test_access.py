@@ -5,7 +5,7 @@ from django.urls import reverse
 
 from members.models import Member, MemberInvitation
 from members.people.contact_persons import invite_contacts
-from news.mail.audiences import all_members
+from news.mail.audiences import all_members_audience
 from news.mail.emails import send_post
 from tests.support import factories
 from tests.support.forms import filled_in
@@ -33,7 +33,7 @@ def test_a_removed_person_whom_the_record_still_names_stays_out_after_moving_the
     represent(alfa, "ona")
     alfa.representatives.all().delete()
     call = factories.call(members_only=True)
-    send_post(call, all_members(call, coordinator))
+    send_post(call, all_members_audience(call, coordinator))
     assert mails("ona") + mails("Ona") == []
     move_account("ona", "nauja")
     factories.person("ona@example.org")

@@ -33,12 +33,14 @@ def buttons(mail: OutgoingMail) -> list[str]:
     ids=["paragraphs", "lists", "loose list", "table", "links", "picture", "deep"],
 )
 def test_the_plain_text_is_readable(markdown, expected):
-    assert plain.for_email(email_text.as_html(text.as_html(markdown), PAGE)) == expected
+    assert (
+        plain.html_to_email_text(email_text.simplify_html_for_email(text.markdown_to_html(markdown), PAGE)) == expected
+    )
 
 
 def test_the_html_keeps_the_structure_without_pictures_and_with_absolute_links():
     markdown = "![Salė](/media/a.webp)\n\n## Tema\n\n- [Nariai](/nariai/)\n\n| A |\n| - |\n| 1 |"
-    body = html.fromstring(email_text.as_html(text.as_html(markdown), PAGE))
+    body = html.fromstring(email_text.simplify_html_for_email(text.markdown_to_html(markdown), PAGE))
     assert [element.tag for element in body] == ["h2", "ul", "table"]
     assert body.xpath("//@href | //@src") == ["https://example.org/nariai/"]
 

@@ -7,7 +7,7 @@ import pytest
 from django.core import signing
 from django.utils import timezone
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Subscription
 from news.mail import confirmations
 from news.models import Post
@@ -25,7 +25,7 @@ def post(**fields):
 
 
 def confirmation_link():
-    return required(
+    return require_not_none(
         re.search(r"http://[^/]+(/\S*(?:prenumerata|subscribe)/\S+)", OutgoingMail.objects.latest("pk").text)
     )[1]
 

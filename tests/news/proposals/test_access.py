@@ -7,8 +7,8 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail
-from members.desk.merging import merge
-from members.desk.steps import end_confirmed, take_step
+from members.desk.merging import merge_members
+from members.desk.steps import apply_step_by_kind, end_due_memberships
 from members.models import Departure, Member, MembershipStep, User
 from members.people import access
 from members.people.roles import set_roles
@@ -60,11 +60,11 @@ def beta(alfa):
 def test_only_leaving_closes_the_members_own_searches_as_the_preview_says(alfa, beta, change):
     factories.call("koordinatoriaus", member=alfa)
     event = factories.event(member=alfa, is_from_member=True)
-    loss = access.loss_of_membership(alfa, leaves=change == "leaving")
+    loss = access.access_loss_for_membership(alfa, leaves=change == "leaving")
     if change == "removal":
-        loss = access.loss_of_person(alfa, account("ona"))
-    preview = access.preview(loss)
-    access.shut_out(loss)
+        loss = access.access_loss_for_person(alfa, account("ona"))
+    preview = access.describe_access_loss(loss)
+    access.apply_access_loss(loss)
 
     leaves = change == "leaving"
     assert ("Bus baigtos 3 nario partnerių paieškos." in preview) == leaves
@@ -87,10 +87,10 @@ def test_those_of_a_member_that_leaves_are_deleted_as_the_preview_says(desk, alf
 def test_a_dated_departure_deletes_them_only_on_its_day(alfa, coordinator):
     day = timezone.localdate() + timedelta(days=10)
     Departure.objects.create(member=alfa, asked_by=account("vadovas"), day=day, reason="Keičiame veiklą.")
-    take_step(alfa, "end", by=coordinator, day=day, reason="Paprašė.")
+    apply_step_by_kind(alfa, "end", by=coordinator, day=day, reason="Paprašė.")
     assert len(authors(alfa)) == 3
     Departure.objects.update(confirmed_day=timezone.localdate())
-    assert (end_confirmed(), authors(alfa)) == (1, [])
+    assert (end_due_memberships(), authors(alfa)) == (1, [])
 
 
 def test_the_posts_of_a_member_entered_by_mistake_are_nobodys(desk, alfa):
@@ -106,7 +106,7 @@ def test_those_of_a_suspended_member_stay_but_no_email_about_them_leaves(desk, a
     assert "bus paslėpti 3 dar nepaskelbti šio nario pasiūlyti įrašai" in desk.get(page).text
     desk.post(page, {"reason": "Nemoka."})
     # Every step on a member that is not active shuts its people out once more.
-    take_step(alfa, MembershipStep.Kind.END_FOUNDING, reason="Paprašė.")
+    apply_step_by_kind(alfa, MembershipStep.Kind.END_FOUNDING, reason="Paprašė.")
     assert (len(authors(alfa)), still_emailed()) == (3, [])
 
 
@@ -129,7 +129,7 @@ def test_a_person_who_only_changes_roles_keeps_hers(alfa):
 @pytest.mark.parametrize("who", ["ona", "jonas"])
 def test_a_closed_account_loses_all(alfa, beta, who):
     User.objects.filter(pk=account(who).pk).update(is_active=False)
-    assert DELETED in " ".join(access.account_closed(account(who)))
+    assert DELETED in " ".join(access.clean_up_closed_account(account(who)))
     assert who not in authors(alfa) + authors(beta) + still_emailed()
 
 
@@ -138,7 +138,7 @@ def replace_contact(member, address, name):
     member.contact_email = address
     member.contact_name = name
     member.save()
-    return " ".join(access.contact_replaced(member, *previous))
+    return " ".join(access.clean_up_replaced_contact(member, *previous))
 
 
 @pytest.mark.parametrize("status", ["active", "suspended"])
@@ -159,7 +159,7 @@ def test_they_stay_with_the_account_of_a_contact_person_who_gets_a_new_address(a
 
 def test_a_merge_moves_them_and_authors_go_on_acting_but_for_a_contact_person_who_does_not_stay(alfa, coordinator):
     kept = factories.member("Alfa, UAB", contact_email="rasa@example.org")
-    merge(kept, alfa, {}, coordinator)
+    merge_members(kept, alfa, {}, coordinator)
     assert authors(kept) == ["ona", "vadovas"]
     assert {post.acting_author() for post in kept.posts.all()} == {account("ona"), account("vadovas"), None}
 
@@ -169,5 +169,5 @@ def test_a_merge_of_a_suspended_member_keeps_them_unless_the_other_has_left(alfa
     alfa.status = "suspended"
     alfa.save()
     kept = factories.member("Alfa, UAB", status=status)
-    merge(kept, alfa, {"contact_email": alfa.contact_email}, coordinator)
+    merge_members(kept, alfa, {"contact_email": alfa.contact_email}, coordinator)
     assert len(authors(kept)) == count

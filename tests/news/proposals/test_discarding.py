@@ -5,7 +5,7 @@ from django.core.files.storage import default_storage
 
 from news.models import Picture, Proposal
 from news.pictures import insert_picture
-from news.proposals.discarding import discard
+from news.proposals.discarding import delete_proposals
 from tests.support import factories
 from tests.support.news.proposals.factories import picture, proposal
 
@@ -21,7 +21,7 @@ def test_a_picture_goes_with_its_proposal_unless_a_post_shows_it(django_capture_
     kept = proposal(factories.member(), author, picture=of_another)
 
     with django_capture_on_commit_callbacks(execute=True):
-        assert discard(Proposal.objects.filter(member=member)) == 3
+        assert delete_proposals(Proposal.objects.filter(member=member)) == 3
 
     assert list(Proposal.objects.all()) == [kept]
     assert set(Picture.objects.all()) == {shown, of_another}

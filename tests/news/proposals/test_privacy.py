@@ -8,9 +8,9 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.operations.backup.files import named_files
+from cluster_portal.operations.backup.files import referenced_file_paths
 from cluster_portal.operations.retention import RULES
-from members.privacy.erasure import anonymise, effects
+from members.privacy.erasure import anonymise, describe_erasure_effects
 from news.models import Picture, Post, Proposal
 from news.tasks import mail_new_posts
 from tests.support import factories
@@ -54,7 +54,7 @@ def test_the_author_downloads_what_she_wrote_and_the_main_representative_only_th
 
 def test_an_erasure_deletes_her_proposals_and_leaves_the_post_to_the_member(alfa, ona):
     colleagues = proposal(alfa, represent(alfa, "jonas"))
-    announced = " ".join(effects(ona))
+    announced = " ".join(describe_erasure_effects(ona))
     assert "1 dar nepaskelbtas šio asmens pasiūlytas įrašas" in announced
     assert "lieka kaip nario įrašai" in announced
     anonymise(ona)
@@ -84,7 +84,7 @@ def test_no_table_names_the_author_after_her_erasure_whatever_the_desk_has_decid
 
 def test_backups_and_the_move_of_files_include_the_picture(ona):
     shown = Proposal.objects.get().picture
-    assert named_files() == {f"media/{shown.name}", f"media/{shown.small.name}"}
+    assert referenced_file_paths() == {f"media/{shown.name}", f"media/{shown.small.name}"}
 
 
 def test_what_nobody_has_touched_for_the_period_is_erased(alfa):

@@ -9,7 +9,7 @@ from django.test import Client
 from django.utils import timezone
 
 from news.models import Picture, Proposal
-from news.pictures import remove_abandoned
+from news.pictures import delete_abandoned_uploads
 from news.proposals import forms
 from tests.support import factories
 from tests.support.markup import markup
@@ -44,7 +44,7 @@ def test_only_the_author_and_the_staff_for_news_can_open_the_picture(signed_in, 
 
 def test_the_picture_of_a_proposal_that_has_waited_long_is_not_abandoned(illustrated):
     Picture.objects.update(created_at=timezone.now() - timedelta(days=60))
-    remove_abandoned()
+    delete_abandoned_uploads()
     assert Proposal.objects.get().picture == illustrated.picture
 
 

@@ -59,7 +59,7 @@ def test_the_language_is_that_of_the_page_and_the_editors_text_renders_as_a_post
     html = "<p><strong>Steel</strong> 2*3*4</p>"
     signed_in.post("/en/for-members/proposals/new/", {**NEWS, "body_html": html, "members_only": "on"})
     stored = Proposal.objects.get()
-    assert (stored.language, stored.members_only, text.as_html(stored.body)) == ("en", True, html)
+    assert (stored.language, stored.members_only, text.markdown_to_html(stored.body)) == ("en", True, html)
 
 
 @pytest.mark.parametrize(

@@ -1,7 +1,7 @@
 """Pieces of camt files that are written by hand, so that the reader is not only tested against our own writer."""
 
 from members.fees.statements import camt
-from members.fees.statements.reading import Statement, statement_from
+from members.fees.statements.reading import Statement, build_statement
 from tests.support.fees.factories import IBAN
 
 PAYER = "LT601010012345678901"
@@ -54,7 +54,7 @@ def read(content: str | bytes) -> Statement:
     """Read a file as `read_statement` does, but without the time that a subprocess takes."""
     if isinstance(content, str):
         content = content.encode()
-    return statement_from(camt.extract(content, [IBAN]), [IBAN])
+    return build_statement(camt.extract_statements(content, [IBAN]), [IBAN])
 
 
 def payments(entries, **options):

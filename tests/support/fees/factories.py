@@ -5,7 +5,7 @@ from decimal import Decimal
 
 from django.utils import timezone
 
-from cluster_portal.base.numbering import number_after_the_last
+from cluster_portal.base.numbering import peek_next_number
 from members.fees import ledger
 from members.models import Fee, FeeClass, FeeSettings, Payment, PaymentNotice, User
 from tests.support import factories
@@ -28,7 +28,7 @@ def fee(member=None, amount="600", **fields) -> Fee:
     """Create a yearly fee for the current year, without a notice."""
     fields.setdefault("year", timezone.localdate().year)
     created = Fee(member=member or factories.member(), amount=Decimal(amount), **fields)
-    ledger.charge([created])
+    ledger.charge_fees([created])
     return created
 
 
@@ -40,7 +40,7 @@ def notice(fee: Fee, due_in=30, iban=IBAN, **fields) -> PaymentNotice:
     return PaymentNotice.objects.create(
         fee=fee,
         year=fee.year,
-        sequence=number_after_the_last(PaymentNotice, "sequence", year=fee.year),
+        sequence=peek_next_number(PaymentNotice, "sequence", year=fee.year),
         amount=fee.amount,
         to_pay=fee.left,
         due_on=fee.due_on,
@@ -56,6 +56,6 @@ def payment(fee: Fee, amount=None, **fields) -> Payment:
     """Record a payment by hand, by default of the fee's whole amount, and refresh the fee."""
     fields = {"day": timezone.localdate(), "recorded_by": staff_member(), **fields}
     created = Payment(fee=fee, amount=Decimal(amount or fee.amount), **fields)
-    ledger.record([created])
+    ledger.record_payments([created])
     fee.refresh_from_db()
     return created

@@ -119,7 +119,9 @@ class History:
             reversal.reverses = credit
             credit.is_reversed = True
             if (payment := self.payment_of(credit)) and self.random.random() < 0.3:
-                ledger.record([ledger.reversal_of(payment, Payment.Cause.RETURNED, day=self.today, by=self.by)])
+                ledger.record_payments(
+                    [ledger.build_reversal(payment, Payment.Cause.RETURNED, day=self.today, by=self.by)]
+                )
                 reversal.key = "by hand"
 
     def payment_of(self, transfer):
@@ -171,6 +173,8 @@ class History:
         if payments := self.refundable():
             payment = self.random.choice(payments)
             cause = Payment.Cause.RETURNED
-            ledger.record([ledger.reversal_of(payment, cause, day=self.today, by=self.by, amount=Decimal(100))])
+            ledger.record_payments(
+                [ledger.build_reversal(payment, cause, day=self.today, by=self.by, amount=Decimal(100))]
+            )
             self.paid[payment.fee.member_id] -= 100
             self.keep_from_coming_back(payment)

@@ -9,7 +9,7 @@ from aiosmtpd.smtp import SMTP, Envelope, Session
 from django.template.loader import render_to_string
 from django.utils import timezone, translation
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import Content, OutgoingMail
 from cluster_portal.mail.start_page import delivery_problems
 from tests.support.processes import MailServer
@@ -30,7 +30,7 @@ class Sink:
     def refuse(self, server: SMTP, answer: str) -> str:
         """Return the answer for a refused recipient or content, and hang up after it if that is configured."""
         if self.hangs_up_after_refusal:
-            asyncio.get_running_loop().call_soon(required(server.transport).close)
+            asyncio.get_running_loop().call_soon(require_not_none(server.transport).close)
         return answer
 
     async def handle_EHLO(

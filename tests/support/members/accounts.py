@@ -6,7 +6,7 @@ from io import StringIO
 from django.core.management import call_command
 from django.test import Client
 
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 from tests.support import factories
 
@@ -24,12 +24,12 @@ def confirm_access(client, user, start="/paskyra"):
 
 def link(mail):
     """Return the path of the email's first link to an account page."""
-    return required(re.search(r"https?://[^/\s]+(/\S*(?:paskyra|account)/\S+)", mail.text))[1]
+    return require_not_none(re.search(r"https?://[^/\s]+(/\S*(?:paskyra|account)/\S+)", mail.text))[1]
 
 
 def code_in(text: str) -> str:
     """Return the code that is on a line by itself in the text of an email."""
-    return required(re.search(r"^([A-Z0-9]{3,}-?[A-Z0-9]+)\r?$", text, re.M))[1]
+    return require_not_none(re.search(r"^([A-Z0-9]{3,}-?[A-Z0-9]+)\r?$", text, re.M))[1]
 
 
 def code_for(address: str) -> str:

@@ -4,9 +4,9 @@ from allauth.account.models import EmailAddress
 from django.test import Client
 from django.urls import reverse
 
-from members.mailings import people_of
+from members.mailings import member_recipients
 from members.models import Member, Representative, User
-from members.people.represented import members_addresses, members_of_address, represented_by
+from members.people.represented import addresses_with_member_access, members_of_address, members_represented_by
 from tests.support import factories
 
 
@@ -20,11 +20,11 @@ def represent(member: Member, who: str, role: str = "editor", **fields) -> User:
 def with_access(member: Member) -> set[str]:
     """Return the email addresses that get the member's emails, after checking that exactly those have page access."""
     member = Member.objects.get(pk=member.pk)
-    emailed = {to.email.lower() for to in people_of(member, [])}
+    emailed = {to.email.lower() for to in member_recipients(member, [])}
     known = {member.email, member.contact_email, *EmailAddress.objects.values_list("email", flat=True)}
-    assert {address.lower() for address in known if member in represented_by(address)} == emailed
+    assert {address.lower() for address in known if member in members_represented_by(address)} == emailed
     assert {address.lower() for address in known if member in members_of_address(address).active} == emailed
-    assert members_addresses() == emailed
+    assert addresses_with_member_access() == emailed
     return {address.partition("@")[0] for address in emailed}
 
 

@@ -7,7 +7,7 @@ from typing import Any
 from django.core.management.base import BaseCommand
 
 from cluster_portal.identity.cluster_file import load, read_file
-from cluster_portal.identity.management.refusals import faults_printed
+from cluster_portal.identity.management.refusals import print_faults_and_exit
 
 
 class Command(BaseCommand):
@@ -25,7 +25,7 @@ class Command(BaseCommand):
 
         If the file has errors, print them, save nothing and exit with status 1.
         """
-        with faults_printed(self, file):
+        with print_faults_and_exit(self, file):
             counts = load(read_file(file), file.parent)
         summary = ", ".join(f"{count} in [{table}]" for table, count in counts.items() if count)
         if summary:

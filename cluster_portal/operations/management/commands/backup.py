@@ -6,9 +6,9 @@ from typing import Any
 
 from django.conf import settings
 
-from cluster_portal.base.database import as_owner
+from cluster_portal.base.database import connect_as_table_owner
 from cluster_portal.operations.backup import making
-from cluster_portal.operations.backup.restoring import drop_replaced
+from cluster_portal.operations.backup.restoring import drop_old_replaced_databases
 from cluster_portal.operations.command import ServerCommand
 
 
@@ -27,10 +27,10 @@ class Command(ServerCommand):
 
         Also delete old backups, and drop the databases that a restore replaced long ago.
         """
-        with as_owner():
-            backup, lost = making.make(folder.absolute(), settings.BACKUP_AGE_RECIPIENT)
+        with connect_as_table_owner():
+            backup, lost = making.make_backup_and_prune(folder.absolute(), settings.BACKUP_AGE_RECIPIENT)
             # This clean-up is here because the backup runs every night, and as the role that owns the databases.
-            drop_replaced()
+            drop_old_replaced_databases()
         for name in sorted(lost):
             self.stderr.write(f"A file is lost, though a record names it: {name}")
         self.stdout.write(f"{backup.path}: {backup.size / 1_000_000:.1f} MB, read back and whole.")

@@ -7,9 +7,9 @@ from typing import Any
 
 from django.core.management.base import BaseCommand
 
-from cluster_portal.operations.checks import CHECKS, OF_DATABASE, findings, worst
+from cluster_portal.operations.checks import CHECKS, OF_DATABASE, run_health_checks, worst_state
 from cluster_portal.operations.checks.finding import Finding, State
-from cluster_portal.operations.checks.record import find_seal
+from cluster_portal.operations.checks.record import check_seal_exists
 
 
 class Command(BaseCommand):
@@ -31,20 +31,20 @@ class Command(BaseCommand):
         # The output names each check after its function.
         def seal() -> Finding:
             """Check that the checksum of the history that was given with --seal is still in the database."""
-            return find_seal(options["seal"])
+            return check_seal_exists(options["seal"])
 
         checks = [*CHECKS, *OF_DATABASE]
         if options["seal"]:
             checks.append(seal)
         found = []
-        for finding in findings(checks):
+        for finding in run_health_checks(checks):
             found.append(finding)
             if not options["json"]:
                 line = f"{finding.state.name.lower():8}{finding.check}: {finding.found}"
                 if finding.remedy:
                     line += f" → {finding.remedy}"
                 self.stdout.write(line)
-        state = worst(found)
+        state = worst_state(found)
         if options["json"]:
             results = [{"check": finding.check, **finding.as_json()} for finding in found]
             report = {"state": state.name.lower(), "checks": results}

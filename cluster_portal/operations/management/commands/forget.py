@@ -35,5 +35,5 @@ class Command(ServerCommand):
             )
         for forget in FORGET_ADDRESS:
             forget(address)
-        outbox.forget(address, FORGOTTEN)
+        outbox.erase_email_address(address, FORGOTTEN)
         self.stdout.write(f"Emails, subscriptions and registrations no longer name {address}.")

@@ -13,7 +13,7 @@ from django.db import connection, transaction
 from django.db.migrations.executor import MigrationExecutor
 
 from cluster_portal import operations
-from cluster_portal.base.database import as_owner
+from cluster_portal.base.database import connect_as_table_owner
 from cluster_portal.operations.snapshot import load_snapshot_if_empty
 
 SQL = Path(operations.__file__).parent / "sql"
@@ -50,7 +50,7 @@ class Command(migrate.Command):
             runtime_role = settings.DATABASES["default"]["USER"]
             if not runtime_role:
                 raise CommandError("DATABASE_URL names no role: write it before the @, as in postgres://portal@/portal")
-        with as_owner():
+        with connect_as_table_owner():
             with connection.cursor() as cursor:
                 cursor.execute("SELECT current_user, has_schema_privilege('public', 'CREATE')")
                 role, may_create_tables = cursor.fetchone()
@@ -65,7 +65,7 @@ class Command(migrate.Command):
             with _rare_garbage_collection():
                 super().handle(*args, **options)
             if not options["plan"]:
-                create_guards(runtime_role)
+                install_history_guards(runtime_role)
 
 
 @contextmanager
@@ -84,7 +84,7 @@ def _rare_garbage_collection() -> Iterator[None]:
 
 
 @transaction.atomic
-def create_guards(runtime: str = "") -> None:
+def install_history_guards(runtime: str = "") -> None:
     """Install or update the SQL functions and triggers that protect the history tables (`sql/guards.sql`).
 
     If `runtime` names a database role, also give it exactly the privileges that the portal needs (`sql/rights.sql`).

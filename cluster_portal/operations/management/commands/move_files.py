@@ -11,8 +11,8 @@ from django.core.files.storage import storages
 from django.core.management import CommandError
 
 from cluster_portal.base import environment
-from cluster_portal.base.uploads.storages import file_storage
-from cluster_portal.operations.backup.files import PRIVATE, PUBLIC, Uploads, named_files, uploads
+from cluster_portal.base.uploads.storages import storage_settings
+from cluster_portal.operations.backup.files import PRIVATE, PUBLIC, Uploads, referenced_file_paths, upload_storages
 from cluster_portal.operations.command import ServerCommand
 
 
@@ -43,15 +43,15 @@ class Command(ServerCommand):
             url = prompt_for_bucket_url()
         if url == settings.STORAGE_URL:
             raise CommandError("That is where the portal keeps its files now: name the other place.")
-        current = uploads()
-        other = uploads_at(url)
+        current = upload_storages()
+        other = upload_storages_at(url)
         if to:
             source = current
             target = other
         else:
             source = other
             target = current
-        names = named_files()
+        names = referenced_file_paths()
         lost = []
         for name in sorted(names):
             if not copy_file(name, source, target):
@@ -92,11 +92,11 @@ def copy_file(name: str, source: Uploads, target: Uploads) -> bool:
     return True
 
 
-def uploads_at(url: str) -> Uploads:
+def upload_storages_at(url: str) -> Uploads:
     """Return an object for accessing the uploaded files in the bucket at `url`, or on disk if `url` is empty."""
     return Uploads(
         {
-            folder: storages.create_storage(file_storage(url, Path(settings.DATA_DIR, folder)))
+            folder: storages.create_storage(storage_settings(url, Path(settings.DATA_DIR, folder)))
             for folder in (PUBLIC, PRIVATE)
         }
     )

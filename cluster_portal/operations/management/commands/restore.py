@@ -8,7 +8,7 @@ from typing import Any
 from django.conf import settings
 from django.core.management import CommandError
 
-from cluster_portal.base.database import as_owner
+from cluster_portal.base.database import connect_as_table_owner
 from cluster_portal.operations.backup.restoring import KEEP_REPLACED_FOR, restore
 from cluster_portal.operations.command import ServerCommand
 
@@ -44,25 +44,25 @@ class Command(ServerCommand):
         if identity:
             check_readable(identity)
             key_path = str(identity.absolute())
-        with as_owner():
+        with connect_as_table_owner():
             replaced_name = restore(
                 file.absolute(),
                 key_path,
                 replace=options["replace"],
                 drill=options["drill"],
                 stood_still=options["stood_still"],
-                report=self.report,
+                report=self.print_progress,
             )
-        self.report(
+        self.print_progress(
             f"The portal is restored. What it had before is kept for {KEEP_REPLACED_FOR.days} days as the database"
             f" “{replaced_name}”; to delete that now: runuser -u portal-owner -- dropdb {replaced_name}"
         )
         if options["drill"]:
-            self.report("This copy is for a drill: it emails nobody and does nothing by the clock, for ever.")
+            self.print_progress("This copy is for a drill: it emails nobody and does nothing by the clock, for ever.")
         elif not options["stood_still"]:
-            self.report("It emails nobody and does nothing by the clock yet. Look at it, then: portal resume")
+            self.print_progress("It emails nobody and does nothing by the clock yet. Look at it, then: portal resume")
 
-    def report(self, message: str) -> None:
+    def print_progress(self, message: str) -> None:
         """Print a progress message and flush it, because the next stage may take minutes."""
         self.stdout.write(message)
         self.stdout.flush()

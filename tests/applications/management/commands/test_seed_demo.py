@@ -13,12 +13,12 @@ from lxml import html
 
 from applications.management.commands import seed_demo
 from applications.models import Application, Status
-from cluster_portal.base.uploads.photos import SMALL_BYTES, size_of, small_copy
+from cluster_portal.base.uploads.photos import SMALL_BYTES, dimensions_from_name, small_copy_name
 from cluster_portal.identity.models import Identity
 from cluster_portal.local_services.folder import log_ins_file
 from cluster_portal.local_services.prepare import seed
 from cluster_portal.mail.models import OutgoingMail
-from members.demo_drawings import FOLDER, drawing_files
+from members.demo_drawings import FOLDER, drawing_as_photo_files
 from members.models import Member, MemberPhoto, Representative, Tag, TagGroup, User
 from news.models import Picture, Post, Proposal
 from news.tasks import mail_new_posts
@@ -120,10 +120,10 @@ def test_every_example_member_has_described_drawings_and_a_contact_person():
 def test_every_drawing_is_described_and_becomes_the_files_of_a_photograph():
     assert {path.stem for path in FOLDER.glob("*.svg")} == set(EXAMPLES["drawings"])
     for name in EXAMPLES["drawings"]:
-        large, small = drawing_files(name)
-        assert size_of(str(large.name)) == get_image_dimensions(large)
+        large, small = drawing_as_photo_files(name)
+        assert dimensions_from_name(str(large.name)) == get_image_dimensions(large)
         assert small is not None
-        assert small.name == small_copy(str(large.name))
+        assert small.name == small_copy_name(str(large.name))
         assert small.size <= SMALL_BYTES
 
 
@@ -143,7 +143,7 @@ def test_the_home_page_keeps_what_the_cluster_has_chosen():
     Identity.objects.update(contact_person="", contact_email="", contact_phone="+37061234567", totals_year=2020)
     stored = Identity.objects.values("picture", "contact_person", "contact_email", "contact_phone", "totals_year")
     chosen = stored.get()
-    seed_demo.example_home_page(EXAMPLES)
+    seed_demo.fill_demo_home_page(EXAMPLES)
     assert stored.get() == chosen
 
 

@@ -9,7 +9,7 @@ from django.utils import timezone
 from applications.models import DecisionRule
 from cluster_portal.desk.models import Task
 from cluster_portal.mail.models import Wording
-from cluster_portal.operations.retention import periods
+from cluster_portal.operations.retention import retention_days_by_rule
 from members.models import Mailing, Member, Representative, Tag
 from tests.support import factories
 from tests.support.forms import filled_in
@@ -36,7 +36,7 @@ def rule(person):
 
 
 def retention(person):
-    return reverse("admin:retention"), "drafts", lambda: periods()["drafts"]
+    return reverse("admin:retention"), "drafts", lambda: retention_days_by_rule()["drafts"]
 
 
 def words(person):

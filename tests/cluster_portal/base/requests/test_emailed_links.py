@@ -21,9 +21,9 @@ from sentry_sdk.transport import Transport
 
 from applications.models import Vote
 from applications.vote_links import VoteLink
-from cluster_portal.base.requests.masking import TokenFilter, masked, masked_event
+from cluster_portal.base.requests.masking import TokenFilter, mask_link_tokens, mask_sentry_event
 from cluster_portal.base.requests.middleware import SECRETS
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from cluster_portal.local_services.folder import ROOT
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import User
@@ -44,7 +44,9 @@ def application(applicant, coordinator, founders):
 def emailed(to: str) -> str:
     """Return the path of the action link in the newest email to `to`."""
     text = OutgoingMail.objects.filter(to=to).latest("pk").text
-    return required(re.search(r"https?://[^/\s]+(/\S*(?:nuoroda|leave|prenumerata|confirm-email|key)/\S+)", text))[1]
+    return require_not_none(
+        re.search(r"https?://[^/\s]+(/\S*(?:nuoroda|leave|prenumerata|confirm-email|key)/\S+)", text)
+    )[1]
 
 
 def ask_to_vote(client, founders) -> tuple[str, dict[str, str]]:
@@ -88,7 +90,7 @@ def what_links_change() -> list[Any]:
 def test_a_link_acts_by_its_pages_button_alone_and_its_token_stays_nowhere(client, application, founders, caplog, ask):
     link, form = ask(client, founders)
     client.cookies.clear()
-    secret = required(re.search(r"([^/]{32})/$", link))[1]  # This is the signature, or its last 32 characters.
+    secret = require_not_none(re.search(r"([^/]{32})/$", link))[1]  # This is the signature, or its last 32 characters.
     before = what_links_change()
     caplog.clear()
     for _scan in range(2):
@@ -191,12 +193,12 @@ def test_every_address_with_a_token_is_masked():
     found = addresses_with_tokens()
     assert len(found) >= 16
     for address in found:
-        assert "SECRET" not in masked(f'"GET {address}?a=1 HTTP/1.1" 200')
-        assert "SECRET" not in masked(
+        assert "SECRET" not in mask_link_tokens(f'"GET {address}?a=1 HTTP/1.1" 200')
+        assert "SECRET" not in mask_link_tokens(
             f"https://other.example/?url={address.replace('/', '%2F').replace(':', '%3A')}&x=1"
         )
     for public in ("/naujienos/prenumerata/?asked=1", "/nariai/?q=nuoroda", "/naujienos/link-1/"):
-        assert masked(public) == public
+        assert mask_link_tokens(public) == public
 
 
 def test_every_link_leads_on_to_an_address_without_its_token(client):
@@ -219,7 +221,7 @@ def test_the_look_at_all_logs_after_the_suite_finds_what_was_not_masked(applicat
     """The log has one link that the masking pattern recognises and one that it does not."""
     link = emailed(founders[0].voter.email)
     log = tmp_path / "web.log"
-    log.write_text("\n".join([masked(link), link, link.replace("nuoroda", "nežinoma")]))
+    log.write_text("\n".join([mask_link_tokens(link), link, link.replace("nuoroda", "nežinoma")]))
     found = list(logs.leaks([tmp_path], logs.emailed))
     log.unlink()  # The real check at the end of the test run must not find this file.
     assert [line.split(":")[1] for line in found] == ["2", "3"]
@@ -276,7 +278,7 @@ def test_neither_the_portals_log_nor_its_error_reports_hold_a_token(settings):
 
     # The default integrations would patch Django for all later tests.
     client = sentry_sdk.Client(
-        "http://key@127.0.0.1/1", before_send=masked_event, transport=Kept, default_integrations=False
+        "http://key@127.0.0.1/1", before_send=mask_sentry_event, transport=Kept, default_integrations=False
     )
     request: dict[str, object] = {
         "url": f"http://testserver{address}",

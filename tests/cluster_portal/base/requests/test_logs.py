@@ -10,7 +10,7 @@ import pytest
 from django.conf import settings
 from django.utils.module_loading import import_string
 
-from cluster_portal.base.requests.logs import begin_request
+from cluster_portal.base.requests.logs import set_request_id
 from cluster_portal.mail.tasks import deliver
 from tests.support.processes import Worker, eventually
 
@@ -45,7 +45,7 @@ def test_what_a_worker_logs_has_the_id_of_the_request_that_has_caused_it(tmp_pat
     log = tmp_path / "worker.log"
     worker = Worker(log, "smtp://127.0.0.1:1", beat=False)
     try:
-        copy_context().run(lambda: (begin_request("of-the-visitor"), deliver.delay()))
+        copy_context().run(lambda: (set_request_id("of-the-visitor"), deliver.delay()))
         eventually(lambda: re.search(r"INFO celery\.app\.trace of-the-visitor Task \S+ succeeded", log.read_text()))
     finally:
         worker.stop()

@@ -13,8 +13,14 @@ from hypothesis import example, given
 from hypothesis import strategies as st
 
 from applications.models import Application
-from cluster_portal.base.required import required
-from cluster_portal.base.text.cleaning import CleanTextMiddleware, clean_address, clean_line, clean_text, clean_website
+from cluster_portal.base.required import require_not_none
+from cluster_portal.base.text.cleaning import (
+    CleanTextMiddleware,
+    clean_email_address,
+    clean_line,
+    clean_text,
+    clean_website,
+)
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import Area, Member, Representative, User
@@ -81,7 +87,7 @@ def test_line_ends_of_another_kind_are_lines():
 @example(" \u200b ")
 @example("\r\u200b\n")
 def test_what_is_clean_stays_as_it_is(text):
-    for clean in (clean_line, clean_text, clean_address, clean_website):
+    for clean in (clean_line, clean_text, clean_email_address, clean_website):
         assert clean(clean(text)) == clean(text) == unicodedata.normalize("NFC", clean(text))
     assert "\n" not in clean_line(text)
 
@@ -100,7 +106,7 @@ def test_what_is_clean_stays_as_it_is(text):
     ],
 )
 def test_an_address_has_one_form(typed, kept):
-    assert clean_address(typed) == kept
+    assert clean_email_address(typed) == kept
 
 
 def test_a_request_is_cleaned_but_for_its_passwords():
@@ -221,7 +227,7 @@ def test_a_pasted_company_code_is_read(client, applicant, code):
 def test_the_desk_takes_the_same_care(client, coordinator):
     client.force_login(coordinator)
     member = factories.member("Alfa")
-    area = required(Area.objects.first())
+    area = require_not_none(Area.objects.first())
     page = f"/admin/members/area/{area.pk}/change/"
     form = client.get(page).context["adminform"].form
     data = {name: form[name].value() for name in form.fields}

@@ -8,10 +8,10 @@ from bs4 import BeautifulSoup
 
 from cluster_portal.base.forms.editor import SIMPLE
 from cluster_portal.base.text.converting import FullConverter, SimpleConverter, UnfitHtml
-from cluster_portal.base.text.plain import beginning
+from cluster_portal.base.text.plain import opening_excerpt
 from cluster_portal.mail.editor import WORDING
 from cluster_portal.mail.kinds import KINDS
-from cluster_portal.mail.words import Words, default_words, example
+from cluster_portal.mail.words import Words, default_wording, render_example_email
 from news.text import FULL
 from tests.support.text_meanings import as_read
 
@@ -116,7 +116,7 @@ def test_random_texts_keep_their_words_and_structure(profile):
     for seed in range(200):
         writer = Writer(seed, is_full=profile is FULL)
         html = writer.some(writer.block)
-        markdown = profile.submitted({"text_html": html}, "text")
+        markdown = profile.submitted_markdown({"text_html": html}, "text")
         assert reading(profile.as_html(markdown)) == reading(html), f"{seed}\n{html}\n{markdown}"
 
 
@@ -170,7 +170,7 @@ def test_html_that_the_editor_would_not_send_is_not_parsed(html):
 
 def test_the_words_of_a_refused_text_keep_their_meaning():
     html = "<p><s>12</s>10<sup>6</sup></p><table><tr><td><p>A</p></td><td><p></p></td><td><p>60</p></td></tr></table>"
-    assert SimpleConverter().unformatted(html) == "10^(6)\n\nA | – | 60"
+    assert SimpleConverter().html_to_plain_paragraphs(html) == "10^(6)\n\nA | – | 60"
 
 
 @pytest.mark.parametrize(
@@ -200,19 +200,23 @@ def test_a_simple_text_takes_no_formatting_that_it_could_not_show():
 @pytest.mark.slow
 def test_every_default_email_is_the_same_after_a_pass_through_the_editor(db):
     for kind in KINDS.values():
-        words = default_words(kind, "lt")
+        words = default_wording(kind, "lt")
         # The editor wraps the text of a list item in a paragraph.
         html = WORDING.as_html(words.text).replace("<li>", "<li><p>").replace("</li>", "</p></li>")
-        edited = words._replace(text=WORDING.submitted({"text_html": html}, "text"))
-        assert example(kind, "lt", edited)["html"] == example(kind, "lt", words)["html"], kind.template
+        edited = words._replace(text=WORDING.submitted_markdown({"text_html": html}, "text"))
+        assert render_example_email(kind, "lt", edited)["html"] == render_example_email(kind, "lt", words)["html"], (
+            kind.template
+        )
 
 
 def test_signs_that_are_typed_at_the_start_of_a_paragraph_stay_text_in_an_email(db):
     kind = KINDS["news/emails/news_post"]
-    text = WORDING.submitted({"text_html": "<p>&gt; 5</p><p># 6</p><p>2027. gegužė</p>"}, "text")
-    html = example(kind, "lt", Words("Tema", text))["html"]
+    text = WORDING.submitted_markdown({"text_html": "<p>&gt; 5</p><p># 6</p><p>2027. gegužė</p>"}, "text")
+    html = render_example_email(kind, "lt", Words("Tema", text))["html"]
     assert {"> 5", "# 6", "2027. gegužė"} <= {" ".join(line.split()) for line in as_read(html).splitlines()}
 
 
 def test_the_beginning_of_a_text_keeps_its_lines_and_cells_apart():
-    assert beginning("<p>a<br><strong>b</strong>c</p><table><tr><td>d</td><td>e</td></tr></table>") == "a bc; d | e"
+    assert (
+        opening_excerpt("<p>a<br><strong>b</strong>c</p><table><tr><td>d</td><td>e</td></tr></table>") == "a bc; d | e"
+    )

@@ -11,8 +11,8 @@ from PIL import Image, ImageDraw
 from cluster_portal.base.text import plain, rendering
 from cluster_portal.base.text.cleaning import CleanTextMiddleware
 from cluster_portal.base.text.shortening import shorten, word_start
-from cluster_portal.reports.glyphs import settable
-from members.directory.social_image import first_lines, font
+from cluster_portal.reports.glyphs import prepare_for_typst
+from members.directory.social_image import load_font, wrap_and_truncate
 from news import text
 from news.mail import email_text
 from tests.support.text_meanings import as_read, each_meaning
@@ -72,9 +72,14 @@ from tests.support.text_meanings import as_read, each_meaning
     ],
 )
 def test_a_card_and_a_plain_email_read_like_the_page(typed, expected):
-    html = text.as_html(typed)
-    assert plain.beginning(html) == expected
-    assert plain.on_one_line(plain.for_email(email_text.as_html(html, "https://example.org/"))) == expected
+    html = text.markdown_to_html(typed)
+    assert plain.opening_excerpt(html) == expected
+    assert (
+        plain.join_into_one_line(
+            plain.html_to_email_text(email_text.simplify_html_for_email(html, "https://example.org/"))
+        )
+        == expected
+    )
 
 
 TAGS = [
@@ -104,7 +109,7 @@ TAGS = [
 @given(st.lists(st.sampled_from(["1", "\n\n", *(f"<{slash}{tag}>" for tag in TAGS for slash in ("", "/"))])))
 def test_no_typed_html_breaks_the_plain_text(parts):
     typed = "Pradžia\n\n" + "".join(parts).replace("<a>", "<a style='vertical-align:sub'>")
-    assert plain.beginning(text.as_html(typed)).startswith("Pradžia")
+    assert plain.opening_excerpt(text.markdown_to_html(typed)).startswith("Pradžia")
 
 
 @pytest.mark.parametrize("typed", ["1. a\n3. b\n7. c", "1. a\n1. b", "Kaina ~~120~~ 90, 2*3*4"])
@@ -114,7 +119,7 @@ def test_both_parts_of_a_typed_email_read_alike(typed):
 
 @each_meaning
 def test_the_fonts_of_a_pdf_keep_the_meaning(meaning):
-    assert meaning.faults_in(settable(plain.as_lines(text.as_html(meaning.html)))) == []
+    assert meaning.faults_in(prepare_for_typst(plain.html_to_text_lines(text.markdown_to_html(meaning.html)))) == []
 
 
 @pytest.mark.parametrize(
@@ -128,7 +133,7 @@ def test_a_number_is_quoted_whole_or_not_at_all(whole):
 
 def test_the_picture_of_a_link_preview_cuts_no_number():
     draw = ImageDraw.Draw(Image.new("RGB", (1, 1)))
-    lines = first_lines(draw, "10⁻³ bar " + "12 500 000 Eur " * 20, font("Regular", 38))
+    lines = wrap_and_truncate(draw, "10⁻³ bar " + "12 500 000 Eur " * 20, load_font("Regular", 38))
     assert len(lines) == 3
     assert re.fullmatch(r"10\^\(−3\) bar( 12 500 000 Eur)+…", " ".join(lines))
 
@@ -153,13 +158,13 @@ def test_no_style_clips_the_lines_of_a_text():
 
 @pytest.mark.parametrize("typed", ["- Kaina 100\n   + 21 %\n   >5 mm", "2026. 05. 12. Kava\n2026. 05. 13. Pietūs"])
 def test_a_line_that_only_looks_like_markup_stays_a_line(typed):
-    assert plain.as_lines(text.as_html(typed)) == typed
+    assert plain.html_to_text_lines(text.markdown_to_html(typed)) == typed
 
 
 def test_both_parts_of_a_typed_email_keep_the_columns_of_a_spreadsheet():
     typed = "Markė\tStoris\tKaina\nS355\t\t950\n\t3\t870"
     for read in (as_read(rendering.as_html(typed)), rendering.as_text(typed)):
-        assert plain.on_one_line(read) == "Markė | Storis | Kaina; S355 | – | 950; – | 3 | 870"
+        assert plain.join_into_one_line(read) == "Markė | Storis | Kaina; S355 | – | 950; – | 3 | 870"
 
 
 @pytest.mark.parametrize(
@@ -201,7 +206,10 @@ def test_both_parts_of_a_typed_email_keep_the_columns_of_a_spreadsheet():
 def test_rows_pasted_without_scripts_keep_their_columns_and_gain_none(rf, pasted, expected):
     request = rf.post("/", {"body": pasted})
     CleanTextMiddleware(lambda request: None)(request)
-    assert plain.beginning(text.as_html(text.FULL.submitted(request.POST, "body").strip())) == expected
+    assert (
+        plain.opening_excerpt(text.markdown_to_html(text.FULL.submitted_markdown(request.POST, "body").strip()))
+        == expected
+    )
 
 
 def test_a_field_without_an_editor_gains_no_dash(rf):

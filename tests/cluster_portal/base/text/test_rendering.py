@@ -17,7 +17,7 @@ WORD = (
 )
 
 
-@pytest.mark.parametrize("made", [as_html, message, text.as_html])
+@pytest.mark.parametrize("made", [as_html, message, text.markdown_to_html])
 def test_what_word_copies_has_its_paragraphs_and_lists(made):
     assert (
         made(WORD).replace("\n", "") == "<p>Kvietimas į parodą<br>Laukiame ir Jūsų.</p><p>Trys"
@@ -27,7 +27,7 @@ def test_what_word_copies_has_its_paragraphs_and_lists(made):
 
 
 def test_lines_that_ended_for_want_of_room_are_one_paragraph():
-    assert text.as_html(WRAPPED) == f"<p>{WRAPPED}</p>"
+    assert text.markdown_to_html(WRAPPED) == f"<p>{WRAPPED}</p>"
 
 
 @pytest.mark.parametrize(

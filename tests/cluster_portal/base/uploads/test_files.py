@@ -9,7 +9,7 @@ from django.core.files.storage import default_storage, storages
 from django.db import IntegrityError, transaction
 
 from applications.models import Attachment
-from cluster_portal.base.required import required
+from cluster_portal.base.required import require_not_none
 from members.models import Member
 from members.privacy.erasure import anonymise
 from tests.support import factories
@@ -93,7 +93,7 @@ def test_attachments_go_with_their_rows_at_erasure_too(applicant):
     attachment = Attachment(application=draft, name="a.pdf", content_type="application/pdf", size=1)
     attachment.file.save("a.pdf", ContentFile(b"1"))
     storage = attachment.file.storage
-    name = required(attachment.file.name)
+    name = require_not_none(attachment.file.name)
     with transaction.atomic():
         anonymise(applicant)
         transaction.set_rollback(True)

@@ -13,8 +13,8 @@ from PIL import Image, ImageDraw, ImageFont, ImageStat
 from cluster_portal.base.templatetags.photos import light
 from cluster_portal.base.uploads.light_copies import LOGO_BYTES
 from cluster_portal.base.uploads.photos import LARGE_BYTES, QUALITY, SMALL_BYTES, resize_photo
-from cluster_portal.base.uploads.reencoding import encoded, webp_within
-from members.organisation.logo import small_png
+from cluster_portal.base.uploads.reencoding import encode_picture, encode_webp_within_size
+from members.organisation.logo import resize_to_png
 from tests.support import photographs
 
 
@@ -38,20 +38,20 @@ def test_the_only_file_of_a_small_picture_of_text_is_not_blurred():
     programme = Image.new("L", (700, 700), "white")
     lines = ["".join(random.choices(ascii_lowercase + " ", k=110)) for _ in range(40)]
     ImageDraw.Draw(programme).text((0, 0), "\n".join(lines), font=ImageFont.load_default(13))
-    large, _small = resize_photo(SimpleUploadedFile("programme.png", encoded(programme, "PNG")))
+    large, _small = resize_photo(SimpleUploadedFile("programme.png", encode_picture(programme, "PNG")))
     contrast = ImageStat.Stat(Image.open(large).convert("L")).stddev[0]
     assert contrast > 0.9 * ImageStat.Stat(programme).stddev[0]
 
 
 def test_a_light_picture_keeps_its_quality_and_even_pure_noise_is_made_to_fit():
     plain = Image.linear_gradient("L")
-    assert webp_within(plain, SMALL_BYTES, QUALITY) == encoded(plain, "WEBP", quality=QUALITY)
+    assert encode_webp_within_size(plain, SMALL_BYTES, QUALITY) == encode_picture(plain, "WEBP", quality=QUALITY)
     noise = Image.frombytes("RGB", (360, 360), Random(0).randbytes(360 * 360 * 3))
-    assert len(webp_within(noise, SMALL_BYTES // 4, QUALITY)) <= SMALL_BYTES // 4
+    assert len(encode_webp_within_size(noise, SMALL_BYTES // 4, QUALITY)) <= SMALL_BYTES // 4
 
 
 def test_a_heavy_small_copy_of_an_earlier_release_is_served_within_the_bytes_of_a_new_one(client):
-    heavy = encoded(Image.open(photographs.photograph(size=(720, 540))), "WEBP", quality=QUALITY)
+    heavy = encode_picture(Image.open(photographs.photograph(size=(720, 540))), "WEBP", quality=QUALITY)
     name = default_storage.save("site/earlier-1440x1080-small.webp", ContentFile(heavy))
     served = client.get(f"/media/{name}").getvalue()
     assert len(served) <= SMALL_BYTES < len(heavy)
@@ -59,7 +59,7 @@ def test_a_heavy_small_copy_of_an_earlier_release_is_served_within_the_bytes_of_
 
 
 def test_a_logo_has_a_light_copy_for_as_long_as_it_is_stored(client, db):
-    logo = small_png(photographs.logo())
+    logo = resize_to_png(photographs.logo())
     name = default_storage.save(f"logos/{logo.name}", logo)
     url = f"/media/{name}"
     copy = client.get(light(url))

@@ -12,7 +12,7 @@ from django.core.exceptions import ValidationError
 from PIL import Image, ImageCms
 
 from cluster_portal.base.uploads import pictures, sandbox
-from cluster_portal.base.uploads.reencoding import SRGB, opened, read_picture, redrawn
+from cluster_portal.base.uploads.reencoding import SRGB, open_and_orient_picture, read_picture, reencode_picture
 from tests.support.malformed_files import png, png_of
 from tests.support.paths import CASES
 from tests.support.uploads import encoded
@@ -21,7 +21,7 @@ MEGABYTE = 1024**2
 
 
 def small_png(content: bytes) -> bytes:
-    return redrawn(content, 480, MEGABYTE)
+    return reencode_picture(content, 480, MEGABYTE)
 
 
 def points(picture: Image.Image) -> list[tuple[int, ...]]:
@@ -98,7 +98,7 @@ def test_colours_of_print_look_as_browsers_show_them():
     for colour, cmyk in (((255, 255, 255), (0, 0, 0, 0)), ((0, 0, 0), (0, 0, 0, 255)), ((255, 0, 0), (0, 255, 255, 0))):
         content = encoded(Image.new("CMYK", (8, 8), cmyk), "JPEG", quality=95)
         assert near(read_picture(content)[0], colour)
-        kept = redrawn(content, 0, MEGABYTE)
+        kept = reencode_picture(content, 0, MEGABYTE)
         assert Image.open(io.BytesIO(kept)).mode == "RGB"
         assert near(Image.open(io.BytesIO(kept)), colour)
 
@@ -121,7 +121,7 @@ def test_a_profile_of_colours_is_followed_and_left_out(mode):
     read, _format = read_picture(content)
     assert near(read, (10, 20, 250))
     assert "icc_profile" not in Image.open(io.BytesIO(small_png(content))).info
-    kept = redrawn(content, 0, MEGABYTE)
+    kept = reencode_picture(content, 0, MEGABYTE)
     assert near(Image.open(io.BytesIO(kept)), (10, 20, 250))
 
 
@@ -139,7 +139,7 @@ def test_of_an_animated_picture_the_first_frame_is_taken():
         assert getattr(moving, "n_frames", 1) == 2
     logo = Image.open(io.BytesIO(small_png(content)))
     assert (points(logo), getattr(logo, "n_frames", 1)) == (first, 1)
-    kept = Image.open(io.BytesIO(redrawn(content, 0, MEGABYTE)))
+    kept = Image.open(io.BytesIO(reencode_picture(content, 0, MEGABYTE)))
     assert (kept.format, points(kept), getattr(kept, "n_frames", 1)) == ("PNG", first, 1)
 
 
@@ -162,12 +162,12 @@ REFUSED = {
 def test_a_picture_that_would_take_much_memory_is_refused(what):
     content, code = REFUSED[what]
     with pytest.raises(ValidationError) as refusal:
-        pictures.redrawn(content(), MEGABYTE)
+        pictures.reencode_in_sandbox(content(), MEGABYTE)
     assert refusal.value.code == code
 
 
 def test_the_refusal_names_the_largest_size_of_that_shape():
-    [words] = pictures.too_large(8660, 5774, 16_000_000).messages
+    [words] = pictures.too_many_pixels_error(8660, 5774, 16_000_000).messages
     assert "8660 × 5774" in words
     assert "4898 × 3266" in words
     assert 15_900_000 < 4898 * 3266 <= 16_000_000
@@ -182,7 +182,7 @@ def test_the_largest_pictures_that_are_taken_fit_into_the_memory_of_their_reader
         (encoded(largest, "WEBP", method=0, icc_profile=profile), 480, (480, 480)),
         (encoded(Image.new("RGB", (9248, 6936)), "JPEG", progressive=True, subsampling=0), 0, (4624, 3468)),
     ):
-        assert Image.open(io.BytesIO(pictures.redrawn(content, MEGABYTE, side))).size == size
+        assert Image.open(io.BytesIO(pictures.reencode_in_sandbox(content, MEGABYTE, side))).size == size
 
 
 def test_a_photo_of_200_megapixels_comes_in_a_quarter_of_its_width_and_height(monkeypatch):
@@ -190,7 +190,7 @@ def test_a_photo_of_200_megapixels_comes_in_a_quarter_of_its_width_and_height(mo
     small = encoded(Image.new("L", (8, 8)), "JPEG")
     size = small.index(b"\xff\xc0") + 5  # This is the offset of the frame's height and width.
     content = small[:size] + struct.pack(">HH", 12288, 16384) + small[size + 4 :]
-    assert opened(content, 0)[0].size == (4096, 3072)
+    assert open_and_orient_picture(content, 0)[0].size == (4096, 3072)
 
 
 @pytest.mark.parametrize(
@@ -200,17 +200,17 @@ def test_a_logo_that_would_not_be_seen_on_white_is_refused(ground, letters, is_t
     logo = Image.new("RGBA", (60, 20), ground)
     logo.paste(letters, (10, 5, 50, 15))
     if is_taken:
-        assert pictures.redrawn(encoded(logo), MEGABYTE, 480)
+        assert pictures.reencode_in_sandbox(encoded(logo), MEGABYTE, 480)
     else:
         with pytest.raises(ValidationError, match="logotipo beveik nesimato"):
-            pictures.redrawn(encoded(logo), MEGABYTE, 480)
+            pictures.reencode_in_sandbox(encoded(logo), MEGABYTE, 480)
 
 
 def test_a_picture_that_grows_as_it_is_encoded_again_is_made_to_fit():
     noise = Image.effect_noise((600, 400), 90).quantize(8)
     content = encoded(noise)
     most = len(content)
-    kept = pictures.redrawn(content, most)
+    kept = pictures.reencode_in_sandbox(content, most)
     picture = Image.open(io.BytesIO(kept))
     assert most / 4 < len(kept) <= most < len(encoded(noise.convert("RGB")))
     assert picture.width / picture.height == pytest.approx(1.5, abs=0.02)
@@ -220,8 +220,8 @@ def test_files_are_read_one_at_a_time_and_one_more_may_wait():
     """Reading many at once would use up all memory and every thread of the web server."""
     content = encoded(PALETTE)
     with ThreadPoolExecutor() as others:
-        with sandbox.READERS.slot():
-            sent = [others.submit(pictures.redrawn, content, MEGABYTE) for _number in range(4)]
+        with sandbox.READERS.occupy_slot():
+            sent = [others.submit(pictures.reencode_in_sandbox, content, MEGABYTE) for _number in range(4)]
             refused = [future.exception() for future in islice(as_completed(sent), 3)]
             assert [getattr(error, "code", "") for error in refused] == ["busy"] * 3
         assert [future.exception() for future in sent].count(None) == 1
@@ -237,6 +237,6 @@ def test_what_reads_a_file_has_neither_much_memory_nor_the_portals_secrets_and_w
         "import cluster_portal",
     ):
         program.write_text(f"import os\nos.chdir({str(tmp_path)!r})\n{attack}\n")
-        assert sandbox.read_by(str(program), b"").returncode != 0, attack
+        assert sandbox.run_in_sandbox(str(program), b"").returncode != 0, attack
     program.write_text("import sys\nsys.stdout.write(sys.stdin.read())")
-    assert sandbox.read_by(str(program), b"Alfa").stdout == b"Alfa"
+    assert sandbox.run_in_sandbox(str(program), b"Alfa").stdout == b"Alfa"

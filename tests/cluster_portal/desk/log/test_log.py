@@ -16,7 +16,7 @@ from cluster_portal.desk.log import reading, trails
 from cluster_portal.desk.models import Note
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.mail.models import OutgoingMail, Wording
-from members.certificates import issue, revoke
+from members.certificates import issue_certificate, revoke_certificate
 from members.models import LogIn, Member, Tag, User
 from members.privacy.erasure import anonymise
 from news.models import Post
@@ -63,7 +63,7 @@ def everything(coordinator: User) -> Application:
     """Create an entry of every kind that the log shows, and return the application."""
     founders = factories.founders()
     application = factories.in_status("admitted", factories.person(), coordinator, founders)
-    revoke(issue(founders[0], coordinator), coordinator)
+    revoke_certificate(issue_certificate(founders[0], coordinator), coordinator)
     LogIn.objects.create(user=coordinator, client="127.0.0.1", means="password")
     Tag.objects.create(name_lt="lazeriai")
     Wording.objects.create(template="applications/emails/please_vote", language="lt", subject="A", text="A")

@@ -21,7 +21,7 @@ from django.db import connection
 from django.db.migrations.recorder import MigrationRecorder
 from django.utils import timezone
 
-from cluster_portal.base.database import as_owner, connected_with
+from cluster_portal.base.database import connect_as_table_owner, override_connection_settings
 from cluster_portal.operations.backup import archive, files, making
 from cluster_portal.operations.checks import record
 from cluster_portal.operations.checks.finding import State
@@ -44,13 +44,13 @@ def test_a_restored_portal_has_all_that_was_backed_up(portal):
 
 def test_a_backup_from_after_a_rollback_is_fit_for_the_version_that_made_it(portal):
     """After a rollback, the database still records a migration of the newer version."""
-    with as_owner():
+    with connect_as_table_owner():
         MigrationRecorder(connection).record_applied("news", "9999_newer")
-    with archive.opened(portal.back_up()) as opened:
-        migrations = archive.checked(opened).migrations
+    with archive.open_archive_for_reading(portal.back_up()) as opened:
+        migrations = archive.verify_archive(opened).migrations
     assert "news.0001_initial" in migrations
     assert "news.9999_newer" not in migrations
-    with as_owner():
+    with connect_as_table_owner():
         MigrationRecorder(connection).record_unapplied("news", "9999_newer")
 
 
@@ -69,8 +69,11 @@ def test_a_cut_archive_is_refused(portal, tmp_path):
     cut = tmp_path / "cut.tar"
     for tenth in range(10):
         cut.write_bytes(whole[: len(whole) * tenth // 10])
-        with archive.opened(cut) as opened, pytest.raises(CommandError, match="cut short or was changed"):
-            archive.checked(opened)
+        with (
+            archive.open_archive_for_reading(cut) as opened,
+            pytest.raises(CommandError, match="cut short or was changed"),
+        ):
+            archive.verify_archive(opened)
     assert "cut short or was changed, at database.dump" in refusal(portal, cut, "--replace")
 
 
@@ -82,18 +85,25 @@ def test_a_changed_archive_is_refused_by_the_name_of_the_part(portal, tmp_path):
     assert len(parts) == 5  # Three of the parts are a logo, an attachment and a scan.
     for name, offset in parts.items():
         changed.write_bytes(whole[:offset] + bytes([whole[offset] ^ 1]) + whole[offset + 1 :])
-        with archive.opened(changed) as opened, pytest.raises(CommandError, match=f"was changed, at {name}:"):
-            archive.checked(opened)
+        with (
+            archive.open_archive_for_reading(changed) as opened,
+            pytest.raises(CommandError, match=f"was changed, at {name}:"),
+        ):
+            archive.verify_archive(opened)
 
 
 def saying(path: Path, copy: Path, **words) -> Path:
     """Copy the archive to `copy`, overriding the manifest entries given in `words`."""
-    with archive.opened(path) as opened, copy.open("wb") as target, archive.written_to(target) as written:
-        for part, content in archive.parts(opened):
+    with (
+        archive.open_archive_for_reading(path) as opened,
+        copy.open("wb") as target,
+        archive.open_archive_for_writing(target) as written,
+    ):
+        for part, content in archive.iter_archive_files(opened):
             if part.name == archive.MANIFEST:
                 said = json.loads(content.read())
                 del said["parts"]
-                written.finish(**said | words)
+                written.write_manifest(**said | words)
             else:
                 written.add(part.name, BytesIO(content.read()))
     return copy
@@ -146,14 +156,14 @@ def test_people_may_change_files_during_a_backup(portal, monkeypatch):
     gone, stays, lost = (factories.member(name) for name in ("Išeina", "Lieka", "Dingsta"))
     for member in (gone, stays, lost):
         member.logo.save(f"{member.slug}.png", ContentFile(member.slug.encode()))
-    files.uploads().delete(f"media/{lost.logo.name}")
+    files.upload_storages().delete(f"media/{lost.logo.name}")
     read = files.Uploads.read
     database = connection.settings_dict["NAME"]
 
     def change() -> None:
         """Change the files on another connection while the backup reads its first file."""
         monkeypatch.setattr(files.Uploads, "read", read)
-        with connected_with(NAME=database):
+        with override_connection_settings(NAME=database):
             Member.objects.get(pk=gone.pk).logo.delete()
             Member.objects.get(pk=stays.pk).logo.save("new.png", ContentFile(b"new"))
 
@@ -163,11 +173,11 @@ def test_people_may_change_files_during_a_backup(portal, monkeypatch):
         return read(uploads, path)
 
     monkeypatch.setattr(files.Uploads, "read", read_first)
-    backup, missing = making.make(portal.folder / "backups")
-    with archive.opened(Path(backup.path)) as opened:
-        there = archive.checked(opened).parts.keys()
+    backup, missing = making.make_backup_and_prune(portal.folder / "backups")
+    with archive.open_archive_for_reading(Path(backup.path)) as opened:
+        there = archive.verify_archive(opened).parts.keys()
     assert missing == {f"media/{lost.logo.name}"}
-    assert files.named_files() - there == missing
+    assert files.referenced_file_paths() - there == missing
     assert "media/logos/new.png" in there
     lost.delete()
 
@@ -224,7 +234,7 @@ def test_a_backup_deletes_what_a_restore_has_replaced_a_month_ago(portal):
 
 @pytest.mark.skipif(not shutil.which("age"), reason="the program age is not installed")
 def test_an_encrypted_backup_opens_with_its_key_alone(portal, settings, tmp_path, monkeypatch):
-    with making.running(["age-keygen", "--output", str(tmp_path / "key")]):
+    with making.running_subprocess(["age-keygen", "--output", str(tmp_path / "key")]):
         pass
     settings.BACKUP_AGE_RECIPIENT = (tmp_path / "key").read_text().split("public key: ")[1].split()[0]
     beside = Mock(side_effect=TemporaryFile)
@@ -233,11 +243,11 @@ def test_an_encrypted_backup_opens_with_its_key_alone(portal, settings, tmp_path
     assert encrypted.name.endswith(".tar.age")
     assert call(dir=encrypted.parent) not in beside.mock_calls  # The backup folder may be on another machine.
     assert "--identity" in refusal(portal, encrypted, "--replace")
-    with making.running(["age-keygen", "--output", str(tmp_path / "other")]):
+    with making.running_subprocess(["age-keygen", "--output", str(tmp_path / "other")]):
         pass
     assert "no identity matched" in refusal(portal, encrypted, "--replace", "--identity", str(tmp_path / "other"))
-    with archive.opened(encrypted, str(tmp_path / "key")) as opened:
-        assert archive.checked(opened).rows["members_member"] == Member.objects.count()
+    with archive.open_archive_for_reading(encrypted, str(tmp_path / "key")) as opened:
+        assert archive.verify_archive(opened).rows["members_member"] == Member.objects.count()
 
 
 def test_seven_days_and_four_weeks_are_kept(tmp_path):
@@ -246,7 +256,7 @@ def test_seven_days_and_four_weeks_are_kept(tmp_path):
     for moment in made:
         (tmp_path / f"{moment:{making.NAME}}").touch()
     (tmp_path / "portal-2027-04-20-120000.tar.kept").touch()  # Someone renamed this backup to keep it.
-    for old in making.superseded(tmp_path, now):
+    for old in making.expired_backups(tmp_path, now):
         old.unlink()
     kept = sorted((path.name[7:20] for path in tmp_path.iterdir()), reverse=True)
     assert kept == [

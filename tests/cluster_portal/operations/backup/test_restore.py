@@ -19,14 +19,14 @@ from django.utils import timezone
 
 from applications import tasks
 from applications.models import Status
-from cluster_portal.base.database import connected_with
-from cluster_portal.base.required import required
-from cluster_portal.base.restored import mark_as_copy, restored_copy
+from cluster_portal.base.database import override_connection_settings
+from cluster_portal.base.required import require_not_none
+from cluster_portal.base.restored import mark_database_as_restored, restored_copy
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.mail.tasks import deliver
 from cluster_portal.operations import heartbeats
-from cluster_portal.operations.backup.restoring import create_beside
+from cluster_portal.operations.backup.restoring import create_empty_database
 from cluster_portal.operations.models import Heartbeat
 from tests.support import factories
 from tests.support.markup import markup
@@ -164,13 +164,13 @@ def test_a_drill_never_resumes(portal):
     call_command("restore", portal.archive, "--replace", "--drill")
     with pytest.raises(CommandError, match="never resumes"):
         call_command("resume", "--yes")
-    assert required(restored_copy()).is_drill
+    assert require_not_none(restored_copy()).is_drill
 
 
 def test_the_doctor_does_not_take_the_backups_age_for_processes_that_stand_still(portal):
     Heartbeat.objects.create(process="beat", seen_at=timezone.now() - timedelta(hours=1))
     call_command("restore", portal.back_up(), "--replace")
-    assert heartbeats.ages()["beat"] < heartbeats.STANDS_STILL
+    assert heartbeats.heartbeat_ages()["beat"] < heartbeats.STANDS_STILL
 
 
 def test_a_portal_that_has_stood_still_since_its_backup_goes_on_at_once(portal):
@@ -180,12 +180,12 @@ def test_a_portal_that_has_stood_still_since_its_backup_goes_on_at_once(portal):
 
 def test_people_are_told_of_a_restored_portal(client, coordinator):
     """The desk says what to do, and the log-in page says that no code will be sent."""
-    mark_as_copy(timezone.now(), is_drill=False)
+    mark_database_as_restored(timezone.now(), is_drill=False)
     codes = reverse("account_request_login_code")
     assert "ką tik atkurtas iš atsarginės kopijos. Prisijunkite slaptažodžiu" in markup(client.get(codes))
     client.force_login(coordinator)
     assert "komandą „portal resume“" in client.get("/admin/").content.decode()
-    mark_as_copy(timezone.now(), is_drill=True)
+    mark_database_as_restored(timezone.now(), is_drill=True)
     assert "Tai bandomoji kopija" in client.get("/admin/").content.decode()
     own_page = client.get(reverse("account_email")).content.decode()
     assert ("ji niekada nesiunčia el. laiškų" in own_page, "Prisijunkite" in own_page) == (True, False)
@@ -199,8 +199,8 @@ def test_a_restored_database_knows_the_letters_that_the_present_one_knows(portal
     options = "LOCALE_PROVIDER builtin BUILTIN_LOCALE 'C.UTF-8' LC_COLLATE 'C' LC_CTYPE 'C'"
     on_server(f'CREATE DATABASE "{present}" TEMPLATE template0 {options}')
     superuser = urlsplit(os.environ["DATABASE_URL"]).username
-    with connected_with(NAME=present, USER=superuser):
-        create_beside(f"{present}_restoring")
-        with connected_with(NAME=f"{present}_restoring"), connection.cursor() as cursor:
+    with override_connection_settings(NAME=present, USER=superuser):
+        create_empty_database(f"{present}_restoring")
+        with override_connection_settings(NAME=f"{present}_restoring"), connection.cursor() as cursor:
             cursor.execute("SELECT lower('ŠIAULIAI')")
             assert cursor.fetchone() == ("šiauliai",)

@@ -15,9 +15,9 @@ from django.db.migrations.recorder import MigrationRecorder
 from django.utils import timezone
 from redis import Redis
 
-from cluster_portal.base.required import required
-from cluster_portal.base.restored import mark_as_copy
-from cluster_portal.base.uploads.storages import file_storage
+from cluster_portal.base.required import require_not_none
+from cluster_portal.base.restored import mark_database_as_restored
+from cluster_portal.base.uploads.storages import storage_settings
 from cluster_portal.local_services.folder import ROOT
 from cluster_portal.mail.models import OutgoingMail, Stoppage
 from cluster_portal.operations.checks import configuration, database, services, work
@@ -140,7 +140,7 @@ def test_a_bucket_that_keeps_no_file_is_named(settings, tmp_path):
     with s3_bucket() as url:
         for url_of, is_kept in ((url, True), (url.replace("/portal", "/another"), False)):
             settings.STORAGE_URL = url_of
-            settings.STORAGES = {"private": file_storage(url_of, tmp_path / "private")}
+            settings.STORAGES = {"private": storage_settings(url_of, tmp_path / "private")}
             assert (services.bucket().state == State.OK) == is_kept
     assert is_named(services.bucket(), State.FAULT, "keeps no file")
 
@@ -197,7 +197,7 @@ def test_taken_connections_and_missing_migrations_are_named(monkeypatch):
     assert (database.connections().state, database.migrations().state) == (State.OK, State.OK)
     monkeypatch.setattr(database, "MAX_CONNECTION_SHARE", 0)
     assert is_named(database.connections(), State.WARNING, "connections are taken")
-    required(MigrationRecorder.Migration.objects.filter(app="operations").last()).delete()
+    require_not_none(MigrationRecorder.Migration.objects.filter(app="operations").last()).delete()
     assert is_named(database.migrations(), State.FAULT, "the first is operations")
 
 
@@ -217,11 +217,11 @@ def test_a_restored_portal_that_nobody_has_resumed_is_named_and_not_what_stands_
     queued(due_at=timezone.now() - timedelta(days=3))
     assert work.restored().state == State.OK
     assert [check().state for check in (work.beat, work.worker, work.mail)] == [State.FAULT] * 3
-    mark_as_copy(timezone.now(), is_drill=False)
+    mark_database_as_restored(timezone.now(), is_drill=False)
     assert is_named(work.restored(), State.WARNING, "no email leaves")
     assert "portal resume" in work.restored().remedy
     assert [check().state for check in (work.beat, work.worker, work.mail)] == [State.OK] * 3
-    mark_as_copy(timezone.now(), is_drill=True)
+    mark_database_as_restored(timezone.now(), is_drill=True)
     assert work.restored().state == State.OK
 
 

@@ -51,4 +51,4 @@ def test_who_is_writing_is_not_made_to_wait():
     outside.commit()
     outside.close()
     assert seals.seal_when_due() is True
-    assert seals.broken() == []
+    assert seals.broken_seal_times() == []

@@ -10,8 +10,8 @@ from django.utils import timezone, translation
 from applications.workflow.voting import cast_vote
 from cluster_portal.identity.models import Identity
 from cluster_portal.page_cache import generation
-from cluster_portal.pages.for_members.waiting import waiting_for
-from members.directory.partners import demand_for
+from cluster_portal.pages.for_members.waiting import to_do_items_for
+from members.directory.partners import find_potential_customers
 from members.models import Member, MemberAccessRequest, Representative, User
 from members.people.voters import create_voter
 from news.events.registering import register
@@ -70,7 +70,7 @@ def give_everything_to_do(member, author):
 
 def titles(user):
     with translation.override("en"):
-        return [item.title for item in waiting_for(user)]
+        return [item.title for item in to_do_items_for(user)]
 
 
 def page_of(client, user):
@@ -98,7 +98,7 @@ def test_each_waiting_item_is_shown_only_to_those_who_can_do_it_and_leads_to_a_p
     assert titles(representative(factories.member(), "owner")) == []
     for user in (owner, editor):
         client.force_login(user)
-        for item in waiting_for(user):
+        for item in to_do_items_for(user):
             path, _hash, anchor = item.url.partition("#")
             response = client.get(path)
             assert response.status_code == 200
@@ -164,7 +164,7 @@ def test_other_active_members_who_seek_the_most_of_the_offers_come_first_with_th
     factories.member("Vienas", seeks=["pjovimas"])
     factories.member("Kitas", seeks=["dažai"], offers=["rėmai"])
     factories.member("Sustabdytas", seeks=["rėmai"], status="suspended")
-    demand = demand_for([member], limit=2)
+    demand = find_potential_customers([member], limit=2)
     assert [(partner.member.name, partner.shared_tags) for partner in demand.partners] == [
         ("Abu", "pjovimas, rėmai"),
         ("Vienas", "pjovimas"),
@@ -176,7 +176,7 @@ def test_the_directory_lists_those_who_do_not_fit_into_the_card(client, member):
     factories.member("Beta", seeks=["rėmai"])
     factories.member("Gama", seeks=["pjovimas"])
     factories.member("Delta", seeks=["dažai"])
-    demand = demand_for([member], limit=1)
+    demand = find_potential_customers([member], limit=1)
     assert len(demand.partners) == 1
     listed = markup(client.get(demand.more_url))
     assert ["Beta" in listed, "Gama" in listed, "Delta" in listed] == [True, True, False]

@@ -6,7 +6,7 @@ from django.utils import timezone
 from lxml import html
 
 from cluster_portal.desk.permissions import DeskArea
-from cluster_portal.reports.documents import pdf
+from cluster_portal.reports.documents import render_report_pdf
 from cluster_portal.reports.glyphs import HAS_GLYPHS
 from cluster_portal.reports.introduction_text import WITH_EMPHASIS
 from cluster_portal.reports.models import INTRODUCTION_LENGTH, ReportIntroduction
@@ -32,7 +32,9 @@ def seen_on(page) -> str:
 
 
 def as_pdf(text: str) -> bytes:
-    return pdf(Report("Ataskaita", "Parengta", [], introduction=ReportIntroduction(year=2026, text_lt=text)))
+    return render_report_pdf(
+        Report("Ataskaita", "Parengta", [], introduction=ReportIntroduction(year=2026, text_lt=text))
+    )
 
 
 def test_it_is_saved_for_its_year_shown_in_both_languages_and_logged(client, coordinator, year, form_url):
@@ -77,7 +79,7 @@ def test_the_editors_formatting_reaches_the_pdf_as_structure():
         '<p><strong>Svarbu:</strong>tai <em>mūsų</em> metai!<a href="https://example.org/a">Daugiau</a></p>'
         '<ul><li><p>Pirma</p><ol start="3"><li><p>Vidinė</p></li></ol></li><li><p>Antra<br>eilutė</p></li></ul>'
     )
-    document = as_pdf(WITH_EMPHASIS.submitted({"text_html": edited}, "text"))
+    document = as_pdf(WITH_EMPHASIS.submitted_markdown({"text_html": edited}, "text"))
     assert "Svarbu:tai mūsų metai!Daugiau • Pirma 3. Vidinė • Antra eilutė" in pdf_reader.text(document)
     tags = pdf_reader.tags(document)
     assert [tags.count(tag) for tag in ("Strong", "Em", "Link", "L", "LI")] == [1, 1, 1, 2, 3]
@@ -86,7 +88,7 @@ def test_the_editors_formatting_reaches_the_pdf_as_structure():
 
 def test_signs_of_typst_and_html_stay_text():
     typed = '#panic("x") $a$ @b <c> // d /* e */ = f `g` ] <script>h</script>'
-    text = WITH_EMPHASIS.submitted({"text_html": f"<p>{typed.replace('<', '&lt;')}</p>"}, "text")
+    text = WITH_EMPHASIS.submitted_markdown({"text_html": f"<p>{typed.replace('<', '&lt;')}</p>"}, "text")
     assert typed in pdf_reader.text(as_pdf(text))
     assert "<script>" not in WITH_EMPHASIS.as_html(typed)
 

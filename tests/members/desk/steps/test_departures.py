@@ -7,7 +7,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail
-from members.desk.merging import obstacles
+from members.desk.merging import describe_merge_obstacles
 from members.models import Departure, Member, MembershipStep, Representative
 from members.tasks import end_memberships
 from tests.support import factories
@@ -165,15 +165,15 @@ def test_a_member_that_coordinates_by_then_waits_at_the_desk(client, member, peo
 def test_a_member_whose_leaving_is_confirmed_is_merged_away_once_it_has_left(client, member, people, coordinator):
     other = factories.member("Alfa plius")
     announce(client, people[0], days=30)
-    assert "pirmiausia atsakykite" in " ".join(obstacles(other, member))
+    assert "pirmiausia atsakykite" in " ".join(describe_merge_obstacles(other, member))
     day = timezone.localdate() + timedelta(days=30)
     confirm(client, coordinator, member, day)
-    assert obstacles(other, member) == [
+    assert describe_merge_obstacles(other, member) == [
         f"„Alfa“ nuo {day} išstoja iš klasterio: palikite šį įrašą arba sujunkite abu, kai bus išstojęs."
     ]
     let_the_day_come()
     end_memberships()
-    assert obstacles(other, Member.objects.get(pk=member.pk)) == []
+    assert describe_merge_obstacles(other, Member.objects.get(pk=member.pk)) == []
 
 
 def test_a_day_years_ahead_is_a_typo(client, member, people, coordinator):

@@ -12,10 +12,10 @@ from django.utils import translation
 from applications.exceptions import NotEntitled
 from applications.models import Status
 from applications.workflow import voting
-from members.desk.steps import STEPS, StepRefused, take_step
+from members.desk.steps import STEPS, StepRefused, apply_step_by_kind
 from members.models import Member
 from members.people.voters import create_voter
-from members.permissions import founder_of
+from members.permissions import founder_user_votes_for
 from tests.support import factories
 from tests.support.markup import markup
 
@@ -75,7 +75,7 @@ def test_who_is_no_founder_any_more_has_no_vote_and_what_it_cast_stays(desk, coo
     assert "Balsuotojo vaidmens neteks 1 asmuo." in question
 
     desk.post(address)
-    assert founder_of(leaving.voter) is None
+    assert founder_user_votes_for(leaving.voter) is None
     assert not leaving.representatives.exists()
     with pytest.raises(NotEntitled):
         voting.cast_vote(opened, leaving.voter, "for")
@@ -199,7 +199,7 @@ def test_of_two_who_appoint_at_once_one_comes_after_the_other(founders):
     def appoint(member: Member) -> None:
         together.wait()
         try:
-            take_step(member, "coordinate")
+            apply_step_by_kind(member, "coordinate")
         except StepRefused as refusal:
             refused.append(refusal)
         finally:

@@ -8,7 +8,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail
-from members.desk.steps import StepRefused, take_step
+from members.desk.steps import StepRefused, apply_step_by_kind
 from members.models import Member, MembershipStep, Representative
 from tests.support import factories
 
@@ -71,13 +71,13 @@ def test_nobody_is_told_where_the_coordinator_says_so(desk, alfa):
 
 def test_the_return_promises_editing_only_to_those_who_could_not_edit(desk, alfa):
     for leaves, comes_back, promised in (("suspend", "return", False), ("end", "readmit", True)):
-        take_step(alfa, leaves)
+        apply_step_by_kind(alfa, leaves)
         question = desk.get(step(alfa, comes_back)).content.decode()
         assert ("vėl gali redaguoti" in question, "vėl gaus klasterio pranešimus" in question) == (
             promised,
             not promised,
         )
-        take_step(alfa, comes_back)
+        apply_step_by_kind(alfa, comes_back)
 
 
 def test_a_day_that_cannot_be_is_refused_in_words_and_what_was_typed_stays(desk, alfa):
@@ -86,9 +86,9 @@ def test_a_day_that_cannot_be_is_refused_in_words_and_what_was_typed_stays(desk,
         answer = desk.post(step(alfa, "end"), {"day": day, "reason": "Paprašė."}).content.decode()
         assert refusal in answer
         assert 'value="Paprašė."' in answer
-    take_step(alfa, "suspend", day=date(2024, 5, 14))
+    apply_step_by_kind(alfa, "suspend", day=date(2024, 5, 14))
     with pytest.raises(StepRefused, match="2024-05-14"):
-        take_step(alfa, "return", day=date(2024, 5, 13))
+        apply_step_by_kind(alfa, "return", day=date(2024, 5, 13))
     assert MembershipStep.objects.count() == 1
 
 
@@ -101,11 +101,11 @@ def test_the_database_holds_no_leaving_before_joining_nor_one_without_a_reason(a
 
 def test_who_was_a_member_on_a_day(alfa):
     never_away = factories.member("Beta", joined_on=date(2021, 3, 1))
-    take_step(alfa, "suspend", day=date(2022, 1, 1))
-    take_step(alfa, "end", day=date(2023, 1, 1))
-    take_step(alfa, "readmit", day=date(2025, 1, 1))
-    take_step(never_away, "end", day=date(2023, 1, 1))
-    take_step(never_away, "readmit", day=date(2023, 1, 1))  # Readmission on the same day leaves no gap.
+    apply_step_by_kind(alfa, "suspend", day=date(2022, 1, 1))
+    apply_step_by_kind(alfa, "end", day=date(2023, 1, 1))
+    apply_step_by_kind(alfa, "readmit", day=date(2025, 1, 1))
+    apply_step_by_kind(never_away, "end", day=date(2023, 1, 1))
+    apply_step_by_kind(never_away, "readmit", day=date(2023, 1, 1))  # Readmission on the same day leaves no gap.
     joined = [Member.objects.get(pk=member.pk).joined_on for member in (alfa, never_away)]
     assert joined == [date(2025, 1, 1), date(2021, 3, 1)]
     members = {
@@ -116,7 +116,7 @@ def test_who_was_a_member_on_a_day(alfa):
 
 
 def test_a_corrected_day_of_joining_holds_for_the_steps_too(desk, alfa):
-    take_step(alfa, "end", day=date(2023, 1, 1))
+    apply_step_by_kind(alfa, "end", day=date(2023, 1, 1))
     Member.objects.filter(pk=alfa.pk).update(joined_on=date(2022, 6, 1))
     assert not Member.objects.on(date(2022, 1, 1)).exists()
     assert Member.objects.on(date(2022, 7, 1)).get() == alfa
@@ -131,7 +131,7 @@ def test_a_corrected_day_of_joining_holds_for_the_steps_too(desk, alfa):
 def test_who_takes_a_member_back_reads_how_to_keep_its_day_of_joining(desk, alfa):
     joined = alfa.joined_on
     ended = timezone.localdate() - timedelta(days=1)
-    take_step(alfa, "end", day=ended, reason="Per klaidą.")
+    apply_step_by_kind(alfa, "end", day=ended, reason="Per klaidą.")
     page = reverse("admin:members_member_step", args=[alfa.pk, "readmit"])
     shown = desk.get(page).content.decode()
     assert "per klaidą" in shown

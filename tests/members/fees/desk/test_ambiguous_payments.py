@@ -14,7 +14,7 @@ from django.urls import reverse
 from lxml import html
 from openpyxl import load_workbook
 
-from members.fees.account import account_of
+from members.fees.account import load_member_account
 from members.fees.statements.example import ExampleEntry
 from members.models import BankEntry, Payment
 from tests.support import factories
@@ -539,7 +539,10 @@ def test_a_wrong_refund_that_is_undone_and_entered_again_counts_once(desk, alfa)
     assert "€600 counts as paid again" in press_undo(desk, alfa, "Returned to the payer")
     undo(desk, cause="returned", amount="60", day="2025-01-07")
     assert held(alfa) == [540]
-    assert [(one.day, one.amount) for one in account_of(alfa.member).movements] == [(date(2025, 1, 7), -60), (DAY, 600)]
+    assert [(one.day, one.amount) for one in load_member_account(alfa.member).movements] == [
+        (date(2025, 1, 7), -60),
+        (DAY, 600),
+    ]
     workbook = load_workbook(BytesIO(desk.get("/admin/fees/2024/workbook/").getvalue()))
     assert sum(amount for day, amount, *_rest in list(workbook["Payments"].values)[1:] if day.year == 2024) == 600
 
@@ -574,7 +577,7 @@ def test_undoing_the_refund_of_a_replaced_payment_gives_its_credit_the_whole_amo
     undo(desk, paid=typed(alfa, DAY, DAY), cause="returned", amount=refund)
     save(desk, upload(desk, OF_ALFA), SAME)
     press_undo(desk, alfa, "Returned to the payer")
-    assert [one.amount for one in account_of(alfa.member).movements] == [600]
+    assert [one.amount for one in load_member_account(alfa.member).movements] == [600]
     assert offered(upload(desk, OF_ALFA)) == []
     save(desk, upload(desk, returned(600, 2)))
     assert held(alfa) == [0]

@@ -36,11 +36,11 @@ def test_everything_that_happens_to_a_fee_is_told_with_its_amount_and_without_th
     fees.payment(fee, "200", day=DAY, bank_entry=entry)
     by_hand = fees.payment(fee, "70", day=DAY)
     fees.payment(fee, "70", day=DAY)
-    ledger.record([ledger.reversal_of(by_hand, Payment.Cause.RETURNED, day=DAY, by=by_hand.recorded_by)])
+    ledger.record_payments([ledger.build_reversal(by_hand, Payment.Cause.RETURNED, day=DAY, by=by_hand.recorded_by)])
     ledger.change_amount(fee, Decimal(0))
 
     with override("en"):
-        timeline = " ".join(" ".join([one.what, *one.details]) for one in log.fee_entries(fee))
+        timeline = " ".join(" ".join([one.what, *one.details]) for one in log.fee_timeline_entries(fee))
     paths = ["log/", f"log/?of=members.member:{fee.member_id}", f"members/member/{fee.member_id}/?show=fees"]
     pages = [markup(desk.get(f"/admin/{path}")) for path in paths]
     assert all("Membership fee for 2025" in page for page in pages)

@@ -12,7 +12,7 @@ from django.db import connection
 from django.db.migrations.state import ProjectState
 from django.urls import reverse
 
-from cluster_portal.desk.permissions import DeskArea, is_lead
+from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator
 from cluster_portal.mail.models import OutgoingMail, Wording
 from members.fees.notices import send_notices
 from members.models import Billing, Fee, Representative
@@ -38,7 +38,7 @@ def test_the_migration_gives_the_area_to_those_who_had_all_others_and_can_be_rev
         lead.refresh_from_db()
         editor.refresh_from_db()
         assert (lead.desk_areas, editor.desk_areas) == (areas, ["members", "news", "settings"])
-    assert is_lead(lead)
+    assert is_lead_coordinator(lead)
 
 
 @pytest.fixture

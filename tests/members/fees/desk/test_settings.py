@@ -8,10 +8,10 @@ from django.urls import reverse
 from django.utils.translation import override
 
 from cluster_portal.desk import start_page
-from cluster_portal.desk.permissions import DeskArea, is_lead
+from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
-from members.fees.classes import class_for, described_classes
+from members.fees.classes import class_for_employee_count, classes_with_employee_ranges
 from members.fees.notices import send_notices
 from members.fees.reminders import send_reminders
 from members.models import Billing, FeeClass, FeeSettings, User
@@ -131,15 +131,15 @@ def test_fees_are_switched_off_only_while_none_has_been_charged(desk):
 
 def test_a_class_is_found_and_described_by_its_size():
     classes = by_size()
-    found = {size: str(class_for(size, classes)) for size in (None, 0, 9, 10, 49, 50)}
+    found = {size: str(class_for_employee_count(size, classes)) for size in (None, 0, 9, 10, 49, 50)}
     assert found == {None: "None", 0: "None", 9: "Maži", 10: "Vidutiniai", 49: "Vidutiniai", 50: "Dideli"}
-    assert class_for(None, classes[:1]) == classes[0]
+    assert class_for_employee_count(None, classes[:1]) == classes[0]
     with override("en"):
-        ranges = [one.employees for one in described_classes()]
+        ranges = [one.employees for one in classes_with_employee_ranges()]
     assert ranges == ["1–9 employees", "10–49 employees", "50 or more employees", ""]
     FeeClass.objects.filter(from_employees=1).update(from_employees=0)
     with override("lt"):
-        ranges = [one.employees for one in described_classes()]
+        ranges = [one.employees for one in classes_with_employee_ranges()]
     assert ranges == ["iki 9 darbuotojų", "10–49 darbuotojai", "50 ir daugiau darbuotojų", ""]
 
 
@@ -165,7 +165,7 @@ def test_the_checklist_counts_classes_as_a_fee(coordinator):
     Identity.objects.update(fee_lt="", duties_lt="Dalyvauti")
 
     def asks_for_fee() -> bool:
-        return any("id_fee_lt" in item.page for item in start_page.checklist(coordinator))
+        return any("id_fee_lt" in item.page for item in start_page.open_setup_items(coordinator))
 
     assert asks_for_fee()
     fees.fee_settings()
@@ -177,7 +177,7 @@ def test_the_other_four_areas_make_a_lead_until_the_form_offers_fees(desk):
     others = [area for area in DeskArea.values if area != DeskArea.FEES]
     assert 'value="fees"' not in desk.get(url).text
     desk.post(url, {"email": "ona@example.org", "areas": others})
-    assert is_lead(User.objects.get(email="ona@example.org"))
+    assert is_lead_coordinator(User.objects.get(email="ona@example.org"))
 
     fees.fee_settings()
     assert 'value="fees"' in desk.get(url).text

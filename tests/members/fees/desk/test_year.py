@@ -148,7 +148,7 @@ def test_an_undone_payment_is_neither_the_last_step_nor_offered_for_undoing(desk
     yearly = fee()
     standing = payment(yearly, day=TODAY - timedelta(days=5))
     undone = payment(yearly)
-    ledger.record([ledger.reversal_of(undone, Payment.Cause.MISTAKE, day=TODAY, by=staff_member())])
+    ledger.record_payments([ledger.build_reversal(undone, Payment.Cause.MISTAKE, day=TODAY, by=staff_member())])
     assert "Received 4 February" in row(page(desk), yearly)
     for html in (page(desk), overview(desk, yearly)):
         assert reverse("admin:fees-undo", args=[standing.pk]) in html
@@ -204,8 +204,8 @@ def test_the_workbook_has_numbers_days_and_plain_text_and_is_logged(desk):
     sent = notice(yearly)
     credit = BankEntry.objects.create(key="1", day=TODAY, amount=300, payer_name="Alfa", purpose="=1+1")
     received = payment(yearly, "300", bank_entry=credit)
-    returned = ledger.reversal_of(received, Payment.Cause.RETURNED, day=TODAY, by=staff_member(), amount=Decimal(50))
-    ledger.record([returned])
+    returned = ledger.build_reversal(received, Payment.Cause.RETURNED, day=TODAY, by=staff_member(), amount=Decimal(50))
+    ledger.record_payments([returned])
     payment(fee(year=2025), "70")
     payment(fee(year=2025), day=TODAY.replace(year=2025))
     Member.objects.filter(pk=fee().member_id).update(status="mistake")

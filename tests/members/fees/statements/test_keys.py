@@ -6,7 +6,7 @@ from decimal import Decimal
 import pytest
 
 from members.fees.statements.example import ExampleEntry, statement_xml
-from members.fees.statements.keys import next_key
+from members.fees.statements.keys import next_occurrence_key
 from tests.support.fees.camt_files import PAYER, document, entry, part, payments, read, section, tags
 from tests.support.fees.factories import IBAN
 
@@ -77,7 +77,7 @@ def test_equal_payments_of_one_day_all_count_and_keep_their_keys_in_a_longer_sta
     equal = entry(reference=reference)
     first, second = keys(equal * 2)
     longer = keys(entry(reference=reference, day="2025-03-03") + equal + entry("9") + equal * 2)
-    assert [longer[1], *longer[3:]] == [first, second, next_key(second)]
+    assert [longer[1], *longer[3:]] == [first, second, next_occurrence_key(second)]
     assert len(set(longer)) == 5
 
 

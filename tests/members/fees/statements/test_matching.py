@@ -10,14 +10,14 @@ import pytest
 from cluster_portal.desk.steps import StepRefused
 from members.fees import ledger
 from members.fees.payers import erase_payers
-from members.fees.statements.findings import Dismissal, Doubt, Ground
-from members.fees.statements.keys import next_key
-from members.fees.statements.ledger_snapshot import Books
-from members.fees.statements.matching import match, own_ibans
+from members.fees.statements.findings import Dismissal, Doubt, MatchReason
+from members.fees.statements.keys import next_occurrence_key
+from members.fees.statements.ledger_snapshot import LedgerSnapshot
+from members.fees.statements.matching import match_entries, own_ibans
 from members.fees.statements.questions import store_questions
 from members.fees.statements.reading import StatementEntry
 from members.fees.statements.recognising import Recogniser
-from members.fees.statements.saving import save
+from members.fees.statements.saving import record_bookings
 from members.models import BankEntry, FeeSettings, Member, Payment
 from tests.support import factories
 from tests.support.fees.factories import IBAN, fee, fee_settings, notice, payment, staff_member
@@ -52,27 +52,29 @@ def by_hand(paid_fee, amount=None, days=0, recorded_after=0):
 
 def undo(paid, cause, amount=None, days=0):
     amount = amount and Decimal(amount)
-    ledger.record([ledger.reversal_of(paid, cause, day=DAY + timedelta(days), by=staff_member(), amount=amount)])
+    ledger.record_payments(
+        [ledger.build_reversal(paid, cause, day=DAY + timedelta(days), by=staff_member(), amount=amount)]
+    )
 
 
 def accept(*entries):
     """Save what is preselected, and return the matching."""
-    matching = match(entries)
-    save(matching.preselected(), by=staff_member())
+    matching = match_entries(entries)
+    record_bookings(matching.preselected(), by=staff_member())
     return matching
 
 
 def choose(*choices):
-    save(choices, by=staff_member())
+    record_bookings(choices, by=staff_member())
 
 
 def confirm(*entries):
     """Save each entry as its first answer says."""
-    choose(*[(finding, finding.bookings[0]) for finding in match(entries).findings])
+    choose(*[(finding, finding.bookings[0]) for finding in match_entries(entries).findings])
 
 
 def only(*entries, **assigned):
-    (finding,) = match(entries, **assigned).findings
+    (finding,) = match_entries(entries, **assigned).findings
     return finding
 
 
@@ -87,7 +89,7 @@ def first():
 
 
 def test_only_the_whole_number_of_a_notice_is_sure(first):
-    books = Books()
+    books = LedgerSnapshot()
     fees = {sequence: fee(year=2024) for sequence in (10, 11, 100, 101, 1001)}
     books.notices = {(2024, sequence): one for sequence, one in fees.items()}
     sure = {
@@ -115,19 +117,19 @@ def test_only_the_whole_number_of_a_notice_is_sure(first):
     }
     unknown = ["MP-2024-0107", "MP-2024-01055", "MP-2023-010", "12024-010", "Už 2024 100 proc.", "2024-01-05", ""]
     expected = (
-        {purpose: ([fees[sequence]], Ground.NOTICE) for purpose, sequence in sure.items()}
-        | {purpose: ([fees[sequence]], Ground.LIKE_A_NOTICE) for purpose, sequence in suggested.items()}
+        {purpose: ([fees[sequence]], MatchReason.NOTICE) for purpose, sequence in sure.items()}
+        | {purpose: ([fees[sequence]], MatchReason.LIKE_A_NOTICE) for purpose, sequence in suggested.items()}
         | {purpose: ([], None) for purpose in unknown}
     )
     recogniser = Recogniser(books)
 
     def named(amount, purpose):
-        clues = recogniser.clues_in(entry(amount, purpose, payer_name=""))
+        clues = recogniser.find_fee_and_member_clues(entry(amount, purpose, payer_name=""))
         return clues.fees, clues.ground
 
     assert {purpose: named("600", purpose) for purpose in expected} == expected
     for purpose in ("MP-2024-010, 011", "MP-2024-010 ir 2024-011", "MP-2024-010 011", "MP-2024-010-011"):
-        assert named("1200", purpose) == ([fees[10], fees[11]], Ground.LIKE_A_NOTICE)
+        assert named("1200", purpose) == ([fees[10], fees[11]], MatchReason.LIKE_A_NOTICE)
     assert named("1800", "MP-2024-010, 011 ir 101")[0] == [fees[10], fees[11], fees[101]]
 
 
@@ -142,8 +144,8 @@ def test_other_clues_are_suggestions_that_are_not_preselected(first):
         entry(purpose="", payer_name="ZALIA PLOKSTE, UAB", payer_iban="LT000"),
         entry(purpose="SF A-00421, 1100538421", payer_name="Žalia", payer_iban="LT000"),
     ]
-    matching = match(entries)
-    grounds = [Ground.CODE, Ground.CODE, Ground.INVOICE, Ground.IBAN, Ground.NAME, None]
+    matching = match_entries(entries)
+    grounds = [MatchReason.CODE, MatchReason.CODE, MatchReason.INVOICE, MatchReason.IBAN, MatchReason.NAME, None]
     assert [finding.clues.ground for finding in matching.findings] == grounds
     assert [finding.members for finding in matching.findings] == [[first.member_id]] * 5 + [[]]
     assert matching.preselected() == []
@@ -172,7 +174,7 @@ def test_a_credit_is_ticked_only_if_it_meets_the_whole_rule(first, fields, doubt
     earlier = entry("100")
     accept(earlier)
     finding = only(earlier, entry(**{"amount": "500", "payer_iban": "LT000", **fields}))
-    assert (finding.doubt, finding.is_sure) == (doubt, doubt is None)
+    assert (finding.doubt, finding.is_certain_match) == (doubt, doubt is None)
 
 
 def test_the_credits_of_one_file_are_ticked_only_while_their_notice_is_open(first):
@@ -197,7 +199,7 @@ def test_a_replaced_notice_and_an_earlier_account_still_count(first):
 
 def test_equal_part_payments_all_count_once_and_only_assigned_credits_are_stored(first):
     parts = [entry("250"), entry("250"), entry("250")]
-    assert match(parts).preselected() == []
+    assert match_entries(parts).preselected() == []
     confirm(*parts[:2])
     assert accept(*parts, entry(purpose="Nuoma")).recorded == 2
     confirm(*parts)
@@ -248,14 +250,14 @@ def test_another_amount_by_hand_is_a_question_with_three_answers(first, index, b
 
 def test_two_credits_that_both_replace_one_payment_reverse_it_once(first):
     by_hand(first)
-    choose(*[(finding, finding.bookings[1]) for finding in match([entry("300"), entry("300")]).findings])
+    choose(*[(finding, finding.bookings[1]) for finding in match_entries([entry("300"), entry("300")]).findings])
     assert owed(first) == [0]
 
 
 @pytest.mark.parametrize("days", [0, -20], ids=["clear", "unclear"])
 def test_an_equal_payment_by_hand_does_not_hide_one_that_stands_for_the_other_instalments(first, days):
     equal, rest = by_hand(first, "200", days=days), by_hand(first, "400", days=25)
-    findings = match([entry("200"), entry("200", days=10), entry("200", days=20)]).findings
+    findings = match_entries([entry("200"), entry("200", days=10), entry("200", days=20)]).findings
     assert [finding.preselected for finding in findings[1:]] == [None, None]
     choices = [(findings[0], findings[0].bookings[0])]
     choices += [(finding, booking) for finding in findings[1:] for booking in finding.bookings if booking.is_part]
@@ -266,14 +268,14 @@ def test_an_equal_payment_by_hand_does_not_hide_one_that_stands_for_the_other_in
 def test_many_instalments_that_were_recorded_by_hand_on_one_day_do_not_count_twice(first):
     for _instalment in range(6):
         by_hand(first, "100", days=200)
-    findings = match([entry("100", days=30 * month) for month in range(6)]).findings
+    findings = match_entries([entry("100", days=30 * month) for month in range(6)]).findings
     choose(*[(finding, finding.bookings[month]) for month, finding in enumerate(findings)])
     assert owed(first) == [0]
 
 
 def test_a_payment_by_hand_is_ignored_only_on_another_fee_and_a_month_after_it_was_typed(first):
     by_hand(fee(first.member, year=2023), days=-100, recorded_after=100)
-    assert [only(entry(days=days)).is_sure for days in (-400, 31, 32)] == [False, False, True]
+    assert [only(entry(days=days)).is_certain_match for days in (-400, 31, 32)] == [False, False, True]
     by_hand(first, "100")
     assert only(entry("300", days=500)).doubt is Doubt.PAID_BY_HAND
 
@@ -308,7 +310,7 @@ def test_what_was_undone_as_a_mistake_is_free_but_not_preselected(first, amount)
     finding = only(credit, assigned={credit.key: other.pk})
     choose((finding, finding.bookings[0]))
     assert owed(first, other) == [Decimal(amount), 600 - Decimal(amount)]
-    assert match([credit]).findings == []
+    assert match_entries([credit]).findings == []
 
 
 def test_an_undone_credit_is_free_after_its_member_was_removed_as_a_mistake(first):
@@ -333,9 +335,9 @@ def test_a_new_key_is_a_question_if_it_looks_like_a_stored_entry_that_the_file_l
     asked(factories.member("Beta"))
     accept(entry())
     of_beta = entry(purpose="MP-2024-002", payer_name="Beta", payer_iban="LT2")
-    again, other = match([entry(payer_iban=""), of_beta]).findings
+    again, other = match_entries([entry(payer_iban=""), of_beta]).findings
     assert (again.doubt, again.preselected) == (Doubt.LOOKS_RECORDED, None)
-    assert other.is_sure
+    assert other.is_certain_match
 
 
 def test_neither_a_batch_nor_a_part_of_a_stored_one_is_sure(first):
@@ -349,7 +351,7 @@ def test_neither_a_batch_nor_a_part_of_a_stored_one_is_sure(first):
 def test_another_members_credit_of_that_day_raises_a_doubt_only_if_it_was_a_batch(first, is_lump):
     asked()
     confirm(entry("900", "MP-2024-002", payer_name="", payer_iban="", is_lump=is_lump))
-    assert only(entry()).is_sure == (is_lump is False)
+    assert only(entry()).is_certain_match == (is_lump is False)
 
 
 def test_the_sum_of_a_reminder_is_offered_for_its_notice_and_its_debt(first):
@@ -364,7 +366,7 @@ def test_an_equal_payment_without_a_reference_gets_the_key_of_a_full_statement(f
     assert finding.preselected is None
     choose((finding, finding.bookings[0]))
     whole_day = replace(credit, is_ambiguous=False)
-    assert accept(whole_day, replace(whole_day, key=next_key(credit.key))).findings == []
+    assert accept(whole_day, replace(whole_day, key=next_occurrence_key(credit.key))).findings == []
     assert owed(first) == [0]
 
 
@@ -413,7 +415,7 @@ def test_a_reversal_never_takes_a_later_credit_or_one_of_another_notice(first):
     asked()
     confirm(entry(days=5), entry(purpose="MP-2024-002"))
     reversal = only(entry("-600", days=2))
-    assert not reversal.is_sure
+    assert not reversal.is_certain_match
     assert [booking.reverses.day for booking in reversal.bookings] == [DAY]
 
 
@@ -452,7 +454,7 @@ def test_an_assigned_reversal_undoes_a_payment_by_hand_whose_credit_then_does_no
 
 def test_two_reversals_of_one_payment_save_nothing(first):
     by_hand(first)
-    findings = match([entry("-600"), entry("-600"), entry("50")]).findings
+    findings = match_entries([entry("-600"), entry("-600"), entry("50")]).findings
     with pytest.raises(StepRefused):
         choose(*[(finding, finding.bookings[-1]) for finding in findings])
     assert (Payment.objects.count(), BankEntry.objects.count()) == (1, 0)
@@ -460,7 +462,7 @@ def test_two_reversals_of_one_payment_save_nothing(first):
 
 def test_a_reversal_to_another_payer_does_not_take_the_members_own_credit(first):
     accept(entry())
-    assert not only(entry("-600", days=1, payer_name="Kitas", payer_iban="LT2")).is_sure
+    assert not only(entry("-600", days=1, payer_name="Kitas", payer_iban="LT2")).is_certain_match
 
 
 def test_a_credit_is_a_question_if_its_reversal_was_uploaded_first(first):
@@ -473,5 +475,5 @@ def test_a_dismissal_does_not_hide_an_equal_payment_that_takes_over_its_key(firs
     finding = only(training)
     store_questions([finding], set(), {finding: Dismissal.NOT_A_FEE})
     assert only(training).dismissal is Dismissal.NOT_A_FEE
-    whole_day = [replace(entry(), key=training.key), replace(training, key=next_key(training.key))]
-    assert [finding.dismissal for finding in match(whole_day).findings] == [None, None]
+    whole_day = [replace(entry(), key=training.key), replace(training, key=next_occurrence_key(training.key))]
+    assert [finding.dismissal for finding in match_entries(whole_day).findings] == [None, None]

@@ -83,14 +83,14 @@ class Coordinator:
 
     def true_answer(self, answer, transfer):
         finding = answer.finding
-        if finding.is_sure:
+        if finding.is_certain_match:
             return next(iter(answer.bookings))
         if finding.dismissal or transfer in self.put_off:
             return ""
         if not transfer.fee:
             return Dismissal.NOT_A_FEE
         if transfer.key:
-            return Dismissal.DUPLICATE if finding.lookalike else None
+            return Dismissal.DUPLICATE if finding.possible_duplicate else None
         if transfer.reverses:
             return self.answer_reversal(answer, transfer)
         for value, booking in answer.bookings.items():
@@ -111,7 +111,7 @@ class Coordinator:
         offered = {
             booking.reverses.identity: value
             for value, booking in answer.bookings.items()
-            if booking.reverses.reversible == credit.entry.amount
+            if booking.reverses.reversible_amount == credit.entry.amount
         }
         of_member = [one for one in self.keys if one.fee and one.fee.member == credit.fee.member]
         for key in map(
@@ -129,8 +129,8 @@ class Coordinator:
         transfer = self.random.choice(recorded)
         if payment := self.history.payment_of(transfer):
             last = Payment.objects.latest("pk")
-            separate = dict.fromkeys(undoing.replaced_by(payment))
-            undoing.undo_mistake(payment, payment.remaining, by=self.history.by, not_replaced=separate)
+            separate = dict.fromkeys(undoing.manual_payments_replaced_by(payment))
+            undoing.reverse_or_move_payment(payment, payment.remaining, by=self.history.by, not_replaced=separate)
             transfer.by_hand = list(Payment.objects.filter(pk__gt=last.pk, reverses=None).order_by("pk"))
             transfer.key = ""
 
@@ -140,8 +140,8 @@ class Coordinator:
             payment = self.random.choice(payments)
             amount = self.random.choice([Decimal(100), min(payment.remaining, Decimal(300))])
             cause = Payment.Cause.RETURNED
-            refund = ledger.reversal_of(payment, cause, day=self.history.today, by=self.history.by, amount=amount)
-            ledger.record([refund])
+            refund = ledger.build_reversal(payment, cause, day=self.history.today, by=self.history.by, amount=amount)
+            ledger.record_payments([refund])
             self.wrong_refunds.append(refund)
             self.history.keep_from_coming_back(payment)
 
@@ -152,7 +152,7 @@ class Coordinator:
     def undo_a_reversal(self):
         """Undo a bank's reversal by a slip. A later statement shows it again."""
         reversals = {transfer.key: transfer for transfer in self.history.transfers if transfer.reverses}
-        if rows := list(refunds.standing_refunds().filter(bank_entry__key__in=reversals)):
+        if rows := list(refunds.uncancelled_refunds().filter(bank_entry__key__in=reversals)):
             row = self.random.choice(rows)
             refunds.cancel_refund(row, by=self.history.by)
             reversals[row.bank_entry.key].key = ""

@@ -62,7 +62,7 @@ def test_debits_and_other_accounts_never_leave_the_restricted_process():
     wage = part("1", purpose="Atlyginimas", more="<CdtDbtInd>DBIT</CdtDbtInd>")
     ours = section(entry(parts=wage, way="DBIT") + entry("9", part("10") + wage))
     content = document(ours, section(entry(parts=part(purpose="Atlyginimas")), account=OTHER))
-    printed = str(camt.extract(content.encode(), [IBAN]))
+    printed = str(camt.extract_statements(content.encode(), [IBAN]))
     assert "MP-2025-001" in printed
     assert "Atlyginimas" not in printed
 
@@ -78,7 +78,7 @@ def test_a_returned_transfer_is_read_by_either_mark_and_without_the_wages_of_its
     content = document(section("".join(debits)))
     assert [each.amount for each in read(content).entries] == [-2, -3, -3, -11]
     assert read(content).entries[-1].is_lump
-    assert "Atlyginimas" not in str(camt.extract(content.encode(), [IBAN]))
+    assert "Atlyginimas" not in str(camt.extract_statements(content.encode(), [IBAN]))
 
 
 def test_a_reversal_names_the_payer_even_if_the_bank_calls_it_the_creditor():

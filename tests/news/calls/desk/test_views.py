@@ -8,7 +8,7 @@ from openpyxl import load_workbook
 
 from cluster_portal.desk.models import Snooze
 from cluster_portal.mail.models import Content, Subscription
-from members.desk.merging import merge
+from members.desk.merging import merge_members
 from members.models import Representative, Tag, User
 from members.privacy.erasure import anonymise
 from news import privacy
@@ -152,7 +152,7 @@ def test_the_coordinator_writes_to_whoever_answered_or_has_taken_their_place(des
     for name, who in (("Alfa", "kolega"), ("Beta", "naujas")):
         Representative.objects.create(member=members[name], user=factories.person(f"{who}@example.org"), role="editor")
         answer(call, name.lower())
-    answers.change_address("alfa@example.org", "kolega@example.org")
+    answers.move_answers_to_address("alfa@example.org", "kolega@example.org")
     Representative.objects.filter(user__email="beta@example.org").delete()
     desk.post(step(call, "write-to-interested/"), {"text": "Susitinkame."})
     assert subjects("kolega") == subjects("naujas") == ["Dėl partnerių paieškos „Stendas“"]
@@ -199,7 +199,7 @@ def test_merged_members_have_one_answer(members, coordinator, withdrawn, text):
     answer(call, "beta", "Antras")
     if withdrawn:
         answer(call, withdrawn, withdraw="")
-    merge(members["Alfa"], members["Beta"], {}, coordinator)
+    merge_members(members["Alfa"], members["Beta"], {}, coordinator)
     assert (said(call), call.answers.count()) == ({"Alfa": text}, 1)
 
 
@@ -212,7 +212,10 @@ def test_an_answer_is_in_its_writers_download_and_is_erased_but_for_the_member(c
     assert [row["text"] for row in downloaded(logged_in("alfa"))[0]["person"]["call_answers"]] == ["Pjausime."]
     if how == "age":
         clock(at(15, 9) + timedelta(days=730))
-        assert (privacy.erase_old(timedelta(days=731)), privacy.erase_old(timedelta(days=730))) == (0, 1)
+        assert (privacy.erase_old_responses(timedelta(days=731)), privacy.erase_old_responses(timedelta(days=730))) == (
+            0,
+            1,
+        )
     else:
-        anonymise(user) if how == "account" else privacy.forget("Alfa@example.org")
+        anonymise(user) if how == "account" else privacy.erase_responses_of_address("Alfa@example.org")
     assert list(call.answers.values_list("member__name", "name", "email", "text")) == [("Alfa", "", "", "")]

@@ -7,7 +7,7 @@ from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from news import privacy
-from news.events.desk.copying import moved_copy, proposed_start
+from news.events.desk.copying import build_rescheduled_copy, same_weekday_next_month
 from news.models import Document, Post, Registration
 from news.tasks import mail_new_posts
 from tests.support import factories
@@ -53,14 +53,14 @@ def invited(post: Post) -> list[str]:
 )
 def test_the_same_weekday_and_hour_of_the_next_coming_month_is_proposed(clock, start, today, proposed):
     clock(local(f"{today} 08:00"))
-    assert proposed_start(local(start)) == local(proposed)
+    assert same_weekday_next_month(local(start)) == local(proposed)
 
 
 def test_the_end_and_the_last_day_move_with_the_start_across_a_change_of_the_clocks():
     fair = Post(starts_at=local("2027-09-25 10:00"), ends_at=local("2027-09-26 16:00"), last_day=date(2027, 9, 20))
-    copy = moved_copy(fair, local("2027-10-30 10:00"))
+    copy = build_rescheduled_copy(fair, local("2027-10-30 10:00"))
     assert (copy.ends_at, copy.last_day) == (local("2027-10-31 16:00"), date(2027, 10, 25))
-    assert moved_copy(fair, at(6, 10)).last_day is None  # It would have passed, and nobody could register.
+    assert build_rescheduled_copy(fair, at(6, 10)).last_day is None  # It would have passed, and nobody could register.
 
 
 def test_the_copy_is_a_draft_with_the_texts_and_terms_but_nothing_that_happened(desk):
@@ -129,7 +129,7 @@ def full_event():
 def test_the_waiting_list_is_invited_once_and_only_when_the_copy_appears(desk, full_event):
     copy = copy_of(desk, full_event)
     assert invited(copy) == []
-    privacy.forget("rasa@example.org")
+    privacy.erase_responses_of_address("rasa@example.org")
     Subscription.objects.choose("petras@example.org", "news", False, "lt")
     Subscription.objects.choose("jonas@example.org", "news", True, "lt")
     publish = f"/admin/news/post/publish/?post={copy.pk}"

@@ -99,7 +99,7 @@ def test_an_open_event_asks_for_its_invitation_and_for_its_missing_link(desk, co
     event = factories.event(venue="")
     assert offered(desk, event) == (["Galima registruotis"], ["Siųsti kvietimą"], ["change/#id_online_url"])
     assert texts(desk.get(url(event)), "//*[@class='figures']") == []
-    emails.send_post(event, audiences.all_members(event, coordinator))
+    emails.send_post(event, audiences.all_members_audience(event, coordinator))
     Post.objects.update(online_url="https://example.org/meet")
     assert offered(desk, event) == (["Galima registruotis"], [], ["invite/"])
 

@@ -120,7 +120,7 @@ def test_somebody_who_is_here_on_the_day_is_present_before_a_full_event_starts(d
 
 def test_somebody_who_is_here_early_takes_a_free_place_and_can_be_cancelled(desk, event, clock):
     Post.objects.update(places=4)
-    registering.fill_places(Post.objects.get())
+    registering.fill_places_from_waiting_list(Post.objects.get())
     clock(at(14, 9))
     typed = {"name": "Petras", "email": "petras@example.org", "is_here": "on"}
     assert "Petras: atvyko be registracijos." in desk.post(step(event, "add-person/"), typed, follow=True).text

@@ -13,7 +13,7 @@ from django.utils import timezone, translation
 from cluster_portal.mail.models import LEAVE_MARK, OutgoingMail, Subscription
 from members.models import Member, Representative
 from news import publishing
-from news.events.desk.copying import moved_copy
+from news.events.desk.copying import build_rescheduled_copy
 from news.models import Picture, Post, Proposal
 from news.proposals.accepting import accept
 from news.tasks import mail_new_posts
@@ -368,7 +368,7 @@ def test_an_edit_keeps_the_author_unless_it_changes_the_member(desk, alfa):
 
 
 def test_the_copy_of_a_proposed_event_is_the_clusters_own(alfa):
-    copy = moved_copy(accept(proposal(*alfa, "event")), timezone.now() + timedelta(days=50))
+    copy = build_rescheduled_copy(accept(proposal(*alfa, "event")), timezone.now() + timedelta(days=50))
     assert (copy.member, copy.is_from_member, copy.author) == (alfa[0], False, None)
 
 

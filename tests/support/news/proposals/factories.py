@@ -6,7 +6,7 @@ from django.core.files.base import ContentFile
 from django.utils import timezone
 from PIL import Image
 
-from cluster_portal.base.uploads.photos import new_photo_name, small_copy
+from cluster_portal.base.uploads.photos import new_photo_name, small_copy_name
 from news.models import Picture, Proposal
 from tests.support.uploads import encoded
 
@@ -26,5 +26,5 @@ def picture(alt="Staklės", colour="green"):
     """Store a picture with a small copy, without the slow subprocess that an upload goes through."""
     name = new_photo_name(800, 40)
     large = ContentFile(encoded(Image.new("RGB", (800, 40), colour), "WEBP"), name=name)
-    small = ContentFile(encoded(Image.new("RGB", (720, 36), colour), "WEBP"), name=small_copy(name))
+    small = ContentFile(encoded(Image.new("RGB", (720, 36), colour), "WEBP"), name=small_copy_name(name))
     return Picture.objects.create(file=large, small=small, alt_lt=alt)

@@ -19,7 +19,7 @@ def test_files_move_to_a_bucket_and_back(settings, tmp_path, monkeypatch, applic
     """Uploads continue during the move. Nothing is deleted until all is copied, and every step can be repeated."""
     settings.DATA_DIR = tmp_path
     # The model fields keep the storages that were configured when this process started.
-    monkeypatch.setattr(move_files, "uploads", lambda: move_files.uploads_at(settings.STORAGE_URL))
+    monkeypatch.setattr(move_files, "upload_storages", lambda: move_files.upload_storages_at(settings.STORAGE_URL))
     Attachment.objects.create(application=factories.application(applicant), file="b.pdf", name="b.pdf", size=1)
     member = factories.member(logo="logos/a.png")
     first = {"media/logos/a.png": b"a", "private/b.pdf": b"b"}
@@ -27,8 +27,8 @@ def test_files_move_to_a_bucket_and_back(settings, tmp_path, monkeypatch, applic
         places = {"disk": "", "bucket": bucket}
         # The bucket URL is read from stdin, because every user of the machine can see command lines.
         monkeypatch.setattr("sys.stdin.readline", lambda: f"{bucket}\n", raising=False)
-        disk = move_files.uploads_at("")
-        in_bucket = move_files.uploads_at(bucket)
+        disk = move_files.upload_storages_at("")
+        in_bucket = move_files.upload_storages_at(bucket)
         for path, content in first.items():
             disk.put(path, content)
         for old, new, source, target in (
