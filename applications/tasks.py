@@ -15,8 +15,8 @@ from applications.models import Application, Status
 from applications.models.application import REMINDERS_AT
 from applications.workflow import balloting, joining
 from applications.workflow.transitions import Verb
+from cluster_portal.operations.checks.background_work import skip_in_restored_copy
 from cluster_portal.operations.checks.finding import Finding, fault, ok_finding
-from cluster_portal.operations.checks.work import skip_in_restored_copy
 from cluster_portal.operations.metrics import Gauge
 
 logger = logging.getLogger(__name__)

@@ -19,7 +19,7 @@ import applications.desk.reports
 import applications.desk.rule
 import applications.desk.start_page
 import applications.mail_kinds
-import applications.member_facts
+import applications.member_hooks
 import applications.privacy
 import applications.retention
 import applications.tasks
@@ -319,12 +319,12 @@ def register_member_hooks() -> None:
     """
     members.desk.involvement.ACTIVITIES += news.desk.involvement.ACTIVITIES
     members.desk.renaming.TITLED += news.desk.start_page.SEARCHED
-    members.desk.merging.OBSTACLES += [applications.member_facts.why_cannot_merge]
+    members.desk.merging.OBSTACLES += [applications.member_hooks.why_cannot_merge]
     members.desk.merging.PREPARATIONS += [news.calls.merging.keep_one_answer, news.calls.merging.keep_one_partnership]
     members.desk.merging.PREPARATIONS += [members.figures.merging.merge_figures_of_shared_years]
     members.desk.merging.PREPARATIONS += [members.figures.merging.move_published_answers]
     members.desk.merging.PREPARATIONS += [news.proposals.access.discard_if_merged_into_former]
-    members.desk.mistakes.OBSTACLES += [applications.member_facts.why_cannot_mark_as_mistake]
+    members.desk.mistakes.OBSTACLES += [applications.member_hooks.why_cannot_mark_as_mistake]
     members.desk.mistakes.EFFECTS += [news.desk.mistakes.describe_detaching_member]
     members.desk.mistakes.DETACHERS += [news.desk.mistakes.detach_mistaken_member]
     members.organisation.views.AFTER_STAYING += [members.fees.access.update_notices_for_departure]
@@ -407,7 +407,7 @@ def register_public_pages() -> None:
         )
     ]
     members.directory.member_page.FACTS |= {
-        "decision": lambda member, is_for_member: applications.member_facts.describe_admission_decision(member),
+        "decision": lambda member, is_for_member: applications.member_hooks.describe_admission_decision(member),
         "posts": Post.objects.newest_about,
     }
     generation.SCHEDULED_CHANGES += news.scheduled_changes.SUBQUERIES

@@ -25,14 +25,14 @@ from cluster_portal.pages.for_members.views import members_start_page
 from cluster_portal.pages.home import home
 from cluster_portal.pages.media import serve_picture
 from cluster_portal.pages.sitemaps import sitemap
-from members.accounts.changes import undo_change_view
 from members.accounts.log_in_by_code import AddressView, CodeView
 from members.accounts.lost_factor import reset_second_factor_view
 from members.accounts.one_time_link import one_time_log_in_view
 from members.accounts.second_factor import dismiss_setup_prompt_view
+from members.accounts.undoing_changes import undo_change_view
 from members.accounts.views import confirm_email_view, log_in_again, my_details, sessions_and_log_ins_view
 from members.certificates import certificate_pdf_view, verify_certificate_view
-from members.contacts.question import answer_opt_in_view
+from members.contacts.opt_in import answer_opt_in_view
 from members.contacts.views import contact_list
 from members.directory.social_image import social_image_view
 from members.fees.views import organisation_fees, organisation_notice_pdf

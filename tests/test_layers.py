@@ -132,7 +132,7 @@ def test_no_modules_import_each_other_in_a_circle():
 
 def test_what_the_verbs_of_an_application_need_knows_no_forms_and_pages():
     """The verbs, their emails and minutes, and the models must not import forms or views."""
-    below = {"models", "workflow", "minutes.py", "minutes_text.py", "emails.py", "vote_links.py", "copies.py"}
+    below = {"models", "workflow", "minutes.py", "minutes_text.py", "emails.py", "vote_links.py", "submitted_copy.py"}
     wrong = [
         f"{path.relative_to(ROOT)}:{line} imports {module}"
         for path in sorted((ROOT / "applications").rglob("*.py"))

@@ -28,9 +28,9 @@ from cluster_portal.desk.models import Note
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.identity.colours import VERSION
 from cluster_portal.mail.models import LEAVE_SALT
-from members.accounts.changes import undo_change_url
 from members.accounts.lost_factor import make_reset_token
 from members.accounts.one_time_link import issue_log_in_url
+from members.accounts.undoing_changes import undo_change_url
 from members.certificates import issue_certificate
 from members.models import AccountChange, BankEntry, Member, MemberInvitation, Representative, User, YearlyConfirmation
 from members.organisation import yearly_confirmation

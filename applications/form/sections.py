@@ -5,9 +5,9 @@ from django.urls import reverse
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.copies import Answer, language_of_field
 from applications.form.forms import SECTION_FORMS, display_value
 from applications.models import Application, Section
+from applications.submitted_copy import Answer, language_of_field
 from applications.workflow.joining import missing_field_errors
 
 # The sections in order. The last two, attachments and review, have their own views.

@@ -17,7 +17,7 @@ from django.utils.translation import get_language, gettext
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_safe
 
-from applications import copies, emails
+from applications import emails, submitted_copy
 from applications.exceptions import Refused, WrongStatus
 from applications.form.sections import (
     answers_for_review,
@@ -234,11 +234,15 @@ def submitted_revision_view(request: HttpRequest, pk: int, number: int, as_pdf: 
     application = get_own_application_or_404(request, pk)
     revision = get_object_or_404(application.revisions, number=number)
     if as_pdf:
-        name, content = copies.render_revision_pdf(revision, get_language())
+        name, content = submitted_copy.render_revision_pdf(revision, get_language())
         return HttpResponse(
             content, content_type="application/pdf", headers={"Content-Disposition": f'attachment; filename="{name}"'}
         )
-    context = {"application": application, "revision": revision, "sections": copies.answers_by_section(revision)}
+    context = {
+        "application": application,
+        "revision": revision,
+        "sections": submitted_copy.answers_by_section(revision),
+    }
     return render(request, "applications/copy.html", context)
 
 

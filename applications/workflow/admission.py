@@ -20,7 +20,7 @@ from members.fees.mail.outdated import recall_reminders
 from members.models import Member, Representative, User
 from members.people.access import access_loss_for_person, stop_emails
 from members.people.own_access import alerting_on_self_granted_access
-from news.announcement import publish_new_member_post
+from news.new_member_post import publish_new_member_post
 
 
 @verb(

@@ -10,7 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from applications import copies, emails
+from applications import emails, submitted_copy
 from applications.exceptions import AlreadyKnown, Incomplete, Refused
 from applications.models import ONE_OPEN_APPLICATION, Application, Ballot, DecisionRule, Revision, Status
 from applications.workflow.admission import refuse_duplicate
@@ -88,7 +88,11 @@ def submit(application: Application, by: User) -> Application:
     context = {"rule": DecisionRule.current()}
     revision = Revision.keep(application)
     emails.queue_application_email(
-        application, "application_submitted", recipients, context, attach=partial(copies.render_revision_pdf, revision)
+        application,
+        "application_submitted",
+        recipients,
+        context,
+        attach=partial(submitted_copy.render_revision_pdf, revision),
     )
     emails.email_staff(application, "application_waiting")
     return application

@@ -11,7 +11,7 @@ from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.country.lt.search import is_filler
 from cluster_portal.identity.current import identity
 from members.directory.highlight import Highlighter
-from members.directory.reasons import MatchExcerpt, SearchedText, bilingual_searched_texts, build_match_excerpts
+from members.directory.match_excerpts import MatchExcerpt, SearchedText, bilingual_searched_texts, build_match_excerpts
 
 
 class FoundPage(NamedTuple):

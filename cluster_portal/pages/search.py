@@ -14,8 +14,8 @@ from cluster_portal.country.lt.search import clean_query_with_warning, query_wor
 from cluster_portal.pages.fixed_pages import find_fixed_pages
 from members.directory.cards import build_member_cards, with_card_data
 from members.directory.highlight import Highlighter
+from members.directory.match_excerpts import MatchExcerpt, bilingual_searched_texts, build_match_excerpts
 from members.directory.partial_matches import build_partial_match_cards
-from members.directory.reasons import MatchExcerpt, bilingual_searched_texts, build_match_excerpts
 from members.models import Member
 from news.document_list import readable_documents
 from news.models import Post, PostQuerySet

@@ -30,9 +30,9 @@ from cluster_portal.base.requests.sessions import end_sessions
 from cluster_portal.base.text.cleaning import clean_email_address
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from members.accounts import attempts
-from members.accounts.changes import earlier_undoable_email_changes, undo_change_url
 from members.accounts.log_ins import authentication_methods_used, record_log_in_attempt
 from members.accounts.one_time_link import has_logged_in_by_link
+from members.accounts.undoing_changes import earlier_undoable_email_changes, undo_change_url
 from members.models import AccountChange, LogIn, User
 from members.people.email_addresses import move_data_to_new_address
 from members.permissions import logged_in_user_or_403

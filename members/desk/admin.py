@@ -16,8 +16,8 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.database import lock_table
 from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
 from members.desk import merging
+from members.desk.adding import EntryForm
 from members.desk.certificates import CertificateSteps
-from members.desk.entering import EntryForm
 from members.desk.member_list import MemberList
 from members.desk.mistakes import EnteredByMistake
 from members.desk.overview import member_overview

@@ -19,7 +19,7 @@ from cluster_portal.base.text.rendering import as_html
 from cluster_portal.base.text.typed_lists import listed
 from members.directory.descriptions import Mention, excerpts_from_mentions, find_term_mentions
 from members.directory.highlight import WORD, Highlighter, matching_former_name
-from members.directory.reasons import MatchExcerpt, SearchedText, bilingual_searched_texts, build_match_excerpts
+from members.directory.match_excerpts import MatchExcerpt, SearchedText, bilingual_searched_texts, build_match_excerpts
 from members.directory.tags import EnglishNames, english_names, translate_tags, without_redundant_tags
 from members.models import Area, Member, Tag
 

@@ -9,7 +9,7 @@ from django.utils.translation import get_language, gettext
 
 from cluster_portal.base.text import plain, rendering
 from cluster_portal.base.text.shortening import first_words
-from members.directory.reasons import MatchExcerpt
+from members.directory.match_excerpts import MatchExcerpt
 from members.models import Member
 
 WORDS_QUOTED = 25

@@ -6,7 +6,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.operations.retention import Rule
-from members.fees import payers
+from members.fees import payer_erasure
 from members.fees.account import visible_fees
 from members.fees.ledger import lock_ledger
 from members.fees.mail.access import redirect_unsent_emails
@@ -32,7 +32,9 @@ def _paid_by_user_filter(user: User) -> Q:
     Users choose their own names, so a name alone must not open the payments of other members.
     """
     own_payments = Payment.objects.filter(fee__member__in=owner_roles_of(user).values("member"))
-    return Q(pk__in=payers.entries_with_users_name(user).values("pk")) & Q(pk__in=own_payments.values("bank_entry"))
+    return Q(pk__in=payer_erasure.entries_with_users_name(user).values("pk")) & Q(
+        pk__in=own_payments.values("bank_entry")
+    )
 
 
 def _describe_payer_erasure(user: User) -> list[str]:
@@ -57,7 +59,7 @@ TABLES = [
         title=_("Bank payments in your name"),
         fields="day amount payer_name payer_iban purpose",
         of=_paid_by_user_filter,
-        erase=lambda user: payers.erase_payers(payers.entries_with_users_name(user)),
+        erase=lambda user: payer_erasure.erase_payers(payer_erasure.entries_with_users_name(user)),
         effects=_describe_payer_erasure,
     ),
     # What staff did is listed without members and amounts, because they may no longer work on fees.
@@ -119,8 +121,8 @@ RULES = [
         days=1095,
         least=90,
         most=3650,
-        count=lambda period: payers.entries_past_retention(period).count(),
-        erase=lambda period: payers.erase_payers(payers.entries_past_retention(period)),
+        count=lambda period: payer_erasure.entries_past_retention(period).count(),
+        erase=lambda period: payer_erasure.erase_payers(payer_erasure.entries_past_retention(period)),
         applies=lambda: FeeSettings.objects.exists(),
     )
 ]

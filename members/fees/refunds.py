@@ -13,7 +13,7 @@ from django.db.models import F, Q, QuerySet, Sum
 from cluster_portal.base.money import ZERO
 from cluster_portal.base.required import require_not_none
 from members.fees import ledger
-from members.fees.payers import erase_payer_if_unassigned
+from members.fees.payer_erasure import erase_payer_if_unassigned
 from members.fees.statements.questions import reopen_question
 from members.fees.undoing import amount_received
 from members.models import BankEntry, DismissedEntry, Fee, Payment, ReplacedPayment, User

@@ -9,7 +9,7 @@ from django.db.models import QuerySet
 from cluster_portal.base.money import ZERO
 from cluster_portal.base.required import require_not_none
 from members.fees import ledger
-from members.fees.payers import erase_payer_if_unassigned
+from members.fees.payer_erasure import erase_payer_if_unassigned
 from members.fees.statements.credits import YEAR
 from members.models import Fee, Payment, ReplacedPayment, User
 

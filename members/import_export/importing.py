@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from cluster_portal.country.lt.codes import clean_code
-from cluster_portal.country.lt.days import months_come_first
+from cluster_portal.country.lt.date_parsing import months_come_first
 from cluster_portal.country.lt.names import short_and_legal_names
 from cluster_portal.country.lt.search import normalised_name_words
 from members.bulk_creation import BATCH_SIZE, NewMember, bulk_create_members

@@ -18,7 +18,7 @@ from django.utils.translation import override
 
 from cluster_portal.base.text.cleaning import AddressField
 from cluster_portal.country.lt.codes import clean_code, clean_vat_code
-from cluster_portal.country.lt.days import parse_possible_dates
+from cluster_portal.country.lt.date_parsing import parse_possible_dates
 from cluster_portal.country.lt.places import Places
 from members.models import Area, Kind, Municipality
 from members.models.places import find_municipality_by_name

@@ -171,7 +171,7 @@ class User(AbstractBaseUser, PermissionsMixin):
 class AccountChange(models.Model):
     """A change to a user's email addresses, password or second factor.
 
-    The account's previous email address gets a link that undoes the change (see `accounts/changes.py`).
+    The account's previous email address gets a link that undoes the change (see `accounts/undoing_changes.py`).
     """
 
     class What(models.TextChoices):

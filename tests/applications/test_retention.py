@@ -13,7 +13,7 @@ from applications.workflow import joining
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.operations import retention, seals
 from cluster_portal.operations.checks.finding import State
-from cluster_portal.operations.checks.record import erasing
+from cluster_portal.operations.checks.history import erasing
 from cluster_portal.operations.models import RetentionPeriod, RetentionRun
 from tests.support import factories
 from tests.support.processes import after

@@ -24,7 +24,7 @@ from cluster_portal.operations.backup import restoring
 from cluster_portal.operations.backup.archive import DUMP, verify_archive
 from cluster_portal.operations.backup.database import postgres_major
 from cluster_portal.operations.backup.files import upload_storages
-from cluster_portal.operations.checks import CHECKS, OF_DATABASE, run_health_checks, work
+from cluster_portal.operations.checks import CHECKS, OF_DATABASE, background_work, run_health_checks
 from cluster_portal.operations.checks.finding import State
 from members.accounts.second_factor import SecondFactorAdapter
 from members.fees.statements.matching import match_entries
@@ -279,5 +279,5 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
                 _check_what_came_with_1_2_0()
             second_factors = Authenticator.objects.filter(type=Authenticator.Type.TOTP)
             assert [SecondFactorAdapter().decrypt(app.data["secret"]) for app in second_factors] != []
-            checks = {*CHECKS, *OF_DATABASE} - {work.backup}  # The last backup is as old as the archive.
+            checks = {*CHECKS, *OF_DATABASE} - {background_work.backup}  # The last backup is as old as the archive.
             assert [found for found in run_health_checks(checks) if found.state == State.FAULT] == []

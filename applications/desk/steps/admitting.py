@@ -24,10 +24,10 @@ from members.fees.permissions import sees_fees
 from members.mailing_recipients import MailingRecipients, find_recipients_and_left_out
 from members.mailings import recipients_by_member
 from members.models import Member
-from news.announcement import build_new_member_post
 from news.mail.audiences import subscriber_audience
 from news.mail.emails import send_post
 from news.models import Post
+from news.new_member_post import build_new_member_post
 
 
 class Admit(ApplicationStep):

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from django.db import Error
 
-from cluster_portal.operations.checks import configuration, database, record, services, work
+from cluster_portal.operations.checks import background_work, configuration, database, history, services
 from cluster_portal.operations.checks.finding import Finding, State, fault
 
 Check = Callable[[], Finding]
@@ -29,25 +29,25 @@ OF_DATABASE: list[Check] = [
     database.clock,
     database.connections,
     database.migrations,
-    work.restored,
-    work.beat,
-    work.worker,
-    work.mail,
-    work.backup,
-    record.roles,
-    record.guards,
-    record.record,
-    record.erasing,
+    background_work.restored,
+    background_work.beat,
+    background_work.worker,
+    background_work.mail,
+    background_work.backup,
+    history.roles,
+    history.guards,
+    history.record,
+    history.erasing,
 ]
 # `/healthz/full` and `/metrics` run these checks on every request, so they must be quick.
 WATCHED: list[Check] = [
     configuration.disk,
     services.redis,
-    work.restored,
-    work.beat,
-    work.worker,
-    work.mail,
-    work.backup,
+    background_work.restored,
+    background_work.beat,
+    background_work.worker,
+    background_work.mail,
+    background_work.backup,
 ]
 
 

@@ -11,7 +11,7 @@ from cluster_portal.pages.for_members.organisations import own_organisations
 from cluster_portal.pages.for_members.proposals import count_waiting, has_proposed
 from cluster_portal.pages.for_members.waiting import to_do_items_for, unpaid_fee_items
 from members.contacts.listing import contact_counts
-from members.contacts.question import opt_in_form_if_unanswered
+from members.contacts.opt_in import opt_in_form_if_unanswered
 from members.models import Member, User
 from members.people.represented import members_of_address
 from members.permissions import logged_in_user_or_403, may_read_for_members, render_members_only_403

@@ -8,7 +8,7 @@ from django.utils.translation import gettext_lazy, gettext_noop
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
 from cluster_portal.desk.steps import Preview, Step
 from members.fees.ledger import lock_ledger
-from members.fees.payers import entries_of_same_payer, erase_payers
+from members.fees.payer_erasure import entries_of_same_payer, erase_payers
 from members.models import BankEntry, Fee, Payment, User
 
 

@@ -14,7 +14,7 @@ from cluster_portal.base.money import ZERO, euros
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.steps import StepRefused
 from members.fees import ledger
-from members.fees.payers import ERASED
+from members.fees.payer_erasure import ERASED
 from members.fees.statements.findings import Booking, Choice, EntryFinding, Receipt
 from members.fees.statements.reading import StatementEntry
 from members.models import BankEntry, Fee, Payment, ReplacedPayment, User

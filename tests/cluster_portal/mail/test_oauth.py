@@ -7,7 +7,7 @@ from django.utils import timezone
 from cluster_portal.base import environment
 from cluster_portal.mail import backend, connection, delivery, oauth
 from cluster_portal.mail.models import BadAddress, OutgoingMail, Stoppage
-from cluster_portal.operations.checks import services, work
+from cluster_portal.operations.checks import background_work, services
 from cluster_portal.operations.checks.finding import State
 from deploy import checks
 from deploy.server import Refusal
@@ -122,7 +122,7 @@ def test_emails_wait_and_everybody_is_told_why_but_no_secret(microsoft, install,
 
     with pytest.raises(Refusal) as installer:
         install()
-    reports = [str(installer.value), str(services.mail_server()), str(work.mail())]
+    reports = [str(installer.value), str(services.mail_server()), str(background_work.mail())]
     assert [text for text in reports if remedy not in text] == []
     assert alarm in desk_alarm()
     shown = " ".join([*reports, desk_alarm(), caplog.text])

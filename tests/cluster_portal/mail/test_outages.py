@@ -10,7 +10,7 @@ from django.utils import timezone
 from cluster_portal.mail import delivery, outages, outbox
 from cluster_portal.mail.models import BadAddress, OutgoingMail, Pace, Stoppage
 from cluster_portal.mail.start_page import delivery_problems
-from cluster_portal.operations.checks import work
+from cluster_portal.operations.checks import background_work
 from cluster_portal.operations.checks.finding import State
 from tests.support.mail.sink import desk_alarm, queued, state
 
@@ -54,7 +54,9 @@ def batch(count, **fields):
 
 
 def is_reported(answer):
-    return answer in desk_alarm() and answer in work.mail().found and work.mail().state != State.OK
+    return (
+        answer in desk_alarm() and answer in background_work.mail().found and background_work.mail().state != State.OK
+    )
 
 
 @pytest.mark.parametrize("rate", [0, 1, 20, 60_000])
@@ -68,7 +70,7 @@ def test_emails_wait_and_the_cause_is_shown_until_they_leave(sink, settings, ans
     assert (statuses(), is_reported(answer)) == ({"queued": count}, True)
     sink.at_data = "250 OK"
     run(count + 1)
-    assert (statuses(), delivery_problems(), work.mail().state) == ({"sent": count}, {}, State.OK)
+    assert (statuses(), delivery_problems(), background_work.mail().state) == ({"sent": count}, {}, State.OK)
 
 
 @pytest.mark.slow
@@ -81,7 +83,7 @@ def test_after_more_than_a_week_one_accepted_email_brings_out_the_rest(sink, set
     batch(count, confidential=True)
     sink.at_data = answer
     run(40, every=timedelta(hours=5))
-    assert (statuses(), is_reported(answer), work.mail().state) == ({"queued": count}, True, State.FAULT)
+    assert (statuses(), is_reported(answer), background_work.mail().state) == ({"queued": count}, True, State.FAULT)
     assert words in desk_alarm()
     sink.at_data = "250 OK"
     queued("koordinatore@example.org")
@@ -106,7 +108,7 @@ def test_a_refused_recipient_holds_up_nobody_and_leaves_no_alarm(sink, settings,
     run(4 if rate else 1)
     assert len(sink.received) == 4 - len(refused)
     run(4)
-    assert (Stoppage.objects.count(), work.mail().state) == (0, State.OK)
+    assert (Stoppage.objects.count(), background_work.mail().state) == (0, State.OK)
     assert UNKNOWN in desk_alarm()  # It explains why an email is late.
 
 
@@ -183,7 +185,7 @@ def test_the_cause_is_still_shown_when_no_email_waits_any_more(sink):
     run()
     outbox.discard(OutgoingMail.objects.all())
     run(every=timedelta(days=7))
-    assert (is_reported(FULL_MAILBOX), work.mail().state) == (True, State.WARNING)
+    assert (is_reported(FULL_MAILBOX), background_work.mail().state) == (True, State.WARNING)
     assert "/admin/mail/outgoingmail/test/" in desk_alarm()
 
 

@@ -13,7 +13,7 @@ from cluster_portal.local_services.postgres import RUNTIME_ROLE
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.operations import retention, seals
-from cluster_portal.operations.checks import record
+from cluster_portal.operations.checks import history
 from cluster_portal.operations.checks.finding import State
 from members.models import Member, Tag
 from members.privacy.erasure import anonymise
@@ -62,7 +62,7 @@ def test_all_work_is_done_without_owning_a_table(portal_role):
     for rule in retention.RULES.values():
         rule.erase(timedelta(days=rule.days))
     call_command("clearsessions")
-    assert record.roles().state == State.OK
+    assert history.roles().state == State.OK
 
 
 def attacks(numbers: dict[str, int]) -> list[str]:

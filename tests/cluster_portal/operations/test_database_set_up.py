@@ -17,7 +17,7 @@ from django.db import connection
 
 from cluster_portal.base.database import override_connection_settings
 from cluster_portal.local_services.postgres import RUNTIME_ROLE
-from cluster_portal.operations.checks import database, record
+from cluster_portal.operations.checks import database, history
 from cluster_portal.operations.checks.finding import State
 from cluster_portal.operations.snapshot import load_snapshot_if_empty
 from tests.released.snapshot import dump
@@ -110,7 +110,7 @@ def test_migrate_is_the_owner_and_all_else_is_not(really_migrated):
                 cursor.execute("INSERT INTO of_a_later_version VALUES (1)")
                 cursor.execute("SELECT make_seal()")
             # The runtime role can run all checks of the history without the owner's credentials.
-            checks = record.roles, record.guards, record.record, record.erasing, database.migrations
+            checks = history.roles, history.guards, history.record, history.erasing, database.migrations
             assert {check().state for check in checks} == {State.OK}
             with pytest.raises(CommandError, match="set DATABASE_OWNER_URL to their owner"):
                 call_command("migrate", verbosity=0)

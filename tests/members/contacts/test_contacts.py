@@ -11,7 +11,7 @@ from django.urls import reverse
 
 from applications.workflow.admission import admit
 from members.contacts.listing import build_contact_entries, contact_counts, listed_people, search_people
-from members.contacts.question import opt_in_form_if_unanswered
+from members.contacts.opt_in import opt_in_form_if_unanswered
 from members.contacts.views import PAGE_SIZE
 from members.models import Member, MemberAccessRequest, Representative, User
 from members.people import invitations

@@ -6,7 +6,7 @@ from datetime import date
 import pytest
 from openpyxl import Workbook
 
-from cluster_portal.country.lt.days import months_come_first, parse_possible_dates
+from cluster_portal.country.lt.date_parsing import months_come_first, parse_possible_dates
 from members.import_export.column_titles import match_titles_to_fields
 from members.import_export.reading import read_table
 

@@ -10,8 +10,8 @@ from django.urls import reverse
 from django.utils import timezone, translation
 
 from members.desk.merging import merge_members
-from news.announcement import publish_new_member_post
 from news.models import Post
+from news.new_member_post import publish_new_member_post
 from tests.support import factories
 from tests.support.markup import markup
 from tests.support.processes import after

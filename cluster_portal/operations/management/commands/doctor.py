@@ -9,7 +9,7 @@ from django.core.management.base import BaseCommand
 
 from cluster_portal.operations.checks import CHECKS, OF_DATABASE, run_health_checks, worst_state
 from cluster_portal.operations.checks.finding import Finding, State
-from cluster_portal.operations.checks.record import check_seal_exists
+from cluster_portal.operations.checks.history import check_seal_exists
 
 
 class Command(BaseCommand):

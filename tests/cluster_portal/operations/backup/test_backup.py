@@ -23,7 +23,7 @@ from django.utils import timezone
 
 from cluster_portal.base.database import connect_as_table_owner, override_connection_settings
 from cluster_portal.operations.backup import archive, files, making
-from cluster_portal.operations.checks import record
+from cluster_portal.operations.checks import history
 from cluster_portal.operations.checks.finding import State
 from cluster_portal.operations.models import Backup
 from members.models import Member
@@ -37,7 +37,7 @@ pytestmark = pytest.mark.slow
 def test_a_restored_portal_has_all_that_was_backed_up(portal):
     """An owner who is not a superuser restores the rows, files, history guards and the runtime role's privileges."""
     assert state() == portal.state
-    assert [check().state for check in (record.roles, record.guards, record.record)] == [State.OK] * 3
+    assert [check().state for check in (history.roles, history.guards, history.record)] == [State.OK] * 3
     assert portal.archive.stat().st_mode & 0o777 == 0o600
     assert factories.member("Po atkūrimo").number  # The sequences were restored too.
 

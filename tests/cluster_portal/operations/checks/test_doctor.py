@@ -20,7 +20,7 @@ from cluster_portal.base.restored import mark_database_as_restored
 from cluster_portal.base.uploads.storages import storage_settings
 from cluster_portal.local_services.folder import ROOT
 from cluster_portal.mail.models import OutgoingMail, Stoppage
-from cluster_portal.operations.checks import configuration, database, services, work
+from cluster_portal.operations.checks import background_work, configuration, database, services
 from cluster_portal.operations.checks.finding import Finding, State
 from cluster_portal.operations.models import Backup
 from members import checks as of_members
@@ -203,26 +203,30 @@ def test_taken_connections_and_missing_migrations_are_named(monkeypatch):
 
 @pytest.mark.django_db
 def test_mail_that_waits_is_named_and_why():
-    assert work.mail().state == State.OK
+    assert background_work.mail().state == State.OK
     queued(due_at=timezone.now() - timedelta(minutes=30))
-    assert is_named(work.mail(), State.WARNING, "has been due for 30 min")
+    assert is_named(background_work.mail(), State.WARNING, "has been due for 30 min")
     OutgoingMail.objects.update(due_at=timezone.now() - timedelta(days=3))
-    assert is_named(work.mail(), State.FAULT, "has been due for 3 days")
+    assert is_named(background_work.mail(), State.FAULT, "has been due for 3 days")
     Stoppage.objects.create(answer="535 wrong password")
-    assert is_named(work.mail(), State.FAULT, "535 wrong password")
+    assert is_named(background_work.mail(), State.FAULT, "535 wrong password")
 
 
 @pytest.mark.django_db
 def test_a_restored_portal_that_nobody_has_resumed_is_named_and_not_what_stands_still_in_it():
     queued(due_at=timezone.now() - timedelta(days=3))
-    assert work.restored().state == State.OK
-    assert [check().state for check in (work.beat, work.worker, work.mail)] == [State.FAULT] * 3
+    assert background_work.restored().state == State.OK
+    assert [check().state for check in (background_work.beat, background_work.worker, background_work.mail)] == [
+        State.FAULT
+    ] * 3
     mark_database_as_restored(timezone.now(), is_drill=False)
-    assert is_named(work.restored(), State.WARNING, "no email leaves")
-    assert "portal resume" in work.restored().remedy
-    assert [check().state for check in (work.beat, work.worker, work.mail)] == [State.OK] * 3
+    assert is_named(background_work.restored(), State.WARNING, "no email leaves")
+    assert "portal resume" in background_work.restored().remedy
+    assert [check().state for check in (background_work.beat, background_work.worker, background_work.mail)] == [
+        State.OK
+    ] * 3
     mark_database_as_restored(timezone.now(), is_drill=True)
-    assert work.restored().state == State.OK
+    assert background_work.restored().state == State.OK
 
 
 @pytest.mark.django_db
@@ -237,8 +241,8 @@ def test_founders_without_voters_and_demo_accounts_on_a_real_portal_are_named(se
 
 @pytest.mark.django_db
 def test_a_missing_or_old_backup_is_named():
-    assert is_named(work.backup(), State.WARNING, "there is none")
+    assert is_named(background_work.backup(), State.WARNING, "there is none")
     last = Backup.objects.create(made_at=timezone.now(), path="a", size=1, is_apart=True)
-    assert work.backup().state == State.OK
+    assert background_work.backup().state == State.OK
     Backup.objects.filter(pk=last.pk).update(made_at=timezone.now() - timedelta(days=3))
-    assert is_named(work.backup(), State.FAULT, "the last one is 3 days old")
+    assert is_named(background_work.backup(), State.FAULT, "the last one is 3 days old")

@@ -8,7 +8,7 @@ from django.db import connection
 from django.utils import timezone
 
 from cluster_portal.operations import seals
-from cluster_portal.operations.checks import record
+from cluster_portal.operations.checks import history
 from cluster_portal.operations.checks.finding import State
 from cluster_portal.operations.models import Seal
 from tests.support import factories
@@ -25,19 +25,19 @@ pytestmark = pytest.mark.django_db
     ],
 )
 def test_the_doctor_misses_a_guard_that_is_off(change):
-    assert record.guards().state == State.OK
+    assert history.guards().state == State.OK
     with connection.cursor() as cursor:
         cursor.execute(change)
-    assert record.guards().state == State.FAULT
+    assert history.guards().state == State.FAULT
 
 
 def test_a_day_is_sealed_once_and_a_standstill_is_told(monkeypatch):
-    assert record.record().state == State.WARNING
+    assert history.record().state == State.WARNING
     assert (seals.seal_when_due(), seals.seal_when_due(), Seal.objects.count()) == (True, False, 1)
-    assert record.record().state == State.OK
+    assert history.record().state == State.OK
     now = timezone.now()
     monkeypatch.setattr(timezone, "now", lambda: now + timedelta(days=3))
-    assert record.record().state == State.WARNING
+    assert history.record().state == State.WARNING
     assert (seals.seal_when_due(), Seal.objects.count()) == (True, 2)
 
 

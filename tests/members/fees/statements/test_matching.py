@@ -9,7 +9,7 @@ import pytest
 
 from cluster_portal.desk.steps import StepRefused
 from members.fees import ledger
-from members.fees.payers import erase_payers
+from members.fees.payer_erasure import erase_payers
 from members.fees.statements.findings import Dismissal, Doubt, MatchReason
 from members.fees.statements.keys import next_occurrence_key
 from members.fees.statements.ledger_snapshot import LedgerSnapshot

@@ -7,8 +7,8 @@ from django.utils.html import escape
 
 from cluster_portal.base.required import require_not_none
 from members.models import Area, Member, Tag
-from news.announcement import new_member_post_titles, publish_new_member_post
 from news.models import Post
+from news.new_member_post import new_member_post_titles, publish_new_member_post
 from tests.support import factories
 
 pytestmark = pytest.mark.django_db
