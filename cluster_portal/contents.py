@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy as _
 import applications.access
 import applications.ballot.waiting
 import applications.desk.admin
-import applications.desk.dossier
+import applications.desk.log
 import applications.desk.reports
 import applications.desk.rule
 import applications.desk.start_page
@@ -302,7 +302,7 @@ def register_desk_search_and_log() -> None:
         *cluster_portal.mail.start_page.SEARCHED,
     ]
     trails.TRAILS += [
-        *applications.desk.dossier.TRAILS,
+        *applications.desk.log.TRAILS,
         trails.history_table_trail(Post),
         *members.desk.log.TRAILS,
         *members.figures.desk.log.TRAILS,

@@ -6,7 +6,7 @@ from django.template.loader import render_to_string
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
-from applications.desk import dossier
+from applications.desk import applicant_checks, log
 from applications.desk.steps import grouped_step_links
 from applications.models import Application, Status
 from applications.models.revision import answered_questions
@@ -42,8 +42,8 @@ def overview_context(request: HttpRequest, application: Application) -> dict[str
         "why_open": _why_the_vote_is_open(application),
         "contacts": _contacts(application),
         "figures": vote_count_figures(application),
-        "alike": dossier.find_similar_records(application),
-        "code_checks": dossier.describe_check_digits(application),
+        "alike": applicant_checks.find_similar_records(application),
+        "code_checks": applicant_checks.describe_check_digits(application),
         "clarifications": answered_questions(application),
         "timeline": Timeline(request, application, _timeline_entries(application)),
         "mails": mails,
@@ -108,5 +108,5 @@ def _timeline_entries(application: Application) -> list[Entry]:
     """Return the application's history as entries of the timeline."""
     return [
         Entry(at=event.at, icon=event.icon, what=event.what, who=str(event.who or ""), text=message(event.text))
-        for event in dossier.history_entries(application)
+        for event in log.history_entries(application)
     ]

@@ -7,7 +7,7 @@ from django import forms
 from django.utils.functional import cached_property
 from django.utils.translation import gettext_lazy as _
 
-from applications.desk.dossier import HistoryEntry, history_entries
+from applications.desk.log import HistoryEntry, history_entries
 from applications.models import Application, Status
 from applications.workflow import balloting
 from applications.workflow.transitions import Verb

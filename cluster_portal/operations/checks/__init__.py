@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from django.db import Error
 
-from cluster_portal.operations.checks import background_work, configuration, database, history, services
+from cluster_portal.operations.checks import background_work, configuration, database, disk_space, history, services
 from cluster_portal.operations.checks.finding import Finding, State, fault
 
 Check = Callable[[], Finding]
@@ -18,7 +18,7 @@ CHECKS: list[Check] = [
     configuration.environment,
     configuration.purpose,
     configuration.deployment,
-    configuration.disk,
+    disk_space.disk,
     services.redis,
     services.mail_server,
     services.bucket,
@@ -41,7 +41,7 @@ OF_DATABASE: list[Check] = [
 ]
 # `/healthz/full` and `/metrics` run these checks on every request, so they must be quick.
 WATCHED: list[Check] = [
-    configuration.disk,
+    disk_space.disk,
     services.redis,
     background_work.restored,
     background_work.beat,

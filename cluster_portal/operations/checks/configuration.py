@@ -1,8 +1,6 @@
-"""Health checks of the portal's configuration and of its disk."""
+"""Health checks of the portal's configuration."""
 
 import os
-import shutil
-import tempfile
 from urllib.parse import urlsplit
 
 from django.conf import settings
@@ -10,8 +8,6 @@ from django.core.checks import run_checks
 
 from cluster_portal.base.environment import UNREAD
 from cluster_portal.operations.checks.finding import Finding, fault, ok_finding, warning
-
-GB = 1024**3
 
 
 def environment() -> Finding:
@@ -61,22 +57,3 @@ def deployment() -> Finding:
     if any(message.is_serious() for message in messages):
         return fault(found, remedy)
     return warning(found, remedy)
-
-
-def disk() -> Finding:
-    """Check that DATA_DIR is writable and has free space. Under 1 GB is a fault, and under 10 % a warning."""
-    folder = settings.DATA_DIR
-    remedy = "make room there: uploads and kept backups grow"
-    try:
-        with tempfile.TemporaryFile(dir=folder) as file:
-            file.write(b"0" * 4096)
-            file.flush()
-        usage = shutil.disk_usage(folder)
-    except OSError as error:
-        return fault(f"{folder} cannot be written: {error.strerror}", f"{remedy}, or give it to the portal’s user")
-    found = f"{usage.free / GB:.1f} GB free ({usage.free * 100 // usage.total} %) in {folder}"
-    if usage.free < GB:
-        return fault(found, remedy)
-    if usage.free * 10 < usage.total:
-        return warning(found, remedy)
-    return ok_finding(found, remedy)

@@ -13,7 +13,7 @@ from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import DeskArea, works_on
 from members.desk.contacts import Contact
 from members.models import User
-from news.calls.closing import ChangeDeadline, RecordOutcome
+from news.calls.desk.closing_steps import ChangeDeadline, RecordOutcome
 from news.desk import actions
 from news.desk.actions import Action
 from news.mail.inviting import InvitationsSent, summarise_sent_invitations

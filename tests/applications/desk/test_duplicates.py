@@ -5,7 +5,7 @@ from typing import Any
 import pytest
 from django.urls import reverse
 
-from applications.desk import dossier
+from applications.desk import applicant_checks
 from applications.models import Application
 from members.desk.duplicates import codes_one_typo_away
 from members.models import Member
@@ -34,7 +34,7 @@ def application(db, submitted):
 
 
 def alike(application) -> dict[str, list[str]]:
-    return {str(one.record): one.words for one in dossier.find_similar_records(application)}
+    return {str(one.record): one.words for one in applicant_checks.find_similar_records(application)}
 
 
 @pytest.mark.parametrize(
@@ -75,7 +75,7 @@ def test_other_applications_come_with_the_one_that_may_be_closed(client, coordin
     rival = factories.submitted(factories.person(), **OURS)
     factories.application(factories.person(), **OURS)  # Drafts are private, so this one is not listed.
     other = factories.submitted(applicant, name="Nieko bendra")
-    found = {one.record: one for one in dossier.find_similar_records(application)}
+    found = {one.record: one for one in applicant_checks.find_similar_records(application)}
     assert found.keys() == {rival, other}
     assert found[rival].words[:2] == ["tas pats įmonės kodas", "tas pats PVM mokėtojo kodas"]
     assert (found[rival].duplicate, found[other].duplicate) == (rival, None)

@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils import timezone
 from pypdf import PdfReader
 
-from applications.desk import dossier
+from applications.desk import applicant_checks
 from applications.form.forms import ACCESS_SALT
 from applications.models import Application, Attachment, Revision
 from applications.models.revision import answered_questions
@@ -166,7 +166,7 @@ def test_who_applies_again_is_known_with_the_reason(client, applicant, coordinat
     earlier = factories.rejected(applicant, coordinator, founders, name="Alfa", company_code="", without_code=True)
     closing.reject(earlier, coordinator, "Dar nieko negaminate.")
     again = factories.submitted(applicant, name="Alfa", company_code="301844044")
-    first = dossier.find_similar_records(again)[0]
+    first = applicant_checks.find_similar_records(again)[0]
     assert (first.record, first.reason) == (earlier, "Dar nieko negaminate.")
     log_in(client, coordinator)
     page = client.get(reverse("admin:applications_application_overview", args=[again.pk])).content.decode()

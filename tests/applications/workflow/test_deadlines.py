@@ -10,7 +10,7 @@ from django.db import connection
 from django.utils import timezone
 
 from applications import tasks
-from applications.desk import dossier
+from applications.desk import log
 from applications.exceptions import Refused, VotingClosed
 from applications.minutes_text import build_minutes_text
 from applications.models import Application, DecisionRule, Status
@@ -123,7 +123,7 @@ def test_what_the_deadline_of_31_december_closes_bears_its_day(clock, opened, ap
     )
     assert (application.decided_at, application.ballot.closed_at) == (deadline, deadline)
     assert other.minutes.get().number == "2028-01"
-    assert dossier.history_entries(application)[-1].at == deadline
+    assert log.history_entries(application)[-1].at == deadline
     assert build_minutes_text(minutes, "lt")["date"].replace("\xa0", " ") == "2027 m. gruodžio 31 d."
     results = OutgoingMail.objects.filter(key__contains=":voting_closed:2027-01:") | OutgoingMail.objects.filter(
         key__contains=":ballot_result:2027-01:"

@@ -20,7 +20,7 @@ from cluster_portal.base.restored import mark_database_as_restored
 from cluster_portal.base.uploads.storages import storage_settings
 from cluster_portal.local_services.folder import ROOT
 from cluster_portal.mail.models import OutgoingMail, Stoppage
-from cluster_portal.operations.checks import background_work, configuration, database, services
+from cluster_portal.operations.checks import background_work, configuration, database, disk_space, services
 from cluster_portal.operations.checks.finding import Finding, State
 from cluster_portal.operations.models import Backup
 from members import checks as of_members
@@ -88,11 +88,11 @@ def test_what_django_warns_of_is_passed_on(settings, monkeypatch):
 
 def test_a_folder_that_cannot_be_written_or_is_nearly_full_is_named(settings, tmp_path, monkeypatch):
     settings.DATA_DIR = tmp_path
-    assert configuration.disk().state == State.OK
-    monkeypatch.setattr(configuration, "GB", 1024**5)  # No disk has this much free space.
-    assert is_named(configuration.disk(), State.FAULT, "free")
+    assert disk_space.disk().state == State.OK
+    monkeypatch.setattr(disk_space, "GB", 1024**5)  # No disk has this much free space.
+    assert is_named(disk_space.disk(), State.FAULT, "free")
     settings.DATA_DIR = tmp_path / "nowhere"
-    assert is_named(configuration.disk(), State.FAULT, "cannot be written")
+    assert is_named(disk_space.disk(), State.FAULT, "cannot be written")
 
 
 def test_a_redis_that_refuses_to_write_or_throws_tasks_away_is_named(settings, tmp_path):

@@ -1,4 +1,4 @@
-"""Data for an application's overview at the desk: possible duplicates, checks of its codes, and its history.
+"""An application's history, for its overview and for the desk's log.
 
 The desk's log describes history rows with the same functions (see `TRAILS`).
 """
@@ -9,7 +9,7 @@ from datetime import datetime
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
-from django.db.models import Q, QuerySet, Value
+from django.db.models import Q, QuerySet
 from django.utils import formats, timezone
 from django.utils.text import capfirst
 from django.utils.translation import gettext as _
@@ -26,18 +26,14 @@ from applications.models import (
     Vote,
     VoteHistory,
 )
-from applications.workflow import closing
 from applications.workflow.balloting import OUTCOME_STATUSES
 from applications.workflow.transitions import VERBS, HistoryLine
 from cluster_portal.base.dates import localize_stored_date, short_date
 from cluster_portal.base.history import acting_user_pk
 from cluster_portal.base.required import require_not_none
-from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
-from cluster_portal.country.lt.search import normalised_text_expression
 from cluster_portal.desk.log.trails import Trail, Words, history_table_trail
-from members.desk.duplicates import find_possible_duplicates
 from members.desk.log import invitation_and_request_trails
-from members.models import Member, User
+from members.models import User
 
 if TYPE_CHECKING:
     from cluster_portal.base.history_types import HistoryRow
@@ -58,87 +54,6 @@ class HistoryEntry:
     who: User | None
     what: str
     text: str = ""
-
-
-@dataclass(frozen=True)
-class PossibleDuplicate:
-    """A member or another application that may be the same organisation.
-
-    `words` lists the similarities. `duplicate` is the application of the pair that may be closed as a duplicate, if
-    any.
-    """
-
-    record: Member | Application
-    words: list[str]
-    duplicate: Application | None = None
-
-    @property
-    def reason(self) -> str:
-        """Return why the similar application was rejected or closed, or an empty string."""
-        if isinstance(self.record, Member):
-            return ""
-        return self.record.rejection_reason or self.record.closing_words or self.record.get_closing_reason_display()
-
-
-def find_similar_records(ours: Application) -> list[PossibleDuplicate]:
-    """Return the members and other submitted applications that may be the same organisation as `ours`.
-
-    Other applications of the same applicant are always included and come first. Each `PossibleDuplicate` has the record
-    and a list of its similarities.
-    """
-    members = Member.objects.exclude(applications=ours.pk)
-    had_this_name = Member.objects.alias(former=normalised_text_expression("former_names")).filter(
-        former__contains=normalised_text_expression(Value(ours.name))
-    )
-    found = []
-    for member, similarities in find_possible_duplicates(members, ours, besides=Q(pk__in=had_this_name.values("pk"))):
-        found.append(PossibleDuplicate(member, similarities or [_("it had a similar name before")]))
-
-    applications = Application.objects.filter(submitted_at__isnull=False).exclude(pk=ours.pk)
-    applications = applications.select_related("applicant", "ballot")
-    of_same_applicant = []
-    for other, similarities in find_possible_duplicates(applications, ours, besides=Q(applicant=ours.applicant_id)):
-        duplicate = _closable_duplicate(ours, other)
-        if other.applicant_id == ours.applicant_id:
-            of_same_applicant.append(PossibleDuplicate(other, [*similarities, _("the same applicant")], duplicate))
-        else:
-            found.append(PossibleDuplicate(other, list(similarities), duplicate))
-    return of_same_applicant + found
-
-
-def _closable_duplicate(ours: Application, other: Application) -> Application | None:
-    """Return which of two duplicate applications the coordinator can close, preferring `other`.
-
-    They are duplicates if both are open and share a company code or VAT code. The founders decide on only one. Return
-    None if they are not duplicates or neither can be closed.
-    """
-    same_company_code = other.company_code and other.company_code == ours.company_code
-    same_vat_code = other.vat_code and other.vat_code == ours.vat_code
-    if not (same_company_code or same_vat_code):
-        return None
-    if not (other.is_open and ours.is_open):
-        return None
-    for candidate in (other, ours):
-        if closing.close.refusal(candidate) is None:
-            return candidate
-    return None
-
-
-def describe_check_digits(application: Application) -> dict[str, str]:
-    """Return {field name: message} that says whether the check digit of the company code and VAT code is correct.
-
-    An empty code has no entry.
-    """
-    found = {}
-    for name, is_valid in (("company_code", company_code_is_valid), ("vat_code", vat_code_is_valid)):
-        code = getattr(application, name)
-        if code and is_valid(code):
-            found[name] = _("The check digit is correct.")
-        elif code and getattr(application, f"{name}_confirmed"):
-            found[name] = _("The check digit is wrong; the applicant confirmed the code anyway.")
-        elif code:
-            found[name] = _("The check digit is wrong.")
-    return found
 
 
 def history_entries(application: Application, *, with_votes: bool = True) -> list[HistoryEntry]:
