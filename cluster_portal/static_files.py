@@ -3,7 +3,7 @@
 import os
 import posixpath
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 from uuid import uuid4
@@ -59,7 +59,7 @@ class NewFilesCompressor(Compressor):
 
 
 def inline_imports(source: Storage, path: str) -> str:
-    """Return a style sheet with each `@import url("…");` replaced by that file, and without comments or indentation.
+    """Return a style sheet with each `@import url("…");` replaced by that file, no comments and one rule to a line.
 
     Raise ValueError for an import that is written in another way, because it would cost a request or be ignored.
     """
@@ -74,7 +74,8 @@ def inline_imports(source: Storage, path: str) -> str:
     css = CSS_IMPORT.sub(read_part, css)
     if "@import" in css:
         raise ValueError(f'Write each import in {path} as @import url("file.css");')
-    return re.sub(r"(?m)^\s+", "", css)
+    # A string cannot span lines, so the space around a line break is never part of one.
+    return re.sub(r"(?m)^\s+|(?<=[{;])\n", "", css)
 
 
 def _resolve(relative_path: str, *, beside: str) -> str:
@@ -109,7 +110,7 @@ class ReleaseFilesStorage(CompressedManifestStaticFilesStorage):
         return self._urls[name, force]
 
     def post_process(
-        self, paths: dict[str, tuple[Storage, str]], dry_run: bool = False
+        self, paths: Mapping[str, tuple[Storage, str]], dry_run: bool = False
     ) -> Iterator[tuple[str, str | None, bool | Exception]]:
         """Inline the imports of our style sheets, so that each takes one request. Then hash and compress all files.
 

@@ -116,7 +116,7 @@ def test_a_part_of_a_part_still_finds_its_pictures(styles):
 
 def test_comments_are_left_out_and_strings_are_not(styles):
     (styles / "all.css").write_text("""/* It's off:\n@import url("gone.css"); */\na {\n  content: "/* ✓ */" '/*';\n}""")
-    assert collected_file().read_text() == """a {\ncontent: "/* ✓ */" '/*';\n}"""
+    assert collected_file().read_text() == """a {content: "/* ✓ */" '/*';}"""
 
 
 def test_a_changed_part_gives_a_new_name_and_the_old_release_keeps_its_file(styles):
