@@ -10,12 +10,12 @@ from news.mail.access import is_subscriber
 FOR_VOTERS = {*CALLS_TO_VOTE, "vote_receipt", "vote_withdrawn", "ballot_result", "voting_cancelled"}
 
 
-def keeps_email_to_voters(leaver: Leaver, mail: OutgoingMail) -> bool:
+def may_keep_email_to_voters(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep an email to founders if the person still votes."""
     return leaver.is_voter
 
 
-def keeps_email_about_application(leaver: Leaver, mail: OutgoingMail) -> bool:
+def may_keep_email_about_application(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep what the person still gets as a voter, as one of the staff, or for an application of their own."""
     if mail.kind in FOR_VOTERS:
         return leaver.is_voter

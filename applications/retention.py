@@ -15,7 +15,7 @@ from applications.models import Application, Attachment, Revision, Status
 from cluster_portal.operations.retention import Rule
 
 # The applicant is warned this long before a draft is erased.
-NOTICE = timedelta(days=7)
+WARNING_BEFORE_ERASURE = timedelta(days=7)
 
 
 def old_drafts(kept: timedelta) -> QuerySet[Application]:
@@ -28,7 +28,9 @@ def drafts_to_erase(kept: timedelta) -> QuerySet[Application]:
 
     A draft is included only if its applicant was warned at least a week ago and has not saved it since.
     """
-    return old_drafts(kept).filter(expiry_told_at__gte=F("updated_at"), expiry_told_at__lte=timezone.now() - NOTICE)
+    return old_drafts(kept).filter(
+        expiry_told_at__gte=F("updated_at"), expiry_told_at__lte=timezone.now() - WARNING_BEFORE_ERASURE
+    )
 
 
 @transaction.atomic
@@ -46,7 +48,7 @@ def erase_drafts(kept: timedelta) -> int:
 def warn_of_erasure(kept: timedelta) -> None:
     """Email a warning to each applicant whose draft will be erased in a week. `kept` is the retention period."""
     not_warned = Q(expiry_told_at=None) | Q(expiry_told_at__lt=F("updated_at"))
-    for draft in old_drafts(kept - NOTICE).filter(not_warned).select_related("applicant"):
+    for draft in old_drafts(kept - WARNING_BEFORE_ERASURE).filter(not_warned).select_related("applicant"):
         # The key allows only one warning until the draft is changed again.
         key = f"{draft.topic}:draft_expires:{draft.updated_at.isoformat()}"
         emails.queue_application_email(draft, "draft_expires", [emails.recipient_for_user(draft.applicant)], key=key)

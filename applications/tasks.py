@@ -16,12 +16,12 @@ from applications.models.application import REMINDERS_AT
 from applications.workflow import balloting, joining
 from applications.workflow.transitions import Verb
 from cluster_portal.operations.checks.background_work import skip_in_restored_copy
-from cluster_portal.operations.checks.finding import Finding, fault, ok_finding
+from cluster_portal.operations.checks.finding import Finding, fault_finding, ok_finding
 from cluster_portal.operations.metrics import Gauge
 
 logger = logging.getLogger(__name__)
 # The applicant is reminded of a draft that has not been changed for this long.
-DRAFT_LEFT = timedelta(days=14)
+REMIND_OF_DRAFT_AFTER = timedelta(days=14)
 
 
 @shared_task
@@ -79,7 +79,7 @@ def remind_of_drafts() -> int:
     now = timezone.localtime()
     if now.time() < REMINDERS_AT:
         return 0
-    left = Application.objects.filter(status=Status.DRAFT, reminded_at=None, updated_at__lt=now - DRAFT_LEFT)
+    left = Application.objects.filter(status=Status.DRAFT, reminded_at=None, updated_at__lt=now - REMIND_OF_DRAFT_AFTER)
     drafts = left.select_related("applicant").select_for_update(of=("self",), skip_locked=True)
     for draft in drafts:
         emails.queue_application_email(draft, "draft_reminder", [emails.recipient_for_user(draft.applicant)])
@@ -88,12 +88,12 @@ def remind_of_drafts() -> int:
 
 
 # The task that closes ballots runs several times within this period.
-GRACE = timedelta(minutes=10)
+BALLOT_OVERDUE_AFTER = timedelta(minutes=10)
 
 
 def _count_overdue_ballots() -> int:
-    """Return the number of ballots that have not been closed although voting ended over ten minutes (`GRACE`) ago."""
-    return Application.objects.with_ballot_over_at(timezone.now() - GRACE).count()
+    """Return the number of ballots that have not been closed although voting ended over `BALLOT_OVERDUE_AFTER` ago."""
+    return Application.objects.with_ballot_over_at(timezone.now() - BALLOT_OVERDUE_AFTER).count()
 
 
 @skip_in_restored_copy
@@ -101,7 +101,7 @@ def ballots() -> Finding:
     """Run the health check that reports a fault if any ballot is still open well after its end."""
     if count := _count_overdue_ballots():
         found = f"{count} should have been closed by now"
-        return fault(found, "see “beat” and “worker”, and look for “close” in the log of portal-worker")
+        return fault_finding(found, "see “beat” and “worker”, and look for “close” in the log of portal-worker")
     return ok_finding("none is open after its end")
 
 

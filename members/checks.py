@@ -2,7 +2,7 @@
 
 from django.conf import settings
 
-from cluster_portal.operations.checks.finding import Finding, fault, ok_finding, warning
+from cluster_portal.operations.checks.finding import Finding, fault_finding, ok_finding, warning_finding
 from members.models import Member, User
 
 
@@ -11,7 +11,7 @@ def founders_voters() -> Finding:
     names = Member.objects.founders().lacking("voter").values_list("name", flat=True)
     if names:
         problem = f"nobody can vote for {', '.join(names)}"
-        return warning(problem, "the desk’s start page names them: add their voters there")
+        return warning_finding(problem, "the desk’s start page names them: add their voters there")
     return ok_finding("every founder has a voter")
 
 
@@ -26,5 +26,5 @@ def demo_accounts() -> Finding:
     if count:
         problem = f"{count} demo accounts, and their examples, are in a portal that is no demo"
         remedy = "begin with an empty database, and load the cluster with “portal load-cluster FILE.toml”"
-        return fault(problem, remedy)
+        return fault_finding(problem, remedy)
     return ok_finding("there are none")

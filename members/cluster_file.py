@@ -22,9 +22,9 @@ class AreasTable(Table):
     model = Area
     fields = ("name_lt", "name_en", "description_lt", "description_en")
 
-    def record(self, key: str, entry: dict[str, Any], file: File) -> Area:
+    def build_record(self, key: str, entry: dict[str, Any], file: File) -> Area:
         """Build an unsaved area of activity from one entry of the cluster's TOML file. `key` becomes its slug."""
-        area = super().record(key, entry, file)
+        area = super().build_record(key, entry, file)
         area.slug = key
         area.position = list(self.entries(file)).index(key) + 1
         return area
@@ -40,9 +40,9 @@ class MembersTable(Table):
     refers_to = {"areas": ("areas",)}
     filled_in = ("slug", "number")
 
-    def record(self, key: str, entry: dict[str, Any], file: File) -> Member:
+    def build_record(self, key: str, entry: dict[str, Any], file: File) -> Member:
         """Build an unsaved member from one entry of the cluster's TOML file, looking up its municipality by name."""
-        member = super().record(key, entry, file)
+        member = super().build_record(key, entry, file)
         try:
             member.municipality = find_municipality_by_name(
                 entry.get("municipality", ""), Places(Municipality.objects.all())
@@ -74,9 +74,9 @@ class FoundersTable(MembersTable):
     # No founder may be added by a later load. Otherwise a renamed key would give the same founder a second vote.
     comes_whole = True
 
-    def record(self, key: str, entry: dict[str, Any], file: File) -> Member:
+    def build_record(self, key: str, entry: dict[str, Any], file: File) -> Member:
         """Build an unsaved founder from one entry of the cluster's TOML file, and mark it if it is the coordinator."""
-        founder = super().record(key, entry, file)
+        founder = super().build_record(key, entry, file)
         founder.is_founder = True
         founder.is_coordinator = key == file.get("coordinator")
         return founder
@@ -86,8 +86,8 @@ class FoundersTable(MembersTable):
         record.joined_on = record.joined_on or Identity.objects.values_list("formed_on", flat=True).first()
         super().save(record, key, entry, loaded)
 
-    def faults(self, file: File) -> Iterator[Fault]:
+    def find_faults(self, file: File) -> Iterator[Fault]:
         """Yield the errors in the TOML file's list of founders, including a `coordinator` key that names no founder."""
-        yield from super().faults(file)
+        yield from super().find_faults(file)
         if not isinstance(self.entries(file), dict) or file.get("coordinator") not in list(self.entries(file)):
             yield Fault("coordinator", _("Must be the key of one of the founders."))

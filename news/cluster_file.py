@@ -24,13 +24,13 @@ class PostsTable(Table):
     notes = {"published_on": date, "member": str}
     refers_to = {"member": ("members", "founders")}
 
-    def record(self, key: str, entry: dict[str, Any], file: File) -> Post:
+    def build_record(self, key: str, entry: dict[str, Any], file: File) -> Post:
         """Build an unsaved, published post with the slug `key` from an entry of the cluster's data file.
 
         An entry with the key `linked_from` is a page, and needs no date. For news, raise ValidationError if
         `published_on` is missing or invalid.
         """
-        post = super().record(key, entry, file)
+        post = super().build_record(key, entry, file)
         post.slug = key
         post.status = Post.Status.PUBLISHED
         post.is_page = "linked_from" in entry

@@ -15,7 +15,7 @@ from news.models import Picture, Post, PostQuerySet
 from news.text import picture_names_in
 
 # A form may stay open this long between the upload of a picture and the saving of its post.
-UNSAVED_FOR = timedelta(days=7)
+UPLOAD_ABANDONED_AFTER = timedelta(days=7)
 
 
 def resize_upload(upload: UploadedFile) -> Picture:
@@ -68,7 +68,7 @@ def delete_pictures_no_longer_used(texts: Iterable[str]) -> None:
 @transaction.atomic
 def delete_abandoned_uploads() -> None:
     """Delete the pictures that were uploaded in the editor long ago, and that no saved post or proposal shows."""
-    old = Picture.objects.filter(created_at__lt=timezone.now() - UNSAVED_FOR)
+    old = Picture.objects.filter(created_at__lt=timezone.now() - UPLOAD_ABANDONED_AFTER)
     delete_pictures_no_longer_used(old.values_list("file", flat=True))
 
 

@@ -16,7 +16,7 @@ from news.models import Post
 from news.proposals.emails import notify_author_of_publication
 
 # A post with an older publication time was backdated or imported, and is not emailed.
-FRESH = timedelta(days=7)
+EMAILED_POST_AGE_MAX = timedelta(days=7)
 
 
 def posts_to_mail() -> QuerySet[Post]:
@@ -24,14 +24,14 @@ def posts_to_mail() -> QuerySet[Post]:
 
     A call for partners always goes to the members that offer what it seeks, and the copy of an event to the waiting
     list that it names. The author of a proposed post is always told. Cancelled events and posts published more than
-    `FRESH` ago are skipped.
+    `EMAILED_POST_AGE_MAX` ago are skipped.
     """
     has_recipients = Q(is_mailed=True) | Q(to_members_by__isnull=False) | Q(waiting_list_of__isnull=False)
     has_recipients |= Q(author__isnull=False)
     for kind in registered_kinds():
         if kind.emails_matching_members:
             has_recipients |= Q(**{kind.flag: True})
-    recent = Post.objects.live().in_news().filter(published_at__gt=timezone.now() - FRESH)
+    recent = Post.objects.live().in_news().filter(published_at__gt=timezone.now() - EMAILED_POST_AGE_MAX)
     return recent.filter(has_recipients, mailed_at=None, cancelled_at=None)
 
 

@@ -30,7 +30,7 @@ from members.models import Member, User
 from members.permissions import founder_user_votes_for, logged_in_user_or_403
 
 # The rate limit on how often one founder may vote, recuse itself or withdraw on one ballot.
-STEPS_AN_HOUR = 10
+BALLOT_ACTIONS_PER_HOUR = 10
 
 
 @dataclass
@@ -92,7 +92,7 @@ class BallotPaper:
         The limit exists because every action sends emails to other people.
         """
         key = f"{self.application.ballot.pk} {self.founder.pk}"
-        if not count_and_check_limit("steps on a ballot", key, amount=STEPS_AN_HOUR, seconds=HOUR):
+        if not count_and_check_limit("steps on a ballot", key, amount=BALLOT_ACTIONS_PER_HOUR, seconds=HOUR):
             raise Refused(
                 gettext("Your organisation has changed its vote too often. Wait an hour, then cast your final vote.")
             )

@@ -31,7 +31,7 @@ ACCESS_SALT = "applications.form.access"
 # The function that verifies the check digit of each code field.
 CHECK_DIGIT_TESTS = {"company_code": company_code_is_valid, "vat_code": vat_code_is_valid}
 # How many times a day one user may learn that somebody else has applied with a company code.
-TOLD_A_DAY = 5
+DUPLICATE_WARNINGS_PER_DAY = 5
 
 
 class SectionForm(OptimisticLockModelForm):
@@ -213,7 +213,9 @@ class CompanyCodeForm(CodeForm):
         others = Application.objects.open().exclude(applicant=self.instance.applicant_id).filter(company_code=code)
         if not others.exists():
             return False
-        return count_and_check_limit("known codes", str(self.instance.applicant_id), amount=TOLD_A_DAY, seconds=DAY)
+        return count_and_check_limit(
+            "known codes", str(self.instance.applicant_id), amount=DUPLICATE_WARNINGS_PER_DAY, seconds=DAY
+        )
 
     def duplicate_code_help_link(self, code: str) -> "tuple[str, StrOrPromise]":
         """Return the URL and text of a link for requesting access to the organisation with this company code."""

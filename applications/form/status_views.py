@@ -47,7 +47,7 @@ if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 # How many questions one user may send to the coordinator in a day.
-A_DAY = 10
+QUESTIONS_PER_DAY = 10
 
 
 class QuestionForm(Prompts, forms.Form):
@@ -65,7 +65,7 @@ def ask_coordinator_view(request: HttpRequest, pk: int) -> HttpResponse:
     person = logged_in_user_or_403(request)
     form = QuestionForm(request.POST if request.method == "POST" else unsent.recover_unsent_input(request))
     if request.method == "POST" and form.is_valid():
-        if count_and_check_limit("questions", str(person.pk), amount=A_DAY, seconds=DAY):
+        if count_and_check_limit("questions", str(person.pk), amount=QUESTIONS_PER_DAY, seconds=DAY):
             _email_question_to_staff(application, person, form.cleaned_data["question"])
             messages.success(
                 request,
@@ -73,7 +73,7 @@ def ask_coordinator_view(request: HttpRequest, pk: int) -> HttpResponse:
             )
             return redirect(application)
         too_many = gettext("You can send up to %(count)d questions a day. Try again tomorrow.")
-        form.add_error("question", ValidationError(too_many % {"count": A_DAY}))
+        form.add_error("question", ValidationError(too_many % {"count": QUESTIONS_PER_DAY}))
     context = {"application": application, "form": form}
     return render(request, "applications/ask.html", context, status=422 if form.errors else 200)
 

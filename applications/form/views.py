@@ -87,7 +87,7 @@ def action_not_allowed_response(
 
 
 # How many applications one user may start in a day. The limit exists because a discarded draft keeps its files.
-BEGUN_A_DAY = 5
+NEW_DRAFTS_PER_DAY = 5
 
 
 class ConsentForm(Prompts, forms.Form):
@@ -297,9 +297,9 @@ def save_valid_fields(request: HttpRequest, form: SectionForm, earlier: Applicat
     """
     is_new = form.instance.pk is None
     a_day_ago = timezone.now() - timedelta(days=1)
-    if is_new and form.instance.applicant.applications.filter(created_at__gt=a_day_ago).count() >= BEGUN_A_DAY:
+    if is_new and form.instance.applicant.applications.filter(created_at__gt=a_day_ago).count() >= NEW_DRAFTS_PER_DAY:
         message = _("You can start up to %(count)d applications a day. Try again tomorrow.")
-        form.add_error(None, message % {"count": BEGUN_A_DAY})
+        form.add_error(None, message % {"count": NEW_DRAFTS_PER_DAY})
         return False
     try:
         with transaction.atomic():

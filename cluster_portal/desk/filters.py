@@ -43,7 +43,7 @@ class SavedFilterForm(Prompts, forms.Form):
 
 
 class TextFilter(admin.SimpleListFilter):
-    """A list filter with a text input, for fields with too many values to list. Subclasses implement `matching`."""
+    """A list filter with a text input, for fields with too many values to list. Subclasses define `filter_by_text`."""
 
     template = "admin/text_filter.html"
     input_type = "search"
@@ -67,11 +67,11 @@ class TextFilter(admin.SimpleListFilter):
         }
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
-        """Filter the list by the entered text, using the subclass's `matching`. Without a text, return it unchanged."""
+        """Filter the list by the entered text, using `filter_by_text`. Without a text, return it unchanged."""
         if not self.entered_text:
             return queryset
-        return self.matching(queryset, self.entered_text)
+        return self.filter_by_text(queryset, self.entered_text)
 
-    def matching(self, records: QuerySet, text: str) -> QuerySet:
+    def filter_by_text(self, records: QuerySet, text: str) -> QuerySet:
         """Return the records that match the entered text. Subclasses must implement this."""
         raise NotImplementedError

@@ -101,7 +101,7 @@ class Row:
         return str(self.source.row_title) % {"name": self.label}
 
     @property
-    def line(self) -> str:
+    def subtitle(self) -> str:
         """Return the grey line below the title."""
         if self.source.describe:
             return self.source.describe(self)

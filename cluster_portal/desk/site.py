@@ -182,7 +182,7 @@ class CoordinatorSite(admin.AdminSite):
         sources = [source for source in self.visible_sources(start_page.WAITING, request) if source.name == name]
         if not sources:
             raise Http404
-        groups = to_do.ToDoList(request.user, sources).groups(to_do.LISTED)
+        groups = to_do.ToDoList(request.user, sources).groups(to_do.FULL_LIST_ROWS_MAX)
         start_page_url = to_do.start_page_url(sources[0].urgency)
         if not groups:
             return redirect(start_page_url)

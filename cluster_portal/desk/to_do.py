@@ -32,7 +32,7 @@ from cluster_portal.desk.start_page import CHECKLIST_SNOOZED, WAITING
 # More records of one source than this become a single item, which opens their list.
 ROWS_SHOWN = 3
 # The length of that list.
-LISTED = 100
+FULL_LIST_ROWS_MAX = 100
 # The value of the form's field `record` that stands for all records of a source.
 ALL = "all"
 
@@ -78,7 +78,7 @@ class ToDoSection:
 def item_for_row(row: Row) -> ToDo:
     """Return the to-do item for one record. A plain hint also says how long the record has waited, if that matters."""
     source = row.source
-    line = row.line
+    line = row.subtitle
     if source.describe is None and source.urgency != Urgency.HOUSEKEEPING:
         line = join_with_dots(line, row.age)
     return ToDo(source, row.key, row.title, row.url, line, source.button, row.button_url)

@@ -84,11 +84,11 @@ class Table:
         """Return the entries of this TOML table, by key, from the parsed file that sets up a cluster."""
         return file.get(self.name, {})
 
-    def place(self, key: str) -> str:
+    def entry_path(self, key: str) -> str:
         """Return the dotted path of an entry in the TOML file, such as "founders.alfa", for error messages."""
         return f"{self.name}.{key}"
 
-    def record(self, key: str, entry: dict[str, Any], file: File) -> Any:
+    def build_record(self, key: str, entry: dict[str, Any], file: File) -> Any:
         """Build an unsaved model instance from an entry of the TOML file, stripping strings as a form would."""
         values = {}
         for name, value in entry.items():
@@ -108,7 +108,7 @@ class Table:
         record.full_clean()
         record.save()
 
-    def faults(self, file: File) -> Iterator[Fault]:
+    def find_faults(self, file: File) -> Iterator[Fault]:
         """Yield the errors in this table of the parsed TOML file that can be found without saving anything."""
         entries = self.entries(file)
         if not isinstance(entries, dict):
@@ -125,12 +125,12 @@ class Table:
         """Yield a TOML entry's errors of structure: an invalid key, unknown fields, wrong types, broken references."""
         if not is_valid_key(key):
             message = _("A key has small letters a–z, digits and hyphens only, and at most %(max)d characters.")
-            yield Fault(self.place(key), message % {"max": KEY_LENGTH})
+            yield Fault(self.entry_path(key), message % {"max": KEY_LENGTH})
         if not isinstance(entry, dict):
-            yield Fault(self.place(key), _("Must be a table."))
+            yield Fault(self.entry_path(key), _("Must be a table."))
             return
         for name, value in entry.items():
-            place = f"{self.place(key)}.{name}"
+            place = f"{self.entry_path(key)}.{name}"
             if name not in self.fields and name not in self.notes:
                 yield Fault(place, _("There is no such field."))
             elif message := type_error_message(value, self.expected_type(name)):
@@ -151,10 +151,10 @@ class Table:
     def value_faults(self, key: str, entry: dict[str, Any], file: File) -> Iterator[Fault]:
         """Yield the model's validation errors for an entry, without checking uniqueness and constraints."""
         try:
-            record = self.record(key, entry, file)
+            record = self.build_record(key, entry, file)
             record.full_clean(exclude=self.filled_in, validate_unique=False, validate_constraints=False)
         except ValidationError as error:
-            yield from validation_faults(error, self.place(key))
+            yield from validation_faults(error, self.entry_path(key))
 
     def referenced_pks(self, name: str, entry: dict[str, Any], loaded: dict[str, int]) -> list[int]:
         """Return the primary keys of the records that `entry[name]` refers to by their keys in the TOML file.
@@ -232,7 +232,7 @@ class IdentityTable(Table):
         """Return a dict with one item: the TOML file's top-level `key` and its `[identity]` table."""
         return {file["key"]: file.get("identity", {})}
 
-    def place(self, key: str) -> str:
+    def entry_path(self, key: str) -> str:
         """Return "identity" as the location in the TOML file for error messages, whatever the key."""
         return self.name
 
@@ -274,7 +274,7 @@ def _validate_cluster_file(file: File) -> list[Fault]:
         known_names.update(table.of_file)
     faults = [Fault(name, _("There is no such table.")) for name in file if name not in known_names]
     for table in TABLES.values():
-        faults += table.faults(file)
+        faults += table.find_faults(file)
     return faults
 
 
@@ -310,13 +310,13 @@ def load_table(table: Table, file: File, loaded: dict[str, int]) -> int:
         message = _(
             "This was not in the file when the portal was set up. Add it at the desk, or remove it from the file."
         )
-        raise FileRefused(*(Fault(table.place(key), message) for key in new))
+        raise FileRefused(*(Fault(table.entry_path(key), message) for key in new))
     for key, entry in new.items():
-        record = table.record(key, entry, file)
+        record = table.build_record(key, entry, file)
         try:
             table.save(record, key, entry, loaded)
         except ValidationError as error:
-            raise FileRefused(*validation_faults(error, table.place(key))) from error
+            raise FileRefused(*validation_faults(error, table.entry_path(key))) from error
         LaidOut.objects.create(table=table.name, key=key, record=record.pk)
         loaded[f"{table.name}.{key}"] = record.pk
     return len(new)

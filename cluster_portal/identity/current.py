@@ -17,7 +17,7 @@ from django.dispatch import receiver
 from cluster_portal.identity.models import Identity
 from cluster_portal.page_cache.parts import cached_part
 
-# The cache of the current request or task. It is None outside `read_once`, and an empty list until the first read.
+# The cache of the current request or task. It is None outside `caching_identity`, and empty until the first read.
 _cached: ContextVar[list[Identity] | None] = ContextVar("identity shown", default=None)
 # The identity that this process read last, as a list of at most one item. Error pages use it.
 _last: list[Identity] = []
@@ -50,7 +50,7 @@ def _read() -> Identity:
     return rows.first() or Identity.unnamed()
 
 
-def last_known() -> Identity:
+def last_known_identity() -> Identity:
     """Return the cluster's `Identity` (names, texts and looks) as this process last read it, or else a placeholder.
 
     This never queries the database, so error pages can always use it.
@@ -75,7 +75,7 @@ def cached_identity() -> Identity:
 
 
 @contextmanager
-def read_once() -> Iterator[None]:
+def caching_identity() -> Iterator[None]:
     """Query the cluster's `Identity` row at most once inside the `with` block, by caching the result of `identity()`.
 
     The block spans a request or one run of a task.
@@ -102,7 +102,7 @@ def previewing(unsaved: Identity) -> Iterator[None]:
 
 
 @receiver(post_save, sender=Identity)
-def forget(**_signal: Any) -> None:
+def clear_cached_identity(**_signal: Any) -> None:
     """Clear the request's cached identity after a save, so that the rest of the request sees the change."""
     if cached := _cached.get():
         cached.clear()

@@ -8,7 +8,7 @@ from django.http.response import HttpResponseBase
 from django.shortcuts import redirect, render
 from django.utils.translation import gettext
 
-from cluster_portal.identity.current import identity, read_once
+from cluster_portal.identity.current import caching_identity, identity
 
 # Views whose URL names have these prefixes (allauth's log-in and account pages) work before the set-up.
 OPEN_PREFIXES = ("account_", "mfa_")
@@ -38,7 +38,7 @@ class IdentityMiddleware:
 
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
         """Handle the request with the cluster's `Identity` cached, so that it is queried at most once."""
-        with read_once():
+        with caching_identity():
             return self.get_response(request)
 
     def process_view(self, request: HttpRequest, view: Callable, *_arguments: Any) -> HttpResponse | None:

@@ -15,7 +15,7 @@ from cluster_portal.mail.oauth import AccessToken, OAuthClient, TokenError, Toke
 
 # Every new email starts a delivery run, even during an outage. To spare the token server, a process does not ask it
 # again for this long after a failure. The shortest pause of an outage is longer (see `outages.py`).
-REST_SECONDS = 10.0
+TOKEN_RETRY_SECONDS = 10.0
 
 
 @dataclass
@@ -101,7 +101,7 @@ class EmailBackend(smtp.EmailBackend):
             self._open_with_token(cached.token)
         except TokenError as error:
             cached.failure = str(error)
-            cached.rests_until = time.monotonic() + REST_SECONDS
+            cached.rests_until = time.monotonic() + TOKEN_RETRY_SECONDS
             raise
 
     def _open_with_token(self, token: AccessToken) -> None:

@@ -30,7 +30,7 @@ RECONNECT_SECONDS = 60.0
 # urgent emails meanwhile) and the database has to be reconnected.
 LEASE = timedelta(seconds=2 * (5 * settings.EMAIL_TIMEOUT + DATA_TIMEOUT) + RECONNECT_SECONDS)
 # A worker that has claimed nothing for this long is dead, or so slow that it needs help.
-AT_WORK = timedelta(seconds=2 * RUN_SECONDS)
+WORKER_STALLED_AFTER = timedelta(seconds=2 * RUN_SECONDS)
 # No retry is scheduled this far ahead, so a later `due_at` means that the clock was set back.
 MAX_DELAY = timedelta(hours=5)
 
@@ -60,7 +60,9 @@ def is_another_worker_sending() -> bool:
     that a dead worker left as `sending` does not count, because its `claimed_at` is old, or lies in the future if the
     clock was set back.
     """
-    claimed = OutgoingMail.objects.filter(status=Status.SENDING, claimed_at__gt=Now() - AT_WORK, claimed_at__lte=Now())
+    claimed = OutgoingMail.objects.filter(
+        status=Status.SENDING, claimed_at__gt=Now() - WORKER_STALLED_AFTER, claimed_at__lte=Now()
+    )
     paced = Pace.objects.filter(next_at__gt=Now(), next_at__lte=latest_possible_slot())
     return claimed.exists() or bool(settings.MAIL_RATE and paced.exists())
 

@@ -26,7 +26,7 @@ from django.db.models.functions import Now
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.required import require_not_none
-from cluster_portal.identity.current import identity, read_once
+from cluster_portal.identity.current import caching_identity, identity
 from cluster_portal.mail import expiry, outages
 from cluster_portal.mail.backend import EmailBackend
 from cluster_portal.mail.claims import claim_next_email, due_emails, mark_abandoned_as_uncertain, retry_on_disconnect
@@ -59,7 +59,7 @@ MAX_ATTEMPTS_IN_OUTAGE = 9
 # After this many urgent emails an ordinary one is sent, because strangers can request log-in codes without end.
 MAX_URGENT_IN_A_ROW = 4
 # A second worker helps while more emails than this are due.
-BACKLOG = 50
+SECOND_WORKER_THRESHOLD = 50
 
 
 @dataclass
@@ -87,7 +87,7 @@ def needs_second_worker() -> bool:
     """
     if settings.MAIL_RATE:
         return False
-    return due_emails().order_by()[BACKLOG:].exists() and not Stoppage.objects.exists()
+    return due_emails().order_by()[SECOND_WORKER_THRESHOLD:].exists() and not Stoppage.objects.exists()
 
 
 def deliver_due(*, is_helper: bool = False, once_connected: Callable[[], None] | None = None) -> int:
@@ -100,7 +100,7 @@ def deliver_due(*, is_helper: bool = False, once_connected: Callable[[], None] |
     expiry.withdraw_expired()
     if not is_sending_configured():
         return 0
-    with read_once():
+    with caching_identity():
         # Load the sender's details once for the whole run.
         identity()
         smtp = EmailBackend() if settings.EMAIL_URL else None

@@ -24,7 +24,7 @@ TIMEOUT_SECONDS = 10.0
 MAX_ANSWER_BYTES = 64 * 1024
 MAX_ERROR_LENGTH = 400
 # A token is used for this share of its lifetime, which at Microsoft is about an hour.
-USED_SHARE = 0.9
+USED_SHARE_OF_LIFETIME = 0.9
 DEFAULT_LIFETIME_SECONDS = 600
 # The errors' texts begin with these words, by which `microsoft_errors.py` recognises them.
 NOT_ISSUED = "No token from"
@@ -89,7 +89,7 @@ class OAuthClient:
         lifetime = DEFAULT_LIFETIME_SECONDS
         if match := re.fullmatch(r"[0-9]{1,9}", str(answer.get("expires_in"))):
             lifetime = int(match[0])
-        return AccessToken(token, asked_at + USED_SHARE * lifetime)
+        return AccessToken(token, asked_at + USED_SHARE_OF_LIFETIME * lifetime)
 
     def _redacted_error(self, reason: str) -> TokenError:
         """Return an error with the reason on one short line, and without the secret, which a server might quote."""

@@ -27,7 +27,7 @@ logger = logging.getLogger(__name__)
 
 FIRST_RETRY = timedelta(seconds=15)
 # The pause stays short because people are waiting, and a server that has recovered accepts everything at once.
-LONGEST_STOP = timedelta(minutes=2)
+LONGEST_OUTAGE_PAUSE = timedelta(minutes=2)
 # Refusals for this many recipients are unlikely to be the fault of their addresses.
 MANY_RECIPIENTS = 3
 
@@ -81,7 +81,7 @@ def _record_outage_attempt(answer: str) -> timedelta:
         stoppage.answer = answer
         stoppage.tries += 1
         stoppage.save()
-    return backoff_delay(stoppage.tries, LONGEST_STOP)
+    return backoff_delay(stoppage.tries, LONGEST_OUTAGE_PAUSE)
 
 
 def record_outage_if_likely(mail: OutgoingMail, about: RefusalScope, answer: str) -> None:
@@ -126,6 +126,6 @@ def end_outage() -> None:
         stoppage.delete()
         # The other emails keep their pauses, or every short outage would cost them an attempt.
         tried = OutgoingMail.objects.awaiting_retry().filter(claimed_at__gte=stoppage.since)
-        distant = tried.filter(due_at__gt=Now() + LONGEST_STOP)
+        distant = tried.filter(due_at__gt=Now() + LONGEST_OUTAGE_PAUSE)
         unlocked = distant.select_for_update(skip_locked=True).values("pk")
         OutgoingMail.objects.filter(pk__in=unlocked).update(due_at=Now() + FIRST_RETRY)

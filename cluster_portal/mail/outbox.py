@@ -18,7 +18,7 @@ from django.db.models.functions import Cast, Concat, Lower, Now
 from django.utils import timezone
 
 from cluster_portal.base.text.cleaning import punycode_email_address
-from cluster_portal.identity.current import identity, read_once
+from cluster_portal.identity.current import caching_identity, identity
 from cluster_portal.mail.files import delete_unused_files
 from cluster_portal.mail.kinds import KINDS, Context, EmailKind
 from cluster_portal.mail.models import BadAddress, Content, MailFile, OutgoingMail, Stoppage, Subscription
@@ -148,7 +148,7 @@ def queue_mails(
         addressed = deliverable_recipients(email_kind.announcement, recipients)
     if not addressed:
         return
-    with read_once():
+    with caching_identity():
         domain = punycode_email_address(identity().sender_email).rpartition("@")[2] or "localhost"
         letters = render_letters(email_kind, addressed, context, words)
         attachment_for = cache(attach or pdf or _no_attachment)

@@ -16,7 +16,7 @@ MAX_SLOTS_EARLY = 10
 RUN_SECONDS = 5.0
 
 
-def interval() -> timedelta:
+def interval_between_emails() -> timedelta:
     """Return the time between two emails at MAIL_RATE, or zero if no rate is set."""
     if not settings.MAIL_RATE:
         return timedelta()
@@ -29,7 +29,7 @@ def latest_possible_slot() -> CombinedExpression:
     A stored time beyond it means that the clock was set back, and must not stall delivery. The bound allows for the
     urgent emails that were sent early, one more email, and the length of a delivery run.
     """
-    return Now() + (MAX_SLOTS_EARLY + 1) * interval() + timedelta(seconds=RUN_SECONDS)
+    return Now() + (MAX_SLOTS_EARLY + 1) * interval_between_emails() + timedelta(seconds=RUN_SECONDS)
 
 
 def may_send_early() -> bool:
@@ -37,7 +37,9 @@ def may_send_early() -> bool:
 
     It may unless sending is already more than `MAX_SLOTS_EARLY` emails ahead of that rate.
     """
-    used_up = Pace.objects.filter(next_at__gt=Now() + MAX_SLOTS_EARLY * interval(), next_at__lte=latest_possible_slot())
+    used_up = Pace.objects.filter(
+        next_at__gt=Now() + MAX_SLOTS_EARLY * interval_between_emails(), next_at__lte=latest_possible_slot()
+    )
     return not used_up.exists()
 
 
@@ -53,5 +55,5 @@ def reserve_slot(max_wait: float) -> float | None:
         pause = max(pace.wait.total_seconds(), 0.0)
         if pause > max_wait:
             return None
-        Pace.objects.filter(pk=1).update(next_at=Greatest(next_at, Now()) + interval())
+        Pace.objects.filter(pk=1).update(next_at=Greatest(next_at, Now()) + interval_between_emails())
     return pause

@@ -17,7 +17,7 @@ from cluster_portal.mail.topics import emails_hidden_from
 
 PAGE = "admin:mail_outgoingmail_change"
 LIST = "admin:mail_outgoingmail_changelist"
-LATE = timedelta(minutes=10)
+EMAIL_LATE_AFTER = timedelta(minutes=10)
 
 
 def search_emails(query: str) -> QuerySet:
@@ -39,7 +39,7 @@ def delivery_problems() -> dict[str, object]:
 
     The result is empty if all is well.
     """
-    late = OutgoingMail.objects.filter(status="queued", created_at__lt=timezone.now() - LATE)
+    late = OutgoingMail.objects.filter(status="queued", created_at__lt=timezone.now() - EMAIL_LATE_AFTER)
     problems: dict[str, object] = {
         "late": late.count(),
         "goes_nowhere": not is_sending_configured(),

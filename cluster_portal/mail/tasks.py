@@ -19,7 +19,7 @@ def deliver(sweep: bool = False) -> int:
     refused = OutgoingMail.objects.filter(status__in=["queued", "failed"], claimed_at__range=(began, timezone.now()))
     # A run that tried nothing must end the chain, which would otherwise spin.
     if (sent or refused.exists()) and not joins_others and claims.due_emails().exists():
-        outbox.trigger_delivery(after=send_rate.interval())
+        outbox.trigger_delivery(after=send_rate.interval_between_emails())
     return sent
 
 

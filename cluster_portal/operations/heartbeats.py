@@ -16,7 +16,7 @@ from cluster_portal.operations.models import Heartbeat
 logger = logging.getLogger(__name__)
 INTERVAL_SECONDS = 30
 # A process counts as stopped when its last heartbeat is this old.
-STANDS_STILL = timedelta(seconds=120)
+HEARTBEAT_TIMEOUT = timedelta(seconds=120)
 PROCESSES = ("beat", "worker")
 # The `monotonic()` time at which each process's next heartbeat is due.
 _next: dict[str, float] = {}

@@ -16,7 +16,7 @@ from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.operations.models import Seal
 
 # The email is sent only in this many days at the start of a month. Later it would be old news.
-FIRST_DAYS = 7
+LAST_DAY_TO_SEND = 7
 
 
 @dataclass(frozen=True)
@@ -39,14 +39,14 @@ COUNTED: list[Counted] = []
 def queue_monthly_email() -> None:
     """Queue an email to the staff with last month's figures and the latest checksum (seal) of the history.
 
-    Do nothing after the first FIRST_DAYS days of a month, if the email has been queued already, or if no seal exists.
+    Do nothing after the month's LAST_DAY_TO_SEND, if the email has been queued already, or if no seal exists.
     """
     today = timezone.localdate()
     last_day = today.replace(day=1) - timedelta(days=1)
     first_day = last_day.replace(day=1)
     key = f"month:{last_day:%Y-%m}"
     seal = Seal.objects.last()
-    if today.day > FIRST_DAYS or seal is None or OutgoingMail.objects.filter(occasion=key).exists():
+    if today.day > LAST_DAY_TO_SEND or seal is None or OutgoingMail.objects.filter(occasion=key).exists():
         return
     queue_mails(
         key=key,

@@ -21,7 +21,7 @@ from cluster_portal.operations.models import RetentionPeriod, RetentionRun
 
 logger = logging.getLogger(__name__)
 # The nightly run is due from this hour of local time.
-HOUR = 2
+NIGHTLY_RUN_HOUR = 2
 
 
 @dataclass(frozen=True)
@@ -75,14 +75,14 @@ def retention_days_by_rule() -> dict[str, int]:
 
 
 def run_due_retention_rules() -> None:
-    """Erase old personal data by running each retention rule that has not run today. Do nothing before HOUR o'clock.
+    """Erase old personal data by running each retention rule that has not run today, from NIGHTLY_RUN_HOUR on.
 
     A rule may first warn the people whose data will be erased soon. A rule that fails is rolled back and does not stop
     the others. It is tried again every hour, and `manage.py doctor` reports it if it keeps failing.
     """
     now = timezone.localtime()
     days_by_rule = retention_days_by_rule()
-    if now.hour < HOUR:
+    if now.hour < NIGHTLY_RUN_HOUR:
         return
     for name, rule in RULES.items():
         try:

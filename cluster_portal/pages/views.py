@@ -89,7 +89,7 @@ def robots_txt(request: HttpRequest) -> HttpResponse:
 
 
 # RFC 9116 recommends an expiry date less than a year ahead.
-SECURITY_DAYS = 180
+SECURITY_TXT_VALID_DAYS = 180
 
 
 @login_not_required
@@ -106,7 +106,7 @@ def security_txt(request: HttpRequest) -> HttpResponse:
         email = coordinator.email
     else:
         email = identity().sender_email
-    expires = datetime.combine(datetime.now(UTC) + timedelta(days=SECURITY_DAYS), time(), UTC)
+    expires = datetime.combine(datetime.now(UTC) + timedelta(days=SECURITY_TXT_VALID_DAYS), time(), UTC)
     lines = [
         f"Contact: mailto:{quote(punycode_email_address(email), safe='@+')}",
         f"Expires: {expires:%Y-%m-%dT%H:%M:%SZ}",

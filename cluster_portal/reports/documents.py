@@ -75,7 +75,7 @@ def _serialise_part_for_typst(part: ChapterPart) -> dict[str, object]:
     if isinstance(part, Listing):
         rows = [
             {"label": row.label, "cells": [asdict(cell) for cell in cells], "is_detail": row.is_detail}
-            for row, cells in part.lines
+            for row, cells in part.formatted_rows
         ]
         return {"kind": part.kind, "subject": part.subject, "columns": part.columns, "rows": rows}
     if isinstance(part, BarChart):

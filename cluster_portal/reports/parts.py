@@ -66,7 +66,7 @@ class Listing:
         return cls(str(table.title), str(table.subject), [str(column) for column in table.columns], filled.rows)
 
     @property
-    def lines(self) -> list[tuple[ReportRow, list[WrittenValue]]]:
+    def formatted_rows(self) -> list[tuple[ReportRow, list[WrittenValue]]]:
         """Return each row together with its values as they are shown."""
         return [(row, [WrittenValue(format_value(value), value is None) for value in row.values]) for row in self.rows]
 
@@ -117,7 +117,7 @@ class BarChart:
         return bars
 
     @property
-    def listing(self) -> Listing:
+    def as_table(self) -> Listing:
         """Return the chart's numbers as a table."""
         rows = [ReportRow(point.name, [point.value]) for point in self.points]
         return Listing(self.title, self.period, [self.counted], rows)
@@ -174,5 +174,5 @@ class Report:
                 if isinstance(part, Listing):
                     listings.append(part)
                 elif isinstance(part, BarChart):
-                    listings.append(part.listing)
+                    listings.append(part.as_table)
         return listings

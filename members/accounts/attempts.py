@@ -26,10 +26,10 @@ from cluster_portal.base.requests.rate_limits import client_ip, count_and_check_
 from members.accounts.log_ins import record_log_in_attempt
 from members.models import LogIn, User
 
-SECONDS = 15 * 60  # The period of all limits except TRIES_A_MINUTE.
-TRIES = 5  # Attempts of one client or known device at one account.
-TRIES_OF_ALL = 20  # Attempts of all clients at one account. Beyond this, each client gets one attempt.
-TRIES_A_MINUTE = 30  # Attempts of one client or known device at all accounts.
+LIMIT_PERIOD_SECONDS = 15 * 60  # The period of all limits except CLIENT_ATTEMPTS_PER_MINUTE.
+ATTEMPTS_PER_CLIENT_AND_ACCOUNT = 5  # Attempts of one client or known device at one account.
+ATTEMPTS_PER_ACCOUNT = 20  # Attempts of all clients at one account. Beyond this, each client gets one attempt.
+CLIENT_ATTEMPTS_PER_MINUTE = 30  # Attempts of one client or known device at all accounts.
 REFUSED_MAX = 100  # Refused log-ins of one client at all accounts.
 
 DEVICE = "device"  # The salt of the device cookie and its signatures.
@@ -77,19 +77,19 @@ def _count_attempt_against_limits(request: HttpRequest, means: str, account: str
     """
     source = device or client_ip(request)
     pair = f"{account} {source}"
-    if not count_and_check_limit("tries", source, TRIES_A_MINUTE, seconds=60):
+    if not count_and_check_limit("tries", source, CLIENT_ATTEMPTS_PER_MINUTE, seconds=60):
         return False
-    if not count_and_check_limit(means, pair, TRIES, SECONDS):
+    if not count_and_check_limit(means, pair, ATTEMPTS_PER_CLIENT_AND_ACCOUNT, LIMIT_PERIOD_SECONDS):
         return False
     if device:
         return True
-    since = timezone.now() - timedelta(seconds=SECONDS)
+    since = timezone.now() - timedelta(seconds=LIMIT_PERIOD_SECONDS)
     refused = LogIn.objects.filter(client=source, at__gt=since).exclude(refusal="")
     if refused[:REFUSED_MAX].count() >= REFUSED_MAX:
         return False
-    if count_and_check_limit(f"{means}, all", account, TRIES_OF_ALL, SECONDS):
+    if count_and_check_limit(f"{means}, all", account, ATTEMPTS_PER_ACCOUNT, LIMIT_PERIOD_SECONDS):
         return True
-    return count_and_check_limit(f"{means}, one", pair, amount=1, seconds=SECONDS)
+    return count_and_check_limit(f"{means}, one", pair, amount=1, seconds=LIMIT_PERIOD_SECONDS)
 
 
 @receiver([user_logged_in, password_reset])

@@ -25,7 +25,7 @@ from cluster_portal.base.requests.emailed_links import moves_url_token_to_cookie
 from cluster_portal.desk.permissions import is_coordinator
 from members.models import LogIn, User
 
-SECONDS = 24 * 3600
+LINK_LIFETIME_SECONDS = 24 * 3600
 # The cache key of the random value that identifies a user's latest link. The cache is in PostgreSQL.
 LATEST = "one-time-link-%d"
 
@@ -49,7 +49,7 @@ class OneTimeToken(PasswordResetTokenGenerator):
 
     def make_token(self, user: User) -> str:
         """Return a new token for a one-time log-in link, and invalidate the user's previous token."""
-        cache.set(LATEST % user.pk, get_random_string(22), SECONDS)
+        cache.set(LATEST % user.pk, get_random_string(22), LINK_LIFETIME_SECONDS)
         return super().make_token(user)
 
 
@@ -76,7 +76,9 @@ def _find_user_by_token(token: str, people: QuerySet[User]) -> User | None:
 def has_logged_in_by_link(request: HttpRequest, person: User) -> bool:
     """Return whether the person's session began with a one-time link within the last 24 hours."""
     steps = get_authentication_records(request, person)
-    return bool(steps) and steps[0]["method"] == LogIn.Means.LINK and time.time() - steps[0]["at"] < SECONDS
+    return (
+        bool(steps) and steps[0]["method"] == LogIn.Means.LINK and time.time() - steps[0]["at"] < LINK_LIFETIME_SECONDS
+    )
 
 
 @moves_url_token_to_cookie

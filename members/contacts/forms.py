@@ -37,7 +37,7 @@ class ListMeForm(Prompts, forms.ModelForm):
                 del self.fields[name]
 
     @cached_property
-    def entry(self) -> ContactEntry:
+    def entry_preview(self) -> ContactEntry:
         """Return the entry that members would see."""
         return preview_own_entry(self.instance)
 

@@ -31,7 +31,7 @@ from members.organisation.forms import MemberForm
 from members.organisation.logo import resize_uploaded_logo
 from members.organisation.photo_forms import GalleryForm, resize_uploaded_photos
 from members.people.access import clean_up_replaced_contact, recall_emails_to_old_public_address
-from members.people.access_list import everybody_with_access, losses_on_removal
+from members.people.access_list import describe_losses_by_holder, everybody_with_access
 from members.people.contact_persons import (
     invitations_to_former_contacts,
     invite_contacts,
@@ -229,7 +229,10 @@ class MemberAdmin(MemberList, CertificateSteps):
             if response:
                 return response
 
-        context = {"losses": losses_on_removal(member, everybody_with_access(member)), **(extra_context or {})}
+        context = {
+            "losses": describe_losses_by_holder(member, everybody_with_access(member)),
+            **(extra_context or {}),
+        }
         return super().change_view(request, object_id, form_url, context)
 
     def changeform_view(self, request: HttpRequest, *arguments: Any, **options: Any) -> HttpResponse:

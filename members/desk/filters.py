@@ -85,7 +85,7 @@ class TagFilter(TextFilter):
         self.title = TITLES[self.parameter_name]
         super().__init__(*args)
 
-    def matching(self, records: QuerySet, text: str) -> QuerySet:
+    def filter_by_text(self, records: QuerySet, text: str) -> QuerySet:
         """Filter to the members that offer or look for (depending on the subclass) the tag named `text`."""
         names = [tag.name_lt for tag in Tag.meant_by([text]).values()]
         if not names:
@@ -108,7 +108,7 @@ class MemberOnFilter(TextFilter):
     parameter_name = "on"
     input_type = "date"
 
-    def matching(self, records: QuerySet, text: str) -> QuerySet:
+    def filter_by_text(self, records: QuerySet, text: str) -> QuerySet:
         """Return the organisations that were members on the ISO date in `text`."""
         try:
             members = Member.objects.on(date.fromisoformat(text))
@@ -122,7 +122,7 @@ class YearFilter(TextFilter):
 
     members_between: Callable[[date, date], QuerySet]
 
-    def matching(self, records: QuerySet, text: str) -> QuerySet:
+    def filter_by_text(self, records: QuerySet, text: str) -> QuerySet:
         """Filter to the members that joined or left (depending on the subclass) in the year typed in `text`."""
         try:
             first = date.fromisoformat(f"{text}-01-01")
@@ -150,7 +150,7 @@ class MemberFilter(TextFilter):
     title = _("member")
     parameter_name = "member"
 
-    def matching(self, records: QuerySet, text: str) -> QuerySet:
+    def filter_by_text(self, records: QuerySet, text: str) -> QuerySet:
         """Return the people who represent a member whose name or company code matches the text."""
         members = Member.objects.named(text)
         return records.filter(Exists(Representative.objects.filter(user=OuterRef("pk"), member__in=members)))

@@ -20,12 +20,12 @@ from cluster_portal.desk.timeline import Entry, topic_url
 from members.models import Member
 
 # The time over which a member's involvement is judged. The interface calls it 12 months.
-PERIOD = timedelta(days=365)
+INVOLVEMENT_PERIOD = timedelta(days=365)
 
 
 @dataclass(frozen=True)
 class Turnout:
-    """How often a member took part in one activity within `PERIOD`."""
+    """How often a member took part in one activity within `INVOLVEMENT_PERIOD`."""
 
     count: int
     # When the member last took part, even if that was before the period.
@@ -68,7 +68,7 @@ def entries_by_activity(member: Member, filled: set[str]) -> dict[Activity, list
 
 def activity_figures(member: Member, by_activity: dict[Activity, list[Entry]]) -> list[Figure]:
     """Return the member's figure for each activity, or an empty list if all of them would say nothing."""
-    since = timezone.now() - PERIOD
+    since = timezone.now() - INVOLVEMENT_PERIOD
     figures = []
     for activity, entries in by_activity.items():
         if activity.turnout is None:
@@ -115,11 +115,11 @@ def took_part_in_year_q(year: int) -> Q:
 
 
 def without_recent_activity(members: QuerySet[Member]) -> QuerySet[Member]:
-    """Filter to the active members that joined before `PERIOD` began and have shown no activity since.
+    """Filter to the active members that joined before `INVOLVEMENT_PERIOD` began and have shown no activity since.
 
     If the joining date is unknown, the date on which the record was created is used.
     """
-    since = timezone.now() - PERIOD
+    since = timezone.now() - INVOLVEMENT_PERIOD
     joined_before = Q(joined_on__lt=timezone.localdate(since)) | Q(joined_on=None, created_at__lt=since)
     members = members.filter(joined_before, status=Member.Status.ACTIVE)
     for activity in ACTIVITIES:

@@ -40,17 +40,17 @@ from members.people.represented import listed_access_address
 from members.permissions import members_user_acts_for
 
 # The daily number of messages from one author. Someone who is looking for a partner writes to several members.
-BY_PERSON = 10
+DAILY_MESSAGES_PER_AUTHOR = 10
 # The daily number of messages from newcomers at one IP address, which an office or a mobile network may share.
-BY_NEWCOMERS_OF_CLIENT = 30
+DAILY_NEWCOMER_MESSAGES_PER_CLIENT = 30
 # The daily number of messages to one member. Members' representatives and all other authors each have this limit, so
 # that strangers cannot use up the members' share.
-TO_MEMBER = 30
+DAILY_MESSAGES_TO_MEMBER = 30
 # An author who represents no member is a newcomer if they have no account, or one that is younger than this.
-NEW = timedelta(days=7)
+NEWCOMER_ACCOUNT_AGE = timedelta(days=7)
 TAGS_NAMED = 2  # The most tags in a suggested subject.
 CODE_SECONDS = 3600  # How long a code is valid. The text of the email with the code states this period too.
-TRIES = 5  # The number of attempts at entering a code.
+CODE_ATTEMPTS_MAX = 5  # The number of attempts at entering a code.
 
 TOO_MANY = gettext_lazy(
     "No more messages can be sent from here today. Your text is kept here: copy it and try again tomorrow."
@@ -218,7 +218,7 @@ def _send_or_check_author_code(request: HttpRequest, form: MessageForm) -> bool:
     entered = form.data["code"].strip()
     if not entered:
         form.add_error("code", _("Enter the code."))
-    elif not count_and_check_limit("tries of a code", key, TRIES, CODE_SECONDS):
+    elif not count_and_check_limit("tries of a code", key, CODE_ATTEMPTS_MAX, CODE_SECONDS):
         form.add_error("code", _("Too many wrong codes. Your text is kept here: try again in an hour."))
     elif not compare_user_code(actual=entered, expected=code):
         form.add_error("code", _("This is not the code that we sent. Enter the code from the latest email."))
@@ -230,9 +230,9 @@ def _count_code_against_limits(request: HttpRequest, address: str) -> bool:
 
     There is a daily limit for the email `address` and another for the client's IP address.
     """
-    if not count_and_check_limit("codes", address, BY_PERSON, DAY):
+    if not count_and_check_limit("codes", address, DAILY_MESSAGES_PER_AUTHOR, DAY):
         return False
-    return count_and_check_limit("codes of client", client_ip(request), BY_NEWCOMERS_OF_CLIENT, DAY)
+    return count_and_check_limit("codes of client", client_ip(request), DAILY_NEWCOMER_MESSAGES_PER_CLIENT, DAY)
 
 
 def _confirmation_code_cache_key(form: MessageForm) -> str:
@@ -306,7 +306,9 @@ def _send_message_to_member(request: HttpRequest, member: Member, form: MessageF
     if not _count_message_against_limit(request, author, is_representative=is_representative):
         form.add_error(None, TOO_MANY)
         return False
-    if not count_and_check_limit("messages to a member", f"{member.pk} {is_representative}", TO_MEMBER, DAY):
+    if not count_and_check_limit(
+        "messages to a member", f"{member.pk} {is_representative}", DAILY_MESSAGES_TO_MEMBER, DAY
+    ):
         message = _(
             "This organisation has received many messages today. Your text is kept here: copy it and try again"
             " tomorrow."
@@ -330,9 +332,9 @@ def _count_message_against_limit(request: HttpRequest, author: User, *, is_repre
     A second limit, for each IP address, applies to authors who represent no member and have either no account or one
     that is less than a week old.
     """
-    if not count_and_check_limit("messages", author.email, BY_PERSON, DAY):
+    if not count_and_check_limit("messages", author.email, DAILY_MESSAGES_PER_AUTHOR, DAY):
         return False
-    has_old_account = author.pk is not None and author.date_joined <= timezone.now() - NEW
+    has_old_account = author.pk is not None and author.date_joined <= timezone.now() - NEWCOMER_ACCOUNT_AGE
     if is_representative or has_old_account:
         return True
-    return count_and_check_limit("messages of newcomers", client_ip(request), BY_NEWCOMERS_OF_CLIENT, DAY)
+    return count_and_check_limit("messages of newcomers", client_ip(request), DAILY_NEWCOMER_MESSAGES_PER_CLIENT, DAY)

@@ -63,7 +63,7 @@ class Match(NamedTuple):
         return len(self.offers) * len(self.seeks)
 
     @property
-    def suppliers(self) -> MembersCell:
+    def suppliers_cell(self) -> MembersCell:
         """Return the cell of those who offer it. A member that has it in other words is named with those words."""
         named = []
         for member in self.offers[:MEMBERS_NAMED]:
@@ -75,7 +75,7 @@ class Match(NamedTuple):
         return MembersCell(named, len(self.offers) - len(named), directory_url_for_tags("offers", list(self.covering)))
 
     @property
-    def customers(self) -> MembersCell:
+    def customers_cell(self) -> MembersCell:
         """Return the cell of those who seek it."""
         names = [self.tag.value]
         named = [

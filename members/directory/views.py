@@ -43,7 +43,7 @@ from members.directory.tags import disambiguate_tag_names, translate_tags
 from members.export_limit import EXPORTS
 from members.models import Member, TagGroup
 
-FEW = 20  # A directory with at most this many members has no filters, sort links or map.
+SMALL_DIRECTORY_MAX = 20  # A directory with at most this many members has no filters, sort links or map.
 MATCHES_NEEDED = 3  # The table of offers and needs is linked once members can meet this many needs.
 
 
@@ -81,7 +81,7 @@ def _render_listing(parameters: QueryDict) -> SafeString:
     wanted = DirectoryQuery.from_params(parameters)
     offered = [member.offers for member in wanted.facets.values()]
     sought = [member.seeks for member in wanted.facets.values()]
-    is_large = len(wanted.facets) > FEW
+    is_large = len(wanted.facets) > SMALL_DIRECTORY_MAX
     has_matches = has_enough_needs_covered(frozenset(chain(*offered)), frozenset(chain(*sought)), MATCHES_NEEDED)
 
     rows: list[Match] | list[int]

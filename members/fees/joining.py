@@ -11,7 +11,7 @@ from members.fees.yearly_amounts import SuggestedFee, suggest_yearly_fees
 from members.models import Fee, FeeSettings, Member, MembershipStep
 
 # A member that is entered later than this after joining is an old one, whose entry fee was settled outside the portal.
-RECENTLY = timedelta(days=90)
+ENTRY_FEE_CHARGED_WITHIN = timedelta(days=90)
 
 
 class FirstFees:
@@ -35,8 +35,8 @@ class FirstFees:
         joined_on = member.joined_on
         if fee_settings is None or joined_on is None:
             return
-        was_recent = entered_on and abs(joined_on - entered_on) <= RECENTLY
-        if joined_on < timezone.localdate() - RECENTLY and not was_recent:
+        was_recent = entered_on and abs(joined_on - entered_on) <= ENTRY_FEE_CHARGED_WITHIN
+        if joined_on < timezone.localdate() - ENTRY_FEE_CHARGED_WITHIN and not was_recent:
             return
 
         charged = Fee.objects.none()
@@ -60,7 +60,7 @@ class FirstFees:
             return [self.entry_fee, *yearly]
         return yearly
 
-    def sentences(self) -> list[str]:
+    def describe_fees(self) -> list[str]:
         """Describe the fees and the reasons for their amounts. Show this only to staff who see fees."""
         sentences = []
         proposed = _("Proposed: %(fee)s, %(amount)s.")

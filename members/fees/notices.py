@@ -12,7 +12,7 @@ from django.utils.translation import ngettext
 
 from cluster_portal.base.money import euros
 from cluster_portal.desk.steps import Preview
-from cluster_portal.identity.current import read_once
+from cluster_portal.identity.current import caching_identity
 from cluster_portal.mail.outbox import Letter, MailPreview
 from members.fees import ledger
 from members.fees.account import load_member_account
@@ -27,7 +27,7 @@ from members.models import Fee, Member, PaymentNotice, User
 from members.models.fees import FeeQuerySet
 
 # A message names at most this many members.
-NAMED = 10
+MEMBERS_NAMED_MAX = 10
 
 
 @dataclass(frozen=True)
@@ -70,10 +70,10 @@ def describe_why_fee_on_hold(fee: Fee) -> str:
 
 def format_short_member_list(members: Sequence[Member]) -> str:
     """Return the members' names for a message. A long list ends with the number of the others."""
-    names = ", ".join(str(member) for member in members[:NAMED])
-    if len(members) <= NAMED:
+    names = ", ".join(str(member) for member in members[:MEMBERS_NAMED_MAX])
+    if len(members) <= MEMBERS_NAMED_MAX:
         return names
-    return _("%(names)s and %(count)s more") % {"names": names, "count": len(members) - NAMED}
+    return _("%(names)s and %(count)s more") % {"names": names, "count": len(members) - MEMBERS_NAMED_MAX}
 
 
 def fees_awaiting_first_notice(year: int | None = None) -> FeeQuerySet:
@@ -167,7 +167,7 @@ def update_emails_for_new_bank_account(by: User) -> None:
     """
     member_pks = set(Fee.objects.unpaid().values_list("member", flat=True))
     recall_reminders(member_pks)
-    with read_once():
+    with caching_identity():
         for payer in payers_by_member(member_pks).values():
             queue_notices(payer, [], by)
     update_unsent_emails(member_pks, by)
@@ -235,7 +235,7 @@ def _email_notices_to_members(notices: list[PaymentNotice], by: User) -> SentNot
     for notice in notices:
         by_payer[notice.fee.member_id].append(notice)
     unreached = []
-    with read_once():
+    with caching_identity():
         for member_pk, payer in payers_by_member(by_payer.keys()).items():
             queue_notices(payer, by_payer[member_pk], by)
             if not payer.recipients:

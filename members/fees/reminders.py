@@ -15,7 +15,7 @@ from django.utils import timezone
 
 from cluster_portal.base.money import ZERO
 from cluster_portal.base.required import require_not_none
-from cluster_portal.identity.current import read_once
+from cluster_portal.identity.current import caching_identity
 from members.fees.collectable import sent_fees_and_debts
 from members.fees.ledger import lock_ledger
 from members.fees.mail.emails import email_reminder
@@ -40,7 +40,7 @@ class Debtor:
     unanswered: list[UnansweredEntry]
 
     @property
-    def left(self) -> Decimal:
+    def left_to_pay(self) -> Decimal:
         """Return what is left to pay of the fees."""
         return sum((fee.left for fee in self.fees), ZERO)
 
@@ -81,7 +81,7 @@ def _without_reminded_members(fees: FeeQuerySet) -> FeeQuerySet:
 
 
 def sums_to_remind_of() -> list[Decimal]:
-    """Return for each member what is left of `fees_in_reminders(not_reminded_lately())`, with a much plainer query."""
+    """Return for each member what is left of `fees_in_reminders(fees_not_reminded_lately())`, with a plainer query."""
     members = _without_reminded_members(sent_fees_and_debts()).values("member").annotate(first_due_on=Min("due_on"))
     sums = members.annotate(owed=Sum(F("amount") - F("paid"))).filter(first_due_on__lt=timezone.localdate())
     return [member["owed"] for member in sums]
@@ -115,7 +115,7 @@ def send_reminders(member_pks: Collection[int]) -> list[Debtor]:
     recall_reminders([debtor.payer.member.pk for debtor in reminded])
     fee_pks = [fee.pk for debtor in reminded for fee in debtor.fees]
     Fee.objects.filter(pk__in=fee_pks).update(reminded_at=timezone.now())
-    with read_once():
+    with caching_identity():
         for debtor in reminded:
             email_reminder(debtor.payer, debtor.fees, account)
     return reminded

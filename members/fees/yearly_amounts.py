@@ -1,4 +1,4 @@
-"""The yearly fee that the portal proposes for each member, and the reasons for its amount."""
+"""The yearly fee that the portal suggests for each member, and the reasons for its amount."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -37,7 +37,7 @@ def prorate_amount(amount: Decimal, months: int, of: int = MONTHS) -> Decimal:
 
 @dataclass(frozen=True)
 class SuggestedFee:
-    """The yearly fee that is proposed for one member, with the facts behind it."""
+    """The yearly fee that is suggested for one member, with the facts behind it."""
 
     member: Member
     year: int
@@ -62,7 +62,7 @@ class SuggestedFee:
         return prorate_amount(self.fee_class.amount, self.months_charged)
 
     def as_fee(self, amount: Decimal) -> Fee:
-        """Return the unsaved fee with the proposed amount or another one."""
+        """Return the unsaved fee with the suggested amount or another one."""
         return Fee(member=self.member, year=self.year, kind=Fee.Reason.YEARLY, amount=amount)
 
     @property
@@ -116,7 +116,7 @@ def _dropped_on_leaving_filter() -> Exists:
 
 
 def suggest_yearly_fees(members: Sequence[Member], year: int, stated_size: int | None = None) -> list[SuggestedFee]:
-    """Return a proposal for each of these members, which may be unsaved. Nothing is written.
+    """Return a suggested fee for each of these members, which may be unsaved. Nothing is written.
 
     The class is the one that was chosen for the member, or else the one for its size, or else the first one. The list
     is empty if the cluster has no classes. `stated_size` is the number of employees in an application, which is newer
@@ -137,7 +137,7 @@ def suggest_yearly_fees(members: Sequence[Member], year: int, stated_size: int |
     departures = Departure.objects.waiting().filter(member__in=pks, confirmed_day__year=year)
     leaving_days = dict(departures.values_list("member", "confirmed_day"))
 
-    proposals = []
+    suggestions = []
     for member in members:
         fee_class = chosen_classes.get(member.pk)
         goes_by_size = size_matters and fee_class is None
@@ -147,7 +147,7 @@ def suggest_yearly_fees(members: Sequence[Member], year: int, stated_size: int |
         elif goes_by_size:
             employees = reported_sizes.get(member.pk, member.employees)
         fee_class = fee_class or class_for_employee_count(employees, classes)
-        proposals.append(
+        suggestions.append(
             SuggestedFee(
                 member=member,
                 year=year,
@@ -159,4 +159,4 @@ def suggest_yearly_fees(members: Sequence[Member], year: int, stated_size: int |
                 leaves_on=leaving_days.get(member.pk),
             )
         )
-    return proposals
+    return suggestions

@@ -34,7 +34,7 @@ from members.permissions import logged_in_user_or_403
 
 BYTES_MAX = 10 * 1024 * 1024
 # The most rows that can be imported within one request. The command `import_members` accepts more.
-ROWS = 3_000
+ROWS_PER_REQUEST_MAX = 3_000
 # The session stores a file's column titles and how the user matched them, in case the file is uploaded again.
 MATCHING_SESSION_KEY = "member_columns"
 EXAMPLES_SHOWN = 3  # Sample values shown for each column while the user matches it.
@@ -62,8 +62,8 @@ class UploadForm(Prompts, forms.Form):
                 _("The file is larger than 10 MB. Split it in two, or remove the columns you do not need.")
             )
         self.table: MemberTable = read_table(upload.read())
-        if len(self.table.rows) > ROWS:
-            raise ValidationError(TOO_LONG % {"max": ROWS})
+        if len(self.table.rows) > ROWS_PER_REQUEST_MAX:
+            raise ValidationError(TOO_LONG % {"max": ROWS_PER_REQUEST_MAX})
         return upload
 
 
@@ -75,9 +75,9 @@ class ColumnMatchingForm(Prompts, forms.Form):
         super().__init__(*args)
         choices = [("", gettext("Leave out"))]
         for column in CSV_COLUMNS:
-            choices.append((column, column_label(column)))
+            choices.append((column, _member_field_label(column)))
         for column in PRIVATE_COLUMNS:
-            choices.append((column, gettext("%(column)s – not public") % {"column": column_label(column)}))
+            choices.append((column, gettext("%(column)s – not public") % {"column": _member_field_label(column)}))
         for index, (title, column) in enumerate(zip(upload.titles, upload.columns, strict=True)):
             distinct_values = list(dict.fromkeys(cells[index] for _line, cells in upload.rows if cells[index]))
             self.fields[str(index)] = forms.ChoiceField(
@@ -238,7 +238,7 @@ def upload_context(upload: Upload) -> dict[str, Any]:
         "is_broken": upload.state == Upload.State.CHECKED and not can_import(upload) and bool(errors),
         "seen": upload.changed_at.isoformat(),
         "left_out": [title for title, column in columns if title and not column],
-        "private": [title or column_label(column) for title, column in columns if column in PRIVATE_COLUMNS],
+        "private": [title or _member_field_label(column) for title, column in columns if column in PRIVATE_COLUMNS],
         **bulk_invitation_context(),
         "nameless": tags_without_english,
     }
@@ -263,7 +263,7 @@ def dry_run_and_store_outcome(upload: Upload) -> Importer:
 
     def title_of(column: str) -> str:
         """Return the column's title in the file, or the field's label if it has no title."""
-        return titles.get(column) or column_label(column)
+        return titles.get(column) or _member_field_label(column)
 
     changes = []
     for effect in sorted(importer.effects, key=lambda effect: (effect.line not in duplicates, effect.is_new)):
@@ -276,10 +276,10 @@ def dry_run_and_store_outcome(upload: Upload) -> Importer:
         "changes": changes,
         "left_out": importer.left_out,
         "alike": len(duplicates),
-        "added": len(importer.added),
-        "updated": len(importer.updated),
+        "added": len(importer.added_members),
+        "updated": len(importer.updated_members),
         "unchanged": importer.unchanged,
-        "inactive": [f"{member} ({member.get_status_display()})" for member in importer.inactive],
+        "inactive": [f"{member} ({member.get_status_display()})" for member in importer.inactive_members],
         "unread": upload.outcome.get("unread", []),
         "failed_cells": failed_cells,
         "skipped_cells": [[line, title_of(column)] for line, column in importer.skipped_cells],
@@ -301,7 +301,7 @@ def import_upload(upload: Upload) -> bool:
     if reviewed_changes != upload.outcome["changes"]:
         return False
     with alerting_on_self_granted_access(upload.person):
-        upload.outcome["consequences"] = importer.write()
+        upload.outcome["consequences"] = importer.save_members()
 
     old_contact_emails = {}
     for effect in importer.effects:
@@ -311,7 +311,7 @@ def import_upload(upload: Upload) -> bool:
     for invitation in invitations_to_former_contacts(old_contact_emails):
         revoke_invitation(invitation, upload.person)
 
-    counts = {"added": len(importer.added), "changed": len(importer.updated)}
+    counts = {"added": len(importer.added_members), "changed": len(importer.updated_members)}
     Transfer.objects.create(
         person=upload.person,
         what=Transfer.What.IMPORT,
@@ -336,11 +336,14 @@ def _field_changes_for_review(effect: RowEffect, similar_name: str) -> list[list
     for column, (old, new) in effect.changes.items():
         if column != "name" or not effect.is_new:
             rows.append(
-                [column_label(column), *Change(get_forward_field(Member, column), old, new).shortened_old_and_new]
+                [
+                    _member_field_label(column),
+                    *Change(get_forward_field(Member, column), old, new).shortened_old_and_new,
+                ]
             )
     return rows
 
 
-def column_label(column: str) -> str:
+def _member_field_label(column: str) -> str:
     """Return the capitalised verbose name of the member field with this name."""
     return str(capfirst(get_forward_field(Member, column).verbose_name))

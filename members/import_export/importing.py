@@ -38,7 +38,7 @@ class RowEffect:
 
 
 class Importer:
-    """An import that has been worked out but not yet saved. `write` saves it.
+    """An import that has been worked out but not yet saved. `save_members` saves it.
 
     The result depends on all members, so a caller that will write it must lock the member table before creating it.
     """
@@ -86,17 +86,17 @@ class Importer:
         self.errors.sort(key=lambda error: position[error[0]])
 
     @property
-    def added(self) -> list[Member]:
+    def added_members(self) -> list[Member]:
         """Return the new members that the import creates."""
         return [effect.member for effect in self.effects if effect.is_new]
 
     @property
-    def updated(self) -> list[Member]:
+    def updated_members(self) -> list[Member]:
         """Return the existing members that the import changes."""
         return [effect.member for effect in self.effects if not effect.is_new]
 
     @property
-    def inactive(self) -> list[Member]:
+    def inactive_members(self) -> list[Member]:
         """Return the suspended and former members that appear in the file. An import never changes their status."""
         return [member for member in self.members if id(member) in self.lines and member.status != Member.Status.ACTIVE]
 
@@ -197,7 +197,7 @@ class Importer:
         This runs after the last row, so that two members can swap their names.
         """
         names: dict[str, list[Member]] = defaultdict(list)
-        for member in (*self.members, *self.added):
+        for member in (*self.members, *self.added_members):
             names[member.name.casefold()].append(member)
         refusal = _("There is a member with this name: {member}. If it is the same organisation, merge the two.")
         refused = []
@@ -224,7 +224,7 @@ class Importer:
         if not new_effects:
             return {}
         names = set()
-        for member in (*self.members, *self.added):
+        for member in (*self.members, *self.added_members):
             names.update(all_names(member))
         words_of_name = normalised_name_words(names)
 
@@ -244,7 +244,7 @@ class Importer:
                     duplicates.setdefault(effect.line, other.name)
         return duplicates
 
-    def write(self) -> list[str]:
+    def save_members(self) -> list[str]:
         """Save the new and changed members, and end the access of contact persons who were replaced.
 
         Return sentences that say what those people lost. The caller must have locked the member table. Bulk queries
@@ -283,7 +283,7 @@ class Importer:
                 columns.update(effect.changes)
                 effect.member.updated_at = now
         columns.discard("areas")
-        Member.objects.bulk_update(self.updated, [*columns, "updated_at"], batch_size=BATCH_SIZE)
+        Member.objects.bulk_update(self.updated_members, [*columns, "updated_at"], batch_size=BATCH_SIZE)
 
 
 def all_names(member: Member) -> list[str]:

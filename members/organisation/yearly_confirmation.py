@@ -25,24 +25,24 @@ from members.models import Member, Representative, User, YearlyConfirmation
 from members.permissions import is_owner, lock_and_check_is_owner
 
 SALT = "members.organisation.confirming"
-AT_ONCE = 100  # The most members that one run of the scheduled task asks.
+MEMBERS_PER_RUN = 100  # The most members that one run of the scheduled task asks.
 
 
 def send_confirmation_requests() -> int:
     """Email members' main representatives the yearly request to confirm that the member's data are correct.
 
-    Those who have not answered an earlier request get a reminder. One call asks at most AT_ONCE members. Return the
-    number of members asked.
+    Those who have not answered an earlier request get a reminder. One call asks at most MEMBERS_PER_RUN members.
+    Return the number of members asked.
     """
     owners = Representative.objects.filter(role=Representative.Role.OWNER, user__is_active=True)
     due = Member.objects.public().lacking("confirmation").filter(Exists(owners.filter(member=OuterRef("pk"))))
     new = due.exclude(Exists(YearlyConfirmation.objects.open().filter(member=OuterRef("pk"))))
     YearlyConfirmation.objects.bulk_create(
-        [YearlyConfirmation(member=member) for member in new.order_by("pk")[:AT_ONCE]], ignore_conflicts=True
+        [YearlyConfirmation(member=member) for member in new.order_by("pk")[:MEMBERS_PER_RUN]], ignore_conflicts=True
     )
     with transaction.atomic():
         to_ask = YearlyConfirmation.objects.to_ask().select_for_update(skip_locked=True, of=["self"])
-        batch = list(to_ask.select_related("member").order_by("pk")[:AT_ONCE])
+        batch = list(to_ask.select_related("member").order_by("pk")[:MEMBERS_PER_RUN])
         for asked in batch:
             asked.times_asked += 1
             asked.asked_at = timezone.now()

@@ -52,7 +52,7 @@ def everybody_with_access(member: Member) -> list[AccessHolder]:
     return holders
 
 
-def losses_on_removal(member: Member, holders: list[AccessHolder]) -> list[tuple[AccessHolder, list[str]]]:
+def describe_losses_by_holder(member: Member, holders: list[AccessHolder]) -> list[tuple[AccessHolder, list[str]]]:
     """Return those of `holders` who would lose something, such as an event place, if their access ended.
 
     Each comes with sentences that say what they would lose. The member's admin page shows these in advance, because its

@@ -13,7 +13,7 @@ from members.models import Member, MemberInvitation, MemberRole, Representative,
 from members.people.invitations import save_and_send_invitation
 from members.people.represented import removed_or_closed_account_q
 
-AT_ONCE = 100  # The most invitations that one request sends, so that the response does not take long.
+INVITATIONS_PER_REQUEST = 100  # The most invitations that one request sends, so that the response does not take long.
 
 
 def open_invitations() -> QuerySet[MemberInvitation]:
@@ -62,25 +62,25 @@ def bulk_invitation_context() -> dict[str, QuerySet[Member]]:
     """Return the template context of the page that invites members' contact persons in bulk.
 
     It covers the members that have no main representative and no pending invitation to their contact person.
-    `with_address` has up to AT_ONCE of them whose contact email address can be invited. `without_address` has those
-    that lack a usable contact address.
+    `with_address` has up to INVITATIONS_PER_REQUEST of them whose contact email address can be invited.
+    `without_address` has those that lack a usable contact address.
     """
     members = uninvited_members_without_owner()
     with_address = with_invitable_contact(members)
     without_address = members.exclude(pk__in=with_address.values("pk"))
-    return {"with_address": with_address[:AT_ONCE], "without_address": without_address}
+    return {"with_address": with_address[:INVITATIONS_PER_REQUEST], "without_address": without_address}
 
 
 @transaction.atomic
 def invite_contacts(members: QuerySet[Member], by: User) -> int:
-    """Invite the contact persons of up to AT_ONCE members as main representatives, and return how many.
+    """Invite the contact persons of up to INVITATIONS_PER_REQUEST members as main representatives, and return how many.
 
     Members without a usable contact address are skipped, and so are invitations that fail validation. Raises
     PermissionDenied if `by` may not invite.
     """
     lock_table(Representative)
     count = 0
-    for member in with_invitable_contact(members)[:AT_ONCE]:
+    for member in with_invitable_contact(members)[:INVITATIONS_PER_REQUEST]:
         # Skip a refused invitation, for example if the mailbox was already invited under another spelling.
         with suppress(ValidationError):
             save_and_send_invitation(

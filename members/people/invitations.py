@@ -39,11 +39,11 @@ from members.people.email_addresses import users_with_address
 from members.people.own_access import alerting_on_self_granted_access
 
 # Invitations go to strangers, so each user may send only this many a day. Staff have no limit.
-INVITED_A_DAY = 20
+DAILY_INVITATIONS_PER_USER = 20
 # The number of access requests that one user may make in a day.
-ASKED_A_DAY = 5
+DAILY_REQUESTS_PER_USER = 5
 # The number of access requests that one organisation may receive in a day. Each of them sends it an email.
-ASKING_ONE_A_DAY = 5
+DAILY_REQUESTS_TO_ORGANISATION = 5
 SALT = "members.people.invitations"
 
 
@@ -97,9 +97,13 @@ def save_and_send_invitation(invitation: Invitation, by: User) -> Invitation:
         )
     earlier.update(revoked_at=now, revoked_by=by)
     is_staff = works_on(by, invitation.AREA)
-    if not is_staff and sent.filter(invited_by=by, invited_at__gt=now - timedelta(days=1)).count() >= INVITED_A_DAY:
+    if (
+        not is_staff
+        and sent.filter(invited_by=by, invited_at__gt=now - timedelta(days=1)).count() >= DAILY_INVITATIONS_PER_USER
+    ):
         raise ValidationError(
-            _("You can send up to %(count)d invitations a day. Try again tomorrow.") % {"count": INVITED_A_DAY}
+            _("You can send up to %(count)d invitations a day. Try again tomorrow.")
+            % {"count": DAILY_INVITATIONS_PER_USER}
         )
     person = find_active_user_by_email(invitation.email)
     if person:
@@ -269,12 +273,15 @@ def submit_access_request(request: AccessRequest) -> AccessRequest:
             waiting.message = request.message
             waiting.save(update_fields=["message"])
         return waiting
-    if earlier.filter(asked_at__gt=timezone.now() - timedelta(days=1)).count() >= ASKED_A_DAY:
+    if earlier.filter(asked_at__gt=timezone.now() - timedelta(days=1)).count() >= DAILY_REQUESTS_PER_USER:
         raise ValidationError(
-            _("You can ask for access up to %(count)d times a day. Try again tomorrow.") % {"count": ASKED_A_DAY}
+            _("You can ask for access up to %(count)d times a day. Try again tomorrow.")
+            % {"count": DAILY_REQUESTS_PER_USER}
         )
     organisation_key = f"{request._meta.label} {request.organisation.pk}"
-    if not count_and_check_limit("asking for access", organisation_key, amount=ASKING_ONE_A_DAY, seconds=24 * 3600):
+    if not count_and_check_limit(
+        "asking for access", organisation_key, amount=DAILY_REQUESTS_TO_ORGANISATION, seconds=24 * 3600
+    ):
         raise ValidationError(
             _("Too many people have asked for access to this organisation today. Try again tomorrow.")
         )

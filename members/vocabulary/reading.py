@@ -61,12 +61,12 @@ class _NamesTable(Table):
         """Yield an error for each missing field, and for each name that is too long or has no word in it."""
         for name in self.required:
             if name not in entry:
-                yield Fault(f"{self.place(key)}.{name}", _("This field is required."))
+                yield Fault(f"{self.entry_path(key)}.{name}", _("This field is required."))
         for name in ("name_lt", "name_en", "same", "related"):
             for text in map(clean_line, as_list(entry.get(name, []))):
                 if len(text) > TAG_LENGTH or not any(letter.isalnum() for letter in text):
                     message = _("A name needs a letter or a digit, and has at most %(max)d characters.")
-                    yield Fault(f"{self.place(key)}.{name}", message % {"max": TAG_LENGTH})
+                    yield Fault(f"{self.entry_path(key)}.{name}", message % {"max": TAG_LENGTH})
 
 
 class _GroupsTable(_NamesTable):
@@ -82,7 +82,7 @@ class _GroupsTable(_NamesTable):
         try:
             icon(entry["icon"])
         except IconDoesNotExist:
-            yield Fault(f"{self.place(key)}.icon", _("Must be the name of a Lucide icon, such as “factory”."))
+            yield Fault(f"{self.entry_path(key)}.icon", _("Must be the name of a Lucide icon, such as “factory”."))
 
 
 class _TermsTable(_NamesTable):
@@ -97,7 +97,7 @@ def read_vocabulary(path: Path) -> Vocabulary:
     """Return the content of a vocabulary file. Raise FileRefused with all its errors if it has any."""
     file = read_file(path)
     faults = [Fault(name, _("There is no such table.")) for name in file if name not in ("groups", "terms")]
-    faults += [*_GroupsTable().faults(file), *_TermsTable().faults(file)]
+    faults += [*_GroupsTable().find_faults(file), *_TermsTable().find_faults(file)]
     # An empty file would remove the vocabulary without anybody meaning to.
     if not file.get("terms"):
         faults.append(Fault("terms", _("The file needs at least one term.")))

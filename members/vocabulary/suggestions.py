@@ -13,7 +13,7 @@ from members.models import Member, Tag, TagName
 from members.models.organisation import TAG_LENGTH
 from members.models.tags import normalised_name_expression
 
-SUGGESTED = 8
+SUGGESTIONS_MAX = 8
 
 
 @require_safe
@@ -29,7 +29,7 @@ def suggest_tags(request: HttpRequest) -> JsonResponse:
         names = dict.fromkeys(tag.name for tag in _tags_matching_typed_words(typed))
         return JsonResponse({"names": list(names)})
     side = "seeks" if request.GET.get("side") == "seeks" else "offers"
-    most_common = tags_by_frequency(Member.objects.public().values_list(side, flat=True))[:SUGGESTED]
+    most_common = tags_by_frequency(Member.objects.public().values_list(side, flat=True))[:SUGGESTIONS_MAX]
     return JsonResponse({"names": [tag.name for tag in deduplicate_by_name(translate_tags(most_common))]})
 
 
@@ -50,7 +50,7 @@ def _tags_matching_typed_words(typed: str) -> list[Tag]:
         words=_prepend_space(normalised_text_expression(Cast("related", TextField()))),
     )
     fitting = tags.filter(Q(is_named=True) | has_every_word)
-    return list(fitting.order_by("-is_named", "-is_term", "-is_begun", Length("name_lt"), "sort_key")[:SUGGESTED])
+    return list(fitting.order_by("-is_named", "-is_term", "-is_begun", Length("name_lt"), "sort_key")[:SUGGESTIONS_MAX])
 
 
 def _prepend_space(words: Func) -> Concat:

@@ -12,7 +12,7 @@ from members.models import Member, Tag, User
 from members.permissions import may_read_for_members
 from news.models import CallAnswer, Post
 
-SHOWN = 4
+CALLS_SHOWN = 4
 
 
 @dataclass(frozen=True)
@@ -75,7 +75,7 @@ def open_calls_for(user: User, members: Sequence[Member]) -> list[OpenCall]:
             )
         )
     rows.sort(key=lambda row: (not row.offered, not row.is_own))
-    return rows[:SHOWN]
+    return rows[:CALLS_SHOWN]
 
 
 @cached_part

@@ -17,7 +17,7 @@ from news.mail.audiences import not_yet_emailed
 from news.models import Post
 
 # The staff are reminded this long before a call's last day, at this local time.
-NOTICE = timedelta(days=7)
+REMINDER_BEFORE_DEADLINE = timedelta(days=7)
 MORNING = time(9)
 
 
@@ -52,8 +52,10 @@ def remind_staff_of_closing_calls() -> None:
     Each call gets one reminder, and another if its last day is moved. A call that was published within that last week
     gets none.
     """
-    for post in Post.objects.live().open_calls().filter(answer_by__lte=timezone.localdate() + NOTICE):
-        remind_at = datetime.combine(post.answer_by - NOTICE, MORNING, timezone.get_default_timezone())
+    for post in Post.objects.live().open_calls().filter(answer_by__lte=timezone.localdate() + REMINDER_BEFORE_DEADLINE):
+        remind_at = datetime.combine(
+            post.answer_by - REMINDER_BEFORE_DEADLINE, MORNING, timezone.get_default_timezone()
+        )
         if not post.published_at < remind_at <= timezone.now():
             continue
         key = f"{call_series_key(post)}:closes:{post.answer_by}"

@@ -20,9 +20,10 @@ from news.calls.emails import call_series_key
 from news.models import CallAnswer
 
 Status = OutgoingMail.Status
-# This many versions of one answer are emailed at once within `PERIOD`. Of further ones, only the last is sent, later.
-AT_ONCE = 3
-PERIOD = timedelta(days=1)
+# This many versions of one answer are emailed at once within `LIMIT_PERIOD`.
+# Of further ones, only the last is sent, later.
+IMMEDIATE_EMAILS_MAX = 3
+LIMIT_PERIOD = timedelta(days=1)
 
 
 def email_answer_to_call_author(answer: CallAnswer, author: User, *, has_changed: bool) -> None:
@@ -38,7 +39,7 @@ def email_answer_to_call_author(answer: CallAnswer, author: User, *, has_changed
     _cancel_and_erase_unsent(mails)
     # If every earlier version was cancelled, the answer is new to the author.
     is_known = mails.filter(status=Status.SENT).exists()
-    recent = mails.exclude(status=Status.DISCARDED).filter(created_at__gt=timezone.now() - PERIOD).count()
+    recent = mails.exclude(status=Status.DISCARDED).filter(created_at__gt=timezone.now() - LIMIT_PERIOD).count()
     queue_notification(
         "news/emails/call_answer",
         users_as_recipients([author]),
@@ -48,8 +49,8 @@ def email_answer_to_call_author(answer: CallAnswer, author: User, *, has_changed
         reply_to=answer.email,
         confidential=True,
     )
-    if recent >= AT_ONCE:
-        mails.filter(status=Status.QUEUED).update(due_at=timezone.now() + PERIOD)
+    if recent >= IMMEDIATE_EMAILS_MAX:
+        mails.filter(status=Status.QUEUED).update(due_at=timezone.now() + LIMIT_PERIOD)
 
 
 def cancel_answer_emails(answers: Iterable[CallAnswer]) -> None:

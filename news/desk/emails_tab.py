@@ -46,7 +46,7 @@ def email_rows_for_post(post: Post, *, links_to_outbox: bool, with_members: bool
     return sorted(rows, key=attrgetter("is_draft", "at"), reverse=True)
 
 
-def count_rows(post: Post, *, with_members: bool = False) -> int:
+def count_email_rows(post: Post, *, with_members: bool = False) -> int:
     """Return the number of rows in the post's tab "Emails"."""
     return (
         _staff_mailings_about(post, with_members=with_members).count()

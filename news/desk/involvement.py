@@ -101,7 +101,7 @@ def _post_entries(member: Member) -> list[Entry]:
     return [_entry_linking_to_post(post, post.published_at, "newspaper", _("Post published:")) for post in posts]
 
 
-def _count_entries(member: Member, entries: list[Entry], since: datetime) -> Turnout:
+def _turnout_from_entries(member: Member, entries: list[Entry], since: datetime) -> Turnout:
     """Count each of the member's entries as one time that it took part."""
     return _count_turnout_since([entry.at for entry in entries], since)
 
@@ -140,7 +140,7 @@ ACTIVITIES = [
         signs=_dated_call_answers,
         relation="call_answers",
         contributions=_dated_call_answers,
-        turnout=_count_entries,
+        turnout=_turnout_from_entries,
         entries=_call_entries,
     ),
     Activity(
@@ -158,7 +158,7 @@ ACTIVITIES = [
         area=DeskArea.NEWS,
         signs=_dated_published_posts,
         relation="posts",
-        turnout=_count_entries,
+        turnout=_turnout_from_entries,
         entries=_post_entries,
     ),
 ]

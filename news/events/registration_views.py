@@ -36,13 +36,13 @@ from news.slugs import get_post_by_slug_or_404
 
 PAGE = "news/events/registration.html"
 # Each registration sends an email, so one email address may register only this often in an hour.
-HOURLY = 30
+HOURLY_REGISTRATIONS_PER_ADDRESS = 30
 # Anybody can ask for a link to be emailed to any email address, so these daily limits protect third parties.
-LINKS_TO_MAILBOX = 5
+DAILY_LINKS_PER_MAILBOX = 5
 # This limit is high because a whole office may share one IP address.
-LINKS_BY_CLIENT = 100
+DAILY_LINKS_PER_CLIENT = 100
 # After this many confirmation emails in an hour, the stricter limits of `count_and_allow_confirmation` apply.
-BUSY = 300
+STRICT_LIMIT_THRESHOLD = 300
 
 
 class AskForLinkForm(Prompts, forms.Form):
@@ -182,11 +182,11 @@ def _count_against_link_limits(address: str, ip_address: str) -> str:
     Calling this counts the request against the rate limits of the email address and the IP address.
     """
     last_hour = confirmation_mails().filter(created_at__gte=timezone.now() - timedelta(hours=1))
-    if last_hour.count() >= BUSY and not count_and_allow_confirmation(ip_address):
+    if last_hour.count() >= STRICT_LIMIT_THRESHOLD and not count_and_allow_confirmation(ip_address):
         return gettext("Too many emails have been asked for. Please try again in an hour.")
-    if not count_and_check_limit("links asked for", ip_address, LINKS_BY_CLIENT, DAY):
+    if not count_and_check_limit("links asked for", ip_address, DAILY_LINKS_PER_CLIENT, DAY):
         return gettext("Too many emails have been asked for today. Try again tomorrow, or write to the coordinator.")
-    if not count_and_check_limit("links to a mailbox", canonical_email_address(address), LINKS_TO_MAILBOX, DAY):
+    if not count_and_check_limit("links to a mailbox", canonical_email_address(address), DAILY_LINKS_PER_MAILBOX, DAY):
         return gettext(
             "We have already sent several emails to this address today. Use the link in one of them, or try again "
             "tomorrow."
@@ -237,7 +237,7 @@ def _register_and_show_result(
 
     Raise RegistrationRefused if `person` may not register them or has exceeded the hourly rate limit.
     """
-    if not count_and_check_limit("registrations", person.email, HOURLY, HOUR):
+    if not count_and_check_limit("registrations", person.email, HOURLY_REGISTRATIONS_PER_ADDRESS, HOUR):
         raise RegistrationRefused(gettext("Too many emails have been asked for. Please try again in an hour."))
     theirs = post.registrations.active().filter(email=person.email)
     earlier = list(theirs.values_list("pk", flat=True))

@@ -1,7 +1,7 @@
 """What lists say about an event: its state, and whether the reader is registered, is waiting or can register.
 
 The state is the same for everybody. Cached pages may show it, because they are discarded when a registration changes
-and when an event closes, starts or ends. The other marks are personal, so an anonymous visitor gets none.
+and when an event closes, starts or ends. The other labels are personal, so an anonymous visitor gets none.
 """
 
 from collections.abc import Iterable
@@ -26,7 +26,7 @@ from news.respondents import Respondent
 
 # The members' start page shows this many events, and any later ones for which the reader has a registration.
 COMING_SHOWN = 4
-# A mark names this many people. More of them would not fit a phone, so they are counted.
+# A label names this many people. More of them would not fit a phone, so they are counted.
 NAMED_MAX = 2
 
 
@@ -41,10 +41,10 @@ class StatusLabel:
 
 @dataclass
 class LabelledEvent:
-    """An event with its marks. `invitation` is the label of the link to the registration form, or "" for no link."""
+    """An event with its labels. `invitation` is the text of the link to the registration form, or "" for no link."""
 
     post: Post
-    marks: list[StatusLabel] = field(default_factory=list)
+    labels: list[StatusLabel] = field(default_factory=list)
     invitation: str = ""
     has_registration: bool = False
     heading: str = ""  # The HTML of its date, title and place. Only `labelled_coming_events` sets it.
@@ -75,7 +75,7 @@ def free_places_or_state_label(post: Post) -> StatusLabel:
 
 
 def labelled_coming_events(user: User) -> list[LabelledEvent]:
-    """Return the next events that the user may read, soonest first, with their marks.
+    """Return the next events that the user may read, soonest first, with their labels.
 
     An event that is under way or was cancelled is included only if the user has registered somebody for it. Later
     events for which the user is registered or waiting follow the first few.
@@ -109,9 +109,9 @@ def _event_pks_registered_by(user: User, posts: list[Post]) -> set[int]:
 
 
 def label_events_for_user(posts: Iterable[Post], user: User | AnonymousUser) -> list[LabelledEvent]:
-    """Return these events with their marks for the user. Load them `with_places_taken`, to save a query for each.
+    """Return these events with their labels for the user. Load them `with_places_taken`, to save a query for each.
 
-    Events that are over or were cancelled get no marks, because nobody goes to them.
+    Events that are over or were cancelled get no labels, because nobody goes to them.
     """
     events = [LabelledEvent(post) for post in posts]
     current = [event for event in events if not event.post.is_over and not event.post.cancelled_at]
@@ -128,11 +128,11 @@ def label_events_for_user(posts: Iterable[Post], user: User | AnonymousUser) -> 
         post = event.post
         if registrations := [row for row in own_rows if row.post_id == post.pk]:
             event.has_registration = True
-            event.marks = _registered_and_waiting_labels(registrations, own_name)
+            event.labels = _registered_and_waiting_labels(registrations, own_name)
         elif not post.is_open:
-            event.marks = [StatusLabel(pgettext("event", "Registration closed"), "neutral", "lock")]
+            event.labels = [StatusLabel(pgettext("event", "Registration closed"), "neutral", "lock")]
         elif post.free_places() == 0:
-            event.marks = [StatusLabel(pgettext("event", "Full"), "neutral", "users")]
+            event.labels = [StatusLabel(pgettext("event", "Full"), "neutral", "users")]
             event.invitation = pgettext("short label", "Join waiting list")
         else:
             event.invitation = pgettext("event", "Register")
@@ -150,19 +150,19 @@ def _own_and_colleague_registrations(email: str, members: list[Member], posts: l
 
 
 def _registered_and_waiting_labels(rows: list[Registration], own_name: str) -> list[StatusLabel]:
-    """Return one mark for the people who have a place and one for those who wait, if there are any."""
-    marks = []
+    """Return one label for the people who have a place and one for those who wait, if there are any."""
+    labels = []
     if with_place := [row for row in rows if row.has_place]:
         word = _describe_who_is_registered(
             with_place, own_name, gettext("You are registered"), gettext("Registered: %(people)s")
         )
-        marks.append(StatusLabel(word, "good", "check"))
+        labels.append(StatusLabel(word, "good", "check"))
     if waiting := [row for row in rows if not row.has_place]:
         word = _describe_who_is_registered(
             waiting, own_name, gettext("You are on the waiting list"), gettext("On the waiting list: %(people)s")
         )
-        marks.append(StatusLabel(word, "neutral", "hourglass"))
-    return marks
+        labels.append(StatusLabel(word, "neutral", "hourglass"))
+    return labels
 
 
 def _describe_who_is_registered(rows: list[Registration], own_name: str, if_alone: str, otherwise: str) -> str:

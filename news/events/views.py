@@ -24,7 +24,7 @@ PAGE_SIZE = 20
 # The list shows only the latest closed calls. Older ones can still be found in the news.
 CLOSED_SHOWN = 3
 # The calendar has the latest entries. This many cover several years of a cluster's events.
-IN_CALENDAR = 200
+CALENDAR_ENTRIES_MAX = 200
 
 
 @login_not_required
@@ -65,7 +65,7 @@ def _open_and_recently_closed_calls(*, is_for_member: bool) -> list[Post]:
 @public_page()
 def calendar_feed(request: HttpRequest) -> HttpResponse:
     """Serve the calendar feed. It has only public posts, because calendar programs do not log in."""
-    posts = Post.objects.published().events_and_calls()[:IN_CALENDAR]
+    posts = Post.objects.published().events_and_calls()[:CALENDAR_ENTRIES_MAX]
     return HttpResponse(public_ics_feed(list(posts)), content_type="text/calendar; charset=utf-8")
 
 

@@ -13,7 +13,7 @@ from news.proposals.emails import ACCEPTED
 CANCELLATIONS = ("place_withdrawn", "registration_cancelled", "event_cancelled")
 
 
-def keeps_email_about_post(leaver: Leaver, mail: OutgoingMail) -> bool:
+def may_keep_email_about_post(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep what the person still gets as a participant, a subscriber, one of the staff or for another member."""
     post = Post.objects.filter(pk=mail.topic_pk).first()
     if mail.kind in CANCELLATIONS:
@@ -32,7 +32,7 @@ def keeps_email_about_post(leaver: Leaver, mail: OutgoingMail) -> bool:
     return not post.members_only and (mail.announcement == Announcement.NEWS or is_subscriber(leaver))
 
 
-def keeps_mailing(leaver: Leaver, mail: OutgoingMail) -> bool:
+def may_keep_mailing_or_public_post(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Also keep a public post that was mailed to members, if it takes the place of the subscriber's own email."""
     if waiting_emails.may_keep_mailing(leaver, mail):
         return True
@@ -45,12 +45,12 @@ def is_subscriber(leaver: Leaver) -> bool:
     return Subscription.objects.wanting(Announcement.NEWS).filter(address=leaver.address).exists()
 
 
-def keeps_email_with_answer(leaver: Leaver, mail: OutgoingMail) -> bool:
+def may_keep_email_with_answer(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep an answer to a call while its author acts for the member that proposed the call."""
     return CallAnswer.objects.filter(pk=mail.topic_pk, post__member__in=leaver.remaining_active_member_pks).exists()
 
 
-def keeps_email_about_proposal(leaver: Leaver, mail: OutgoingMail) -> bool:
+def may_keep_email_about_proposal(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep the decision on a proposal while its author acts for the member that proposed it."""
     if not mail.topic.startswith(ACCEPTED):
         return Proposal.objects.filter(pk=mail.topic_pk, member__in=leaver.remaining_active_member_pks).exists()

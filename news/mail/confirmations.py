@@ -20,15 +20,15 @@ SUBSCRIPTION_TOPIC = "subscription"
 REGISTRATION_TOPIC = "registration"
 
 # These durations are in seconds.
-LINK_VALID = 7 * DAY
+LINK_LIFETIME_SECONDS = 7 * DAY
 
-# The portal sends at most HOURLY confirmation emails in an hour, so that it cannot be used to send spam.
-HOURLY = 500
-# One client may request BY_CLIENT of them in an hour. Once MANY have been sent in all, that limit drops to
-# BY_CLIENT_OF_MANY, so that a few abusive clients cannot use up the allowance of everybody else.
-BY_CLIENT = 10
-MANY = 100
-BY_CLIENT_OF_MANY = 2
+# The portal sends at most HOURLY_EMAILS_MAX confirmation emails in an hour, so that it cannot be used to send spam.
+HOURLY_EMAILS_MAX = 500
+# One client may request HOURLY_EMAILS_PER_CLIENT of them in an hour. Once STRICT_LIMIT_THRESHOLD have been sent in all,
+# that limit drops to STRICT_EMAILS_PER_CLIENT, so that a few abusive clients cannot use up everybody's allowance.
+HOURLY_EMAILS_PER_CLIENT = 10
+STRICT_LIMIT_THRESHOLD = 100
+STRICT_EMAILS_PER_CLIENT = 2
 
 
 def confirmation_mails() -> OutgoingMailQuerySet:
@@ -44,9 +44,9 @@ def count_and_allow_confirmation(client: str) -> bool:
     """
     hour_ago = timezone.now() - timedelta(hours=1)
     sent = confirmation_mails().filter(created_at__gte=hour_ago).count()
-    if sent >= HOURLY:
+    if sent >= HOURLY_EMAILS_MAX:
         return False
-    limit = BY_CLIENT if sent < MANY else BY_CLIENT_OF_MANY
+    limit = HOURLY_EMAILS_PER_CLIENT if sent < STRICT_LIMIT_THRESHOLD else STRICT_EMAILS_PER_CLIENT
     return count_and_check_limit(SUBSCRIPTION_TOPIC, client, limit, HOUR)
 
 
@@ -69,12 +69,12 @@ def ask_to_confirm_subscription(address: str, language: str) -> None:
 
 
 def delete_expired_confirmations() -> int:
-    """Delete the confirmation emails older than `LINK_VALID`, and return how many.
+    """Delete the confirmation emails older than `LINK_LIFETIME_SECONDS`, and return how many.
 
     The subscription page promises that an unconfirmed email address is forgotten. So its `BadAddress` row is deleted
     too, unless the address has an account or a subscription.
     """
-    expired = confirmation_mails().filter(created_at__lt=timezone.now() - timedelta(seconds=LINK_VALID))
+    expired = confirmation_mails().filter(created_at__lt=timezone.now() - timedelta(seconds=LINK_LIFETIME_SECONDS))
     strangers = {address.lower() for address in expired.values_list("to", flat=True)}
     strangers -= set(User.objects.filter(email__in=strangers).values_list("email", flat=True))
     strangers -= set(Subscription.objects.filter(address__in=strangers).values_list("address", flat=True))

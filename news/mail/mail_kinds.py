@@ -21,7 +21,7 @@ from cluster_portal.mail.topics import Topics
 from cluster_portal.mail.words import LongText
 from news import text
 from news.mail import email_text
-from news.mail.confirmations import LINK_VALID
+from news.mail.confirmations import LINK_LIFETIME_SECONDS
 from news.models import Post
 
 LINK = context_value_getter("link")
@@ -113,7 +113,7 @@ KINDS = [
         (main_link_placeholder(_("link: confirms the subscription"), LINK),),
         reason=GAVE_ADDRESS,
         urgent=True,
-        valid_for=timedelta(seconds=LINK_VALID),
+        valid_for=timedelta(seconds=LINK_LIFETIME_SECONDS),
     ),
     EmailKind(
         "news/emails/news_post",

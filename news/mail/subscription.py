@@ -49,7 +49,7 @@ def subscribe(request: HttpRequest) -> HttpResponse:
 def confirm(request: HttpRequest, token: str) -> HttpResponse:
     """Confirm a subscription by its emailed link. Only a POST subscribes, because email clients prefetch links."""
     try:
-        address, language = signing.loads(token, salt=confirmations.SALT, max_age=confirmations.LINK_VALID)
+        address, language = signing.loads(token, salt=confirmations.SALT, max_age=confirmations.LINK_LIFETIME_SECONDS)
     except signing.BadSignature as error:
         why = OPEN_AGAIN
         if token:

@@ -3,7 +3,7 @@
 from django import template
 from django.template import Context
 
-from news.desk.emails_tab import count_rows, email_rows_for_post
+from news.desk.emails_tab import count_email_rows, email_rows_for_post
 from news.models import Post
 from news.tasks import posts_to_mail
 
@@ -13,7 +13,7 @@ register = template.Library()
 @register.simple_tag(takes_context=True)
 def count_emails_about(context: Context, post: Post) -> int:
     """Return the number of the emails about the post that the user may see."""
-    return count_rows(post, with_members="members" in context["areas"])
+    return count_email_rows(post, with_members="members" in context["areas"])
 
 
 @register.inclusion_tag("admin/news/post/emails.html", takes_context=True)

@@ -116,7 +116,7 @@ def test_a_rule_that_fails_holds_up_no_other_and_is_reported(night, clock, appli
 
 @pytest.mark.django_db(transaction=True)
 def test_of_two_workers_at_once_one_erases(monkeypatch):
-    monkeypatch.setattr(retention, "HOUR", 0)
+    monkeypatch.setattr(retention, "NIGHTLY_RUN_HOUR", 0)
     monkeypatch.setattr(retention, "RULES", {"only": replace(retention.RULES["drafts"], erase=lambda period: 1)})
     after(retention.run_due_retention_rules, retention.run_due_retention_rules)
     assert RetentionRun.objects.get().count == 1

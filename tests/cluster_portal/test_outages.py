@@ -61,8 +61,8 @@ def test_a_silent_or_overfull_database_is_told_at_once_and_kept_pages_are_shown(
 @pytest.fixture
 def quick_to_ask(monkeypatch):
     """Check whether PostgreSQL is alive after only a tenth of a second without a response."""
-    monkeypatch.setattr("cluster_portal.base.requests.timeouts.SILENCE", 0.1)
-    monkeypatch.setattr("cluster_portal.base.requests.timeouts.GREETING", 60)
+    monkeypatch.setattr("cluster_portal.base.requests.timeouts.PROBE_AFTER_SECONDS", 0.1)
+    monkeypatch.setattr("cluster_portal.base.requests.timeouts.CONNECT_TIMEOUT_SECONDS", 60)
 
 
 @pytest.mark.django_db
@@ -94,7 +94,7 @@ def test_a_slow_statement_is_cancelled_and_its_connection_stays(quick_to_ask, mo
     with connection.cursor() as cursor:
         execute_within(0, cursor, "SELECT pg_sleep(0.5)")  # Zero means no time-out.
         # The server has this long to confirm the cancellation.
-        monkeypatch.setattr("cluster_portal.base.requests.timeouts.SILENCE", 3)
+        monkeypatch.setattr("cluster_portal.base.requests.timeouts.PROBE_AFTER_SECONDS", 3)
         with pytest.raises(OperationalError, match="canceling statement"), transaction.atomic():
             execute_within(0.2, cursor, "SELECT pg_sleep(60)")
         cursor.execute("SELECT 1")

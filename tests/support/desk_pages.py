@@ -30,4 +30,4 @@ def waits(client: Client) -> dict[str, list[str]]:
 
 def shown(rows: Iterable[Row | ToDo]) -> list[tuple[str, str]]:
     """Return the title and the grey line of each row of the start page, with ordinary spaces."""
-    return [(str(row.title), " ".join(row.line.split())) for row in rows]
+    return [(str(row.title), " ".join(row.subtitle.split())) for row in rows]

@@ -133,7 +133,7 @@ class Admit(ApplicationStep):
             gettext("A news post will be published in English: “%(title)s”.") % {"title": post.title_en},
         ]
         if self.shows_fees:
-            sentences += FirstFees(member, application.employees).sentences()
+            sentences += FirstFees(member, application.employees).describe_fees()
         return Preview(sentences, letters=self.letters())
 
     def reaches(self) -> list[tuple[str, MailingRecipients]]:

@@ -49,7 +49,7 @@ PHONE = "+370 600 00000"
 # In the approved example one founder recuses itself and one objects, and the application must still pass.
 VOTERS_MIN = 3
 # The voter of the founder at this position (counted from 1) reads English, so the demo has emails in both languages.
-ENGLISH = 4
+ENGLISH_VOTER_POSITION = 4
 # The name and company code of the example for each stage. The state register issues no codes that begin with 9.
 EXAMPLES = {
     "draft": ("Šilo baldai (pavyzdys)", "900000011"),
@@ -104,7 +104,7 @@ def _create_demo_data(file: File) -> None:
     founders = [Member.objects.get(pk=require_not_none(loaded_record_pk("founders", key))) for key in accounts]
     voters = []
     for number, (local_part, founder) in enumerate(zip(accounts.values(), founders, strict=True), start=1):
-        language = "en" if number == ENGLISH else "lt"
+        language = "en" if number == ENGLISH_VOTER_POSITION else "lt"
         voters.append(_build_demo_user(local_part, hashed, founder.name, language=language))
     owner = _build_demo_user("member", hashed, "Ona", job_title="Gamybos vadovė", phone=PHONE)
     applicants = [

@@ -246,7 +246,7 @@ def hash_field_values(stored: dict[str, Any]) -> dict[str, str]:
 
 
 # The number of extra rows that one POST may contain beyond those that exist.
-MORE_ROWS = 100
+EXTRA_ROWS_MAX = 100
 
 
 class RecordFormSet(forms.BaseModelFormSet):
@@ -261,7 +261,7 @@ class RecordFormSet(forms.BaseModelFormSet):
         """Limit the number of forms, and drop the submitted rows whose records have been deleted in the meantime."""
         super().__init__(*args, **kwargs)
         # Django's default allows 2,000 forms, which take half a minute to process.
-        self.absolute_max = len(self.get_queryset()) + MORE_ROWS
+        self.absolute_max = len(self.get_queryset()) + EXTRA_ROWS_MAX
         self.has_dropped_rows = False
         if self.is_bound:
             self.has_dropped_rows = self.drop_deleted_rows()

@@ -24,13 +24,13 @@ from cluster_portal.base.requests.rate_limits import client_ip, count_and_check_
 
 View = TypeVar("View", bound=Callable[..., HttpResponseBase])
 COOKIE = f"{settings.COOKIE_PREFIX}unsent"
-SECONDS = 3600
+LIFETIME_SECONDS = 3600
 # The maximum size of one form. The longest one, a member's page, has 13,000 characters.
 BYTES_MAX = 32_000
 # The number of forms that one client may store in an hour.
-OF_ONE_CLIENT = 20
+FORMS_PER_CLIENT = 20
 # The number of forms that are stored in total.
-OF_ALL = 200
+STORED_FORMS_MAX = 200
 
 
 def preserves_unsent_input(view: View) -> View:
@@ -58,21 +58,21 @@ def store_unsent_input(request: HttpRequest, view: Callable[..., HttpResponseBas
     text = json.dumps(fields, ensure_ascii=False)
     if len(text.encode()) > BYTES_MAX:
         return False
-    if not count_and_check_limit("unsent", client_ip(request), amount=OF_ONE_CLIENT, seconds=SECONDS):
+    if not count_and_check_limit("unsent", client_ip(request), amount=FORMS_PER_CLIENT, seconds=LIFETIME_SECONDS):
         return False
     key = get_random_string(32)
     # Each browser has at most one stored form.
     UnsentForm.objects.filter(key=request.COOKIES.get(COOKIE, "")).delete()
     UnsentForm.objects.create(key=key, path=request.path, fields=text)
-    oldest = UnsentForm.objects.order_by("-kept_at").values("pk")[OF_ALL:]
+    oldest = UnsentForm.objects.order_by("-kept_at").values("pk")[STORED_FORMS_MAX:]
     UnsentForm.objects.filter(pk__in=oldest).delete()
-    response.set_cookie(COOKIE, key, max_age=SECONDS, secure=settings.HTTPS, httponly=True, samesite="Lax")
+    response.set_cookie(COOKIE, key, max_age=LIFETIME_SECONDS, secure=settings.HTTPS, httponly=True, samesite="Lax")
     return True
 
 
 def expiry_cutoff() -> datetime:
     """Return the time before which stored forms have expired."""
-    return timezone.now() - timedelta(seconds=SECONDS)
+    return timezone.now() - timedelta(seconds=LIFETIME_SECONDS)
 
 
 def recover_unsent_input(request: HttpRequest, path: str = "") -> QueryDict | None:

@@ -31,7 +31,7 @@ from cluster_portal.base.required import require_not_none
 View = TypeVar("View", bound=Callable[..., HttpResponseBase])
 SALT = "cluster_portal.emailed_links"
 # The lifetime of the cookie, counted from the latest visit to the page.
-SECONDS = 3600
+COOKIE_LIFETIME_SECONDS = 3600
 REFERENCE = re.compile("[0-9a-f]{16}")
 
 # The messages for a view that receives an invalid token, or an empty one.
@@ -143,7 +143,7 @@ def set_token_cookies(response: HttpResponseBase, request: HttpRequest, token: s
         response.set_cookie(
             name,
             signing.dumps(token, salt=SALT + link),
-            max_age=SECONDS,
+            max_age=COOKIE_LIFETIME_SECONDS,
             path=path,
             secure=settings.HTTPS,
             httponly=True,
@@ -157,6 +157,8 @@ def token_in_cookie(request: HttpRequest, link: str) -> str:
     `link` is the token's public hash, as it appears in the URL.
     """
     try:
-        return signing.loads(request.COOKIES.get(cookie_name(link), ""), salt=SALT + link, max_age=SECONDS)
+        return signing.loads(
+            request.COOKIES.get(cookie_name(link), ""), salt=SALT + link, max_age=COOKIE_LIFETIME_SECONDS
+        )
     except signing.BadSignature:
         return ""

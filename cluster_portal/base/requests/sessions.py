@@ -29,7 +29,7 @@ from cluster_portal.base.requests.rate_limits import client_ip, count_and_check_
 STAFF_IDLE_SECONDS = 12 * 3600
 ANONYMOUS_SECONDS = 3600
 # The number of anonymous sessions that one client may create within ANONYMOUS_SECONDS.
-STRANGERS_OF_ONE_CLIENT = 1000
+ANONYMOUS_SESSIONS_PER_CLIENT = 1000
 # The session key for the user's choice, made while logging in, to end the session when the browser closes.
 ENDS_WITH_BROWSER = "ends with browser"
 # The time of last use is updated only this often, so that not every page view writes the session.
@@ -82,7 +82,7 @@ class SessionEndMiddleware(MiddlewareMixin):
             return response
         is_new = session.session_key is None
         if is_new and not count_and_check_limit(
-            "sessions", client_ip(request), amount=STRANGERS_OF_ONE_CLIENT, seconds=ANONYMOUS_SECONDS
+            "sessions", client_ip(request), amount=ANONYMOUS_SESSIONS_PER_CLIENT, seconds=ANONYMOUS_SECONDS
         ):
             session.clear()
             return respond_429(request)

@@ -15,9 +15,9 @@ from psycopg2 import OperationalError
 from psycopg2.extensions import POLL_OK, POLL_READ
 
 # The seconds without a response after which the server is probed.
-SILENCE = 1.5
+PROBE_AFTER_SECONDS = 1.5
 # The seconds to wait for each response on a new connection. A busy server must first start a process for it.
-GREETING = 2.5
+CONNECT_TIMEOUT_SECONDS = 2.5
 # This is libpq's CONNECTION_OK.
 CONNECTED = 0
 # The protocol's SSLRequest, the only message that both PostgreSQL and PgBouncer answer before authentication.
@@ -50,8 +50,8 @@ class Timeouts:
         if is_new and self.given_up_until:
             if begun < self.given_up_until:
                 raise OperationalError("PostgreSQL did not answer a moment ago")
-            self.given_up_until = begun + 2 * SILENCE
-        timeout = GREETING if is_new else SILENCE
+            self.given_up_until = begun + 2 * PROBE_AFTER_SECONDS
+        timeout = CONNECT_TIMEOUT_SECONDS if is_new else PROBE_AFTER_SECONDS
         while (state := connection.poll()) != POLL_OK:
             poller = poll()
             poller.register(connection.fileno(), POLLIN if state == POLL_READ else POLLOUT)
@@ -59,7 +59,7 @@ class Timeouts:
                 if is_cancelled:
                     raise OperationalError("the connection to PostgreSQL is lost")
                 if is_new or not _is_database_responding(connection):
-                    self.given_up_until = monotonic() + 2 * SILENCE
+                    self.given_up_until = monotonic() + 2 * PROBE_AFTER_SECONDS
                     raise OperationalError("PostgreSQL does not answer")
             if self.seconds and not is_cancelled and monotonic() - begun > self.seconds:
                 connection.cancel()
@@ -70,7 +70,7 @@ class Timeouts:
 def _is_database_responding(connection: Any) -> bool:
     """Return whether the server behind this psycopg2 connection answers on a new socket."""
     with socket.socket(fileno=os.dup(connection.fileno())) as existing, socket.socket(existing.family) as probe:
-        probe.settimeout(GREETING)
+        probe.settimeout(CONNECT_TIMEOUT_SECONDS)
         try:
             probe.connect(existing.getpeername())
             probe.sendall(SSL_REQUEST)

@@ -36,11 +36,11 @@ QUALITY_STEP = 12
 QUALITY_MIN = 30
 SOFTENING = (0.5, 0.8, 1.2, 2, 4)
 # A grey of this brightness (out of 255) or more is hard to see on white.
-PALE = 220
+PALE_BRIGHTNESS_MIN = 220
 # The SVG elements that contain text. resvg omits flowRoot (Inkscape) and foreignObject (HTML).
 TEXT = re.compile(r"\}(?:text|flowRoot|foreignObject)$")
 # The <svg> tag must be within this many bytes. Drawing programs write comments and entities before it.
-SVG_BEGINS = 20_000
+SVG_TAG_WITHIN_BYTES = 20_000
 # Pillow scales the 2-bit and 4-bit greys of a PNG to 8 bits, but not its transparent value. These are the factors.
 GREY_STEPS: dict[object, int] = {"L;2": 85, "L;4": 17}
 
@@ -108,7 +108,7 @@ def encode_webp_within_size(picture: Image.Image, bytes_max: int, quality: int) 
 
 def is_svg(content: bytes) -> bool:
     """Return whether the beginning of the content looks like an SVG file."""
-    return content.lstrip(b"\xef\xbb\xbf \t\r\n").startswith(b"<") and b"<svg" in content[:SVG_BEGINS]
+    return content.lstrip(b"\xef\xbb\xbf \t\r\n").startswith(b"<") and b"<svg" in content[:SVG_TAG_WITHIN_BYTES]
 
 
 def render_svg_as_png(svg: bytes, side: int) -> bytes:
@@ -148,7 +148,7 @@ def _is_invisible_on_white(picture: Image.Image) -> bool:
     """Return whether almost none of the picture's pixels would be visible on a white background."""
     background = Image.new("RGBA", picture.size, "white")
     histogram = Image.alpha_composite(background, picture.convert("RGBA")).convert("L").histogram()
-    return sum(histogram[:PALE]) < 0.005 * sum(histogram)
+    return sum(histogram[:PALE_BRIGHTNESS_MIN]) < 0.005 * sum(histogram)
 
 
 def encode_picture(picture: Image.Image, kind: str, **options: Any) -> bytes:

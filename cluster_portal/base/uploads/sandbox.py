@@ -16,7 +16,7 @@ from cluster_portal.base.concurrency import Busy, ConcurrencyLimit
 # written files.
 LIMITS = 'ulimit -v 786432; ulimit -t 20; ulimit -f 0; exec nice "$0" "$@"'
 # The wall-clock timeout, which allows for a busy machine.
-SECONDS = 60
+TIMEOUT_SECONDS = 60
 READERS = ConcurrencyLimit(at_once=1, waiting=1)
 
 
@@ -32,7 +32,7 @@ def run_in_sandbox(program: str, content: bytes, *arguments: int | str) -> subpr
     try:
         with READERS.occupy_slot():
             return subprocess.run(  # noqa: S603 (the program is our own; the upload is only its input)
-                command, input=content, capture_output=True, env={}, timeout=SECONDS
+                command, input=content, capture_output=True, env={}, timeout=TIMEOUT_SECONDS
             )
     except (Busy, subprocess.TimeoutExpired) as busy:
         raise ValidationError(

@@ -62,7 +62,7 @@ def build_lines(rows: list[tuple[Trail, Any]], admins: Admins, loaded: Sequence[
         words = trail.words(row, row.log_before)
         if words is None or not any(words):
             continue
-        new_line = _line_without_description(trail, row, admins[trail.record], records)
+        new_line = _line_without_description(trail, row, admins[trail.record_model], records)
         line = line_of_same_action(lines, new_line)
         if line is None:
             line = new_line
@@ -91,8 +91,8 @@ def _line_without_description(trail: Trail, row: Any, model_admin: DeskAdmin, re
 
     `records` has the preloaded records and users, by model and primary key.
     """
-    subject = Subject(trail.record, row.log_record)
-    record = records[trail.record].get(row.log_record)
+    subject = Subject(trail.record_model, row.log_record)
+    record = records[trail.record_model].get(row.log_record)
     if trail.is_history:
         user = records[get_user_model()].get(acting_user_pk(row))
     else:
@@ -124,7 +124,7 @@ def load_related_records(rows: Iterable[tuple[Trail, Any]], loaded: Sequence[Mod
     wanted_pks: dict[type[Model], set[Any]] = defaultdict(set)
     references = []
     for trail, row in rows:
-        wanted_pks[trail.record].add(row.log_record)
+        wanted_pks[trail.record_model].add(row.log_record)
         user_pks = wanted_pks[get_user_model()]
         if trail.is_history:
             user_pks.add(acting_user_pk(row))
@@ -176,6 +176,6 @@ def _describe_anonymous_author(trail: Trail, row: Model) -> str:
     context = getattr(row, "pgh_context", None)
     if not context or not context.metadata.get("url"):
         return _("on the server")
-    if trail.record is get_user_model() and getattr(row, "pgh_label", "") == "insert":
+    if trail.record_model is get_user_model() and getattr(row, "pgh_label", "") == "insert":
         return _("at the first log-in")
     return _("a visitor who was not logged in")

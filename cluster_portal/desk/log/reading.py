@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from members.models import User
 
 # The number of rows on one page of the log.
-SHOWN = 50
+ROWS_ON_PAGE = 50
 PAGE_NUMBER = re.compile(r"[1-9][0-9]{0,5}")
 
 
@@ -51,9 +51,9 @@ def read_page(
     user (`by`), a model or a record (`of`) and a range of dates.
     """
     trails = [admin_log_trail(model) for model in admins]
-    trails += [trail for trail in TRAILS if trail.record in admins]
+    trails += [trail for trail in TRAILS if trail.record_model in admins]
     if hidden:
-        trails = [_exclude_hidden_records(trail, hidden.get(trail.record)) for trail in trails]
+        trails = [_exclude_hidden_records(trail, hidden.get(trail.record_model)) for trail in trails]
     page = _page_of(_row_keys_newest_first(trails, by=by, of=of, since=since, until=until), number)
     return page, build_lines(_read_rows(trails, page.keys), admins)
 
@@ -66,10 +66,10 @@ def _page_of(keys: QuerySet, asked_for: str | None) -> LogPage:
     number = 1
     if asked_for and PAGE_NUMBER.fullmatch(asked_for):
         number = int(asked_for)
-    start = (number - 1) * SHOWN
-    found = list(keys[start : start + SHOWN + 1])
-    if len(found) > SHOWN:
-        return LogPage(found[:SHOWN], number + 1)
+    start = (number - 1) * ROWS_ON_PAGE
+    found = list(keys[start : start + ROWS_ON_PAGE + 1])
+    if len(found) > ROWS_ON_PAGE:
+        return LogPage(found[:ROWS_ON_PAGE], number + 1)
     return LogPage(found, None)
 
 
@@ -80,7 +80,7 @@ def _exclude_hidden_records(trail: Trail, hidden: Q | None) -> Trail:
     # A history table has the record's own columns, even after the record has been deleted.
     if trail.table is not LogEntry:
         return replace(trail, only=trail.only & ~hidden)
-    pks = trail.record._base_manager.filter(hidden).values(as_text=Cast("pk", TextField()))
+    pks = trail.record_model._base_manager.filter(hidden).values(as_text=Cast("pk", TextField()))
     return replace(trail, only=trail.only & ~Q(object_id__in=pks))
 
 
@@ -100,7 +100,7 @@ def lines_about(
     `log_foreign_keys_to` by which no row refers to the record.
     """
     admins = {model: desk_admin_for(model) for model in [type(record), *also_for]}
-    trails = [trail for trail in TRAILS if trail.record in admins]
+    trails = [trail for trail in TRAILS if trail.record_model in admins]
     trails = [trail for trail in trails if trail.foreign_key_to(type(record)) not in unused_keys]
     subject = Subject(type(record), record.pk)
     keys = sorted(

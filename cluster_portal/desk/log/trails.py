@@ -71,7 +71,7 @@ class Trail:
     may_repeat: bool = False
 
     @property
-    def record(self) -> type[Model]:
+    def record_model(self) -> type[Model]:
         """Return the model that this table's audit log entries are about."""
         return next(iter(self.about))
 
@@ -91,7 +91,7 @@ class Trail:
         that record's previous history row, or None.
         """
         rows = self.table._base_manager.annotate(**self.annotations)
-        rows = rows.annotate(log_record=Cast(self.about[self.record], BigIntegerField()))
+        rows = rows.annotate(log_record=Cast(self.about[self.record_model], BigIntegerField()))
         if self.is_history:
             rows = rows.select_related("pgh_context")
         rows_by_pk = rows.annotate(log_before=self._previous_row_pk()).in_bulk(keys)

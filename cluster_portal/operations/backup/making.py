@@ -37,8 +37,8 @@ from cluster_portal.operations.models import Backup
 NAME = "portal-%Y-%m-%d-%H%M%S.tar"
 NAME_PATTERN = re.compile(r"portal-(\d{4}-\d\d-\d\d-\d{6})\.tar(?:\.age)?")
 # The newest backup of a day or week is kept for this many of the most recent days and weeks that have one.
-DAYS = 7
-WEEKS = 4
+DAILY_BACKUPS_KEPT = 7
+WEEKLY_BACKUPS_KEPT = 4
 
 
 def make_backup_and_prune(folder: Path, recipient: str = "") -> tuple[Backup, set[str]]:
@@ -167,8 +167,8 @@ def add_database(archive: ArchiveWriter, snapshot: str, temporary_folder: Path) 
 def expired_backups(folder: Path, now: datetime) -> list[Path]:
     """Return the backup files in the folder that are old enough to be deleted.
 
-    The newest backup of each of the last DAYS days and WEEKS weeks that have a backup stays. So do all backups of the
-    last 24 hours, because a failed upgrade may have to go back to one of them.
+    The newest backup of each of the last DAILY_BACKUPS_KEPT days and WEEKLY_BACKUPS_KEPT weeks that have a backup
+    stays. So do all backups of the last 24 hours, because a failed upgrade may have to go back to one of them.
     """
     paths_by_time: dict[datetime, Path] = {}
     for path in folder.iterdir():
@@ -181,8 +181,8 @@ def expired_backups(folder: Path, now: datetime) -> list[Path]:
     for made_at in sorted(paths_by_time, reverse=True):
         newest_of_day.setdefault(made_at.date(), made_at)
         newest_of_week.setdefault((made_at.isocalendar().year, made_at.isocalendar().week), made_at)
-    daily = list(newest_of_day.values())[:DAYS]
-    weekly = list(newest_of_week.values())[:WEEKS]
+    daily = list(newest_of_day.values())[:DAILY_BACKUPS_KEPT]
+    weekly = list(newest_of_week.values())[:WEEKLY_BACKUPS_KEPT]
 
     to_keep = {*daily, *weekly}
     return [

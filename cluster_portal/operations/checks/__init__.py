@@ -10,7 +10,7 @@ from dataclasses import replace
 from django.db import Error
 
 from cluster_portal.operations.checks import background_work, configuration, database, disk_space, history, services
-from cluster_portal.operations.checks.finding import Finding, State, fault
+from cluster_portal.operations.checks.finding import Finding, State, fault_finding
 
 Check = Callable[[], Finding]
 
@@ -79,7 +79,7 @@ def run_check(check: Check) -> Finding:
         reason = str(error).partition("\n")[0]
     except Exception as error:
         reason = repr(error)
-    return fault(f"could not be checked: {reason}", "see to the other faults first")
+    return fault_finding(f"could not be checked: {reason}", "see to the other faults first")
 
 
 def worst_state(found: Iterable[Finding]) -> State:

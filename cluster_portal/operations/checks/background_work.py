@@ -11,7 +11,7 @@ from cluster_portal.mail.claims import queue_age
 from cluster_portal.mail.models import OutgoingMail, Stoppage
 from cluster_portal.mail.outages import MANY_RECIPIENTS, count_refused_recipients
 from cluster_portal.operations import heartbeats
-from cluster_portal.operations.checks.finding import Finding, State, fault, ok_finding, warning
+from cluster_portal.operations.checks.finding import Finding, State, fault_finding, ok_finding, warning_finding
 from cluster_portal.operations.models import Backup
 
 # An email that has been due for longer than these gives a warning and a fault.
@@ -30,7 +30,7 @@ def restored() -> Finding:
             f"paused since it was restored, with the state of {timezone.localtime(copy.backed_up_at):%Y-%m-%d %H:%M}:"
             " no email leaves"
         )
-        return warning(found, "look whether all is there, then “portal resume”")
+        return warning_finding(found, "look whether all is there, then “portal resume”")
     if copy:
         return ok_finding("a copy for a drill, quiet for ever")
     return ok_finding("the portal is not paused")
@@ -63,12 +63,12 @@ def worker() -> Finding:
 def check_heartbeat(process: str) -> Finding:
     """Check that the "beat" or "worker" process has recorded a heartbeat recently."""
     age = heartbeats.heartbeat_ages()[process]
-    if age < heartbeats.STANDS_STILL:
+    if age < heartbeats.HEARTBEAT_TIMEOUT:
         return ok_finding(f"seen {age.seconds} s ago")
     remedy = f"“systemctl restart portal-{process}”, and look at its log"
     if age == timedelta.max:
-        return fault("was never seen", remedy)
-    return fault(f"stands still: last seen {format_age(age)} ago", remedy)
+        return fault_finding("was never seen", remedy)
+    return fault_finding(f"stands still: last seen {format_age(age)} ago", remedy)
 
 
 @skip_in_restored_copy
@@ -103,7 +103,7 @@ def mail() -> Finding:
         found = f"recipients whose emails wait for another attempt: {count}; the latest reason: {refused.error}"
         if count < MANY_RECIPIENTS:
             return ok_finding(found)
-        return warning(found, "open the queued emails at the desk; they are tried for about four days")
+        return warning_finding(found, "open the queued emails at the desk; they are tried for about four days")
     remedy = "see “worker”, “beat” and MAIL_RATE"
     if state == State.OK:
         return ok_finding("no email waits for long", remedy)
@@ -115,10 +115,10 @@ def backup() -> Finding:
     last = Backup.objects.order_by("made_at").last()
     remedy = "run “portal backup”; “journalctl -u portal-backup” says why the night has made none"
     if last is None:
-        return warning("there is none", remedy)
+        return warning_finding("there is none", remedy)
     found = f"the last one is {format_age(timezone.now() - last.made_at)} old"
     if last.is_late:
-        return fault(found, remedy)
+        return fault_finding(found, remedy)
     return ok_finding(found, remedy)
 
 

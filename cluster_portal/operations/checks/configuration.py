@@ -7,7 +7,7 @@ from django.conf import settings
 from django.core.checks import run_checks
 
 from cluster_portal.base.environment import UNREAD
-from cluster_portal.operations.checks.finding import Finding, fault, ok_finding, warning
+from cluster_portal.operations.checks.finding import Finding, fault_finding, ok_finding, warning_finding
 
 
 def environment() -> Finding:
@@ -17,10 +17,10 @@ def environment() -> Finding:
     """
     if settings.ENVIRONMENT_FAULTS:
         remedy = "correct it in the environment (.env.example explains each variable) and restart the portal"
-        return fault(f"the portal does not start: {settings.ENVIRONMENT_FAULTS}", remedy)
+        return fault_finding(f"the portal does not start: {settings.ENVIRONMENT_FAULTS}", remedy)
     for name, remedy in UNREAD.items():
         if os.environ.get(name):
-            return warning(f"{name} is set, and nothing reads it", remedy)
+            return warning_finding(f"{name} is set, and nothing reads it", remedy)
     return ok_finding("every variable has a value that can be meant")
 
 
@@ -39,7 +39,7 @@ def purpose() -> Finding:
     names = " and ".join(enabled)
     assignments = " and ".join(f"{name}=0" for name in enabled)
     found = f"{names} is on at {settings.SITE_URL}: strangers see its inside, or log in by published passwords"
-    return fault(found, f"set {assignments} and restart")
+    return fault_finding(found, f"set {assignments} and restart")
 
 
 def deployment() -> Finding:
@@ -55,5 +55,5 @@ def deployment() -> Finding:
     found = "; ".join(summaries)
     remedy = "“portal check --deploy” has the hints"
     if any(message.is_serious() for message in messages):
-        return fault(found, remedy)
-    return warning(found, remedy)
+        return fault_finding(found, remedy)
+    return warning_finding(found, remedy)

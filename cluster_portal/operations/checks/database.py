@@ -5,7 +5,7 @@ import time
 from django.db import Error, connection
 from django.db.migrations.executor import MigrationExecutor
 
-from cluster_portal.operations.checks.finding import Finding, fault, ok_finding, warning
+from cluster_portal.operations.checks.finding import Finding, fault_finding, ok_finding, warning_finding
 
 MAX_CLOCK_SKEW_SECONDS = 5
 # Using more than this share of the server's connections gives a warning.
@@ -21,7 +21,7 @@ def database() -> Finding:
     except Error as error:
         reason = str(error).strip().partition("\n")[0]
         found = f"does not answer, so nothing in it was checked: {reason}"
-        return fault(found, "see that PostgreSQL runs, and correct DATABASE_URL")
+        return fault_finding(found, "see that PostgreSQL runs, and correct DATABASE_URL")
     return ok_finding(f"PostgreSQL {version} answers")
 
 
@@ -34,7 +34,7 @@ def clock() -> Finding:
         direction = "ahead of" if skew > 0 else "behind"
         found = f"{abs(skew):.0f} s {direction} PostgreSQL’s"
         remedy = "switch on time synchronisation on both machines: “timedatectl set-ntp true”"
-        return fault(f"{found}: deadlines come at the wrong time", remedy)
+        return fault_finding(f"{found}: deadlines come at the wrong time", remedy)
     return ok_finding("that of PostgreSQL’s")
 
 
@@ -49,7 +49,7 @@ def connections() -> Finding:
     found = f"{used} of {limit} connections are taken"
     remedy = "raise max_connections in PostgreSQL’s configuration, or run fewer processes and threads of the portal"
     if used > MAX_CONNECTION_SHARE * limit:
-        return warning(found, remedy)
+        return warning_finding(found, remedy)
     return ok_finding(found, remedy)
 
 
@@ -58,5 +58,5 @@ def migrations() -> Finding:
     executor = MigrationExecutor(connection)
     if missing := executor.migration_plan(executor.loader.graph.leaf_nodes()):
         found = f"{len(missing)} migrations were not applied, the first is {missing[0][0]}"
-        return fault(found, "run “portal migrate”")
+        return fault_finding(found, "run “portal migrate”")
     return ok_finding("all are applied")

@@ -5,7 +5,7 @@ import tempfile
 
 from django.conf import settings
 
-from cluster_portal.operations.checks.finding import Finding, fault, ok_finding, warning
+from cluster_portal.operations.checks.finding import Finding, fault_finding, ok_finding, warning_finding
 
 GB = 1024**3
 
@@ -20,10 +20,12 @@ def disk() -> Finding:
             file.flush()
         usage = shutil.disk_usage(folder)
     except OSError as error:
-        return fault(f"{folder} cannot be written: {error.strerror}", f"{remedy}, or give it to the portal’s user")
+        return fault_finding(
+            f"{folder} cannot be written: {error.strerror}", f"{remedy}, or give it to the portal’s user"
+        )
     found = f"{usage.free / GB:.1f} GB free ({usage.free * 100 // usage.total} %) in {folder}"
     if usage.free < GB:
-        return fault(found, remedy)
+        return fault_finding(found, remedy)
     if usage.free * 10 < usage.total:
-        return warning(found, remedy)
+        return warning_finding(found, remedy)
     return ok_finding(found, remedy)

@@ -32,11 +32,11 @@ def ok_finding(found: str, remedy: str = "") -> Finding:
     return Finding(State.OK, found, remedy)
 
 
-def warning(found: str, remedy: str = "") -> Finding:
+def warning_finding(found: str, remedy: str = "") -> Finding:
     """Return a health check result with the state WARNING. `found` is the problem, and `remedy` how to fix it."""
     return Finding(State.WARNING, found, remedy)
 
 
-def fault(found: str, remedy: str = "") -> Finding:
+def fault_finding(found: str, remedy: str = "") -> Finding:
     """Return a health check result with the state FAULT. `found` is the problem, and `remedy` how to fix it."""
     return Finding(State.FAULT, found, remedy)

@@ -7,7 +7,7 @@ from django.db import connection
 from django.utils import timezone
 
 from cluster_portal.operations import retention, seals
-from cluster_portal.operations.checks.finding import Finding, fault, ok_finding, warning
+from cluster_portal.operations.checks.finding import Finding, fault_finding, ok_finding, warning_finding
 from cluster_portal.operations.models import Seal
 
 # Triggers whose names start like this refuse changes to rows.
@@ -24,7 +24,7 @@ def roles() -> Finding:
         role, owns = cursor.fetchone()
     if owns:
         found = f"the portal’s database role “{role}” owns the tables: whoever breaks in could rewrite the history"
-        return warning(found, "set DATABASE_OWNER_URL to the tables’ owner and run “portal migrate”")
+        return warning_finding(found, "set DATABASE_OWNER_URL to the tables’ owner and run “portal migrate”")
     return ok_finding(f"the portal’s database role “{role}” can neither alter nor empty a table")
 
 
@@ -43,7 +43,7 @@ def guards() -> Finding:
         remedy = (
             "run “portal migrate”; if that does not help, ALTER TABLE … ENABLE TRIGGER ALL, and find out who did it"
         )
-        return fault(found, remedy)
+        return fault_finding(found, remedy)
     return ok_finding(f"all {len(wanted)} triggers that record and guard the history are on")
 
 
@@ -57,12 +57,12 @@ def record() -> Finding:
     if broken := seals.broken_seal_times():
         days = ", ".join(dict.fromkeys(str(timezone.localdate(sealed_at)) for sealed_at in broken))
         found = f"the history or minutes sealed on {days} were changed afterwards"
-        return fault(found, "see “the record was changed” in docs/operations.md")
+        return fault_finding(found, "see “the record was changed” in docs/operations.md")
     remedy = "wait two minutes after a start; else see that portal-worker and portal-beat run, and their logs"
     if last is None:
-        return warning("the history has not been sealed yet", remedy)
+        return warning_finding("the history has not been sealed yet", remedy)
     if timezone.now() - last.sealed_at > timedelta(days=2):
-        return warning(f"the history has not been sealed since {timezone.localdate(last.sealed_at)}", remedy)
+        return warning_finding(f"the history has not been sealed since {timezone.localdate(last.sealed_at)}", remedy)
     found = f"{Seal.objects.count()} seals hold; that of {timezone.localdate(last.sealed_at)} is {last.value}"
     return ok_finding(found)
 
@@ -78,7 +78,7 @@ def erasing() -> Finding:
     if late:
         found = f"what is old has not been erased for two days: {', '.join(late)}"
         remedy = "look for “retention” in the log of portal-worker"
-        return warning(found, remedy)
+        return warning_finding(found, remedy)
     return ok_finding("what was kept for its time has been erased")
 
 
@@ -96,4 +96,4 @@ def check_seal_exists(arguments: list[str]) -> Finding:
         )
         return ok_finding(found)
     found = "no seal has this value: the history was rewritten, or a part of the value is missing"
-    return fault(found, "see “the record was changed” in docs/operations.md")
+    return fault_finding(found, "see “the record was changed” in docs/operations.md")

@@ -18,7 +18,7 @@ from cluster_portal.mail.backend import EmailBackend
 from cluster_portal.mail.delivery import is_sending_configured
 from cluster_portal.mail.microsoft_errors import cause_of
 from cluster_portal.mail.smtp import close, describe_connection_error
-from cluster_portal.operations.checks.finding import Finding, fault, ok_finding, warning
+from cluster_portal.operations.checks.finding import Finding, fault_finding, ok_finding, warning_finding
 
 TIMEOUT_SECONDS = 5
 # These are OpenSSL's verification error codes for a self-signed certificate.
@@ -33,10 +33,10 @@ def redis() -> Finding:
             policy = client.info("memory").get("maxmemory_policy", "noeviction")
     except RedisError as error:
         remedy = "see that it runs, that its disk and its maxmemory are not full, and that REDIS_URL names no replica"
-        return fault(f"takes no write: {error}", remedy)
+        return fault_finding(f"takes no write: {error}", remedy)
     if policy != "noeviction":
         found = f"its maxmemory-policy is {policy}: it may throw away tasks that wait"
-        return warning(found, "set “maxmemory-policy noeviction” in its configuration")
+        return warning_finding(found, "set “maxmemory-policy noeviction” in its configuration")
     return ok_finding("takes writes, and throws nothing away")
 
 
@@ -44,9 +44,9 @@ def mail_server() -> Finding:
     """Check that the portal can connect and log in to the SMTP server."""
     # An invalid variable counts as not set, so the secret could go to the default token server by mistake.
     if "EMAIL_OAUTH_" in settings.ENVIRONMENT_FAULTS:
-        return fault("was not tried, because the variables for the log-in are wrong", "see “environment”")
+        return fault_finding("was not tried, because the variables for the log-in are wrong", "see “environment”")
     if not is_sending_configured():
-        return fault("no email leaves: EMAIL_URL is not set", "set EMAIL_URL and restart")
+        return fault_finding("no email leaves: EMAIL_URL is not set", "set EMAIL_URL and restart")
     if not settings.EMAIL_URL:
         return ok_finding("none: a demo shows its emails at /demo/mail/")
     default_port = 465 if settings.EMAIL_USE_SSL else 25
@@ -64,7 +64,7 @@ def mail_server() -> Finding:
 def _smtp_failure_finding(place: str, error: Exception) -> Finding:
     """Return the finding for an error in connecting or logging in to the mail server at `place`."""
     if cause := cause_of(describe_connection_error(error)):
-        return fault(
+        return fault_finding(
             f"{cause.found}: {describe_connection_error(error)}", f"{cause.advice()}; restart if you changed a variable"
         )
     if isinstance(error, smtplib.SMTPAuthenticationError):
@@ -73,14 +73,14 @@ def _smtp_failure_finding(place: str, error: Exception) -> Finding:
             "correct EMAIL_URL (name and password percent-encoded) and restart, "
             "or ask the provider to allow this mailbox to log in by SMTP with a password"
         )
-        return fault(found, remedy)
+        return fault_finding(found, remedy)
     # smtplib reports a timeout as a disconnection, with the TimeoutError as its context.
     if isinstance(error.__context__ or error, TimeoutError):
         found = f"{place} has not answered within {settings.EMAIL_TIMEOUT} s: the emails wait"
         remedy = "see that no firewall is between; a server that is slow wants a longer EMAIL_TIMEOUT"
-        return warning(found, remedy)
+        return warning_finding(found, remedy)
     remedy = "see that EMAIL_URL has its name, port and encryption, and that no firewall is between"
-    return fault(f"{place} cannot be spoken to: {describe_connection_error(error)}", remedy)
+    return fault_finding(f"{place} cannot be spoken to: {describe_connection_error(error)}", remedy)
 
 
 def bucket() -> Finding:
@@ -101,9 +101,9 @@ def bucket() -> Finding:
         remedy = (
             "see that STORAGE_URL has the right key, secret and bucket, and that the key may read, write and delete"
         )
-        return fault(f"keeps no file: {error.__cause__ or error}", remedy)
+        return fault_finding(f"keeps no file: {error.__cause__ or error}", remedy)
     if not came_back:
-        return fault("gives back another file than it was given", "use another server for it")
+        return fault_finding("gives back another file than it was given", "use another server for it")
     return ok_finding("keeps files and gives them back")
 
 
@@ -127,13 +127,13 @@ def certificate() -> Finding:
     except ssl.SSLCertVerificationError as error:
         found = f"browsers refuse that of {site.netloc}: {error.verify_message}"
         if error.verify_code in SELF_SIGNED:
-            return warning(found, renew)
-        return fault(found, renew)
+            return warning_finding(found, renew)
+        return fault_finding(found, renew)
     except OSError as error:
         remedy = "open it in a browser; if it works there, this machine only cannot reach itself by that name"
-        return warning(f"{site.netloc} was not reached from here: {error}", remedy)
+        return warning_finding(f"{site.netloc} was not reached from here: {error}", remedy)
     expires_at = datetime.fromtimestamp(expiry_timestamp, UTC)
     found = f"valid until {expires_at:%Y-%m-%d}"
     if expires_at - datetime.now(UTC) < timedelta(days=14):
-        return warning(found, renew)
+        return warning_finding(found, renew)
     return ok_finding(found, renew)

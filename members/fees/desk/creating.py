@@ -40,12 +40,12 @@ class CreateYearlyFees(YearStep):
 
     @cached_property
     def suggested_fees(self) -> list[SuggestedFee]:
-        """Return a proposal for each member that still needs a fee."""
+        """Return a suggested fee for each member that still needs a fee."""
         return suggest_yearly_fees(list(members_without_yearly_fee(self.year)), self.year)
 
     @property
     def suggested_fees_with_fields(self) -> list[tuple[SuggestedFee, forms.BoundField]]:
-        """Return each proposal with the field for its amount."""
+        """Return each suggested fee with the field for its amount."""
         return [(proposal, self[f"amount_{proposal.member.pk}"]) for proposal in self.suggested_fees]
 
     def state(self) -> str:

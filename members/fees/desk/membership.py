@@ -249,7 +249,7 @@ class ChargesReadmissionFees(DatedStep):
             return preview
         sentences = list(preview.sentences)
         if first_fees := self._first_fees(self.entered_day_or_today, day_readmission_first_entered(self.record)):
-            sentences += first_fees.sentences()
+            sentences += first_fees.describe_fees()
             endings = self.record.steps.filter(kind=MembershipStep.Kind.END)
             if any(endings.values_list("lowered_fees", flat=True)):
                 sentences.append(_("If you give the day on which it left, its earlier fees are restored instead."))

@@ -22,7 +22,9 @@ if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 
-def day_field(label: "StrOrPromise", help_text: "StrOrPromise" = "", *, required: bool = True) -> forms.DateField:
+def day_until_today_field(
+    label: "StrOrPromise", help_text: "StrOrPromise" = "", *, required: bool = True
+) -> forms.DateField:
     """Return a field for a day until today, which is prefilled with today."""
     return forms.DateField(
         label=label,
@@ -50,7 +52,7 @@ class RecordPayment(FeeStep):
         help_text=gettext_lazy("If it is less, the rest stays owed. If it is more, it covers the member’s next fee."),
         least=CENT,
     )
-    day = day_field(gettext_lazy("Received on"))
+    day = day_until_today_field(gettext_lazy("Received on"))
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Prefill the amount field with what is left to pay of the fee."""
@@ -99,7 +101,7 @@ class MarkSeveralPaid(YearStep):
     }
 
     fees = UnpaidFeesField(queryset=None, label=gettext_lazy("Paid in full"))
-    day = day_field(
+    day = day_until_today_field(
         gettext_lazy("Received on or before"), gettext_lazy("This day is recorded for all the ticked fees.")
     )
 
@@ -107,21 +109,21 @@ class MarkSeveralPaid(YearStep):
         """Limit the choices of the field `fees` to the year's unpaid fees."""
         super().__init__(*args, **kwargs)
         field = cast(UnpaidFeesField, self.fields["fees"])
-        field.queryset = self.offered()
+        field.queryset = self.unpaid_fees_of_year()
         # A ticked fee that somebody else has just settled is no longer a choice.
         field.error_messages["invalid_choice"] = self.stale
 
-    def offered(self) -> FeeQuerySet:
+    def unpaid_fees_of_year(self) -> FeeQuerySet:
         """Return the year's unpaid fees."""
         return unpaid_fees().filter(year=self.year)
 
     def state(self) -> str:
         """Return a checksum of the amounts that the page shows."""
-        return sha256(repr(list(self.offered().values_list("pk", "amount", "paid"))).encode()).hexdigest()
+        return sha256(repr(list(self.unpaid_fees_of_year().values_list("pk", "amount", "paid"))).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
         """Return a refusal if the year has no unpaid fee."""
-        if self.offered().exists():
+        if self.unpaid_fees_of_year().exists():
             return []
         return [_("No fee of this year is unpaid.")]
 
@@ -132,7 +134,7 @@ class MarkSeveralPaid(YearStep):
                 _("For each ticked fee, a payment of all that is left is recorded."),
                 _("No email is sent about this, but one that has not left yet is brought up to date."),
                 _("If a bank statement shows these payments later, you are asked whether they are the same money."),
-                *may_have_paid_warnings(self.offered()),
+                *may_have_paid_warnings(self.unpaid_fees_of_year()),
             ]
         )
 

@@ -55,7 +55,7 @@ def fees_card(member: Member) -> FeesCard | None:
     rows = load_fee_rows(Fee.objects.filter(member=member).order_by("-year", "-pk"))
     if not rows:
         return None
-    unpaid = sorted((row for row in rows if row.fee.left), key=lambda row: row.urgency)
+    unpaid = sorted((row for row in rows if row.fee.left), key=lambda row: row.urgency_rank)
     # This equals `ledger.balance`, which would query the fees and payments that are already loaded.
     charged = sum((row.fee.amount for row in rows), ZERO)
     received = sum((payment.amount for row in rows for payment in row.payments_and_reversals), ZERO)

@@ -47,7 +47,7 @@ class FeeRow:
         return self.fee.state
 
     @property
-    def urgency(self) -> int:
+    def urgency_rank(self) -> int:
         """Return the number by which lists sort the fee. Overdue fees come first, and waived ones last."""
         return list(Fee.Standing).index(self.state)
 

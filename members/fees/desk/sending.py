@@ -28,7 +28,7 @@ from members.fees.statements.questions import may_have_paid_warnings, open_quest
 from members.models import Fee, FeeSettings, Member, PaymentNotice, User
 
 # A longer list of members is folded, so that the button stays in sight.
-UNFOLDED = 8
+UNFOLDED_MEMBERS_MAX = 8
 
 
 @dataclass(frozen=True)
@@ -39,7 +39,7 @@ class MemberFeesToSend:
     fees: list[Fee]
 
     @property
-    def left(self) -> Decimal:
+    def left_to_pay(self) -> Decimal:
         """Return the total that is left to pay of these fees."""
         return sum((fee.left for fee in self.fees), ZERO)
 
@@ -58,7 +58,7 @@ class SendNotices(YearStep):
     template = "admin/members/fee/send_notices.html"
 
     @cached_property
-    def unsent(self) -> list[Fee]:
+    def unsent_fees(self) -> list[Fee]:
         """Return the year's fees that have no notice yet, in the order of their members' names."""
         return list(
             notices.fees_awaiting_first_notice(self.year).select_related("member").order_by("member__sort_key", "pk")
@@ -67,20 +67,20 @@ class SendNotices(YearStep):
     @cached_property
     def fees_by_member(self) -> list[MemberFeesToSend]:
         """Return the fees to send, grouped by member."""
-        fees = notices.group_fees_by_member(self.unsent)
+        fees = notices.group_fees_by_member(self.unsent_fees)
         payer_by_member = payers_by_member(fees.keys())
         return [MemberFeesToSend(payer_by_member[member_pk], own_fees) for member_pk, own_fees in fees.items()]
 
     def state(self) -> str:
         """Return a checksum of the amounts, the account and the number that the page shows."""
-        amounts = [(fee.pk, fee.amount, fee.paid) for fee in self.unsent]
+        amounts = [(fee.pk, fee.amount, fee.paid) for fee in self.unsent_fees]
         account = self.record
         number = peek_next_number(PaymentNotice, "sequence", year=self.year)
         return sha256(repr([amounts, number, account.payee, account.iban, account.days_to_pay]).encode()).hexdigest()
 
     def obstacles(self) -> list[str]:
         """Return a refusal if no fee waits for its first notice."""
-        if self.unsent:
+        if self.unsent_fees:
             return []
         return self._describe_members_on_hold() or [_("Every unpaid fee of this year already has a notice.")]
 
@@ -95,8 +95,8 @@ class SendNotices(YearStep):
 
     def preview(self) -> Preview:
         """State the number of notices, their total and the account, and name the members without an address."""
-        count = len(self.unsent)
-        total = sum((fee.left for fee in self.unsent), ZERO)
+        count = len(self.unsent_fees)
+        total = sum((fee.left for fee in self.unsent_fees), ZERO)
         issued = ngettext(
             "%(count)d notice is issued, for %(total)s in all.",
             "%(count)d notices are issued, for %(total)s in all.",
@@ -113,18 +113,18 @@ class SendNotices(YearStep):
         if unreached:
             message = _("No email address is known for: %(members)s. Their notices are issued for you to pass on.")
             sentences.append(message % {"members": notices.format_short_member_list(unreached)})
-        return Preview(sentences + self._describe_members_on_hold() + may_have_paid_warnings(self.unsent))
+        return Preview(sentences + self._describe_members_on_hold() + may_have_paid_warnings(self.unsent_fees))
 
     def extra_context(self) -> dict[str, object]:
         """Give the template each member's fees and recipients, and the email of the first member that gets one."""
         reached = [dispatch for dispatch in self.fees_by_member if dispatch.payer.recipients]
         letters = []
         if reached:
-            letters = notices.preview_new_notice_emails(reached[0].payer, self.unsent)
+            letters = notices.preview_new_notice_emails(reached[0].payer, self.unsent_fees)
         return {
             "also": [self.year],
             "dispatches": self.fees_by_member,
-            "is_unfolded": len(self.fees_by_member) <= UNFOLDED,
+            "is_unfolded": len(self.fees_by_member) <= UNFOLDED_MEMBERS_MAX,
             "recipients": [recipient for dispatch in reached for recipient in dispatch.payer.recipients],
             "letters": letters[:1],
             "is_sample": len(reached) > 1,
@@ -132,7 +132,7 @@ class SendNotices(YearStep):
 
     def take(self, by: User) -> str:
         """Issue and email the notices."""
-        sent = notices.send_notices(self.unsent, by)
+        sent = notices.send_notices(self.unsent_fees, by)
         if sent.unreached:
             self.message_level = messages.WARNING
         return sent.message

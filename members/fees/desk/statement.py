@@ -127,7 +127,7 @@ def _handle_review_submission(fee_admin: DeskAdmin, request: HttpRequest, statem
             if review.newly_dismissed_count:
                 fee_admin.log_change(request, FeeSettings.objects.get(), DISMISSED)
             messages.add_message(
-                request, messages.SUCCESS if review.choices else messages.INFO, describe_saved_review(review)
+                request, messages.SUCCESS if review.entries_to_record else messages.INFO, describe_saved_review(review)
             )
             return redirect("admin:fees")
     return _show_review(fee_admin, request, review, request.POST["statement"])

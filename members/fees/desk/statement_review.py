@@ -145,7 +145,7 @@ class StatementReview:
         self._flag_excess_duplicates()
         has_errors = any(answer.error for answer in self.answers)
         # After a double press nothing is left to choose, and saving nothing does no harm.
-        if is_outdated and (self.choices or has_errors):
+        if is_outdated and (self.entries_to_record or has_errors):
             self.problem = _(
                 "Fees or payments have changed in the meantime, so nothing was saved. Check this page and save again."
             )
@@ -153,7 +153,7 @@ class StatementReview:
             self.problem = _("Nothing is saved yet. Check the marked payments and save again.")
 
     @property
-    def choices(self) -> list[Choice]:
+    def entries_to_record(self) -> list[Choice]:
         """Return the entries to record, each with its booking."""
         return [(answer.finding, answer.booking) for answer in self.answers if answer.booking]
 
@@ -168,7 +168,7 @@ class StatementReview:
 
         The caller must have held the ledger's lock since before the review was created.
         """
-        choices = self.choices
+        choices = self.entries_to_record
         saving.record_bookings(choices, by=by)
         dismissed = {answer.finding: answer.dismissal for answer in self.answers if answer.dismissal}
         store_questions(self.matching.findings, {finding for finding, _booking in choices}, dismissed)
@@ -224,7 +224,7 @@ class StatementReview:
 
     def _flag_payments_claimed_twice(self) -> None:
         """Mark the answers that cannot all be true, since two entries would each be the whole of one payment."""
-        claims = Counter(payment for _finding, booking in self.choices for payment in booking.replaces)
+        claims = Counter(payment for _finding, booking in self.entries_to_record for payment in booking.replaces)
         for answer in self.answers:
             booking = answer.booking
             if booking and booking.replaces_equal_amount and any(claims[payment] > 1 for payment in booking.replaces):

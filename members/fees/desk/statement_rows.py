@@ -79,7 +79,7 @@ class ReviewPage:
                 row.is_proposed = True
                 self.dismissed.rows.append(row)
             # An unmatched reversal is a question, so that it is never folded away.
-            elif finding.is_reversal or (finding.members and not answer.needs_no_tick):
+            elif finding.is_reversal or (finding.member_pks and not answer.needs_no_tick):
                 questions[_question_group_key(answer)].append(answer)
             else:
                 self.unmatched.rows.append(self._build_payer_row(answer))
@@ -100,7 +100,7 @@ class ReviewPage:
                 row.shows_fees = True
 
     @cached_property
-    def fees(self) -> list[tuple[str, str]]:
+    def assignable_fee_choices(self) -> list[tuple[str, str]]:
         """Return the values and labels of the fees to assign to. Each member has at least one."""
         books = self.review.matching.books
         offered = {fee for member_pk in books.fees_of for fee in books.unpaid_fees_or_latest(member_pk)}
@@ -134,7 +134,7 @@ class ReviewPage:
         payer = entry.payer_name if entry.payer_name != title else ""
         on_behalf = entry.debtor_name and _("on behalf of %(name)s") % {"name": entry.debtor_name}
         facts = " · ".join(filter(None, (self._words.day(entry.day), payer, on_behalf, entry.purpose)))
-        note = self._words.note(finding)
+        note = self._words.explain_finding(finding)
         row = EntryRow(str(finding.position), title, euros(finding.amount), facts, note, answer.error)
         row.has_focus = self._has_focus(finding)
         if finding.assigned:
@@ -151,7 +151,7 @@ class ReviewPage:
     def _build_match_row(self, answer: RowAnswer) -> EntryRow:
         """Return the row of a match. It has all the answers only once the coordinator wants to change it."""
         [(value, booking)] = answer.bookings.items()
-        row = self._build_base_row(answer, self._words.shares(booking))
+        row = self._build_base_row(answer, self._words.describe_booked_fees(booking))
         if row.has_focus or answer.value not in ("", value):
             row.options = self._answer_options(answer)
         elif self.review.has_checkboxes:
@@ -162,7 +162,7 @@ class ReviewPage:
         """Return the rows of these questions of one sort. If there are several, they can be answered together."""
         group = EntryRows()
         for answer in answers:
-            row = self._build_base_row(answer, self._words.question(answer.finding))
+            row = self._build_base_row(answer, self._words.question_about_entry(answer.finding))
             if not answer.needs_no_tick:
                 row.options = self._answer_options(answer)
             group.rows.append(row)

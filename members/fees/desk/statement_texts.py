@@ -59,13 +59,13 @@ class ReviewTexts:
         """Return the fee's member and what the fee is for."""
         return f"{self._names[fee.member_id]} – {fee.title}"
 
-    def question(self, finding: EntryFinding) -> str:
+    def question_about_entry(self, finding: EntryFinding) -> str:
         """Return what the coordinator is asked about the entry."""
-        names = ", ".join(self._names[pk] for pk in finding.members)
+        names = ", ".join(self._names[pk] for pk in finding.member_pks)
         values = {"amount": euros(abs(finding.amount)), "member": names}
         if finding.is_reversal:
             return _("The bank has reversed %(amount)s. Was that a fee?") % values
-        if len(finding.members) != 1:
+        if len(finding.member_pks) != 1:
             return _("Whose fee is this %(amount)s?") % values
         if finding.possible_duplicate and finding.possible_duplicate.amount == finding.entry.amount:
             return _("Has %(member)s paid %(amount)s once more?") % values
@@ -73,7 +73,7 @@ class ReviewTexts:
             return _("Has this %(amount)s from %(member)s already been recorded by hand?") % values
         return _("Is this %(amount)s the fee of %(member)s?") % values
 
-    def note(self, finding: EntryFinding) -> str:
+    def explain_finding(self, finding: EntryFinding) -> str:
         """Return why the entry is not a match, and what is special about it."""
         notes = []
         reason = finding.clues.ground if finding.doubt is Doubt.NO_NOTICE else finding.doubt
@@ -81,7 +81,7 @@ class ReviewTexts:
             notes.append(_("Another amount is recorded that may include this one, or be a part of it."))
         elif reason:
             notes.append(str(REASONS[reason]))
-        if len(finding.members) > 1 and finding.clues.fees:
+        if len(finding.member_pks) > 1 and finding.clues.fees:
             notes.append(
                 _("The number in the reference belongs to %(fee)s.") % {"fee": self._describe_fees(finding.clues.fees)}
             )
@@ -102,7 +102,7 @@ class ReviewTexts:
         if booking.reverses:
             return self._reversal_label(booking, booking.reverses)
         if not booking.replaces:
-            label = _("A new payment: %(fee)s") % {"fee": self.shares(booking)}
+            label = _("A new payment: %(fee)s") % {"fee": self.describe_booked_fees(booking)}
             if booking.left < 0 and not finding.reversal:
                 return _("%(answer)s (%(amount)s more than is left to pay)") % {
                     "answer": label,
@@ -124,7 +124,7 @@ class ReviewTexts:
             if payment.standing.keys() != dict(booking.shares).keys():
                 facts.append(self._describe_fees(payment.standing))
             payments.append(", ".join(facts))
-        return message % {"payments": "; ".join(payments), "fee": self.shares(booking)}
+        return message % {"payments": "; ".join(payments), "fee": self.describe_booked_fees(booking)}
 
     def _reversal_label(self, booking: Booking, receipt: Receipt) -> str:
         """Return the answer by which a reversal takes this receipt back."""
@@ -149,7 +149,7 @@ class ReviewTexts:
             "fee": self._describe_fees(dict.fromkeys(fee for one in recorded for fee in one.fees)),
         }
 
-    def shares(self, booking: Booking) -> str:
+    def describe_booked_fees(self, booking: Booking) -> str:
         """Return the booking's fee in words. If it is split between several fees, name each with its amount."""
         first = booking.shares[0][0]
         if len(booking.shares) == 1:
@@ -166,14 +166,14 @@ class ReviewTexts:
 
 def describe_saved_review(review: StatementReview) -> str:
     """Return one line about what has been saved."""
-    saved = [finding for finding, _booking in review.choices]
+    saved = [finding for finding, _booking in review.entries_to_record]
     credits = [finding.amount for finding in saved if not finding.is_reversal]
     reversals = [finding for finding in saved if finding.is_reversal or finding.reversal]
     sentences = []
     if credits:
         message = _("Payments recorded: %(count)d, in all %(amount)s.")
         sentences.append(message % {"count": len(credits), "amount": euros(sum(credits))})
-    if replacing := sum(1 for _finding, booking in review.choices if booking.replaces):
+    if replacing := sum(1 for _finding, booking in review.entries_to_record if booking.replaces):
         message = _("Of these, already recorded by hand and not counted twice: %(count)d.")
         sentences.append(message % {"count": replacing})
     if reversals:
@@ -185,7 +185,7 @@ def describe_saved_review(review: StatementReview) -> str:
     if review.newly_dismissed_count:
         sentences.append(_("Dismissed: %(count)d.") % {"count": review.newly_dismissed_count})
     left_out = [answer.finding for answer in review.answers if not answer.booking and not answer.dismissal]
-    unanswered = sum(1 for finding in left_out if finding.members)
+    unanswered = sum(1 for finding in left_out if finding.member_pks)
     if unassigned := len(left_out) - unanswered:
         sentences.append(_("Left unassigned: %(count)d.") % {"count": unassigned})
     if unanswered:

@@ -18,7 +18,7 @@ from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step
 from members.fees import ledger, undoing
 from members.fees.desk.choices import UnpaidFeeField, fees_to_move_payment_to
-from members.fees.desk.payments import day_field
+from members.fees.desk.payments import day_until_today_field
 from members.fees.desk.refunds import UndoRefund
 from members.fees.mail.updating import describe_cancelled_emails
 from members.fees.statements.questions import open_question_warnings
@@ -70,7 +70,7 @@ class UndoPayment(Step[Payment]):
         help_text=gettext_lazy("Enter less to undo only a part, such as an overpayment that you have returned."),
         least=CENT,
     )
-    day = day_field(gettext_lazy("If the money went back, on which day"), required=False)
+    day = day_until_today_field(gettext_lazy("If the money went back, on which day"), required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Prefill the amount, list the fees that the payment can move to, and ask about money that it may be."""

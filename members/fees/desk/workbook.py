@@ -23,8 +23,8 @@ from members.models import Billing, Fee, FeeSettings, Payment
 DOWNLOADED = gettext_noop("The accountant’s workbook was downloaded.")
 NUMBER_FORMATS = {Decimal: "#,##0.00", date: "yyyy-mm-dd"}
 # A column is as wide as its longest value, within these numbers of characters.
-NARROWEST = 12
-WIDEST = 50
+COLUMN_WIDTH_MIN = 12
+COLUMN_WIDTH_MAX = 50
 # A sheet's rows, of which the first has the titles of the columns.
 SheetRows = list[Sequence[str | int | Decimal | date | None]]
 
@@ -149,7 +149,9 @@ def _build_workbook(sheets: dict[str, SheetRows]) -> bytes:
         for number, column in enumerate(zip(*rows, strict=True), 1):
             longest = max(len(str(value)) for value in column)
             # The margin leaves room for the filter's button beside the title.
-            sheet.column_dimensions[get_column_letter(number)].width = min(max(longest + 4, NARROWEST), WIDEST)
+            sheet.column_dimensions[get_column_letter(number)].width = min(
+                max(longest + 4, COLUMN_WIDTH_MIN), COLUMN_WIDTH_MAX
+            )
         for row in rows:
             cells = formula_safe_cells(sheet, list(row))
             for cell, value in zip(cells, row, strict=True):

@@ -13,7 +13,7 @@ from members.models import Fee, FeeSettings, Member
 from members.people.waiting_emails import Leaver
 
 
-def may_leaver_get_fee_email(leaver: Leaver, mail: OutgoingMail) -> bool:
+def may_keep_email_about_fee(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep the emails about another member's fees, and those about what a former or suspended member still owes."""
     if leaver.is_whole_membership or not Fee.objects.filter(pk=mail.topic_pk, member=leaver.member).exists():
         return True

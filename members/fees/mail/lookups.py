@@ -38,7 +38,7 @@ def fee_emails_of_members(member_pks: Collection[int]) -> OutgoingMailQuerySet:
     return OutgoingMail.objects.filter(topic__in=[fee_topic(pk) for pk in fee_pks])
 
 
-def mentions_fee(fee_field: str, member_field: str) -> Q:
+def mentions_fee_filter(fee_field: str, member_field: str) -> Q:
     """Return a subquery's filter for the emails that include a fee. The fields are those of the outer query."""
     fees_of_member = Fee._base_manager.filter(member=OuterRef(OuterRef(member_field)))
     return Q(
@@ -48,12 +48,12 @@ def mentions_fee(fee_field: str, member_field: str) -> Q:
     )
 
 
-def states_other_balance(balance: Decimal) -> Q:
+def other_balance_filter(balance: Decimal) -> Q:
     """Return a filter for the emails that state another balance. Those of version 1.2.0 have no label for it."""
     return Q(occasion__contains="balance:") & ~Q(occasion__contains=f"{_balance_label(balance)} ")
 
 
 def mentioned_fee_pks(member_pks: Collection[int], emails: OutgoingMailQuerySet) -> set[int]:
     """Return the primary keys of these members' fees that any of the emails includes."""
-    is_mentioned = Exists(emails.filter(mentions_fee("pk", "member")))
+    is_mentioned = Exists(emails.filter(mentions_fee_filter("pk", "member")))
     return set(Fee._base_manager.filter(is_mentioned, member__in=member_pks).values_list("pk", flat=True))

@@ -14,8 +14,8 @@ from members.fees.mail.lookups import (
     fee_emails_of_members,
     fee_topic,
     mentioned_fee_pks,
-    mentions_fee,
-    states_other_balance,
+    mentions_fee_filter,
+    other_balance_filter,
 )
 from members.models import Fee, PaymentNotice
 
@@ -56,7 +56,7 @@ def was_notice_emailed_since(fee: Fee, moment: datetime) -> bool:
 def last_emailed_at_annotation() -> Subquery:
     """Return an annotation for notices: when an email last brought the notice to somebody, or NULL if none has."""
     emails = OutgoingMail.objects.filter(
-        mentions_fee("fee", "fee__member"),
+        mentions_fee_filter("fee", "fee__member"),
         kind=NOTICE,
         status=OutgoingMail.Status.SENT,
         created_at__gte=OuterRef("issued_at"),
@@ -112,7 +112,7 @@ def recall_wrong_nothing_left_emails(member_pks: Collection[int]) -> list[Fee]:
     for mail in emails.unsent().order_by("occasion").distinct("occasion"):
         fee = Fee._base_manager.get(pk=mail.topic_pk)
         copies = emails.filter(occasion=mail.occasion)
-        if fee.left or copies.filter(states_other_balance(load_member_account(fee.member).balance)).exists():
+        if fee.left or copies.filter(other_balance_filter(load_member_account(fee.member).balance)).exists():
             statuses = set(copies.values_list("status", flat=True))
             if OutgoingMail.Status.QUEUED in statuses or statuses.isdisjoint(GONE):
                 fees.append(fee)

@@ -8,7 +8,7 @@ from django.db.models import Max
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.required import require_not_none
-from cluster_portal.identity.current import read_once
+from cluster_portal.identity.current import caching_identity
 from members.fees.account import load_member_account
 from members.fees.collectable import collectable_fees, sent_fees_and_debts
 from members.fees.issuing import last_day_to_pay, queue_notices, reissue_notice_if_outdated
@@ -51,7 +51,7 @@ def _correct_waiting_notices(member_pks: Collection[int], by: User | None) -> No
             wrong_fees[fee.member_id].append(fee)
     if not wrong_fees:
         return
-    with read_once():
+    with caching_identity():
         for member_pk, payer in payers_by_member(wrong_fees.keys()).items():
             fees = wrong_fees[member_pk]
             asked_pks -= recall_failed_copies(member_pk, {fee.pk for fee in fees})

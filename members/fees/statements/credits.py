@@ -12,7 +12,7 @@ from members.models import Fee
 
 YEAR = timedelta(days=366)
 # Besides the payments by hand of its own amount, a credit is compared with this many others, the nearest in time.
-COMPARED = 6
+PAYMENTS_COMPARED_MAX = 6
 
 HandPayments = tuple[Receipt, ...]
 
@@ -26,7 +26,7 @@ def add_booking_options(findings: Sequence[EntryFinding], books: LedgerSnapshot)
             for fee, amount in credit.preselected.shares:
                 left[fee] -= amount
     for credit in credits:
-        if credit.members and not credit.is_certain_match:
+        if credit.member_pks and not credit.is_certain_match:
             targets = _candidate_fees(credit, books, left)
             credit.bookings = list(_bookings_replacing_payments(credit, targets, books, left))
             credit.bookings += [build_credit_booking(credit, fees, left) for fees in targets]
@@ -75,7 +75,7 @@ def _candidate_fees(credit: EntryFinding, books: LedgerSnapshot, left: dict[Fee,
     targets = []
     if len({fee.member_id for fee, _amount in build_credit_booking(credit, named, left).shares}) > 1:
         targets.append(named)
-    for member_pk in credit.members:
+    for member_pk in credit.member_pks:
         its_named = [fee for fee in named if fee.member_id == member_pk]
         others = [fee for fee in books.fees_of.get(member_pk, ()) if left[fee] and fee not in its_named]
         # A reminder asks for one payment of several fees, and a debt among them may have no number.
@@ -100,7 +100,7 @@ def _bookings_replacing_payments(
     possible_fees = {fee for fees in targets for fee in fees}
     payments = [
         payment
-        for payment in unconfirmed_manual_payments(credit, credit.members, books)
+        for payment in unconfirmed_manual_payments(credit, credit.member_pks, books)
         if credit.entry.day - payment.recorded_on <= YEAR or not possible_fees.isdisjoint(payment.standing)
     ]
     payments.sort(key=lambda payment: abs(payment.day - credit.entry.day))
@@ -116,7 +116,7 @@ def _bookings_replacing_payments(
 def _replaceable_payment_groups(payments: Sequence[Receipt], amount: Decimal) -> list[HandPayments]:
     """Return the groups of payments by hand that a credit may stand for. Those of its amount come first."""
     groups: list[HandPayments] = [(payment,) for payment in payments if payment.received == amount]
-    others = [payment for payment in payments if payment.received != amount][:COMPARED]
+    others = [payment for payment in payments if payment.received != amount][:PAYMENTS_COMPARED_MAX]
     smaller = tuple(payment for payment in others if payment.received < amount)
     for size in range(2, len(smaller) + 1):
         groups += [group for group in combinations(smaller, size) if sum(one.received for one in group) == amount]

@@ -103,7 +103,7 @@ def flag_possible_duplicates(
                 alike = [by_key[key] for key in map(entry.key_if_booked_on, sorted(days)) if key in by_key]
             equal = [
                 stored
-                for look in _duplicate_detection_clues(entry, finding.members)
+                for look in _duplicate_detection_clues(entry, finding.member_pks)
                 for stored in by_look.get(look, ())
             ]
             near = [stored for stored in equal if abs(stored.day - entry.day) <= WEEK]
@@ -142,4 +142,4 @@ def _may_share_a_batch(finding: EntryFinding, stored: BankEntry, books: LedgerSn
         return False
     # A sum may have been recorded for only one of its members. An unmarked one is known by having no account.
     is_lump = stored.is_lump or (stored.is_lump is None and not stored.payer_iban)
-    return is_lump or any(fee.member_id in finding.members for fee in books.fees_paid_by_entry(stored.key))
+    return is_lump or any(fee.member_id in finding.member_pks for fee in books.fees_paid_by_entry(stored.key))

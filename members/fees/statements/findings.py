@@ -119,7 +119,7 @@ class Receipt:
         return self.remaining
 
     @property
-    def members(self) -> set[int]:
+    def member_pks(self) -> set[int]:
         """Return the primary keys of the members for which the money has ever been recorded."""
         return {fee.member_id for fee in self.standing}
 
@@ -194,7 +194,7 @@ class EntryFinding:
         return self.preselected is not None
 
     @property
-    def members(self) -> Sequence[int]:
+    def member_pks(self) -> Sequence[int]:
         """Return the primary keys of the members whose money this may be. An unmatched entry has none."""
         if self.assigned:
             return [self.assigned.member_id]

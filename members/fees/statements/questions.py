@@ -68,7 +68,7 @@ def store_questions(
         if finding in recorded or finding in dismissed:
             answered_with[finding.amount].append(finding.entry)
         else:
-            for entry, member_pk in product(finding.entries, finding.members):
+            for entry, member_pk in product(finding.entries, finding.member_pks):
                 amount = finding.amount if entry is finding.entry else entry.amount
                 row = UnansweredEntry(key=entry.key, member_id=member_pk, day=entry.day, amount=amount)
                 unanswered[entry.key, member_pk] = row

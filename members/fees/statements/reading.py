@@ -32,7 +32,7 @@ NAME_LENGTH = 140
 PURPOSE_LENGTH = 500
 CODE_LENGTH = 35
 # A bank may book a weekend's payments on the next working day, but no bank books this far ahead.
-FAR_AHEAD = timedelta(days=366)
+BOOKED_AHEAD_MAX = timedelta(days=366)
 # Files in the formats ZIP, gzip, 7z and RAR start with these bytes. An Excel workbook is a ZIP file too.
 ARCHIVE_SIGNATURES = (b"PK\x03\x04", b"\x1f\x8b", b"7z\xbc\xaf", b"Rar!")
 WORKBOOK_MARKS = (b"[Content_Types].xml", b"opendocument")
@@ -195,7 +195,7 @@ def _parse_day_and_amount(entry: camt.CamtEntry, today: date) -> tuple[date, Dec
     """Return the entry's day and amount. Raise ValidationError if one is absurd, since a guess could lose money."""
     day = parse_bank_date(entry["booked"])
     amount = parse_amount(entry["amount"])
-    if day is None or day > today + FAR_AHEAD or amount is None:
+    if day is None or day > today + BOOKED_AHEAD_MAX or amount is None:
         message = _(
             "Entry %(number)d of the statement has a date or an amount that the portal cannot accept: “%(day)s”,"
             " “%(amount)s”. Download the statement again, or choose a period without that entry."

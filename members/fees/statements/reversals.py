@@ -23,7 +23,7 @@ from members.fees.statements.recognising import Recogniser, letters_and_digits, 
 from members.models import BankEntry, Fee
 
 # A reversal is compared with this many credits, and a question offers this many payments.
-COMPARED = 12
+CREDITS_COMPARED_MAX = 12
 
 
 def pair_reversals_with_credits(findings: Sequence[EntryFinding], recogniser: Recogniser) -> set[EntryFinding]:
@@ -43,7 +43,7 @@ def pair_reversals_with_credits(findings: Sequence[EntryFinding], recogniser: Re
     waiting.reverse()
     # These members have a credit of this amount whose payer is unknown, because it is unanswered or was undone.
     unknown = {(row.member_id, row.amount) for row in books.unanswered if row.key not in in_file}
-    unknown |= {(pk, entry.amount) for credit, entry in credits if not credit.received for pk in credit.members}
+    unknown |= {(pk, entry.amount) for credit, entry in credits if not credit.received for pk in credit.member_pks}
     # A dismissed credit could be anybody's.
     dismissed = {row.amount for row in books.dismissed.values() if not row.duplicate_of and row.key not in in_file}
     earlier: ClueIndex[Receipt] = ClueIndex()
@@ -52,7 +52,7 @@ def pair_reversals_with_credits(findings: Sequence[EntryFinding], recogniser: Re
         while waiting and waiting[-1][0].day <= reversal.entry.day:
             credit, entry = waiting.pop()
             earlier.add(credit, _pairing_clues(entry, recogniser))
-        candidates = earlier.find_latest_by_clues(_pairing_clues(reversal.entry, recogniser), COMPARED)
+        candidates = earlier.find_latest_by_clues(_pairing_clues(reversal.entry, recogniser), CREDITS_COMPARED_MAX)
         # A credit may have been recorded for another member than it points to.
         members = [
             *reversal.clues.members,
@@ -83,7 +83,7 @@ def pair_reversals_with_credits(findings: Sequence[EntryFinding], recogniser: Re
 def add_reversal_options(findings: Sequence[EntryFinding], books: LedgerSnapshot) -> None:
     """Give each reversal that has no pair the payments of its members that it could reverse, to choose from."""
     unpaired = [
-        finding for finding in findings if finding.is_reversal and finding.members and not finding.is_certain_match
+        finding for finding in findings if finding.is_reversal and finding.member_pks and not finding.is_certain_match
     ]
     if not unpaired:
         return
@@ -94,19 +94,19 @@ def add_reversal_options(findings: Sequence[EntryFinding], books: LedgerSnapshot
     for credit in _reversible_credits(findings, books):
         if credit.identity not in paired:
             finding = in_file.get(str(credit.identity))
-            for member_pk in {*_member_pks_of_credit(credit, in_file), *(finding.members if finding else ())}:
+            for member_pk in {*_member_pks_of_credit(credit, in_file), *(finding.member_pks if finding else ())}:
                 receipts_of[member_pk].append(credit)
     for reversal in unpaired:
         possible = [
             receipt
-            for receipt in dict.fromkeys(receipt for pk in reversal.members for receipt in receipts_of[pk])
+            for receipt in dict.fromkeys(receipt for pk in reversal.member_pks for receipt in receipts_of[pk])
             # The day of a payment that was recorded by hand may be a guess.
             if (receipt.day <= reversal.entry.day or not receipt.entry) and receipt.reversible_amount
         ]
         possible.sort(key=lambda one: (one.reversible_amount != -reversal.amount, abs(one.day - reversal.entry.day)))
         large_enough = [one for one in possible if one.amount >= -reversal.amount]
         reversal.bookings = [
-            _build_reversal_booking(reversal, receipt) for receipt in (large_enough or possible)[:COMPARED]
+            _build_reversal_booking(reversal, receipt) for receipt in (large_enough or possible)[:CREDITS_COMPARED_MAX]
         ]
 
 
@@ -141,7 +141,7 @@ def _matching_manual_refunds(
     since = min([reversal.entry.day - MONTH, *(credit.day - WEEK for credit in credits)])
     refunds = [
         refund
-        for member_pk in reversal.members
+        for member_pk in reversal.member_pks
         for refund in books.refunds.get(member_pk, ())
         if refund.amount >= reversal.amount
         and refund.day >= since
@@ -167,9 +167,9 @@ def _is_certain_pair(
         return False
     new = [credit.entry for credit in candidates if isinstance(credit.entry, StatementEntry)]
     # What a new credit pays may depend on an answer, so only stored credits are known to have the same effect.
-    if len(candidates) > 1 and (new or len(reversal.members) > 1):
+    if len(candidates) > 1 and (new or len(reversal.member_pks) > 1):
         return False
-    if not reversal.members:
+    if not reversal.member_pks:
         # The credit and its reversal point to no member, so the pair is only listed.
         return any(letters_and_digits(entry.purpose) == letters_and_digits(reversal.entry.purpose) for entry in new)
     # Other words, such as „Pavedimas“, may also be those of a credit that was no fee and was never stored.

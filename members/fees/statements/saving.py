@@ -105,7 +105,7 @@ class _LedgerRows:
             replaced = -sum((reversal.amount for reversal in reversals), ZERO)
             # The credit shows all that came in, so what has gone back since must not count with it.
             refund = min(claimed - replaced, receipt.returned - self._refunds_passed_on[receipt])
-            refunded = _deduct_from_shares(shares, refund, receipt.members)
+            refunded = _deduct_from_shares(shares, refund, receipt.member_pks)
             self._refunds_passed_on[receipt] += refunded
             if replaced or refunded:
                 payment_pk = require_not_none(receipt.hand_payment_pk)

@@ -18,7 +18,7 @@ def preselect_certain_credits(findings: Sequence[EntryFinding], books: LedgerSna
     """Preselect each credit that meets the rule, and give every other credit of a member its `doubt`."""
     days = _entry_days_by_member_and_amount(findings, books)
     left = {fee: fee.left for fee in books.fees.values()}
-    credits = [finding for finding in findings if finding.members and not finding.is_reversal and not finding.doubt]
+    credits = [finding for finding in findings if finding.member_pks and not finding.is_reversal and not finding.doubt]
     # A payment for several fees comes last, so that it is split by what the other credits leave to pay.
     for credit in sorted(credits, key=lambda credit: len(credit.clues.fees)):
         credit.doubt = _reason_not_to_preselect(credit, books, days, left)
@@ -38,9 +38,9 @@ def _reason_not_to_preselect(
     credit: EntryFinding, books: LedgerSnapshot, days: DaysByAmount, left: dict[Fee, Decimal]
 ) -> Doubt | None:
     """Return the part of the rule that the credit fails, or None. Of several, the most serious one is returned."""
-    if len(credit.members) > 1:
+    if len(credit.member_pks) > 1:
         return Doubt.SEVERAL_MEMBERS
-    (member_pk,) = credit.members
+    (member_pk,) = credit.member_pks
     entry = credit.entry
     clues = credit.clues
     if member_pk not in books.fees_of:
@@ -70,7 +70,7 @@ def _entry_days_by_member_and_amount(findings: Sequence[EntryFinding], books: Le
     """Index all known credits, and the reversals of which it is not yet known what they take back."""
     days: DaysByAmount = defaultdict(dict)
     for key, credit in books.credits.items():
-        for member_pk in credit.members:
+        for member_pk in credit.member_pks:
             days[member_pk, books.entries[key].amount][key] = credit.day
     in_file = {entry.key for finding in findings for entry in finding.entries}
     for unanswered in books.unanswered:

@@ -17,7 +17,7 @@ from cluster_portal.desk.permissions import DeskArea, is_coordinator
 from cluster_portal.operations.command import ServerCommand
 from members.accounts.attempts import find_user_by_email
 from members.accounts.log_in_by_code import get_or_create_verified_user
-from members.accounts.one_time_link import SECONDS, issue_log_in_url
+from members.accounts.one_time_link import LINK_LIFETIME_SECONDS, issue_log_in_url
 from members.models import Representative, User
 from members.people.email_addresses import delete_unverified_address
 
@@ -44,7 +44,7 @@ class Command(ServerCommand):
             raise CommandError(f"“{address}” is no email address: write it as in ona@example.org.") from error
         person, description = grant_desk_access(address, as_administrator=administrator)
         link = issue_log_in_url(person)
-        until = timezone.localtime(timezone.now() + timedelta(seconds=SECONDS))
+        until = timezone.localtime(timezone.now() + timedelta(seconds=LINK_LIFETIME_SECONDS))
         self.stdout.write(f"{person.email} {description}")
         self.stdout.write(f"This link lets them in once, until {until:%Y-%m-%d %H:%M}; earlier ones no longer work:")
         self.stdout.write(link)

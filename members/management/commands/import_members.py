@@ -52,10 +52,11 @@ class Command(BaseCommand):
             for effect in importer.effects:
                 self.stdout.write(_describe_member_change(effect))
             if not dry_run:
-                for consequence in importer.write():
+                for consequence in importer.save_members():
                     self.stderr.write(consequence)
             self.report_untranslated_tags()
-        counts = f"{len(importer.added)} added, {len(importer.updated)} updated, {importer.unchanged} unchanged"
+        added, updated = len(importer.added_members), len(importer.updated_members)
+        counts = f"{added} added, {updated} updated, {importer.unchanged} unchanged"
         if dry_run:
             self.stdout.write(f"Dry run, nothing was changed: {counts}.")
         else:

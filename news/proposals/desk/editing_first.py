@@ -27,14 +27,14 @@ class ProposedPostForm(PostForm):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Fill the form from the proposal. Its member is shown, but cannot be changed."""
-        if self.proposal and not self.obstacle():
+        if self.proposal and not self.why_cannot_save():
             kwargs["instance"] = accepting.build_draft_post(self.proposal)
         super().__init__(*args, **kwargs)
         if "member" in self.fields:
             self.fields["member"].disabled = True
 
     @classmethod
-    def obstacle(cls) -> str:
+    def why_cannot_save(cls) -> str:
         """Return why this form cannot be saved whatever is typed into it, or an empty string."""
         if cls.proposal is None:
             return str(accepting.GONE)
@@ -54,7 +54,7 @@ class ProposedPostForm(PostForm):
 
     def clean(self) -> dict[str, Any]:
         """Refuse the form if the proposal can no longer be accepted. What was typed stays on the page."""
-        if obstacle := self.obstacle():
+        if obstacle := self.why_cannot_save():
             raise ValidationError(obstacle)
         return super().clean()
 

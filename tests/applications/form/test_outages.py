@@ -168,8 +168,8 @@ def test_more_than_can_wait_is_not_kept_and_that_is_said(client, draft):
 
 
 def test_what_strangers_send_takes_little_room_for_a_short_time(client, draft, monkeypatch):
-    monkeypatch.setattr(unsent, "OF_ONE_CLIENT", 3)
-    monkeypatch.setattr(unsent, "OF_ALL", 5)
+    monkeypatch.setattr(unsent, "FORMS_PER_CLIENT", 3)
+    monkeypatch.setattr(unsent, "STORED_FORMS_MAX", 5)
     path = f"/prasymai/{draft.pk}/activity/"
     kept = []
     for address in ("192.0.2.1", "192.0.2.2", "192.0.2.3"):

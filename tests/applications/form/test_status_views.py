@@ -16,7 +16,7 @@ from applications.models import Application, Attachment, Revision
 from applications.models.revision import answered_questions
 from applications.workflow import balloting, closing, joining
 from cluster_portal.base.required import require_not_none
-from cluster_portal.identity.current import forget
+from cluster_portal.identity.current import clear_cached_identity
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area
@@ -157,7 +157,7 @@ def test_the_number_is_to_be_given_only_where_somebody_can_be_asked_in_another_w
     log_in(client, applicant)
     for email, is_said in (("", False), ("klausk@example.org", True)):
         Identity.objects.update(contact_email=email, contact_phone="")
-        forget()
+        clear_cached_identity()
         assert ("nurodykite prašymo numerį" in client.get(address).content.decode()) is is_said
 
 

@@ -12,7 +12,7 @@ from django.test import Client
 from PIL import Image
 
 from cluster_portal.identity.cluster_file import IdentityTable
-from cluster_portal.identity.current import identity, read_once
+from cluster_portal.identity.current import caching_identity, identity
 from cluster_portal.identity.models import Identity
 from cluster_portal.reports import documents
 from members.models import User
@@ -303,7 +303,7 @@ def test_every_change_is_seen_whoever_made_it():
 
 
 def test_whoever_saves_it_sees_it_within_the_same_request():
-    with read_once():
+    with caching_identity():
         assert identity().name_lt == "Gamybos inovacijų slėnio klasteris"
         record = Identity.objects.get()
         record.name_lt = "Upės klasteris"

@@ -384,7 +384,7 @@ def test_a_run_that_leaves_some_behind_asks_for_the_next_one_unless_others_are_a
 
 @pytest.mark.usefixtures("short_run")
 @pytest.mark.parametrize(
-    "claimed", [-claims.AT_WORK, timedelta(hours=2)], ids=["some time ago", "before the clock went back"]
+    "claimed", [-claims.WORKER_STALLED_AFTER, timedelta(hours=2)], ids=["some time ago", "before the clock went back"]
 )
 def test_what_a_dead_worker_left_behind_keeps_no_others_from_work(woken, claimed):
     from cluster_portal.mail import tasks
@@ -445,7 +445,7 @@ def test_a_backlog_gets_one_helper_unless_a_rate_is_set_or_the_server_takes_noth
 
     asked = []
     monkeypatch.setattr(outbox, "trigger_delivery", lambda after=None, task=None: asked.append(task))
-    monkeypatch.setattr(delivery, "BACKLOG", 1)
+    monkeypatch.setattr(delivery, "SECOND_WORKER_THRESHOLD", 1)
     queued()
     assert not delivery.needs_second_worker()
     queued("kita@example.org")

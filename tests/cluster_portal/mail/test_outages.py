@@ -210,7 +210,7 @@ def test_a_refused_sender_costs_no_attempt_and_one_try_at_a_time(sink):
 
 
 def test_pauses_grow_to_two_minutes():
-    pauses = [outages.backoff_delay(tries, outages.LONGEST_STOP).total_seconds() for tries in (1, 2, 9999)]
+    pauses = [outages.backoff_delay(tries, outages.LONGEST_OUTAGE_PAUSE).total_seconds() for tries in (1, 2, 9999)]
     assert [11 < pauses[0] < 19, 23 < pauses[1] < 37, 95 < pauses[2] < 145] == [True, True, True]
 
 

@@ -63,7 +63,7 @@ def test_a_code_does_not_wait_for_the_rate_but_the_others_wait_for_it(sink, sett
     code = log_in_code()
     assert delivery.deliver_due() == 1
     assert (state(announcement)[0], state(code)[0]) == ("queued", "sent")
-    assert Pace.objects.get().next_at == next_at + send_rate.interval()  # The code used up a send slot.
+    assert Pace.objects.get().next_at == next_at + send_rate.interval_between_emails()  # The code used up a send slot.
 
 
 @pytest.mark.slow
@@ -83,7 +83,7 @@ def test_however_many_codes_strangers_ask_for_every_fifth_place_is_the_others_an
     delivery.deliver_due()
     assert len(sink.recipients) == send_rate.MAX_SLOTS_EARLY + 1
     for _turn in range(4):  # Each turn advances time by one send slot.
-        Pace.objects.update(next_at=F("next_at") - send_rate.interval())
+        Pace.objects.update(next_at=F("next_at") - send_rate.interval_between_emails())
         delivery.deliver_due()
     assert len(sink.recipients) == send_rate.MAX_SLOTS_EARLY + 5
     assert [place for place, to in enumerate(sink.recipients) if to.startswith("a")] == [4, 9, 14]

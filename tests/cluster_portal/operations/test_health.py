@@ -88,7 +88,7 @@ def test_a_ballot_that_nobody_closes_is_told(client, at_work, coordinator, found
     factories.voting(factories.person(), coordinator)
     assert client.get("/healthz/full").json()["checks"]["ballots"]["state"] == "ok"
     # A negative grace period makes the ballot overdue.
-    monkeypatch.setattr("applications.tasks.GRACE", -timedelta(days=365))
+    monkeypatch.setattr("applications.tasks.BALLOT_OVERDUE_AFTER", -timedelta(days=365))
     assert client.get("/healthz/full").json()["checks"]["ballots"]["state"] == "fault"
     assert "portal_ballots_overdue 1.0" in client.get("/metrics").content.decode()
     assert Ballot.objects.get().closed_at is None

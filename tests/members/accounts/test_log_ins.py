@@ -32,7 +32,7 @@ def ask_for_code(address: str, ip: str, client: Client | None = None) -> bool:
 
 
 def test_wrong_passwords_of_strangers_shut_nobody_out_and_are_slowed_down(applicant, monkeypatch):
-    monkeypatch.setattr("members.accounts.attempts.TRIES_OF_ALL", 6)
+    monkeypatch.setattr("members.accounts.attempts.ATTEMPTS_PER_ACCOUNT", 6)
     for number in range(1, 6):  # Five strangers guess once each, from different IP addresses.
         assert not log_in(applicant.email, "spejimas", f"203.0.113.{number}")
     assert log_in(applicant.email)
@@ -59,7 +59,7 @@ def test_codes_that_strangers_ask_for_keep_none_from_the_owner(applicant):
 
 
 def test_a_device_that_was_in_before_is_let_in_whatever_its_neighbours_do(applicant, monkeypatch):
-    monkeypatch.setattr("members.accounts.attempts.TRIES_A_MINUTE", 8)
+    monkeypatch.setattr("members.accounts.attempts.CLIENT_ATTEMPTS_PER_MINUTE", 8)
     at_home = Client()
     assert log_in(applicant.email, client=at_home)
     at_home.post("/paskyra/logout/")

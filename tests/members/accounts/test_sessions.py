@@ -80,7 +80,7 @@ def test_a_stranger_has_a_session_for_an_hour_and_whoever_logs_in_for_two_weeks(
 
 
 def test_a_stranger_begins_so_many_sessions_an_hour_and_no_more(monkeypatch, applicant):
-    monkeypatch.setattr(sessions, "STRANGERS_OF_ONE_CLIENT", 2)
+    monkeypatch.setattr(sessions, "ANONYMOUS_SESSIONS_PER_CLIENT", 2)
     address = reverse("mfa_login_webauthn")
     browsers = [Client(headers={"Accept": "application/json"}, REMOTE_ADDR=f"192.0.2.{end}") for end in (1, 1, 1, 7)]
     assert [browser.get(address).status_code for browser in browsers] == [200, 200, 429, 200]

@@ -10,7 +10,7 @@ from django.test.utils import CaptureQueriesContext
 
 from members.directory.offers_and_needs import tags_by_frequency
 from members.directory.query import DirectoryQuery
-from members.directory.views import FEW
+from members.directory.views import SMALL_DIRECTORY_MAX
 from members.models import Area, Tag
 from tests.support import factories
 from tests.support.markup import markup
@@ -71,7 +71,7 @@ def test_a_few_members_have_no_filters_map_or_order_and_what_an_address_chooses_
     assert (page.context["filters"], page.context["sorts"], len(page.context["views"])) == ([], [], 1)
     assert [card.member.name for card in page.context["cards"]] == ["Alfa"]
     assert '<input type="hidden" name="municipality" value="LT-25">' in markup(page)
-    for _number in range(FEW):
+    for _number in range(SMALL_DIRECTORY_MAX):
         factories.member()
     context = client.get("/nariai/").context
     assert ([each.name for each in context["filters"]], len(context["views"])) == (["municipality"], 2)
@@ -128,7 +128,7 @@ def test_as_many_queries_however_many_members(client):
             found[address] = len(captured)
         return found
 
-    for _few in range(FEW + 1):
+    for _few in range(SMALL_DIRECTORY_MAX + 1):
         factories.member(**like).areas.set(Area.objects.all()[:2])
     few = counts()
     for _more in range(40):
@@ -249,7 +249,7 @@ def test_a_card_tells_by_which_tag_it_was_found_in_the_language_of_the_page(clie
 
 
 def test_what_members_typed_stays_text_in_the_filters_and_on_the_cards(client):
-    for number in range(FEW + 1):
+    for number in range(SMALL_DIRECTORY_MAX + 1):
         factories.member(f"Narys {number}", offers=['"><i>led' if number % 2 else "plienas"], summary_lt="<i>led")
     for address in ("/nariai/", "/nariai/?q=led", "/en/members/?q=led"):
         page = markup(client.get(address))

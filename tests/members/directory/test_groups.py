@@ -6,7 +6,7 @@ from unittest.mock import patch
 import pytest
 
 from members.directory.partners import find_potential_customers, find_potential_partners
-from members.directory.views import FEW
+from members.directory.views import SMALL_DIRECTORY_MAX
 from members.models import Member
 from members.vocabulary.loading import load_vocabulary
 from tests.support import factories
@@ -49,7 +49,7 @@ def test_only_groups_with_members_lead_into_the_directory_and_out_of_an_empty_se
 
 
 def test_within_a_group_its_own_offers_narrow_the_list_down(client, members):
-    for _number in range(FEW):
+    for _number in range(SMALL_DIRECTORY_MAX):
         factories.member()
     context = client.get(f"/nariai/?group={METAL}").context
     assert context["offers"] == [
@@ -96,7 +96,9 @@ def test_a_need_in_other_words_is_met_and_only_the_partners_that_are_shown_are_l
 
 def test_the_table_names_a_supplier_with_the_offer_that_covers_the_need(client, members):
     rows = client.get(f"/nariai/?view=matches&group={METAL}").context["page_obj"]
-    assert {row.tag.value: [(each.member.name, each.shared_tags) for each in row.suppliers.named] for row in rows} == {
+    assert {
+        row.tag.value: [(each.member.name, each.shared_tags) for each in row.suppliers_cell.named] for row in rows
+    } == {
         "mechaninis apdirbimas": [("Beta", ""), ("Alfa", "CNC frezavimas")],
         "CNC frezavimas": [("Alfa", "")],
     }

@@ -199,16 +199,16 @@ def test_a_member_without_people_gets_it_at_its_contact_address_or_from_the_coor
 
 def test_who_writes_too_much_is_told_so_and_keeps_the_text(client, member, writer):
     signed(client, writer)
-    for _number in range(message_form.BY_PERSON):
+    for _number in range(message_form.DAILY_MESSAGES_PER_AUTHOR):
         assert client.post(WRITE, typed()).status_code == 302
     answer = client.post(WRITE, typed())
     assert (answer.status_code, "Ar turite lęšių?" in answer.content.decode()) == (422, True)
-    assert ReceivedMessage.objects.count() == message_form.BY_PERSON
+    assert ReceivedMessage.objects.count() == message_form.DAILY_MESSAGES_PER_AUTHOR
 
 
 def test_new_accounts_write_together_from_one_client_not_much_more_than_one(client, member, monkeypatch):
-    monkeypatch.setattr(message_form, "BY_PERSON", 3)
-    monkeypatch.setattr(message_form, "BY_NEWCOMERS_OF_CLIENT", 6)
+    monkeypatch.setattr(message_form, "DAILY_MESSAGES_PER_AUTHOR", 3)
+    monkeypatch.setattr(message_form, "DAILY_NEWCOMER_MESSAGES_PER_CLIENT", 6)
     answers = []
     for _person in range(3):
         signed(client, factories.person())
@@ -217,7 +217,7 @@ def test_new_accounts_write_together_from_one_client_not_much_more_than_one(clie
 
 
 def test_strangers_keep_no_member_from_writing(client, member, writer, monkeypatch):
-    monkeypatch.setattr(message_form, "TO_MEMBER", 1)
+    monkeypatch.setattr(message_form, "DAILY_MESSAGES_TO_MEMBER", 1)
     signed(client, writer)
     assert [client.post(WRITE, typed()).status_code for _number in range(2)] == [302, 422]
     Representative.objects.create(member=factories.member("Beta"), user=writer, role="owner")
@@ -269,11 +269,11 @@ def test_what_a_stranger_wrote_is_not_shown_to_who_logs_in_next(client, member, 
 
 
 def test_a_code_can_be_guessed_a_few_times_and_strangers_get_few(client, member, monkeypatch):
-    monkeypatch.setattr(message_form, "BY_PERSON", 3)
+    monkeypatch.setattr(message_form, "DAILY_MESSAGES_PER_AUTHOR", 3)
     form = typed(name="Jonas", email="jonas@example.org")
     client.post(WRITE, form)
     code = code_for("jonas@example.org")
-    for _guess in range(message_form.TRIES):
+    for _guess in range(message_form.CODE_ATTEMPTS_MAX):
         client.post(WRITE, {**form, "code": "AAA-AAA"})
     assert client.post(WRITE, {**form, "code": code}).status_code == 422
     answers = [client.post(WRITE, typed(name="Jonas", email="jonas@example.org")).status_code for _more in range(3)]

@@ -76,13 +76,13 @@ def test_on_any_day_only_the_example_members_have_fees_in_every_state_and_figure
 
     statement = read(sample_statement())
     sure, for_two, by_hand, part, suggested, unmatched = sorted(
-        match_entries(statement.entries).findings, key=lambda finding: (not finding.members, finding.entry.day)
+        match_entries(statement.entries).findings, key=lambda finding: (not finding.member_pks, finding.entry.day)
     )
     assert [sure.is_certain_match, for_two.is_certain_match, part.is_certain_match] == [True] * 3
     assert (sure.preselected.left, for_two.preselected.left, len(for_two.preselected.shares)) == (0, 0, 2)
     assert (by_hand.is_certain_match, by_hand.bookings[0].replaces_equal_amount) == (False, True)
     assert part.preselected.left > 0
-    assert (suggested.clues.ground, suggested.members) == (MatchReason.NAME, [yearly[demo.ALSO_DUE].member_id])
+    assert (suggested.clues.ground, suggested.member_pks) == (MatchReason.NAME, [yearly[demo.ALSO_DUE].member_id])
     assert (unmatched.bookings, statement.other_currencies) == ([], 1)
 
 

@@ -9,7 +9,7 @@ from django.utils import timezone
 
 from applications.workflow.admission import admit
 from members.desk.steps import apply_step_by_kind
-from members.fees.joining import RECENTLY, FirstFees
+from members.fees.joining import ENTRY_FEE_CHARGED_WITHIN, FirstFees
 from members.models import Fee, Member
 from tests.support import factories
 from tests.support.fees import factories as fees
@@ -60,7 +60,9 @@ def test_a_cluster_without_fees_proposes_none(tariff):
     assert FirstFees(factories.member(joined_on=timezone.localdate())).fees == []
 
 
-@pytest.mark.parametrize(("ago", "is_charged"), [(RECENTLY, True), (RECENTLY + timedelta(days=1), False)])
+@pytest.mark.parametrize(
+    ("ago", "is_charged"), [(ENTRY_FEE_CHARGED_WITHIN, True), (ENTRY_FEE_CHARGED_WITHIN + timedelta(days=1), False)]
+)
 def test_a_member_entered_at_the_desk_is_charged_only_if_it_joined_recently(client, coordinator, ago, is_charged):
     day = timezone.localdate() - ago
     client.force_login(coordinator)

@@ -6,7 +6,7 @@ import pytest
 from django.urls import reverse
 
 from cluster_portal.base.required import require_not_none
-from members.directory.views import FEW
+from members.directory.views import SMALL_DIRECTORY_MAX
 from members.models import Member, MemberEvent, Tag, TagName
 from tests.support import factories
 from tests.support.markup import markup
@@ -27,7 +27,7 @@ def test_words_typed_another_way_become_the_tags_name():
 
 
 def test_they_stand_in_the_order_of_the_alphabet_of_the_language(client):
-    for _many in range(FEW):
+    for _many in range(SMALL_DIRECTORY_MAX):
         factories.member()
     factories.member("A", offers=["žarnos", "šviestuvai", "CNC frezavimas", "įrankiai", "zondai", "aliejus"])
     Tag.objects.filter(name_lt="žarnos").update(name_en="Hoses")

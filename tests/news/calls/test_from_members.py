@@ -123,8 +123,8 @@ def test_of_many_changes_in_a_day_the_last_is_sent_a_day_later(call, clock):
     for number in range(7):
         answer(call, "beta", str(number))
         deliver()
-    assert [mail.status for mail in mails("author")] == ["sent"] * forwarding.AT_ONCE + ["queued"]
-    clock(timezone.now() + forwarding.PERIOD)
+    assert [mail.status for mail in mails("author")] == ["sent"] * forwarding.IMMEDIATE_EMAILS_MAX + ["queued"]
+    clock(timezone.now() + forwarding.LIMIT_PERIOD)
     deliver()
     assert (forwarded(), mails("author")[-1].status) == (["0", "1", "2", "6"], "sent")
 

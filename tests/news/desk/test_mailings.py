@@ -11,7 +11,7 @@ from cluster_portal.mail.models import LETTER, OutgoingMail, Subscription, Wordi
 from cluster_portal.reports.tables import READINESS
 from members.models import Mailing, Member
 from news import privacy, tasks
-from news.desk.emails_tab import count_rows, email_rows_for_post
+from news.desk.emails_tab import count_email_rows, email_rows_for_post
 from news.events import emails, registering
 from news.models import Post
 from tests.support import factories
@@ -156,7 +156,7 @@ def test_the_tab_has_a_row_for_each_written_email_and_for_each_batch(desk, event
         ("Skaidrės", 2, 1),
         ("Priminimas", 2, 0),
     ]
-    assert count_rows(event) == 4
+    assert count_email_rows(event) == 4
     assert desk.get(rows[1].url).context["cl"].result_count == 3
 
 

@@ -32,7 +32,7 @@ def ona():
 def shown(post, user) -> tuple[list[str], str]:
     with translation.override("en"):
         (event,) = label_events_for_user([post], user)
-    return [mark.word for mark in event.marks], event.invitation
+    return [label.word for label in event.labels], event.invitation
 
 
 @pytest.mark.parametrize(

@@ -167,8 +167,8 @@ def test_a_mailbox_gets_five_links_a_day_from_all_clients_together(client):
 
 
 def test_a_whole_office_can_register_but_one_client_cannot_write_to_everybody(client, monkeypatch):
-    assert registration_views.LINKS_BY_CLIENT >= 100
-    monkeypatch.setattr(registration_views, "LINKS_BY_CLIENT", 12)
+    assert registration_views.DAILY_LINKS_PER_CLIENT >= 100
+    monkeypatch.setattr(registration_views, "DAILY_LINKS_PER_CLIENT", 12)
     factories.event()
     answers = [client.post(FORM, {"name": "Ona", "email": f"a{number}@example.org"}) for number in range(13)]
     assert [answer.status_code for answer in answers] == [200] * 12 + [422]

@@ -66,11 +66,11 @@ def ask(client, address: str, come_from: str = "203.0.113.1") -> int:
 
 
 def test_one_client_that_keeps_asking_leaves_the_page_to_everybody_else(client, monkeypatch):
-    monkeypatch.setattr(confirmations, "HOURLY", confirmations.BY_CLIENT + 2)
-    answers = [ask(client, f"a{number}@example.org") for number in range(confirmations.BY_CLIENT + 3)]
-    assert answers == [302] * confirmations.BY_CLIENT + [422] * 3
+    monkeypatch.setattr(confirmations, "HOURLY_EMAILS_MAX", confirmations.HOURLY_EMAILS_PER_CLIENT + 2)
+    answers = [ask(client, f"a{number}@example.org") for number in range(confirmations.HOURLY_EMAILS_PER_CLIENT + 3)]
+    assert answers == [302] * confirmations.HOURLY_EMAILS_PER_CLIENT + [422] * 3
     assert ask(client, "skaitytoja@example.org", "203.0.113.2") == 302
-    assert OutgoingMail.objects.count() == confirmations.BY_CLIENT + 1
+    assert OutgoingMail.objects.count() == confirmations.HOURLY_EMAILS_PER_CLIENT + 1
     refused = client.post(PAGE, {"email": "dar@example.org"}, REMOTE_ADDR="203.0.113.1").content.decode()
     assert "Pabandykite po valandos" in refused
     assert 'value="dar@example.org"' in refused
@@ -78,18 +78,18 @@ def test_one_client_that_keeps_asking_leaves_the_page_to_everybody_else(client, 
 
 def test_an_attacker_with_dozens_of_addresses_leaves_room_for_others(client, monkeypatch):
     # The limits and the number of the attacker's addresses are a twenty-fifth of the real ones.
-    monkeypatch.setattr(confirmations, "MANY", 4)
-    monkeypatch.setattr(confirmations, "HOURLY", 20)
+    monkeypatch.setattr(confirmations, "STRICT_LIMIT_THRESHOLD", 4)
+    monkeypatch.setattr(confirmations, "HOURLY_EMAILS_MAX", 20)
     for number in range(6):
         for time in range(4):
             ask(client, f"a{number}-{time}@example.org", f"198.51.100.{number}")
-    assert OutgoingMail.objects.count() == 4 + 5 * confirmations.BY_CLIENT_OF_MANY
+    assert OutgoingMail.objects.count() == 4 + 5 * confirmations.STRICT_EMAILS_PER_CLIENT
     assert ask(client, "skaitytoja@example.org") == 302
     assert OutgoingMail.objects.filter(to="skaitytoja@example.org").exists()
 
 
 def test_strangers_cannot_make_us_write_to_everybody(client, monkeypatch):
-    monkeypatch.setattr(confirmations, "HOURLY", 1)
+    monkeypatch.setattr(confirmations, "HOURLY_EMAILS_MAX", 1)
     assert [ask(client, "a@example.org"), ask(client, "b@example.org", "203.0.113.2")] == [302, 422]
     assert OutgoingMail.objects.count() == 1
 
@@ -110,7 +110,7 @@ def test_what_is_no_address_is_refused_and_stays_in_the_field(client, address):
 
 
 def test_a_broken_or_old_link_leads_on(client, monkeypatch):
-    monkeypatch.setattr(confirmations, "LINK_VALID", -1)
+    monkeypatch.setattr(confirmations, "LINK_LIFETIME_SECONDS", -1)
     for token, status in (("abc", 404), (signing.dumps(["ona@example.org", "lt"], salt=confirmations.SALT), 410)):
         page = client.get(f"{PAGE}{token}/", follow=True)
         assert page.status_code == status

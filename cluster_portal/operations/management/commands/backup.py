@@ -15,7 +15,8 @@ from cluster_portal.operations.command import ServerCommand
 class Command(ServerCommand):
     help = (
         "Makes one archive of the database and all uploaded files, and reads it back. Of the backups in its folder it"
-        f" keeps those of the last day, and one for each of {making.DAYS} days and {making.WEEKS} weeks."
+        f" keeps those of the last day, and one for each of {making.DAILY_BACKUPS_KEPT} days"
+        f" and {making.WEEKLY_BACKUPS_KEPT} weeks."
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:

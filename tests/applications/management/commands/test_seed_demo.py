@@ -168,7 +168,7 @@ def test_the_members_start_page_shows_every_part(client):
     page = client.get("/en/for-members/")
     cards = page.context
     assert {item.action for item in cards["waiting"]} >= {"How to pay", "Edit and resend", "Enter figures"}
-    assert [([mark.word for mark in event.marks], event.invitation) for event in cards["coming_events"]] == [
+    assert [([label.word for label in event.labels], event.invitation) for event in cards["coming_events"]] == [
         (["You are registered"], ""),
         ([], "Register"),
         (["Full"], "Join waiting list"),

@@ -99,9 +99,9 @@ def test_the_pages_of_the_log_hold_every_row_once(client, coordinator, monkeypat
     client.force_login(coordinator)
     everything(coordinator)
     fee_settings()  # Without fees, the page would leave out their tables.
-    monkeypatch.setattr(reading, "SHOWN", 10000)
+    monkeypatch.setattr(reading, "ROWS_ON_PAGE", 10000)
     places = reading.read_page(pages())[0].keys
-    monkeypatch.setattr(reading, "SHOWN", 7)
+    monkeypatch.setattr(reading, "ROWS_ON_PAGE", 7)
     found: list[Any] = []
     address = LOG
     while address:

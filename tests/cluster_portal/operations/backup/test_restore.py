@@ -170,7 +170,7 @@ def test_a_drill_never_resumes(portal):
 def test_the_doctor_does_not_take_the_backups_age_for_processes_that_stand_still(portal):
     Heartbeat.objects.create(process="beat", seen_at=timezone.now() - timedelta(hours=1))
     call_command("restore", portal.back_up(), "--replace")
-    assert heartbeats.heartbeat_ages()["beat"] < heartbeats.STANDS_STILL
+    assert heartbeats.heartbeat_ages()["beat"] < heartbeats.HEARTBEAT_TIMEOUT
 
 
 def test_a_portal_that_has_stood_still_since_its_backup_goes_on_at_once(portal):

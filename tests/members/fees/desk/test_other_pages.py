@@ -109,7 +109,7 @@ def test_the_start_page_adds_up_what_the_reminders_would_ask_for(desk):
     fee(late.member, "4", kind="debt", year=late.year - 2)
     fee(late.member, "5000", year=late.year + 1)
     Fee.objects.filter(pk=reminded.pk).update(reminded_at=timezone.now())
-    assert sums_to_remind_of() == [debtor.left for debtor in debtors(fees_not_reminded_lately())] == [634]
+    assert sums_to_remind_of() == [debtor.left_to_pay for debtor in debtors(fees_not_reminded_lately())] == [634]
 
 
 def test_a_new_members_fee_does_not_pass_for_the_years_proposal(desk):

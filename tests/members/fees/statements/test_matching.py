@@ -147,7 +147,7 @@ def test_other_clues_are_suggestions_that_are_not_preselected(first):
     matching = match_entries(entries)
     grounds = [MatchReason.CODE, MatchReason.CODE, MatchReason.INVOICE, MatchReason.IBAN, MatchReason.NAME, None]
     assert [finding.clues.ground for finding in matching.findings] == grounds
-    assert [finding.members for finding in matching.findings] == [[first.member_id]] * 5 + [[]]
+    assert [finding.member_pks for finding in matching.findings] == [[first.member_id]] * 5 + [[]]
     assert matching.preselected() == []
 
 
@@ -186,7 +186,7 @@ def test_an_account_that_pays_for_two_members_proves_neither(first):
     second = asked()
     confirm(entry("100"), entry("100", "MP-2024-002"))
     assert only(entry("500", days=1)).doubt is Doubt.SHARED_ACCOUNT
-    assert only(entry("500", "", days=1, payer_name="")).members == [first.member_id, second.member_id]
+    assert only(entry("500", "", days=1, payer_name="")).member_pks == [first.member_id, second.member_id]
 
 
 def test_a_replaced_notice_and_an_earlier_account_still_count(first):

@@ -60,7 +60,7 @@ class Coordinator:
         assert is_complete, "The true answer is not offered."
         assert [answer.error for answer in review.answers if answer.error] == []
         review.save(self.history.by)
-        for finding, _booking in review.choices:
+        for finding, _booking in review.entries_to_record:
             self.shown[finding.position].key = finding.entry.key
             if finding.reversal:
                 self.shown[statement.entries.index(finding.reversal)].key = finding.reversal.key
@@ -183,7 +183,7 @@ def test_each_members_books_equal_the_truth(seed):
     }
     for year in (FIRST_DAY.year, FIRST_DAY.year + 1):
         history.start_year(year)
-        for event in history.random.choices(list(events), list(events.values()), k=STEPS_A_YEAR):
+        for event in history.random.entries_to_record(list(events), list(events.values()), k=STEPS_A_YEAR):
             event()
     coordinator.undo_wrong_refunds()
     coordinator.upload(FIRST_DAY, "053")
