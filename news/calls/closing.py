@@ -5,8 +5,6 @@ from copy import copy
 from news.calls.desk.after_edit import refresh_unsent_emails
 from news.models import Post
 
-CLOSE_BUTTON = "_close"
-
 
 def save_call(post: Post, **changes: object) -> None:
     """Save these values on the call, and bring its calendar entry and its unsent emails up to date.

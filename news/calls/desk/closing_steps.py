@@ -22,6 +22,8 @@ from news.calls.desk.validation import mistyped_year_error
 from news.models import CallPartner, Post
 from news.models.call import OUTCOME_LENGTH
 
+CLOSE_BUTTON = "_close"
+
 
 class CallStep(Step[Post]):
     """The base class of the steps that need a published call."""
