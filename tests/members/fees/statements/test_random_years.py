@@ -183,7 +183,7 @@ def test_each_members_books_equal_the_truth(seed):
     }
     for year in (FIRST_DAY.year, FIRST_DAY.year + 1):
         history.start_year(year)
-        for event in history.random.entries_to_record(list(events), list(events.values()), k=STEPS_A_YEAR):
+        for event in history.random.choices(list(events), list(events.values()), k=STEPS_A_YEAR):
             event()
     coordinator.undo_wrong_refunds()
     coordinator.upload(FIRST_DAY, "053")
