@@ -6,13 +6,11 @@ from datetime import timedelta
 from typing import Any
 
 from celery import shared_task
-from django.db import transaction
 from django.utils import timezone
 
-from applications import emails
 from applications.exceptions import Refused
+from applications.form.reminders import send_draft_reminders
 from applications.models import Application, Status
-from applications.models.application import REMINDERS_AT
 from applications.workflow import balloting, joining
 from applications.workflow.transitions import Verb
 from cluster_portal.operations.checks.background_work import skip_in_restored_copy
@@ -20,8 +18,6 @@ from cluster_portal.operations.checks.finding import Finding, fault_finding, ok_
 from cluster_portal.operations.metrics import Gauge
 
 logger = logging.getLogger(__name__)
-# The applicant is reminded of a draft that has not been changed for this long.
-REMIND_OF_DRAFT_AFTER = timedelta(days=14)
 
 
 @shared_task
@@ -70,21 +66,9 @@ def run_verb_on_each(verb: Verb[Any, [], Application], applications: Iterable[Ap
 
 
 @shared_task
-@transaction.atomic
 def remind_of_drafts() -> int:
-    """Email a reminder to each applicant whose draft has been unchanged for two weeks, and return their number.
-
-    Each draft gets only one reminder. Nothing is sent before `REMINDERS_AT` in the morning.
-    """
-    now = timezone.localtime()
-    if now.time() < REMINDERS_AT:
-        return 0
-    left = Application.objects.filter(status=Status.DRAFT, reminded_at=None, updated_at__lt=now - REMIND_OF_DRAFT_AFTER)
-    drafts = left.select_related("applicant").select_for_update(of=("self",), skip_locked=True)
-    for draft in drafts:
-        emails.queue_application_email(draft, "draft_reminder", [emails.recipient_for_user(draft.applicant)])
-    # Unlike save(), update() leaves `updated_at` unchanged.
-    return Application.objects.filter(pk__in=[draft.pk for draft in drafts]).update(reminded_at=now)
+    """Remind applicants of the drafts that they have left, and return how many were reminded."""
+    return send_draft_reminders()
 
 
 # The task that closes ballots runs several times within this period.

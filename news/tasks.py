@@ -8,8 +8,9 @@ from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from news import pictures
-from news.calls import emails as call_emails
-from news.events import access, registering
+from news.calls.reminders import remind_staff_of_closing_calls
+from news.events import access
+from news.events.reminders import send_event_reminders
 from news.kinds import registered_kinds
 from news.mail import audiences, confirmations, emails
 from news.models import Post
@@ -63,7 +64,7 @@ def mail_new_posts() -> int:
 @shared_task
 def remind_of_events() -> None:
     """Email a reminder to the people who have a place at tomorrow's events."""
-    registering.send_event_reminders()
+    send_event_reminders()
 
 
 @shared_task
@@ -79,7 +80,7 @@ def free_places_left_over() -> None:
 @shared_task
 def remind_of_calls() -> None:
     """Email the staff who manage the news a reminder of each call for partners that closes within a week."""
-    call_emails.remind_staff_of_closing_calls()
+    remind_staff_of_closing_calls()
 
 
 @shared_task

@@ -5,7 +5,6 @@ twice, and nobody waits while a place is free.
 """
 
 from collections.abc import Sequence
-from datetime import datetime, time, timedelta
 
 from django.db import transaction
 from django.db.models import QuerySet
@@ -26,8 +25,6 @@ from news.respondents import Respondent
 State = Registration.State
 # One email address may register at most this many people for an event.
 NAMES_MAX = 10
-# Reminders are sent from this time on the day before the event.
-REMINDED_FROM = time(9)
 
 
 class RegistrationRefused(StepRefused):
@@ -277,23 +274,6 @@ def call_off(post: Post, reason: str) -> None:
     post.raise_sequence()
     cancel_unsent_announcements(post)
     emails.notify_event_cancelled(post, reason)
-
-
-def send_event_reminders() -> None:
-    """Send reminders to the people who have a place, starting on the morning of the day before the event.
-
-    People who got their place on that day or later are not reminded.
-    """
-    now = timezone.now()
-    for event in Post.objects.live().upcoming().filter(starts_at__range=(now, now + timedelta(days=2))):
-        with transaction.atomic():
-            post = lock_post(event.pk)
-            morning = datetime.combine(
-                timezone.localdate(post.starts_at) - timedelta(days=1), REMINDED_FROM, timezone.get_current_timezone()
-            )
-            if post.is_ahead and morning <= now:
-                earlier = post.registrations.coming().filter(changed_at__date__lt=morning.date())
-                emails.email_reminder(post, {row.email for row in earlier})
 
 
 def lock_posts_of_registrations(rows: QuerySet[Registration]) -> list[Post]:
