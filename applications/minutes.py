@@ -1,7 +1,7 @@
 """Issue the minutes of a decision: numbered PDFs in both languages, with checksums.
 
 The content is collected once, when the ballot closes, and stored as JSON beside the PDFs. It has ISO timestamps, codes
-and names, but no translated text. `minutes_words.words_of` turns the content into text, including content stored by
+and names, but no translated text. `minutes_text.py` turns the content into text, including content stored by
 older versions. `templates/applications/minutes.typ` lays that text out.
 """
 

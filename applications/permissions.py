@@ -44,12 +44,12 @@ def may_see_attachments(user: User | AnonymousUser, application: Application) ->
     """
     if may_see_status(user, application):
         return True
-    if _may_manage_applications(user) and application.submitted_at is not None:
+    if may_manage_applications(user) and application.submitted_at is not None:
         return True
     return may_see_ballot(user, application) and application.status != Status.WITHDRAWN
 
 
-def _is_entitled_to_vote(user: User | AnonymousUser, ballot: Ballot) -> bool:
+def is_entitled_to_vote(user: User | AnonymousUser, ballot: Ballot) -> bool:
     """Return whether the user is a voter of a founder that is entitled to vote on the ballot."""
     founder = founder_user_votes_for(user)
     return founder is not None and ballot.entitled.filter(pk=founder.pk).exists()
@@ -60,7 +60,7 @@ def may_see_ballot(user: User | AnonymousUser, application: Application) -> bool
 
     The ballot of a withdrawn application is visible only if it has minutes.
     """
-    if not hasattr(application, "ballot") or not _is_entitled_to_vote(user, application.ballot):
+    if not hasattr(application, "ballot") or not is_entitled_to_vote(user, application.ballot):
         return False
     return application.status != Status.WITHDRAWN or application.minutes.exists()
 
@@ -70,7 +70,7 @@ def may_see_minutes(user: User | AnonymousUser, application: Application) -> boo
 
     The coordinator's staff may, and so may the voters of the founders on that ballot.
     """
-    return _may_manage_applications(user) or _is_entitled_to_vote(user, application.ballot)
+    return may_manage_applications(user) or is_entitled_to_vote(user, application.ballot)
 
 
 def may_see_scan(user: User | AnonymousUser, scan: Scan) -> bool:
@@ -80,13 +80,18 @@ def may_see_scan(user: User | AnonymousUser, scan: Scan) -> bool:
     voter's founder has a vote or the ballot has closed.
     """
     ballot = scan.ballot
-    if _may_manage_applications(user):
+    if may_manage_applications(user):
         return True
-    if not _is_entitled_to_vote(user, ballot):
+    if not is_entitled_to_vote(user, ballot):
         return False
     return ballot.closed_at is not None or ballot.votes.filter(founder=founder_user_votes_for(user)).exists()
 
 
-def _may_manage_applications(user: User | AnonymousUser) -> bool:
+def may_manage_applications(user: User | AnonymousUser) -> bool:
     """Return whether the user is one of the coordinator's staff who work on applications."""
     return works_on(user, DeskArea.APPLICATIONS)
+
+
+# Programs written for version 1.2.0 may use these names.
+is_entitled = is_entitled_to_vote
+may_decide = may_manage_applications

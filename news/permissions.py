@@ -68,3 +68,7 @@ def may_choose_member(user: User | AnonymousUser) -> bool:
 def may_email_all_members(user: User | AnonymousUser) -> bool:
     """Return whether the user may have a post emailed to all members."""
     return works_on(user, DeskArea.MEMBERS)
+
+
+# Programs written for version 1.2.0 may use this name.
+may_use_link = may_use_emailed_link

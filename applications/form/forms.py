@@ -71,7 +71,7 @@ class SectionForm(OptimisticLockModelForm):
     def clean(self) -> dict[str, Any]:
         """Keep a concurrent edit by another user: drop the fields that they changed and this user left untouched."""
         super().clean()
-        self.drop_unedited_stale_fields()
+        self.leave_to_others()
         return self.cleaned_data
 
     def drop_conflicting_values(self) -> list[tuple[str, str]]:

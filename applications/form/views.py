@@ -196,7 +196,7 @@ def autosave(request: HttpRequest, application: Application, section: str) -> Js
         message = _("“%(field)s” is not saved: %(why)s") % {"field": field.label, "why": field.errors[0]}
     else:
         message = _("Saved at %(time)s.") % {"time": date_format(timezone.localtime(), "H:i")}
-    return JsonResponse({"seen": form.value_hashes_after_save(stored), "words": message})
+    return JsonResponse({"seen": form.seen_once_saved(stored), "words": message})
 
 
 def _posted_labels_and_values(section: str, data: QueryDict | None) -> list[tuple[str, str]]:

@@ -368,14 +368,14 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
             self.lock(object_id)
             is_deleted = object_id and self.get_object(request, unquote(object_id)) is None
             if is_deleted:
-                response = self.render_deleted_record_page(request)
+                response = self.removed_meanwhile(request)
                 if response:
                     return response
             if "_preview" in request.POST:
                 return self.preview_submitted(request, object_id)
         return super().changeform_view(request, object_id, form_url, context)
 
-    def render_deleted_record_page(self, request: HttpRequest) -> HttpResponse | None:
+    def removed_meanwhile(self, request: HttpRequest) -> HttpResponse | None:
         """Return a 410 page with the texts that were submitted for a deleted record, so that the user can copy them.
 
         Return None if no text was submitted.

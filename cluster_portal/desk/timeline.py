@@ -44,7 +44,7 @@ class Entry:
     # The title of the event, email or other record that the entry is about.
     subject: str = ""
     # The URL of the subject's page. Leave it empty if the user may not open that page.
-    url: str = ""
+    address: str = ""
     who: str = ""
     # What somebody wrote with it, such as a reason. It is escaped unless it is marked as safe HTML.
     text: str = ""
@@ -154,7 +154,7 @@ def _note_entries(record: Model) -> list[Entry]:
                 icon=NOTE_ICONS.get(note.kind, "pencil"),
                 what="",
                 subject=capfirst(title),
-                url=reverse("admin:desk_note_change", args=[note.pk]),
+                address=reverse("admin:desk_note_change", args=[note.pk]),
                 who=str(note.author),
                 text=linebreaksbr(note.text),
                 topic=NOTES,

@@ -38,7 +38,7 @@ class WordsForm(EditForm):
         super().__init__(data, instance=changed or default)
         self.fields["subject"].widget.attrs["lang"] = language
         self.fields["text"] = WordingField(kind, language, label=_("Text"))
-        self.customise_field_messages()
+        self.prompt_fields()
 
     def stored_in_words(self, name: str) -> str:
         """Return the stored subject, or the stored text without its markup."""

@@ -86,3 +86,9 @@ def main_link_placeholder(meaning: str | Promise, target: Getter) -> Placeholder
     `meaning` explains it to staff who edit the text. `target` takes the email's context and returns the URL or path.
     """
     return link_placeholder("link", meaning, target, required=True)
+
+
+# Programs written for version 1.2.0 may use these names.
+context_value = context_value_getter
+view_path = view_path_getter
+main_link = main_link_placeholder

@@ -36,13 +36,13 @@ class AccountPrompts(Prompts):
         "credential": NO_PASSKEY,
     }
 
-    def customise_field_messages(self) -> None:
+    def prompt_fields(self) -> None:
         """Give the form's fields the portal's error messages, and give password fields a "show" button.
 
         The field that repeats a new password is removed, because the user can check the password by showing it.
         """
         self.fields.pop("password2", None)
-        super().customise_field_messages()
+        super().prompt_fields()
         for field in self.fields.values():
             if isinstance(field.widget, forms.PasswordInput):
                 field.widget.attrs.update({"data-show": _("Show the password"), "data-hide": _("Hide the password")})

@@ -225,7 +225,7 @@ class MemberAdmin(MemberList, CertificateSteps):
             messages.warning(request, message % {"old": member})
             return redirect("admin:members_member_change", member.merged_into.pk)
         if request.method == "POST" and member.status == Member.Status.MISTAKE:
-            response = self.render_deleted_record_page(request)
+            response = self.removed_meanwhile(request)
             if response:
                 return response
 

@@ -187,7 +187,7 @@ class MailingAdmin(DeskAdmin):
         try:
             mailing = self.get_and_lock_mailing_or_404(request, object_id)
         except (Http404, PermissionDenied):
-            if response := self.render_deleted_record_page(request):
+            if response := self.removed_meanwhile(request):
                 return response
             raise
         if not mailing.sent_at:

@@ -234,7 +234,7 @@ class PostForm(EditForm):
         The error is shown on `field`. `question` is a key that must start with "asked". The hidden field `seen` stores
         it to remember that the message was shown.
         """
-        asked = {name: True for name in self.shown_value_hashes() if name.startswith("asked")}
+        asked = {name: True for name in self.fingerprints() if name.startswith("asked")}
         if question not in asked and "_preview" not in self.data:
             self.show_as_seen({**self.stored, **asked, question: True})
             self.add_error(field, message)

@@ -1,4 +1,4 @@
-"""What happens to proposals when their author loses access, or when their member leaves or is merged.
+"""What happens to proposals when their author loses access, or when their member leaves.
 
 The proposals of a suspended member stay, because a suspension ends. In the meantime their authors cannot open them,
 and the desk neither lists nor publishes them.
@@ -7,7 +7,6 @@ and the desk neither lists nor publishes them.
 from django.db.models.functions import Lower
 from django.utils.translation import ngettext
 
-from members.models import Member
 from members.people.access import AccessLoss
 from news.models import Post, Proposal
 from news.models.proposal import ProposalQuerySet
@@ -75,12 +74,6 @@ def delete_affected_proposals(loss: AccessLoss) -> None:
     is_suspension = loss.is_whole_membership and not loss.member_leaves
     if not is_suspension and not loss.new_address:
         delete_proposals(_affected_proposals(loss))
-
-
-def discard_if_merged_into_former(kept: Member, other: Member) -> None:
-    """Before two members are merged, delete the proposals that would otherwise move to a member that has left."""
-    if kept.status == Member.Status.FORMER:
-        delete_proposals(Proposal.objects.filter(member=other))
 
 
 def _affected_proposals(loss: AccessLoss) -> ProposalQuerySet:

@@ -69,7 +69,7 @@ class Admit(ApplicationStep):
         self.announcement = KINDS["applications/emails/member_announcement"]
         self.add_announcement_fields("lt", gettext("in Lithuanian"))
         self.add_announcement_fields("en", gettext("in English"))
-        self.customise_field_messages()
+        self.prompt_fields()
 
     def adapt_to(self, user: Account) -> None:
         """Note whether the user may see the fees that the admission proposes."""

@@ -100,7 +100,7 @@ class OptimisticLockModelForm(Prompts, forms.ModelForm):
             self.stored = snapshot_field_values(self.instance, self.names)
         self.initial["seen"] = json.dumps(hash_field_values(self.stored))
 
-    def shown_value_hashes(self) -> dict[str, str]:
+    def fingerprints(self) -> dict[str, str]:
         """Return the hashes of the values that the page displayed, by field name, from the hidden field `seen`.
 
         Return {} if that field is missing or malformed.
@@ -113,23 +113,23 @@ class OptimisticLockModelForm(Prompts, forms.ModelForm):
 
     def changed_meanwhile(self) -> list[str]:
         """Return the names of the fields whose stored value has changed since the page was rendered."""
-        seen = self.shown_value_hashes()
+        seen = self.fingerprints()
         return [name for name, current in hash_field_values(self.stored).items() if seen.get(name, current) != current]
 
-    def drop_unedited_stale_fields(self) -> None:
+    def leave_to_others(self) -> None:
         """Remove from `cleaned_data` the fields that someone else has changed and this user has not edited.
 
         Two people who edit different fields then both keep their changes.
         """
         for name in self.changed_meanwhile():
-            if name in self.cleaned_data and self.matches_shown_value(name, self.cleaned_data[name]):
+            if name in self.cleaned_data and self.is_as_shown(name, self.cleaned_data[name]):
                 del self.cleaned_data[name]
 
-    def matches_shown_value(self, name: str, sent: object) -> bool:
+    def is_as_shown(self, name: str, sent: object) -> bool:
         """Return whether the submitted value of a field equals the value that the page displayed."""
-        return hash_field_values({name: normalise_for_comparison(sent)})[name] == self.shown_value_hashes()[name]
+        return hash_field_values({name: normalise_for_comparison(sent)})[name] == self.fingerprints()[name]
 
-    def value_hashes_after_save(self, stored: dict[str, Any]) -> str:
+    def seen_once_saved(self, stored: dict[str, Any]) -> str:
         """Return the new value for the hidden field `seen`, for a page that stays open after saving.
 
         That field detects concurrent edits: it is JSON with a hash of each displayed value. The saved fields get new
@@ -137,7 +137,7 @@ class OptimisticLockModelForm(Prompts, forms.ModelForm):
         still displays their old values.
         """
         saved = hash_field_values({name: stored[name] for name in self.names if name in self.cleaned_data})
-        return json.dumps({**self.shown_value_hashes(), **saved})
+        return json.dumps({**self.fingerprints(), **saved})
 
     def show_as_seen(self, stored: dict[str, Any]) -> None:
         """Update the hidden field that detects concurrent edits, so that the next submit is not rejected as stale.
@@ -177,7 +177,7 @@ class EditForm(OptimisticLockModelForm):
             submitted = field.clean(self[name].data)
         except forms.ValidationError:
             return True
-        return not self.matches_shown_value(name, submitted)
+        return not self.is_as_shown(name, submitted)
 
     def clean(self) -> dict[str, Any]:
         """Reject the form once if someone else changed the record while this user was editing it.

@@ -31,9 +31,9 @@ class Prompts(forms.BaseForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Build the form, then replace its fields' generic error messages with ones that say what to enter."""
         super().__init__(*args, **kwargs)
-        self.customise_field_messages()
+        self.prompt_fields()
 
-    def customise_field_messages(self) -> None:
+    def prompt_fields(self) -> None:
         """Give every field specific error messages, a label for its blank choice and a clearer length check.
 
         The messages come from the form's `prompts`. A form that adds fields in `__init__` must call this again.

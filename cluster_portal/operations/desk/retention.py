@@ -43,7 +43,7 @@ class PeriodForm(EditForm):
             max_value=rule.most,
             help_text=_("From %(least)d to %(most)d days.") % {"least": rule.least, "most": rule.most},
         )
-        self.customise_field_messages()
+        self.prompt_fields()
 
     def add_prefix(self, field_name: str) -> str:
         """Return a field's HTML name: the retention rule's name for `days`, and "<rule>-<field>" for any other.

@@ -138,7 +138,7 @@ class AddFee(YearStep):
             max_value=YEARS[-1],
         )
         self.fields["amount"] = AmountField(label=_("Amount, €"), least=CENT)
-        self.customise_field_messages()
+        self.prompt_fields()
 
     def clean(self) -> dict[str, Any]:
         """Refuse a second fee of one kind for a member and a year. A double press therefore adds nothing twice."""

@@ -182,7 +182,7 @@ def member_timeline_entries(lines: list[LogLine]) -> list[Entry]:
             icon="euro",
             what="",
             subject=line.instance.title,
-            url=line.url,
+            address=line.url,
             who=_author(line),
             details=line.sentences,
             changes=line.changes,

@@ -92,7 +92,9 @@ def test_only_the_package_of_figures_reads_answers_or_their_live_totals():
         for package in ("applications", "cluster_portal", "members", "news")
         for path in Path(settings.BASE_DIR, package).rglob("*.py")
         if not {"figures", "migrations", "models"} & set(path.relative_to(settings.BASE_DIR).parts)
-        and re.search(r"YearlyFigures|yearly_figures|figures_of_year|figures_by_member|\btotals\(", path.read_text())
+        and re.search(
+            r"YearlyFigures|yearly_figures|figures_of_year|figures_by_member|calculate_totals", path.read_text()
+        )
     }
     # Each of these deals with one member's own figures.
     assert readers == {

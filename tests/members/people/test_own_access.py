@@ -91,7 +91,9 @@ def test_all_code_that_creates_a_role_reports_it_or_only_sets_a_portal_up():
         for path in (ROOT / package).rglob("*.py")
     }
     silent = {
-        name for name, code in sources.items() if creates_role.search(code) and "reporting_own_access(" not in code
+        name
+        for name, code in sources.items()
+        if creates_role.search(code) and "alerting_on_self_granted_access(" not in code
     }
     assert silent == {
         "applications/management/commands/seed_demo.py",
