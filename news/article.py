@@ -8,7 +8,6 @@ from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils.translation import gettext
 
-from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.base.text.bilingual import text_language
 from cluster_portal.base.uploads.photos import dimensions_from_name
 from cluster_portal.page_cache.parts import cached_part
@@ -50,7 +49,7 @@ def article_context(post: Post, readable: PostQuerySet) -> dict[str, Any]:
     picture = post.first_picture
     # The service that makes a preview is not logged in, so it could not fetch the picture of a members-only post.
     if picture and not post.members_only:
-        context["shared_picture"] = (cached_reverse("media", picture.name), *dimensions_from_name(picture.name))
+        context["shared_picture"] = (reverse("media", args=[picture.name]), *dimensions_from_name(picture.name))
         context["shared_picture_alt"] = picture.alt
     return context
 

@@ -1,4 +1,6 @@
-"""A cached `reverse()`. Reversing a URL takes longer than rendering a member's card.
+"""A cached `reverse()` for links that are built for every row of a list, or on every page.
+
+Reversing a URL takes longer than rendering a member's card.
 
 The arguments stay in the process's memory, so never pass user input or the secret token of an emailed link.
 """

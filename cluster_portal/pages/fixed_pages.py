@@ -5,9 +5,9 @@ from functools import cached_property
 from typing import NamedTuple
 
 from django.conf import settings
+from django.urls import reverse
 from django.utils.translation import gettext, gettext_noop, override
 
-from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.country.lt.search import is_filler
 from cluster_portal.identity.current import identity
 from members.directory.highlight import Highlighter
@@ -88,5 +88,5 @@ def find_fixed_pages(words: list[str]) -> list[FoundPage]:
         in_texts = marker.words_in(" ".join(source.text for source in texts))
         if len(in_subject) > len(wanted) / 2 or in_subject | in_texts == set(wanted):
             excerpts = build_match_excerpts(marker, in_subject, texts)
-            found.append(FoundPage(cached_reverse(page.url_name), gettext(page.title), gettext(page.summary), excerpts))
+            found.append(FoundPage(reverse(page.url_name), gettext(page.title), gettext(page.summary), excerpts))
     return found

@@ -6,10 +6,10 @@ from django.contrib.auth.decorators import login_not_required
 from django.core.paginator import Page, Paginator
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
+from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.country.lt.search import clean_query_with_warning, query_words
 from cluster_portal.pages.fixed_pages import find_fixed_pages
 from members.directory.cards import build_member_cards, with_card_data
@@ -86,7 +86,7 @@ def search(request: HttpRequest) -> HttpResponse:
             "too_long": too_long,
             "cards": build_member_cards(shown_members, words),
             "partial_cards": partial[:room],
-            "directory_url": f"{cached_reverse('members:list')}?{urlencode({'q': q}, quote_via=quote)}",
+            "directory_url": f"{reverse('members:list')}?{urlencode({'q': q}, quote_via=quote)}",
             "has_more": len(partial) >= room,
             "documents": found_documents[:DOCUMENTS_SHOWN],
             "has_more_documents": len(found_documents) > DOCUMENTS_SHOWN,

@@ -8,9 +8,9 @@ from django.conf import settings
 from django.contrib.auth.decorators import login_not_required
 from django.contrib.sitemaps import Sitemap, views
 from django.http import Http404, HttpRequest, HttpResponse
+from django.urls import reverse
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.page_cache.pages import public_page
 from members.models import Member
 from news.kinds import kind_flag_field_names
@@ -37,7 +37,7 @@ class PublicPages(Sitemap):
     def location(self, item: str | Post | Member) -> str:
         """Return the URL path of a post, of a member, or of the page with the given URL name."""
         if isinstance(item, str):
-            return cached_reverse(item)
+            return reverse(item)
         return item.get_absolute_url()
 
     def lastmod(self, item: str | Post | Member) -> datetime | None:

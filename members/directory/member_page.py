@@ -8,11 +8,11 @@ from django.contrib.auth.decorators import login_not_required
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.template.loader import render_to_string
+from django.urls import reverse
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
-from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
 from members.contacts.listing import listed_people_of
@@ -126,7 +126,7 @@ def _build_profile(member: Member, *, is_for_member: bool) -> MemberProfile:
     photos = list(member.photos.all())
     context = {
         "member": member,
-        "directory": cached_reverse("members:list"),
+        "directory": reverse("members:list"),
         "areas": member.areas.all(),
         "offers": offers,
         "needs": needs,
@@ -154,7 +154,7 @@ def _social_image_url_and_size(member: Member, photos: list[MemberPhoto]) -> tup
     """Return the URL path, width and height of the sharing preview: the first photograph, or else a drawn card."""
     if photos:
         return (photos[0].url, *photos[0].size)
-    return (cached_reverse("members:picture", member.slug), *SIZE)
+    return (reverse("members:picture", args=[member.slug]), *SIZE)
 
 
 def _offers_and_needs_sections(member: Member) -> list[OffersOrNeedsSection]:
@@ -205,5 +205,5 @@ def _member_json_ld(member: Member, photos: list[MemberPhoto]) -> list[dict]:
         },
         "memberOf": schema_org.cluster_json_ld(),
     }
-    crumbs = schema_org.breadcrumbs_json_ld((_("Members"), cached_reverse("members:list")), (member.name, ""))
+    crumbs = schema_org.breadcrumbs_json_ld((_("Members"), reverse("members:list")), (member.name, ""))
     return [{name: value for name, value in organisation.items() if value}, crumbs]

@@ -3,9 +3,9 @@
 from typing import Any
 
 from django.conf import settings
+from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.identity.current import identity
 
 
@@ -19,8 +19,8 @@ def cluster_json_ld() -> dict[str, Any]:
         "name": ours.name,
         "alternateName": alternate_name,
         "legalName": ours.official_name,
-        "url": settings.SITE_URL + cached_reverse("home"),
-        "logo": settings.SITE_URL + cached_reverse("mark", "light"),
+        "url": settings.SITE_URL + reverse("home"),
+        "logo": settings.SITE_URL + reverse("mark", args=["light"]),
         "foundingDate": ours.formed_on.isoformat() if ours.formed_on else "",
         "email": ours.contact_email,
         "telephone": str(ours.contact_phone or ""),
@@ -35,7 +35,7 @@ def breadcrumbs_json_ld(*trail: tuple[str, str]) -> dict[str, Any]:
     Each item of `trail` is a name and a URL path. The last one is the current page, and its path is empty.
     """
     items = []
-    for position, (name, path) in enumerate([(_("Home"), cached_reverse("home")), *trail], start=1):
+    for position, (name, path) in enumerate([(_("Home"), reverse("home")), *trail], start=1):
         item = {"@type": "ListItem", "position": position, "name": name}
         if path:
             item["item"] = settings.SITE_URL + path

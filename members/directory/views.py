@@ -9,6 +9,7 @@ from django.core.paginator import Paginator
 from django.http import FileResponse, HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import render
 from django.template.loader import render_to_string
+from django.urls import reverse
 from django.utils.html import escape
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext as _
@@ -126,7 +127,7 @@ def _render_listing(parameters: QueryDict) -> SafeString:
         "partial_cards": partial,
         "count": count,
         "count_in_words": _format_result_count(count, wanted.view),
-        "clear_url": cached_reverse("members:list"),
+        "clear_url": reverse("members:list"),
     }
     if is_large:
         context["filters"] = build_filter_panel(wanted)
@@ -168,7 +169,7 @@ def _top_offer_links_in_groups(wanted: DirectoryQuery) -> list[tuple[SafeString,
 
 def _offer_filter_links(wanted: DirectoryQuery, names: list[str]) -> list[tuple[SafeString, str]]:
     """Return a (label, URL) pair for each of the first few offers. The URL narrows the list down to that offer."""
-    path = cached_reverse("members:list")
+    path = reverse("members:list")
     tags = disambiguate_tag_names(translate_tags(names[:OFFERS_SHOWN]))
     return [(tag.html, path + wanted.query_string(offers=[tag.value])) for tag in tags]
 
@@ -204,7 +205,7 @@ def _active_filter_chips(wanted: DirectoryQuery) -> list[tuple[SafeString, str]]
         for choice in labelled_values(wanted, name, getattr(wanted, name)):
             # Both the pattern and `choice.html` are escaped.
             label = mark_safe(escape(patterns.get(name, "%(tag)s")) % {"tag": choice.html})
-            url = cached_reverse("members:list") + wanted.query_string(without=(name, choice.value))
+            url = reverse("members:list") + wanted.query_string(without=(name, choice.value))
             result.append((label, url))
     return result
 
@@ -239,7 +240,7 @@ def _parameter_choice_links(wanted: DirectoryQuery, name: str, values: list[str]
 
     The links keep the rest of the query `wanted`. The link for the value `current` is marked as current.
     """
-    path = cached_reverse("members:list")
+    path = reverse("members:list")
     result = []
     for value in values:
         url = path + wanted.query_string(without=None, **{name: value})

@@ -5,10 +5,10 @@ from datetime import date
 from django.conf import settings
 from django.db import models
 from django.db.models import CheckConstraint, F, Q
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.base.dates import day_until_now, short_date
 from cluster_portal.base.text.cleaning import LineField
 from members.models.member import Member
@@ -127,4 +127,4 @@ class MemberAddress(models.Model):
 
     def get_absolute_url(self) -> str:
         """Return the URL path of the member's public page under this current or former slug."""
-        return cached_reverse("members:detail", self.slug)
+        return reverse("members:detail", args=[self.slug])
