@@ -45,7 +45,7 @@ class ToDo:
     record: str
     title: str | Promise
     url: str
-    line: str
+    subtitle: str
     button: str | Promise
     button_url: str
     count: int | None = None
@@ -78,10 +78,10 @@ class ToDoSection:
 def item_for_row(row: Row) -> ToDo:
     """Return the to-do item for one record. A plain hint also says how long the record has waited, if that matters."""
     source = row.source
-    line = row.subtitle
+    subtitle = row.subtitle
     if source.describe is None and source.urgency != Urgency.HOUSEKEEPING:
-        line = join_with_dots(line, row.age)
-    return ToDo(source, row.key, row.title, row.url, line, source.button, row.button_url)
+        subtitle = join_with_dots(subtitle, row.age)
+    return ToDo(source, row.key, row.title, row.url, subtitle, source.button, row.button_url)
 
 
 def _summary_item_for_group(group: Group) -> ToDo:
@@ -94,7 +94,7 @@ def _summary_item_for_group(group: Group) -> ToDo:
         record=ALL,
         title=source.title,
         url=url,
-        line=gettext("%(names)s and %(count)d more") % {"names": names, "count": group.omitted_count},
+        subtitle=gettext("%(names)s and %(count)d more") % {"names": names, "count": group.omitted_count},
         button=source.step or gettext("Show the list"),
         button_url=source.whole_list_address or url,
         count=group.total,

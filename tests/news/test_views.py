@@ -34,11 +34,11 @@ def test_an_empty_list_points_to_the_members(client, db):
 
 def test_the_list_has_twelve_posts_a_page_and_as_many_queries_for_many(client, db, django_assert_num_queries):
     make_post("viena")
-    with django_assert_num_queries(3):
+    with django_assert_num_queries(4):
         client.get("/naujienos/")
     for number in range(20):
         make_post(f"n{number}")
-    with django_assert_num_queries(3):
+    with django_assert_num_queries(4):
         response = client.get("/naujienos/")
     assert len(response.context["page_obj"].object_list) == 12
     assert len(client.get("/naujienos/?page=2").context["page_obj"].object_list) == 9

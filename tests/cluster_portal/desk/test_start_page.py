@@ -111,7 +111,7 @@ def test_many_records_are_one_item_that_opens_their_list(desk):
     names = ["Alfa", "Beta", "Gama", "Delta", "Zeta"]
     members = [factories.member(name, edited_at=timezone.now()) for name in names]
     (item,) = (item for item in items(desk)["housekeeping"] if item.source.name == "members-edited")
-    assert (item.count, item.line) == (5, "Alfa, Beta, Gama ir dar 2")
+    assert (item.count, item.subtitle) == (5, "Alfa, Beta, Gama ir dar 2")
     seen = {"source": "members-edited", "record": members[0].pk, "from_list": ""}
     rest = desk.post(reverse("admin:snooze"), seen, follow=True)
     assert rest.wsgi_request.path == item.url

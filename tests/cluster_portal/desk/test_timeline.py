@@ -33,7 +33,7 @@ def texts(timeline: Timeline) -> list[str]:
 
 
 def test_each_filter_shows_its_newest_entries(opened):
-    everything, notes, emails = (opened(link.address) for link in opened("").filters)
+    everything, notes, emails = (opened(link.url) for link in opened("").filters)
     assert texts(everything) == ["Kalbėjome.", *map(str, range(1, 10))]
     assert texts(notes) == ["Kalbėjome."]
     assert texts(emails) == list(map(str, range(1, 11)))

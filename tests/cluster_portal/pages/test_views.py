@@ -4,6 +4,7 @@ import re
 from datetime import datetime, time, timedelta
 from html import unescape
 from io import BytesIO
+from unittest.mock import Mock
 
 import pytest
 from django.contrib.auth.models import AnonymousUser
@@ -244,7 +245,13 @@ def seen_before(monkeypatch):
 
 
 @pytest.fixture
-def anonymous(rf):
+def menu_query_fails(monkeypatch):
+    """Let the query for the menus' links fail as it does while the database is unreachable."""
+    monkeypatch.setattr("cluster_portal.pages.menus._load_linked_posts", Mock(side_effect=OperationalError))
+
+
+@pytest.fixture
+def anonymous(rf, menu_query_fails):
     """Provide an anonymous request, with Lithuanian active, that no view has handled."""
     request = rf.get("/")
     request.user = AnonymousUser()
@@ -252,7 +259,13 @@ def anonymous(rf):
         yield request
 
 
-def test_an_unknown_address_is_answered_without_the_database(client):
+@pytest.mark.django_db
+def test_an_ordinary_page_is_never_served_without_its_menu_links(client, menu_query_fails):
+    client.raise_request_exception = False
+    assert client.get("/apie/").status_code == 503
+
+
+def test_an_unknown_address_is_answered_without_the_database(client, menu_query_fails):
     response = client.get("/nera-tokio/")
     page = markup(response)
     assert (response.status_code, dict(response.cookies)) == (404, {})

@@ -64,7 +64,7 @@ def test_a_file_of_many_members_takes_as_many_statements_as_one_of_few(client, k
     [
         ("/nariai/export.csv", "views.EXPORTS"),
         ("/en/members/export.json?kind=other", "views.EXPORTS"),
-        ("/nariai/alfa/share.png", "picture.PICTURES"),
+        ("/nariai/alfa/share.png", "social_image.PICTURES"),
     ],
 )
 def test_who_comes_when_too_many_are_served_is_told_when_to_come_again(client, path, limit, monkeypatch):

@@ -79,7 +79,7 @@ def test_the_news_begin_with_the_next_three_events_and_show_no_post_twice(client
         factories.event(f"d{day}", starts_at=at(day, 10), published_at=published_at, places=5)
     for number in range(10):
         make_post(f"n{number}", number + 1)
-    with django_assert_num_queries(3):
+    with django_assert_num_queries(4):
         pages = markup(client.get("/naujienos/"))
     pages += markup(client.get("/naujienos/?page=2"))
     slugs = re.findall(r'class="cover" href="/naujienos/(\w+)/"', pages)

@@ -76,11 +76,11 @@ def test_only_those_who_may_read_a_page_get_its_link(client, applicant):
     assert linked(client, "header") == ["Nariams"]
 
 
-def test_the_links_are_read_with_the_identity(client):
+def test_the_links_are_read_in_one_query(client):
     page(linked_from="menu")
     with CaptureQueriesContext(connection) as queries:
         assert linked(client, "header") == ["Projektai"]
-    assert all("identity_identity" in query["sql"] for query in queries if "linked_from" in query["sql"])
+    assert sum("linked_from" in query["sql"] for query in queries) == 1
 
 
 def test_a_page_that_an_earlier_version_publishes_as_news_has_no_recipients(coordinator):

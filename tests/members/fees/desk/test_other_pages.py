@@ -30,7 +30,7 @@ def desk(client):
 def to_dos(desk) -> list[tuple[str, str]]:
     """Return the button's URL and the grey line of each to-do item about fees."""
     items = [item for section in desk.get("/admin/?show=housekeeping").context["sections"] for item in section.items]
-    return [(item.button_url, " ".join(item.line.split())) for item in items if item.source.name.startswith("fees")]
+    return [(item.button_url, " ".join(item.subtitle.split())) for item in items if item.source.name.startswith("fees")]
 
 
 def test_the_list_of_members_shows_balances_and_filters_by_them(desk):
