@@ -78,7 +78,7 @@ class AmountField(forms.Field):
     }
 
     def __init__(self, *, least: Decimal = ZERO, max_digits: int = 9, decimal_places: int = 2, **kwargs: Any) -> None:
-        """Create the field. By default it accepts the amounts that a `EuroField` can store."""
+        """Create the field. By default it accepts the amounts that an `EuroField` can store."""
         super().__init__(**kwargs)
         self.least = least
         self.most = Decimal(10) ** (max_digits - decimal_places) - CENT

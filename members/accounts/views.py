@@ -72,7 +72,7 @@ class ConfirmAddressView(ConfirmEmailView):
     """
 
     def get_object(self, queryset: QuerySet | None = None) -> EmailConfirmationHMAC:
-        """Return the email confirmation that the link names. Raise ForAnother if a different user is logged in."""
+        """Return the link's email confirmation. Raise LinkForAnotherUser if a different user is logged in."""
         confirmation = super().get_object(queryset)
         refuse_other_user(confirmation.email_address.user, self.request)
         return confirmation

@@ -67,7 +67,7 @@ STAYING_ADDRESSES: list[Callable[[AccessLoss], list[str]]] = []
 
 
 def access_loss_for_membership(member: Member, *, leaves: bool = False) -> AccessLoss:
-    """Return a `AccessLoss` that lists the email addresses that lose access if this membership stops being active.
+    """Return an `AccessLoss` that lists the email addresses that lose access if this membership stops being active.
 
     They are the member's contact and public addresses and those of its representatives. Pass `leaves` if the membership
     ends and is not merely suspended. Nothing is changed.
@@ -78,7 +78,7 @@ def access_loss_for_membership(member: Member, *, leaves: bool = False) -> Acces
 
 
 def access_loss_for_person(member: Member, person: User) -> AccessLoss:
-    """Return a `AccessLoss` that describes the person losing members-only access through this member.
+    """Return an `AccessLoss` that describes the person losing members-only access through this member.
 
     It lists all email addresses that the person has or had. Nothing is changed.
     """

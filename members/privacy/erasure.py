@@ -102,7 +102,7 @@ def anonymise(user: User, by: User | None = None) -> User:
     The account is closed and loses its roles, and the people affected are notified. Records of what the user did remain
     and refer to the account. A user who requested the erasure gets an email.
 
-    Raises StillNeeded if the user cannot be erased yet, for example as staff or as a member's last main representative.
+    Raises ErasureBlocked if the user cannot be erased yet, for example as staff or as the last main representative.
     """
     with transaction.atomic():
         # Lock the account last. Other transactions lock these rows and tables first and the account afterwards (see

@@ -1,4 +1,4 @@
-"""The emails that follow a published call for partners. The call itself is sent by `news.mail.emails.send_post`."""
+"""Who gets the emails that follow a published call. The call itself is sent by `news.mail.emails.send_post`."""
 
 from django.utils.translation import gettext as _
 

@@ -94,7 +94,7 @@ def cancel_leftover_registrations() -> None:
 
 
 def _unhandled_access_losses() -> list[AccessLoss]:
-    """Return a `AccessLoss` for each removed person or inactive member that is still registered for a coming event."""
+    """Return an `AccessLoss` for each removed person or inactive member that is still registered for a coming event."""
     events = Post.objects.filter(pk__in=_registrations_needing_access().values("post"))
     outsiders = {(row.member, row.email) for post in events for row in registrations_of_outsiders(post)}
     losses = []

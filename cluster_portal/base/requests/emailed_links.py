@@ -57,7 +57,7 @@ class LinkForAnotherUser(Exception):
 
 
 def refuse_other_user(person: AbstractBaseUser, request: HttpRequest, typed: str = "") -> None:
-    """Raise ForAnother if someone other than the link's owner, `person`, is logged in.
+    """Raise LinkForAnotherUser if someone other than the link's owner, `person`, is logged in.
 
     The error page explains how to continue, and displays `typed` so that the user's input is not lost. Anonymous
     visitors are allowed, because the link itself authenticates them.

@@ -66,7 +66,7 @@ class PictureRejected(Exception):
 
 
 def reencode_picture(content: bytes, side: int, bytes_max: int, quality: int = 0) -> bytes:
-    """Re-encode a picture and return the new file. Raises NotRedrawn if it is rejected.
+    """Re-encode a picture and return the new file. Raises PictureRejected if it is rejected.
 
     - If `side` is 0, it keeps its format, and is scaled down only if it would exceed `bytes_max`.
     - With `side`, it becomes a PNG without empty margins that fits a square of that many pixels. It may be an SVG.
@@ -112,7 +112,7 @@ def is_svg(content: bytes) -> bool:
 
 
 def render_svg_as_png(svg: bytes, side: int) -> bytes:
-    """Render an SVG as a PNG whose longer side has `side` pixels. Raises NotRedrawn if it contains text."""
+    """Render an SVG as a PNG whose longer side has `side` pixels. Raises PictureRejected if it contains text."""
     # This import is slow, and few uploads need it.
     import typst
 
@@ -174,7 +174,7 @@ def open_and_orient_picture(content: bytes, side: int) -> tuple[Image.Image, str
     """Open a picture, rotate it as its EXIF data says, and return it with its format.
 
     A JPEG may be decoded at a reduced size, if it is very large or if the caller needs only `side` pixels (0 means the
-    full size). Raises NotRedrawn if the picture has too many pixels.
+    full size). Raises PictureRejected if the picture has too many pixels.
     """
     picture = Image.open(io.BytesIO(content), formats=FORMATS)
     width, height = picture.size

@@ -19,7 +19,7 @@ class Finding:
     state: State
     found: str
     remedy: str = ""
-    # `findings()` sets this to the name of the check's function.
+    # `run_health_checks()` sets this to the name of the check's function.
     check: str = ""
 
     def as_json(self) -> dict[str, str]:

@@ -11,7 +11,7 @@ from members.models.fees import NOTICE_PREFIX
 
 # This is not taken from the settings, because the keys of saved entries depend on it.
 BANKS_ZONE = ZoneInfo("Europe/Vilnius")
-# An amount has whole cents and fits a `EuroField`. The standard allows further zeros, as in "8.50000".
+# An amount has whole cents and fits an `EuroField`. The standard allows further zeros, as in "8.50000".
 AMOUNT = re.compile(r"\+?(?=\.?[0-9])0{0,18}[0-9]{0,7}(\.[0-9]{0,2}0{0,16})?")
 MOMENT = re.compile(r"(?P<day>20[0-9]{2}-[0-9]{2}-[0-9]{2})(?:(?P<time>[T ][0-9].{4,30})|Z|[+-][0-9]{2}:[0-9]{2})?")
 # Banks write one of these where they have no reference.
