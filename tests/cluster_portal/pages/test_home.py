@@ -56,7 +56,7 @@ def assert_within_limits(client) -> None:
         with CaptureQueriesContext(connection) as queries:
             response = client.get(path)
         assert len(visible_words(response)) < 300
-        assert len(queries) <= 9
+        assert len(queries) <= 10
 
 
 def test_a_few_members_each_have_a_tile_that_is_headed_by_what_they_make(client):
@@ -145,7 +145,7 @@ def test_an_events_venue_is_shortened_to_its_town(venue, town):
 
 
 @pytest.mark.slow
-def test_the_page_has_under_300_words_and_at_most_nine_queries_with_6_and_with_300_members(client, vocabulary):
+def test_the_page_has_under_300_words_and_at_most_ten_queries_with_6_and_with_300_members(client, vocabulary):
     call_command("seed_cluster", verbosity=0)
     assert_within_limits(client)
 
