@@ -21,7 +21,7 @@ from cluster_portal.base.text.bilingual import fields_current_language_first
 from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
 from members.fees.classes import depends_on_size
 from members.figures.forms import EmployeesField
-from members.models import FeeClass, User
+from members.models import Area, FeeClass, User
 from members.organisation.forms import TagsField
 
 if TYPE_CHECKING:
@@ -326,12 +326,14 @@ class ActivityForm(SectionForm):
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Remove the summary and description fields of the language in which the applicant does not write.
+        """Remove the texts in the language that the applicant does not use, and the interests if there are none.
 
         Earlier releases asked for the motivation on a separate page. If one of those pages is posted after an upgrade,
         the form keeps only the fields that the page had.
         """
         super().__init__(*args, **kwargs)
+        if not Area.objects.exists():
+            self.remove_field("areas")
         language = self.writing_language()
         unused_language = "en" if language == "lt" else "lt"
         del self.fields[f"summary_{unused_language}"]

@@ -25,7 +25,7 @@ from applications.workflow.transitions import (
 )
 from cluster_portal.base.database import violated_constraint
 from cluster_portal.base.dates import day_until_now
-from members.models import User
+from members.models import Area, User
 
 SUMMARY = _("Describe the organisation in one or two sentences.")
 # The message to show for each required field of `Application` that is empty, in the order of the form.
@@ -53,7 +53,8 @@ def missing_field_errors(application: Application) -> dict[str, str]:
     The result is empty if the application can be submitted.
     """
     values = {name: getattr(application, name) for name in PROMPTS}
-    values["areas"] = application.areas.exists()
+    # A cluster may have no interests to choose from.
+    values["areas"] = application.areas.exists() or not Area.objects.exists()
     # A summary in one language is enough, so only the language that the applicant writes in is checked.
     del values["summary_lt"], values["summary_en"]
     values[f"summary_{application.described_in}"] = application.summary

@@ -17,7 +17,7 @@ from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.typed_lists import join_phrases, split_at_commas, split_phrases
 from members import emails
-from members.models import Member, MembershipStep, RecordChange, User
+from members.models import Area, Member, MembershipStep, RecordChange, User
 from members.models.organisation import TAG_LENGTH
 from members.organisation.english_names import EnglishNameField, form_field_name_for_tag
 from members.organisation.history import member_revisions
@@ -220,6 +220,8 @@ class ProfileForm(MemberForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Add a field for each English name that the member may give, below the list that has the offer or need."""
         super().__init__(*args, **kwargs)
+        if not Area.objects.exists():
+            self.remove_field("areas")
         self.english_names = {
             form_field_name_for_tag(tag): EnglishNameField(tag) for tag in tags_member_may_translate(self.instance)
         }

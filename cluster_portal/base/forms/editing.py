@@ -100,6 +100,12 @@ class OptimisticLockModelForm(Prompts, forms.ModelForm):
             self.stored = snapshot_field_values(self.instance, self.names)
         self.initial["seen"] = json.dumps(hash_field_values(self.stored))
 
+    def remove_field(self, name: str) -> None:
+        """Remove the field of a model from the form, and from the detection of concurrent edits."""
+        del self.fields[name]
+        self.names.remove(name)
+        self.stored.pop(name, None)
+
     def fingerprints(self) -> dict[str, str]:
         """Return the hashes of the values that the page displayed, by field name, from the hidden field `seen`.
 
