@@ -13,7 +13,6 @@ from django.utils.translation import get_language
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.changes import Change
-from cluster_portal.base.history import acting_user_pk
 from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator, staff_with_access
 from cluster_portal.mail.outbox import Recipient, queue_mails, queue_notification
 from members.models import (
@@ -108,42 +107,6 @@ def email_departure_notice(announced: Departure) -> None:
             at_desk=people is others,
             is_closed=people is voters,
         )
-
-
-def email_voters_changed(founder: Member, changes: list[Any]) -> None:
-    """Email a founding member's new voters that they were appointed, and announce the change to others.
-
-    A voter is a person who votes on the founder's behalf. The announcement goes to the founder's representatives, its
-    removed voters and the other founders' voters. `changes` are the history rows (`VoterEvent`) of one transaction.
-    """
-    for change in changes:
-        if change.pgh_label == "appointed" and change.user.is_active:
-            _email_users("voter_appointed", [change.user], founder, votes_from=change.votes_from)
-    user_pk = acting_user_pk(changes[0])
-    by = None
-    if user_pk:
-        by = User.objects.filter(pk=user_pk).first()
-    _announce_voter_changes(founder, by, changes)
-
-
-def email_founder_status_changed(founder: Member, by: User | None) -> None:
-    """Email a founder's representatives and all founders' voters that the founder has lost or regained its vote."""
-    _announce_voter_changes(founder, by, changes=[])
-
-
-def _announce_voter_changes(founder: Member, by: User | None, changes: list[Any]) -> None:
-    """Announce by email that a founding member's voters, or its right to vote, have changed.
-
-    The email goes to its representatives, its removed voters and all other founders' voters. New voters are left out,
-    because they get a separate email. `changes` are the history rows of the voters, and are empty if only the founder's
-    status changed.
-    """
-    voters = Q(member__in=Member.objects.founders(), role=Representative.Role.VOTER)
-    roles = Representative.objects.filter(Q(member=founder) | voters)
-    concerned = Q(pk__in=roles.values("user")) | Q(pk__in=[change.user_id for change in changes])
-    appointed = [change.user_id for change in changes if change.pgh_label == "appointed"]
-    people = User.objects.filter(concerned, is_active=True).exclude(pk__in=appointed).order_by("email")
-    _email_users("voters_changed", people, founder, changes=changes, by=by)
 
 
 def email_membership_changed(step: MembershipStep, put: Callable[..., None] = queue_mails) -> None:

@@ -1,5 +1,6 @@
 """The kinds of email about accounts and members, with their titles at the desk and their placeholders."""
 
+from collections.abc import Callable
 from datetime import timedelta
 from typing import Any
 
@@ -27,7 +28,7 @@ from cluster_portal.mail.topics import Topics
 from members.accounts.log_ins import describe_user_agent
 from members.accounts.lost_factor import LINK_SECONDS
 from members.directory.message_form import CODE_SECONDS
-from members.models import Invitation, Mailing, Member, Representative, User
+from members.models import Invitation, Mailing, Member, Representative, User, VoterEvent
 
 # An email shows at most this many characters of an old or new field value.
 MAX_VALUE_LENGTH = 600
@@ -88,20 +89,35 @@ def _describe_voter_changes(context: Context) -> str:
             lines.append(str(_("Its voters may vote again: the membership is active.")))
         else:
             lines.append(str(_("Nobody can vote for it: the membership is suspended or has ended.")))
-    for change in context["changes"]:
-        values = {"person": name_and_email(change.user)}
-        if change.pgh_label == "removed":
-            lines.append(_("No longer a voter: %(person)s.") % values)
-        else:
-            values["moment"] = short_date(change.votes_from)
-            lines.append(_("New voter: %(person)s; may vote from %(moment)s.") % values)
+    lines += map(_describe_voter_change, context["changes"])
     return "\n".join([*lines, _describe_who_changed(context)])
+
+
+def _describe_voter_changes_by_founder(context: Context) -> str:
+    """Return email text that lists the new and removed voters under each founder, and says who made the changes."""
+    blocks = [
+        "\n".join([founder.name, *map(_describe_voter_change, changes)])
+        for founder, changes in context["by_founder"].items()
+    ]
+    return "\n\n".join([*blocks, _describe_who_changed(context)])
+
+
+def _describe_voter_change(change: VoterEvent) -> str:
+    values = {"person": name_and_email(change.user), "moment": short_date(change.votes_from)}
+    if change.pgh_label == "removed":
+        return _("No longer a voter: %(person)s.") % values
+    return _("New voter: %(person)s; may vote from %(moment)s.") % values
 
 
 def _example_of_a_new_voter() -> str:
     """Return the example value for a list of voter changes. It is called lazily, to be in the email's language."""
     values = {"person": "Vardenė Pavardenė (vardas@example.org)", "moment": _MOMENT}
     return _("New voter: %(person)s; may vote from %(moment)s.") % values
+
+
+def _voter_changes_placeholder(describe: Callable[[Context], str]) -> Placeholder:
+    meaning = _("who votes from now on, and who no longer does")
+    return Placeholder("changes", meaning, lazy(_example_of_a_new_voter, str)(), describe, required=True)
 
 
 def _describe_role_changes(context: Context) -> str:
@@ -423,16 +439,25 @@ KINDS = [
         CONTACTS,
     ),
     define_email_kind(
+        "members/emails/voter_appointed_with_others",
+        _("To a founder’s new voter: the right to vote, and the other founders’ voters"),
+        main_link_placeholder(_("link: the log-in"), view_path_getter("account_login")),
+        MEMBER,
+        text_placeholder("when", _("from when the person may vote"), _MOMENT, "votes_from"),
+        _voter_changes_placeholder(_describe_voter_changes_by_founder),
+        CONTACTS,
+    ),
+    define_email_kind(
+        "members/emails/voters_of_several_changed",
+        _("To founders: several founders’ voters have changed"),
+        _voter_changes_placeholder(_describe_voter_changes_by_founder),
+        CONTACTS,
+    ),
+    define_email_kind(
         "members/emails/voters_changed",
         _("To founders: a founder’s voters have changed"),
         MEMBER,
-        Placeholder(
-            "changes",
-            _("who votes from now on, and who no longer does"),
-            lazy(_example_of_a_new_voter, str)(),
-            _describe_voter_changes,
-            required=True,
-        ),
+        _voter_changes_placeholder(_describe_voter_changes),
         CONTACTS,
     ),
     define_email_kind(

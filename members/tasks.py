@@ -26,7 +26,7 @@ UNKNOWN_LOG_INS_KEPT = timedelta(days=7)
 def tell_of_voters() -> int:
     """Queue the emails that announce founding members' newly appointed or removed voters.
 
-    Return the number of announcements. Changes to one founder in one transaction count as one.
+    Return the number of announcements. The changes of one transaction count as one.
     """
     return voters.notify_of_voter_changes()
 

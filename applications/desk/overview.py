@@ -8,6 +8,7 @@ from django.utils.translation import gettext as _
 
 from applications.desk import applicant_checks, log
 from applications.desk.steps import grouped_step_links
+from applications.desk.waiting_voters import describe_waiting_voters
 from applications.models import Application, Status
 from applications.models.revision import answered_questions
 from applications.workflow import balloting
@@ -81,10 +82,13 @@ def vote_count_figures(application: Application) -> list[Figure]:
 
 
 def _why_the_vote_is_open(application: Application) -> str:
-    """Return why the coordinator cannot close the running vote yet, or an empty string."""
+    """Return why the running vote cannot be closed yet and which voters still wait, or an empty string."""
     if application.status != Status.VOTING:
         return ""
-    return balloting.why_cannot_close_voting(application)
+    reason = balloting.why_cannot_close_voting(application)
+    if not reason:
+        return ""
+    return " ".join([*describe_waiting_voters(application.ballot.missing), reason])
 
 
 def _contacts(application: Application) -> list[Contact]:

@@ -76,6 +76,8 @@ class Source:
     # For a source whose query is slow to build, a function that returns a plainer query. That must find something
     # whenever there is any record. Sources may share one function.
     only_if: Callable[[], QuerySet] | None = None
+    # Whether every to-do item leads straight to `whole_list`, even if it stands for one record.
+    is_done_together: bool = False
 
     @property
     def whole_list_address(self) -> str:

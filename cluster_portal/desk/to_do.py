@@ -81,6 +81,9 @@ def item_for_row(row: Row) -> ToDo:
     subtitle = row.subtitle
     if source.describe is None and source.urgency != Urgency.HOUSEKEEPING:
         subtitle = join_with_dots(subtitle, row.age)
+    if source.is_done_together:
+        url = source.whole_list_address
+        return ToDo(source, row.key, row.title, url, subtitle, source.button, url)
     return ToDo(source, row.key, row.title, row.url, subtitle, source.button, row.button_url)
 
 
@@ -88,6 +91,8 @@ def _summary_item_for_group(group: Group) -> ToDo:
     """Return the single to-do item for a source with many records, which names the first of them."""
     source = group.source
     url = reverse("admin:to-do", args=[source.name])
+    if source.is_done_together:
+        url = source.whole_list_address
     names = ", ".join(row.label for row in group.rows)
     return ToDo(
         source=source,

@@ -15,6 +15,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
+from cluster_portal.identity.current import identity
 from members.desk import merging
 from members.desk.adding import EntryForm
 from members.desk.certificates import CertificateSteps
@@ -25,6 +26,7 @@ from members.desk.record_changes import DecideRecordChange
 from members.desk.renaming import Rename
 from members.desk.representatives import RepresentativeInline, show_access_loss_warnings
 from members.desk.steps import STEPS
+from members.desk.voters import AppointVoters
 from members.fees.permissions import sees_fees
 from members.models import Member, MemberInvitation, Representative
 from members.organisation.forms import MemberForm
@@ -176,6 +178,7 @@ class MemberAdmin(MemberList, CertificateSteps):
                 name="members_member_record_change",
             ),
             path("<int:pk>/rename/", wrap(partial(self.step_view, step=Rename)), name="members_member_rename"),
+            path("voters/", wrap(self.appoint_voters_view), name="members_member_voters"),
             path("<int:pk>/photos/", wrap(self.photos_view), name="members_member_photos"),
             path("<int:pk>/merge/", wrap(self.merge_view), name="members_member_merge"),
             path("<int:pk>/mistake/", wrap(self.remove_mistaken_member_view), name="members_member_mistake"),
@@ -264,6 +267,12 @@ class MemberAdmin(MemberList, CertificateSteps):
             show_access_loss_warnings(request, consequences)
         if "email" in form.changed_data:
             recall_emails_to_old_public_address(form.instance, form.initial["email"])
+
+    def appoint_voters_view(self, request: HttpRequest) -> HttpResponse:
+        """Show or save the page that appoints a voter for every founder that has none."""
+        if request.method == "POST":
+            self.lock(None)
+        return self.run_step(request, AppointVoters(submitted_data(request), record=identity()))
 
     def photos_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Show or save the form of the member's photographs, which its representatives use too."""

@@ -146,7 +146,9 @@ WAITING = [
         describe=lambda row: gettext("A founder without a voter cannot vote"),
         icon="vote",
         button=pgettext_lazy("to do", "Appoint"),
-        button_page=MEMBER_FORM,
+        whole_list="admin:members_member_voters",
+        step=pgettext_lazy("to do", "Appoint"),
+        is_done_together=True,
     ),
     Source(
         name="addresses-bad",

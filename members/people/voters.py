@@ -14,8 +14,8 @@ from django.utils.html import format_html, format_html_join
 from django.utils.translation import gettext
 
 from cluster_portal.base.database import lock_table
-from members import emails
 from members.models import Member, Representative, User, VoterEvent, VoterNotice
+from members.people.voter_emails import email_voters_changed
 
 # The `votes_from` of a voter who has no waiting period.
 AT_ONCE = datetime(1970, 1, 1, tzinfo=UTC)
@@ -25,18 +25,18 @@ AT_ONCE = datetime(1970, 1, 1, tzinfo=UTC)
 def notify_of_voter_changes() -> int:
     """Queue emails about founders' voters who were appointed or removed and have not been reported yet.
 
-    The changes are read from the history, so it does not matter how they were made. Changes to one founder in one
+    The changes are read from the history, so it does not matter how they were made. The changes of one
     transaction are reported together. Return the number of such groups.
     """
     # The lock stops two concurrent workers from reporting the same change.
     lock_table(VoterNotice)
     events = VoterEvent.objects.filter(notice=None).select_related("member", "user", "pgh_context").order_by("pgh_id")
     # All history rows of one transaction have the same timestamp.
-    occasions: dict[tuple[Member, datetime], list[VoterEvent]] = {}
+    occasions: dict[datetime, dict[Member, list[VoterEvent]]] = {}
     for event in events:
-        occasions.setdefault((event.member, event.pgh_created_at), []).append(event)
-    for (founder, _moment), changes in occasions.items():
-        emails.email_voters_changed(founder, changes)
+        occasions.setdefault(event.pgh_created_at, {}).setdefault(event.member, []).append(event)
+    for changes in occasions.values():
+        email_voters_changed(changes)
     VoterNotice.objects.bulk_create(VoterNotice(event=event) for event in events)
     return len(occasions)
 

@@ -10,11 +10,12 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import emails
 from applications.desk.steps.base import ApplicationStep, textarea_field
+from applications.desk.waiting_voters import describe_waiting_voters, vote_link_recipients
 from applications.models import Ballot, DecisionRule, Status
 from applications.workflow import balloting
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import deduplicate_recipients
-from members.models import Member
+from members.models import Member, User
 
 
 def _describe_founders_without_voter(founders: list[Member]) -> list[str]:
@@ -50,11 +51,19 @@ class OpenVoting(ApplicationStep):
             [
                 _("These founders may vote: %(founders)s.") % {"founders": ", ".join(map(str, founders))},
                 *_describe_founders_without_voter(founders),
+                *describe_waiting_voters(founders),
                 *rule.in_words(len(founders)),
                 _("Voting ends on %(day)s.") % {"day": formats.date_format(closes, "DATE_FORMAT")},
             ],
-            emails.voter_recipients(founders),
+            vote_link_recipients(founders),
         )
+
+    def take(self, by: User) -> str:
+        """Open the vote. The message says that the founders are being notified only if any of them is."""
+        message = super().take(by)
+        if vote_link_recipients(Member.objects.founders()):
+            return str(message)
+        return gettext("The vote is open, but no voter can vote yet.")
 
 
 class RemindVoters(ApplicationStep):
@@ -73,9 +82,10 @@ class RemindVoters(ApplicationStep):
             [
                 _("These founders have not voted: %(founders)s.") % {"founders": ", ".join(map(str, missing))},
                 *_describe_founders_without_voter(missing),
+                *describe_waiting_voters(missing),
                 _("Each of their voters gets a link that opens the ballot without a password."),
             ],
-            emails.voter_recipients(missing),
+            vote_link_recipients(missing),
         )
 
 
@@ -106,7 +116,7 @@ class ExtendVoting(ApplicationStep):
                 % {"day": formats.date_format(start, "DATE_FORMAT")},
                 _("Votes already cast stay and may be changed."),
             ],
-            emails.voter_recipients(ballot.voting),
+            vote_link_recipients(ballot.voting),
         )
 
 
@@ -162,5 +172,5 @@ class ReopenVoting(ExtendVoting):
                 _("Recusals stay."),
                 _("Emails about the reversed decision that have not been sent yet are discarded."),
             ],
-            emails.voter_recipients(self.record.ballot.voting),
+            vote_link_recipients(self.record.ballot.voting),
         )

@@ -13,6 +13,7 @@ from cluster_portal.desk.steps import StepRefused
 from members import emails
 from members.models import Departure, Member, MembershipStep, User
 from members.people import access
+from members.people.voter_emails import email_founder_status_changed
 
 if TYPE_CHECKING:
     from members.desk.steps.base import MemberStep
@@ -69,7 +70,7 @@ def apply_membership_step(
                 departure.decide(Departure.Outcome.ACCEPTED, by)
                 departure.save()
             if kind in MembershipStep.OF_STATUS and locked.is_founder:
-                emails.email_founder_status_changed(locked, by)
+                email_founder_status_changed(locked, by)
         if tells:
             emails.email_membership_changed(step)
 

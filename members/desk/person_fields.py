@@ -1,0 +1,31 @@
+"""The optional form fields with which the desk's steps ask for a person."""
+
+from django import forms
+from django.utils.functional import Promise
+from django.utils.translation import gettext_lazy as _
+
+from members.models import Member
+
+
+def name_field() -> forms.Field:
+    """Return a field for the person's whole name."""
+    return _field_like("contact_name", _("First and last name"))
+
+
+def email_field() -> forms.Field:
+    """Return a field for the person's email address."""
+    field = _field_like("contact_email", _("Email address"))
+    field.error_messages["invalid"] = _("Enter an email address, for example, vardas@example.org.")
+    return field
+
+
+def phone_field() -> forms.Field:
+    """Return a field for the person's phone number."""
+    return _field_like("contact_phone", _("Phone (optional)"))
+
+
+def _field_like(name: str, label: str | Promise) -> forms.Field:
+    field = forms.fields_for_model(Member, [name], labels={name: label}, help_texts={name: ""})[name]
+    # The browser would offer the details of the user who is typing.
+    field.widget.attrs["autocomplete"] = "off"
+    return field

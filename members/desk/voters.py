@@ -1,0 +1,129 @@
+"""The step that appoints a voter for every founder that has none."""
+
+from typing import Any
+
+from django import forms
+from django.core.exceptions import ValidationError
+from django.urls import reverse
+from django.utils.formats import date_format
+from django.utils.timezone import localtime
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.desk.permissions import Account
+from cluster_portal.desk.steps import Preview, Step
+from members.desk.person_fields import email_field, name_field
+from members.models import Member, MemberInvitation, Representative, User
+from members.people.entered import EnteredPerson
+from members.people.own_access import alerting_on_self_granted_access
+from members.people.represented import was_removed
+from members.people.voters import notify_of_voter_changes
+
+VOTER = Representative.Role.VOTER
+
+
+class AppointVoters(Step):
+    """The form has a name and an email address for each such founder. The caller must lock members and roles."""
+
+    title = _("Appoint the founders’ voters")
+    button = _("Appoint the voters")
+    template = "admin/members/member/voters.html"
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Add each founder's fields, filled in with its contact person if that person can vote for it."""
+        self.founders = list(Member.objects.founders().lacking("voter"))
+        self.chosen: dict[Member, EnteredPerson] = {}
+        super().__init__(*args, **kwargs)
+        for founder in self.founders:
+            name = self.fields[f"name_{founder.pk}"] = name_field()
+            email = self.fields[f"email_{founder.pk}"] = email_field()
+            try:
+                contact = self._contact_as_voter(founder)
+            except ValidationError as refusal:
+                email.help_text = refusal.messages[0]
+            else:
+                name.initial = contact.name
+                email.initial = contact.email
+        self.prompt_fields()
+
+    def _contact_as_voter(self, founder: Member) -> EnteredPerson:
+        """Return the founder's contact person, or raise ValidationError with the reason for not proposing them."""
+        address = founder.contact_email.lower()
+        if not address or was_removed(address, founder):
+            raise ValidationError(gettext("This founder has no contact address to propose."))
+        contact = EnteredPerson.find(address, founder.contact_name)
+        contact.validate_as_voter(founder)
+        if any(other != founder and other.contact_email.lower() == address for other in self.founders):
+            message = gettext("%(person)s is the contact person of several founders, but can vote for only one.")
+            raise ValidationError(message % {"person": contact})
+        return contact
+
+    def adapt_to(self, user: Account) -> None:
+        """Tell the user how to vote for the coordinator, if it has no contact person."""
+        for founder in self.founders:
+            if founder.is_coordinator and not founder.contact_email:
+                hint = gettext("To vote for it yourself, enter %(email)s.") % {"email": user.get_username()}
+                self.fields[f"email_{founder.pk}"].help_text = hint
+
+    def state(self) -> str:
+        """Return the founders that have no voter."""
+        return " ".join(str(founder.pk) for founder in self.founders)
+
+    def clean(self) -> dict[str, Any]:
+        """Collect the voters in `chosen`. A founder whose address is left empty gets none."""
+        cleaned = super().clean()
+        for founder in self.founders:
+            if address := cleaned.get(f"email_{founder.pk}"):
+                try:
+                    self._choose(founder, EnteredPerson.find(address, cleaned.get(f"name_{founder.pk}", "")))
+                except ValidationError as refusal:
+                    self.add_error(f"email_{founder.pk}", refusal)
+        if not (self.chosen or self.errors):
+            raise ValidationError(gettext("Enter the email address of at least one voter."))
+        return cleaned
+
+    def _choose(self, founder: Member, person: EnteredPerson) -> None:
+        person.validate_as_voter(founder)
+        if person.email in [other.email for other in self.chosen.values()]:
+            raise ValidationError(gettext("A person votes for one founder only, and once."))
+        self.chosen[founder] = person
+
+    def preview(self) -> Preview:
+        """Say when the voters can vote, and who is told."""
+        return Preview(
+            [
+                _("Each person below becomes a voter, and gets an account if they have none."),
+                _(
+                    "They can vote 24 hours from now, so that a mistake can be noticed. If you open a vote sooner,"
+                    " they get its link when that time is up."
+                ),
+                _("All voters and these founders’ representatives get one email each about the appointments."),
+            ]
+        )
+
+    def take(self, by: User) -> str:
+        """Appoint the voters, announce them, and say from when they can vote and which founders still have none."""
+        with alerting_on_self_granted_access(by):
+            for founder, person in self.chosen.items():
+                MemberInvitation(organisation=founder, role=VOTER).take_in(person.get_or_create_account())
+        notify_of_voter_changes()
+        newest = Representative.objects.filter(role=VOTER).latest("pk")
+        moment = date_format(localtime(newest.votes_from), "DATETIME_FORMAT")
+        message = gettext("The voters are appointed, and can vote from %(moment)s.") % {"moment": moment}
+        if remaining := [founder.name for founder in self.founders if founder not in self.chosen]:
+            message += " " + gettext("Still without a voter: %(founders)s.") % {"founders": ", ".join(remaining)}
+        return message
+
+    def back_url(self) -> str:
+        """Return the URL of the desk's start page."""
+        return reverse("admin:index")
+
+    @property
+    def rows(self) -> list[tuple[Member, forms.BoundField, forms.BoundField]]:
+        """Each founder with its two fields."""
+        return [(founder, self[f"name_{founder.pk}"], self[f"email_{founder.pk}"]) for founder in self.founders]
+
+    def extra_context(self) -> dict[str, Any]:
+        """Add the voters who are appointed already."""
+        voters = Representative.objects.filter(role=VOTER, member__in=Member.objects.founders(), user__is_active=True)
+        return {"voters": voters.select_related("member", "user").order_by("member", "pk")}
