@@ -23,6 +23,7 @@ from members.models import (
     ErasureRequest,
     Invitation,
     Member,
+    MemberInvitation,
     MembershipStep,
     Organisation,
     RecordChange,
@@ -237,8 +238,12 @@ def invitation_outbox_key(invitation: Invitation) -> str:
 def email_invitation(invitation: Invitation, person: User | None, token: str) -> None:
     """Email the link for accepting an invitation. `person` is the invitee's account, if they have one.
 
-    The email is in the language of that account, or else in the inviter's current language.
+    The email is in the language of that account, or else in the inviter's current language. A contact person gets
+    the email that introduces the portal.
     """
+    if isinstance(invitation, MemberInvitation) and invitation.is_to_contact:
+        email_contact_invitation(invitation, contact_as_recipient(invitation.email, person), token)
+        return
     queue_mails(
         # The key includes the time, because an invitation may be sent again.
         key=f"{invitation_outbox_key(invitation)}:{invitation.invited_at.isoformat()}",
@@ -248,6 +253,37 @@ def email_invitation(invitation: Invitation, person: User | None, token: str) ->
         topic=organisation_topic(invitation.organisation),
         series=invitation_outbox_key(invitation),
         confidential=True,
+    )
+
+
+def contact_as_recipient(address: str, account: User | None) -> Recipient:
+    """Return a contact person as a recipient, in the language of their account or else in that of the portal."""
+    return Recipient(address, account.language if account else settings.LANGUAGE_CODE)
+
+
+def email_contact_invitation(
+    invitation: MemberInvitation,
+    to: Recipient,
+    token: str,
+    *,
+    message: str = "",
+    year: int | None = None,
+    put: Callable[..., None] = queue_mails,
+) -> None:
+    """Email a contact person what the portal is, the sender's own `message`, and the link of the invitation.
+
+    With a `year`, the email asks for that year's figures instead. Pass a `MailPreview` as `put` to only render it.
+    """
+    put(
+        key=f"{invitation_outbox_key(invitation)}:{invitation.invited_at.isoformat()}:{year or ''}",
+        recipients=[to],
+        template="members/emails/figures_invitation" if year else "members/emails/contact_invitation",
+        context={"invitation": invitation, "page": ("invitation", token), "message": message, "year": year},
+        topic=organisation_topic(invitation.organisation),
+        series=invitation_outbox_key(invitation),
+        kind="invitation",
+        confidential=True,
+        reply_to=invitation.invited_by.email,
     )
 
 

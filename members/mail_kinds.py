@@ -28,7 +28,7 @@ from cluster_portal.mail.topics import Topics
 from members.accounts.log_ins import describe_user_agent
 from members.accounts.lost_factor import LINK_SECONDS
 from members.directory.message_form import CODE_SECONDS
-from members.models import Invitation, Mailing, Member, Representative, User, VoterEvent
+from members.models import Invitation, Mailing, Member, MemberInvitation, Representative, User, VoterEvent
 
 # An email shows at most this many characters of an old or new field value.
 MAX_VALUE_LENGTH = 600
@@ -203,11 +203,11 @@ CONFIRM_DATA = main_link_placeholder(_("link: the page that confirms the data"),
 SUBJECT = text_placeholder("subject", _("the subject that was written"), _("Meeting in May"), "mailing")
 TEXT = text_placeholder("text", _("the text that was written"), _("We meet on 14 May."), "text", required=True)
 
-# The emails about applications use these two groups as well.
+# The emails about applications use INVITATION and PEOPLE_CHANGED as well.
 INVITATION = (
     main_link_placeholder(_("link: the invitation"), _page_url_from_context),
     text_placeholder("organisation", _("the organisation’s name"), _("Example"), "invitation.organisation"),
-    text_placeholder("person", _("who invites"), _("A representative"), "invitation.invited_by"),
+    text_placeholder("person", _("who invites"), _("A representative"), "invitation.inviter"),
     text_placeholder(
         "abilities",
         _("what the person will do"),
@@ -215,6 +215,10 @@ INVITATION = (
         "invitation.abilities",
     ),
     text_placeholder("until", _("until when it is valid"), _LATER_MOMENT, "invitation.expires_at"),
+)
+CONTACT_INVITATION = (
+    *INVITATION,
+    Placeholder("cluster", _("the cluster’s name"), _("Example"), lambda context: identity().name),
 )
 PEOPLE_CHANGED = (
     main_link_placeholder(_("link: who has access"), _page_url_from_context),
@@ -466,6 +470,14 @@ KINDS = [
         *INVITATION,
         reason=GAVE_ADDRESS,
         valid_for=Invitation.VALID,
+    ),
+    define_email_kind(
+        "members/emails/contact_invitation",
+        _("To a member’s contact person: an invitation to the portal"),
+        *CONTACT_INVITATION,
+        text_placeholder("message", _("the text that was written"), _("We meet on 14 May."), "message", required=True),
+        reason=GAVE_ADDRESS,
+        valid_for=MemberInvitation.VALID_FOR_CONTACT,
     ),
     define_email_kind(
         "members/emails/people_changed",

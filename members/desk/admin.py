@@ -10,7 +10,7 @@ from django.db import models
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.urls import URLPattern, path, reverse
-from django.utils.translation import gettext, ngettext
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
@@ -19,6 +19,7 @@ from cluster_portal.identity.current import identity
 from members.desk import merging
 from members.desk.adding import EntryForm
 from members.desk.certificates import CertificateSteps
+from members.desk.inviting import InviteContacts, describe_sent_invitations
 from members.desk.member_list import MemberList
 from members.desk.mistakes import EnteredByMistake
 from members.desk.overview import member_overview
@@ -37,7 +38,6 @@ from members.people.access_list import describe_losses_by_holder, everybody_with
 from members.people.contact_persons import (
     invitations_to_former_contacts,
     invite_contacts,
-    uninvited_members_without_owner,
 )
 from members.people.invitation_views import revoke_or_resend_invitation
 from members.people.own_access import alerting_on_self_granted_access
@@ -167,6 +167,7 @@ class MemberAdmin(MemberList, CertificateSteps):
         wrap = self.admin_site.admin_view
         return [
             path("invite/", wrap(self.invite_contact_persons_view), name="members_member_invite"),
+            path("<int:pk>/invite/", wrap(self.invite_contact_persons_view), name="members_member_invite_contact"),
             path(
                 "invitation/<int:pk>/revoke/", wrap(self.revoke_or_resend_invitation_view), name="members_member_revoke"
             ),
@@ -185,20 +186,26 @@ class MemberAdmin(MemberList, CertificateSteps):
             *super().get_urls(),
         ]
 
-    def invite_contact_persons_view(self, request: HttpRequest) -> HttpResponse:
-        """On POST, email invitations to the contact persons of members that have no main representative.
-
-        The POST parameter `member` limits this to one member. Then redirect to that member's page or to the member
-        list. A GET, which can follow a log-in, only redirects.
-        """
-        member_pk = parse_pk(Member, request.POST.get("member", ""))
+    def invite_contact_persons_view(self, request: HttpRequest, pk: int | None = None) -> HttpResponse:
+        """Show or take the step that invites the contact persons of all members, or of the one with this key."""
         if request.method == "POST":
-            members = uninvited_members_without_owner()
-            if member_pk:
-                members = members.filter(pk=member_pk)
-            count = invite_contacts(members, logged_in_user_or_403(request))
-            message = ngettext("%(count)d invitation is being sent.", "%(count)d invitations are being sent.", count)
-            messages.success(request, message % {"count": count})
+            self.lock(None)
+            if pk is None and not request.POST.keys() & InviteContacts.base_fields.keys():
+                return self._invite_without_preview(request)
+        members = Member.objects.filter(is_example=False)
+        if pk is not None:
+            members = Member.objects.filter(pk=self.get_editable_or_404(request, pk).pk)
+        sender = logged_in_user_or_403(request)
+        step = InviteContacts(submitted_data(request), members, sender, again="again" in request.GET)
+        return self.run_step(request, step)
+
+    def _invite_without_preview(self, request: HttpRequest) -> HttpResponse:
+        """Answer the released form, which invites all contact persons, or that of the member in its field `member`."""
+        member_pk = parse_pk(Member, request.POST.get("member", ""))
+        members = Member.objects.all()
+        if member_pk:
+            members = members.filter(pk=member_pk)
+        messages.success(request, describe_sent_invitations(invite_contacts(members, logged_in_user_or_403(request))))
         if member_pk:
             return redirect("admin:members_member_overview", member_pk)
         return redirect("admin:members_member_changelist")

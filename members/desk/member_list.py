@@ -44,7 +44,7 @@ from members.fees.permissions import may_open_fees
 from members.import_export.downloads import DownloadForm, describe_active_filters
 from members.mailings import create_draft_mailing
 from members.models import Member, Transfer
-from members.people.contact_persons import bulk_invitation_context, uninvited_members_without_owner
+from members.people.contact_persons import has_contacts_to_invite
 from members.permissions import logged_in_user_or_403
 
 
@@ -198,15 +198,8 @@ class MemberList(AdminWithOverview[Member]):
         return queryset.filter(pk__in=corrected_matches), False
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
-        """Show the admin's member list, and add context for inviting contact persons.
-
-        The context covers members that have no main representative and no open invitation. `with_address` has the next
-        batch whose contact person can be invited, and `without_address` has those whose contact person cannot.
-        """
-        context = {}
-        # Usually nobody is left to invite, and asking only that is much quicker than building the two queries.
-        if request.GET.get("lacks") == "owner" or uninvited_members_without_owner().exclude(contact_email="").exists():
-            context = bulk_invitation_context()
+        """Show the admin's member list, with a link to the invitation while contact persons have not joined."""
+        context = {"has_contacts_to_invite": has_contacts_to_invite()}
         return super().changelist_view(request, {**context, **(extra_context or {})})
 
     @method_decorator(respond_503_when_busy)

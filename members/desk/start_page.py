@@ -183,11 +183,12 @@ WAITING = [
         page=MEMBER_PAGE,
         row_title=_("Invite a main representative for %(name)s"),
         hint=_("Nobody keeps the member’s page up to date"),
-        whole_list=f"{MEMBER_LIST}?status__exact=active&lacks=owner",
+        whole_list="admin:members_member_invite",
         step=pgettext_lazy("to do", "Invite"),
         icon="user-plus",
         urgency=Urgency.HOUSEKEEPING,
         button=pgettext_lazy("to do", "Invite"),
+        button_page="admin:members_member_invite_contact",
     ),
     Source(
         name="members-unconfirmed",

@@ -27,7 +27,7 @@ from members.import_export.column_titles import match_titles_to_fields
 from members.import_export.importing import Importer, RowEffect
 from members.import_export.reading import TOO_LONG, MemberTable, read_table
 from members.models import Member, Tag, Transfer, Upload
-from members.people.contact_persons import bulk_invitation_context, invitations_to_former_contacts
+from members.people.contact_persons import has_contacts_to_invite, invitations_to_former_contacts
 from members.people.invitations import revoke_invitation
 from members.people.own_access import alerting_on_self_granted_access
 from members.permissions import logged_in_user_or_403
@@ -239,7 +239,7 @@ def upload_context(upload: Upload) -> dict[str, Any]:
         "seen": upload.changed_at.isoformat(),
         "left_out": [title for title, column in columns if title and not column],
         "private": [title or _member_field_label(column) for title, column in columns if column in PRIVATE_COLUMNS],
-        **bulk_invitation_context(),
+        "has_contacts_to_invite": has_contacts_to_invite(),
         "nameless": tags_without_english,
     }
 

@@ -12,7 +12,7 @@ from django.db.models import CheckConstraint, Exists, OuterRef, Q, UniqueConstra
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, pgettext
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.cleaning import AddressField, LineField, LongTextField
@@ -143,6 +143,11 @@ class Invitation(Access):
     def heading(self) -> str:
         """Return the heading of the page on which the invitation is accepted. Subclasses implement this."""
         raise NotImplementedError
+
+    @property
+    def inviter(self) -> str:
+        """Return how the invited person is told who invites them, as the subject of a sentence."""
+        return str(self.invited_by)
 
     @property
     def expires_at(self) -> datetime:
@@ -327,6 +332,12 @@ class ForMember(Access):
 
 
 class MemberInvitation(ForMember, Invitation):
+    # A contact person does not expect the invitation, and may be on holiday.
+    VALID_FOR_CONTACT = timedelta(days=30)
+
+    # Whether the desk sent it to the member's contact person, in an email that introduces the portal.
+    is_to_contact = models.BooleanField(default=False, db_default=False, editable=False)
+
     class Meta(Invitation.Meta):
         verbose_name = gettext_lazy("invitation")
         verbose_name_plural = gettext_lazy("invitations")
@@ -335,6 +346,37 @@ class MemberInvitation(ForMember, Invitation):
     def heading(self) -> str:
         """Return the heading of the invitation's page."""
         return _("Invitation to act for “%(organisation)s”") % {"organisation": self.organisation}
+
+    @property
+    def inviter(self) -> str:
+        """Return who invites. A contact person may not know the sender, and is never given just an email address."""
+        if not self.is_to_contact:
+            return super().inviter
+        if name := self.invited_by.get_full_name():
+            return _("On behalf of the cluster’s coordinator, %(name)s") % {"name": name}
+        return pgettext("who invites", "The cluster’s coordinator")
+
+    @property
+    def expires_at(self) -> datetime:
+        """Return the time at which the invitation expires, which is later for a contact person."""
+        if self.is_to_contact:
+            return self.invited_at + self.VALID_FOR_CONTACT
+        return super().expires_at
+
+    @property
+    def year_of_asked_figures(self) -> int | None:
+        """Return the year whose figures the invited contact person is asked for, unless they have been given."""
+        if not self.is_to_contact:
+            return None
+        asked = self.organisation.yearly_figures.filter(asked_at__isnull=False, answered_at=None)
+        return asked.order_by("-asked_at").values_list("year", flat=True).first()
+
+    @property
+    def welcome_url(self) -> str:
+        """Return the URL path of the form for the figures that are asked for, or else of the members' start page."""
+        if year := self.year_of_asked_figures:
+            return reverse("organisation-figures", args=[self.organisation.slug], query={"year": year})
+        return super().welcome_url
 
     def take_in(self, person: User) -> None:
         """Give the person the role that the invitation offers.

@@ -1,26 +1,81 @@
-"""Bulk invitations to the contact persons of members that have no main representative."""
+"""Invitations to the contact persons of members that have no main representative."""
 
-from contextlib import suppress
+from collections.abc import Iterable
+from dataclasses import dataclass, field, replace
+from hashlib import sha256
 
-from django.core.exceptions import ValidationError
+from allauth.account.models import EmailAddress
+from django.core.exceptions import PermissionDenied
 from django.db import transaction
-from django.db.models import Exists, OuterRef, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet, TextChoices
 from django.utils import timezone
+from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.desk.permissions import DeskArea, staff_with_access
+from cluster_portal.base.text.cleaning import canonical_email_address
+from cluster_portal.desk.permissions import DeskArea, keeps_rights, staff_with_access, works_on
+from cluster_portal.mail.models import BadAddress
+from cluster_portal.mail.outbox import (
+    Letter,
+    MailPreview,
+    Recipient,
+    deactivated_account_addresses,
+    deduplicate_recipients,
+)
+from members.emails import contact_as_recipient, email_contact_invitation
 from members.models import Member, MemberInvitation, MemberRole, Representative, User
-from members.people.invitations import save_and_send_invitation
+from members.people.invitations import make_invitation_token
 from members.people.represented import removed_or_closed_account_q
 
-INVITATIONS_PER_REQUEST = 100  # The most invitations that one request sends, so that the response does not take long.
+
+class Obstacle(TextChoices):
+    """Why a member's contact person is not invited. Each label introduces a list of members."""
+
+    NO_ADDRESS = "no address", _("No main representative and no contact email. Enter one in the member’s record:")
+    HAS_LEFT = "has left", _("The contact person was removed, or their account is closed. Enter another:")
+    BAD_ADDRESS = "bad address", _("Emails to the contact person do not arrive. Correct the address:")
+    OTHER_INVITATION = "other invitation", _("Another invitation is waiting. Revoke it, or wait until it is accepted:")
+    EXAMPLE = "example", _("The contact persons of example members are not invited:")
+
+
+@dataclass(frozen=True)
+class Contact:
+    """A contact person who can be invited for one member."""
+
+    member: Member
+    recipient: Recipient
+    # This is their unanswered invitation as main representative, which may no longer be valid.
+    earlier: MemberInvitation | None
+    has_valid_invitation: bool
+
+    @property
+    def was_invited_today(self) -> bool:
+        """Whether an invitation that can still be accepted was sent today."""
+        if self.earlier is None or not self.has_valid_invitation:
+            return False
+        return timezone.localdate(self.earlier.invited_at) == timezone.localdate()
+
+
+@dataclass
+class Contacts:
+    """Members without a main representative, sorted by whether their contact person can be invited."""
+
+    invitable: list[Contact] = field(default_factory=list)
+    left_out: dict[Obstacle, list[Member]] = field(default_factory=dict)
+
+    @property
+    def unreachable_groups(self) -> list[tuple[str, list[Member]]]:
+        """Return each group that is left out, after a sentence that says why and what to do."""
+        return [(str(obstacle.label), self.left_out[obstacle]) for obstacle in Obstacle if obstacle in self.left_out]
 
 
 def open_invitations() -> QuerySet[MemberInvitation]:
     """Return the invitations that staff have sent and that are not accepted, revoked or expired."""
+    now = timezone.now()
     return MemberInvitation.objects.filter(
+        Q(invited_at__gt=now - MemberInvitation.VALID)
+        | Q(invited_at__gt=now - MemberInvitation.VALID_FOR_CONTACT, is_to_contact=True),
         invited_by__in=staff_with_access(DeskArea.MEMBERS).order_by(),
-        invited_at__gt=timezone.now() - MemberInvitation.VALID,
         accepted_at=None,
         revoked_at=None,
     )
@@ -58,33 +113,121 @@ def with_invitable_contact(members: QuerySet[Member]) -> QuerySet[Member]:
     return members.exclude(contact_email="").filter(~removed_or_closed_account_q("contact_email"))
 
 
-def bulk_invitation_context() -> dict[str, QuerySet[Member]]:
-    """Return the template context of the page that invites members' contact persons in bulk.
+def has_contacts_to_invite() -> bool:
+    """Return whether a member with a contact email lacks a main representative, even if an invitation is waiting."""
+    return Member.objects.public().filter(is_example=False).exclude(contact_email="").lacking("owner").exists()
 
-    It covers the members that have no main representative and no pending invitation to their contact person.
-    `with_address` has up to INVITATIONS_PER_REQUEST of them whose contact email address can be invited.
-    `without_address` has those that lack a usable contact address.
-    """
-    members = uninvited_members_without_owner()
-    with_address = with_invitable_contact(members)
-    without_address = members.exclude(pk__in=with_address.values("pk"))
-    return {"with_address": with_address[:INVITATIONS_PER_REQUEST], "without_address": without_address}
+
+def classify_contacts(members: QuerySet[Member]) -> Contacts:
+    """Sort those of the members that are active and have no main representative, in a fixed number of queries."""
+    members = Member.objects.public().lacking("owner").filter(pk__in=members.values("pk"))
+    usable_pks = set(with_invitable_contact(members).values_list("pk", flat=True))
+    closed_addresses = deactivated_account_addresses()
+    bad_addresses = set(BadAddress.objects.values_list("address", flat=True))
+    accounts = _accounts_by_address([address.lower() for address in members.values_list("contact_email", flat=True)])
+    unanswered = MemberInvitation.objects.filter(role=MemberRole.OWNER, accepted_at=None, revoked_at=None)
+    earlier_invitations = {(one.organisation_id, one.email.lower()): one for one in unanswered}
+    valid_invitations: dict[int, list[MemberInvitation]] = {}
+    for invitation in open_invitations():
+        valid_invitations.setdefault(invitation.organisation_id, []).append(invitation)
+
+    found = Contacts()
+    for member in members.only("name", "slug", "contact_name", "contact_email", "is_example"):
+        address = member.contact_email.lower()
+        earlier = earlier_invitations.get((member.pk, address))
+        valid = valid_invitations.get(member.pk, [])
+        if member.is_example:
+            obstacle = Obstacle.EXAMPLE
+        elif not address:
+            obstacle = Obstacle.NO_ADDRESS
+        elif member.pk not in usable_pks or address in closed_addresses:
+            obstacle = Obstacle.HAS_LEFT
+        elif address in bad_addresses:
+            obstacle = Obstacle.BAD_ADDRESS
+        elif valid and earlier not in valid:
+            # The staff's other invitations would end as soon as the member had a main representative.
+            obstacle = Obstacle.OTHER_INVITATION
+        else:
+            recipient = contact_as_recipient(member.contact_email, accounts.get(address))
+            found.invitable.append(Contact(member, recipient, earlier, has_valid_invitation=earlier in valid))
+            continue
+        found.left_out.setdefault(obstacle, []).append(member)
+    return found
+
+
+def _accounts_by_address(addresses: list[str]) -> dict[str, User]:
+    """Return the account of each of these lower-case addresses that is a primary or a verified one."""
+    verified = EmailAddress.objects.filter(email__in=addresses, verified=True).select_related("user")
+    return {one.email: one.user for one in verified} | User.objects.in_bulk(addresses, field_name="email")
 
 
 @transaction.atomic
 def invite_contacts(members: QuerySet[Member], by: User) -> int:
-    """Invite the contact persons of up to INVITATIONS_PER_REQUEST members as main representatives, and return how many.
-
-    Members without a usable contact address are skipped, and so are invitations that fail validation. Raises
-    PermissionDenied if `by` may not invite.
-    """
+    """Invite those contact persons of the members who can be invited and have no valid invitation. Return how many."""
     lock_table(Representative)
-    count = 0
-    for member in with_invitable_contact(members)[:INVITATIONS_PER_REQUEST]:
-        # Skip a refused invitation, for example if the mailbox was already invited under another spelling.
-        with suppress(ValidationError):
-            save_and_send_invitation(
-                MemberInvitation(organisation=member, email=member.contact_email, role=MemberRole.OWNER), by
+    contacts = [contact for contact in classify_contacts(members).invitable if not contact.has_valid_invitation]
+    send_invitations(contacts, by)
+    return len(contacts)
+
+
+def send_invitations(contacts: Iterable[Contact], by: User, *, message: str = "", year: int | None = None) -> None:
+    """Invite the contact persons as main representatives, with the sender's `message` or a request for figures.
+
+    An unanswered invitation is renewed, so the link in its earlier email works too. The caller must have locked the
+    roles table before it classified the contacts. Raises PermissionDenied if `by` does not work on members.
+    """
+    if not (works_on(by, DeskArea.MEMBERS) and keeps_rights(by)):
+        raise PermissionDenied
+    for contact in contacts:
+        invitation = _build_invitation(contact, by)
+        if contact.earlier:
+            invitation.pk = contact.earlier.pk
+        else:
+            # A mailbox has only one unanswered invitation, and any that it has now can no longer be accepted.
+            dead = contact.member.memberinvitations.filter(
+                mailbox=invitation.mailbox, accepted_at=None, revoked_at=None
             )
-            count += 1
-    return count
+            dead.update(revoked_at=invitation.invited_at, revoked_by=by)
+        invitation.save()
+        token = make_invitation_token(invitation)
+        email_contact_invitation(invitation, contact.recipient, token, message=message, year=year)
+
+
+def describe_invitation_terms(by: User) -> str:
+    """Tell the sender how long the invitations last, and that they give away the sender's address for replies."""
+    values = {"days": MemberInvitation.VALID_FOR_CONTACT.days, "address": by.email}
+    return _("An invitation is valid for %(days)d days. Replies go to %(address)s.") % values
+
+
+def render_example_invitations(
+    contacts: Iterable[Contact], by: User, *, message: str = "", year: int | None = None
+) -> list[Letter]:
+    """Return one example in each language of what `send_invitations` sends, addressed to all who get one like it."""
+    groups: dict[str, list[Contact]] = {}
+    for contact in contacts:
+        groups.setdefault(contact.recipient.language, []).append(contact)
+    letters = []
+    for group in groups.values():
+        example = MailPreview()
+        invitation = _build_invitation(group[0], by)
+        email_contact_invitation(invitation, group[0].recipient, "xxxxxxxx", message=message, year=year, put=example)
+        everybody = deduplicate_recipients(contact.recipient for contact in group)
+        letters += [replace(letter, recipients=everybody) for letter in example.letters]
+    return letters
+
+
+def _build_invitation(contact: Contact, by: User) -> MemberInvitation:
+    return MemberInvitation(
+        organisation=contact.member,
+        email=contact.recipient.email,
+        mailbox=canonical_email_address(contact.recipient.email),
+        role=MemberRole.OWNER,
+        invited_by=by,
+        is_to_contact=True,
+    )
+
+
+def fingerprint_contacts(contacts: Iterable[Contact]) -> str:
+    """Return a checksum of who is invited for which member, so that nobody is invited whom a preview did not name."""
+    pairs = sorted((contact.member.pk, contact.recipient.email) for contact in contacts)
+    return sha256(repr(pairs).encode()).hexdigest()

@@ -172,7 +172,7 @@ def describe_why_invalid(invitation: Invitation) -> str:
             % inviter
         )
     if not invitation.is_waiting:
-        return _("It was valid for seven days. Ask %(person)s to invite you again.") % inviter
+        return _("It has expired. Ask %(person)s to invite you again.") % inviter
     if not _may_invite(invitation, invitation.invited_by):
         return (
             _(

@@ -103,9 +103,10 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     hand.press("button", "Importuoti viską")
     expect(desk.get_by_role("heading", name="Nariai importuoti")).to_be_visible()
     before = hand.presses  # Invite the imported members' contact people.
-    hand.press("button", "Pakviesti 100 kontaktinių asmenų")
-    hand.said("100 kvietimų siunčiama.")
-    assert hand.presses == before + 1
+    hand.press("link", "Pakviesti kontaktinius asmenis")
+    hand.press("button", "Siųsti kvietimus")
+    hand.said("200 kvietimų siunčiama.")
+    assert hand.presses == before + 2
 
     hand.begin()  # Add a member that the general meeting has admitted.
     hand.press("link", "Nariai")

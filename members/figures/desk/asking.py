@@ -19,6 +19,14 @@ from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, deduplica
 from members.emails import organisation_topic, users_as_recipients
 from members.figures.years import figures_by_member, table_url
 from members.models import Member, Representative, User, YearlyFigures
+from members.people.contact_persons import (
+    Contacts,
+    classify_contacts,
+    describe_invitation_terms,
+    fingerprint_contacts,
+    render_example_invitations,
+    send_invitations,
+)
 
 
 @dataclass
@@ -28,20 +36,20 @@ class MissingFigures:
     to_email: list[tuple[YearlyFigures, list[Recipient]]] = field(default_factory=list)
     emailed_today: list[YearlyFigures] = field(default_factory=list)
     without_representative: list[YearlyFigures] = field(default_factory=list)
+    # These are the contact persons of the members in `without_representative`.
+    contacts: Contacts = field(default_factory=Contacts)
     refusing_emails: list[YearlyFigures] = field(default_factory=list)
     not_active: list[YearlyFigures] = field(default_factory=list)
 
     @property
-    def unreachable_groups(self) -> list[tuple[str, list[YearlyFigures]]]:
+    def reached_count(self) -> int:
+        """Return how many members are emailed, through their main representatives or their contact person."""
+        return len(self.to_email) + len(self.contacts.invitable)
+
+    @property
+    def unreachable_groups(self) -> list[tuple[str, list[Member]]]:
         """Return each group that cannot be emailed, after a sentence that says why and what to do."""
         groups = [
-            (
-                _(
-                    "No main representative. Invite one on the member’s page and ask again, or type its figures"
-                    " yourself:"
-                ),
-                self.without_representative,
-            ),
             (
                 _("Emails to the main representative do not arrive. Correct the address, or ask by phone:"),
                 self.refusing_emails,
@@ -51,7 +59,8 @@ class MissingFigures:
                 self.not_active,
             ),
         ]
-        return [(advice, rows) for advice, rows in groups if rows]
+        others = [(advice, [figures.member for figures in rows]) for advice, rows in groups if rows]
+        return [*self.contacts.unreachable_groups, *others]
 
 
 def classify_missing_figures(rows: list[YearlyFigures]) -> MissingFigures:
@@ -73,11 +82,30 @@ def classify_missing_figures(rows: list[YearlyFigures]) -> MissingFigures:
             found.without_representative.append(figures)
         elif not reachable:
             found.refusing_emails.append(figures)
-        elif figures.asked_at and timezone.localdate(figures.asked_at) == timezone.localdate():
+        elif _was_asked_today(figures):
             found.emailed_today.append(figures)
         else:
             found.to_email.append((figures, users_as_recipients(reachable)))
+    if found.without_representative:
+        _add_contacts(found)
     return found
+
+
+def _add_contacts(found: MissingFigures) -> None:
+    """Find who can be asked where a member has no main representative. A corrected address need not wait a day."""
+    by_member = {figures.member_id: figures for figures in found.without_representative}
+    contacts = classify_contacts(Member.objects.filter(pk__in=by_member))
+    found.contacts.left_out = contacts.left_out
+    for contact in contacts.invitable:
+        figures = by_member[contact.member.pk]
+        if _was_asked_today(figures) and contact.was_invited_today:
+            found.emailed_today.append(figures)
+        else:
+            found.contacts.invitable.append(contact)
+
+
+def _was_asked_today(figures: YearlyFigures) -> bool:
+    return figures.asked_at is not None and timezone.localdate(figures.asked_at) == timezone.localdate()
 
 
 def _next_email_template(figures: YearlyFigures) -> str:
@@ -103,16 +131,18 @@ def _queue_request_or_reminder(
 class AskForFigures(Step[Identity]):
     """The step that emails the main representatives of each member that has not given the year's figures.
 
-    For a submitted form, the caller must lock the members table first.
+    Where there is none, it invites the contact person. For a submitted form, the caller must lock the tables of members
+    and roles first.
     """
 
     title = gettext_lazy("Ask for yearly figures")
     button = gettext_lazy("Send the emails")
     template = "admin/members/figures/ask.html"
 
-    def __init__(self, data: QueryDict | None, year: int) -> None:
+    def __init__(self, data: QueryDict | None, year: int, sender: User) -> None:
         """Create the step for this year's figures."""
         self.year = year
+        self.sender = sender
         super().__init__(data, record=identity())
 
     @cached_property
@@ -121,13 +151,13 @@ class AskForFigures(Step[Identity]):
         return classify_missing_figures(figures_by_member(self.year))
 
     def state(self) -> str:
-        """Return the year and the time of its last emails. An answer that arrives meanwhile only spares an email."""
+        """Return the year, the time of its last emails and who is invited. A new answer only spares an email."""
         last = YearlyFigures.objects.filter(year=self.year).aggregate(at=Max("asked_at"))["at"]
-        return f"{self.year} {last}"
+        return f"{self.year} {last} {fingerprint_contacts(self.missing_figures.contacts.invitable)}"
 
     def obstacles(self) -> list[str]:
         """Return why no email would be sent, if that is so."""
-        if self.missing_figures.to_email:
+        if self.missing_figures.reached_count:
             return []
         if self.missing_figures.emailed_today:
             return [_("The emails have been sent today. You can send a reminder from tomorrow.")]
@@ -138,7 +168,9 @@ class AskForFigures(Step[Identity]):
     def preview(self) -> Preview:
         """Say how many members are asked and how many are reminded, and show the emails."""
         reminded = len([figures for figures, _recipients in self.missing_figures.to_email if figures.asked_at])
-        asked = len(self.missing_figures.to_email) - reminded
+        contacts = self.missing_figures.contacts.invitable
+        reminded += len([figures for figures in self._figures_of_invited() if figures.asked_at])
+        asked = self.missing_figures.reached_count - reminded
         sentences = []
         if asked:
             message = ngettext(
@@ -152,10 +184,29 @@ class AskForFigures(Step[Identity]):
                 reminded,
             )
             sentences.append(message % {"count": reminded})
-        sentences.append(_("The email goes to main representatives, who answer after logging in."))
-        if len(self.missing_figures.to_email) > 1:
+        if self.missing_figures.to_email:
+            sentences.append(_("The email goes to main representatives, who answer after logging in."))
+        if contacts:
+            message = ngettext(
+                "%(count)d of these members has no main representative. Its contact person gets one email that asks for"
+                " the figures and invites them to this role.",
+                "%(count)d of these members have no main representative. Each contact person gets one email that asks"
+                " for the figures and invites them to this role.",
+                len(contacts),
+            )
+            sentences.append(message % {"count": len(contacts)})
+            sentences.append(describe_invitation_terms(self.sender))
+        if self.missing_figures.emailed_today:
+            sentences.append(_("Those who have been emailed today get no second email."))
+        if self.missing_figures.reached_count > 1:
             sentences.append(_("Each member’s email has its own name and link. An example is shown below."))
-        return Preview(sentences, letters=self._render_example_emails())
+        invitations = render_example_invitations(contacts, self.sender, year=self.year)
+        return Preview(sentences, letters=[*self._render_example_emails(), *invitations])
+
+    def _figures_of_invited(self) -> list[YearlyFigures]:
+        """Return the missing figures of the members whose contact person is invited."""
+        invited_pks = {contact.member.pk for contact in self.missing_figures.contacts.invitable}
+        return [figures for figures in self.missing_figures.without_representative if figures.member_id in invited_pks]
 
     def _render_example_emails(self) -> list[Letter]:
         """Return one example of each kind of email in each language, addressed to everybody who gets one like it."""
@@ -179,10 +230,14 @@ class AskForFigures(Step[Identity]):
             _queue_request_or_reminder(figures, recipients)
             figures.asked_at = now
             figures.save()
+        send_invitations(self.missing_figures.contacts.invitable, by, year=self.year)
+        for figures in self._figures_of_invited():
+            figures.asked_at = now
+            figures.save()
         # The coordinator may reach these members in another way, and they must then find the request.
         unreached = [*self.missing_figures.without_representative, *self.missing_figures.refusing_emails]
         YearlyFigures.objects.bulk_create(figures for figures in unreached if figures.pk is None)
-        count = len(self.missing_figures.to_email)
+        count = self.missing_figures.reached_count
         message = ngettext(
             "The email is on its way to %(count)d member.", "The email is on its way to %(count)d members.", count
         )

@@ -21,6 +21,7 @@ from members.figures.forms import FiguresForm
 from members.figures.publishing import lock_totals, review_totals
 from members.figures.years import chosen_year_or_404, figures_by_member, offered_years, table_url
 from members.models import Member, PublishedTotal, YearlyFigures
+from members.permissions import logged_in_user_or_403
 
 TITLE = gettext_lazy("Yearly figures")
 # The query parameter `show` has this value if the table lists only the members that have not answered.
@@ -53,7 +54,8 @@ def _ask_for_figures_view(member_admin: DeskAdmin, request: HttpRequest) -> Http
     """Show or take the step that asks for the chosen year's figures."""
     if request.method == "POST":
         member_admin.lock(None)
-    return member_admin.run_step(request, AskForFigures(submitted_data(request), chosen_year_or_404(request)))
+    step = AskForFigures(submitted_data(request), chosen_year_or_404(request), logged_in_user_or_403(request))
+    return member_admin.run_step(request, step)
 
 
 def _totals_step_view(member_admin: DeskAdmin, step: type[TotalsStep], request: HttpRequest) -> HttpResponse:
@@ -113,7 +115,7 @@ def table_page(member_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
 def _has_members_not_yet_asked(missing: list[YearlyFigures]) -> bool:
     """Return whether the step that asks for figures would email a member that has not been asked yet."""
     not_asked = [figures for figures in missing if figures.asked_at is None]
-    return bool(not_asked and classify_missing_figures(not_asked).to_email)
+    return bool(not_asked and classify_missing_figures(not_asked).reached_count)
 
 
 def _has_submitted_row(data: QueryDict, member_id: int) -> bool:

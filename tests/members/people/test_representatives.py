@@ -144,7 +144,7 @@ def test_an_invitation_says_why_it_opens_nothing(alfa, owner):
     assert "Kvietimas skirtas adresui petras@example.org, o Jūs prisijungę kaip jonas@example.org." in page(other)
     assert accept(other) == 200
     invitation.update(invited_at=timezone.now() - timedelta(days=7))
-    assert "Kvietimas galiojo septynias dienas" in page()
+    assert "Kvietimo galiojimas baigėsi" in page()
     assert accept() == 410
     invitation.update(invited_at=timezone.now())
     Representative.objects.filter(user=owner).update(role="editor")
@@ -383,7 +383,7 @@ def test_a_change_of_roles_at_the_desk_is_told_as_one_of_the_members_own(alfa, o
     assert "petras@example.org: nebeturi prieigos" in notices("petras@example.org")[1]
 
 
-def test_one_press_invites_the_contact_person_of_every_member_without_a_main_representative(alfa, owner, coordinator):
+def test_the_released_form_invites_the_contact_of_every_member_without_a_main_representative(alfa, owner, coordinator):
     """The daily invitation limit does not apply, and nobody is invited twice.
 
     The invitations are valid even though the coordinator does not represent these members.
@@ -394,9 +394,6 @@ def test_one_press_invites_the_contact_person_of_every_member_without_a_main_rep
     factories.member("Pavyzdys", is_example=True, contact_email="pavyzdys@example.org")
     factories.member("Be adreso")
     desk = browser(coordinator)
-    shown = desk.get("/admin/members/member/")
-    assert set(shown.context["with_address"]) == {*many}
-    assert "Be adreso</a></li>" in markup(shown)
     assert "members-without-owner" in waiting()
     for _press in range(2):
         desk.post("/admin/members/member/invite/")
@@ -441,7 +438,7 @@ def test_an_invitation_ends_when_the_desk_corrects_the_contact_persons_address(c
     opened = filled_in(desk.get(page), "contact_email")
     assert desk.post(page, {**opened, "contact_email": "ona@example.org"}).status_code == 302
     assert browser(factories.person("petras@example.org")).post(link(), NAME).status_code == 410
-    assert list(desk.get(whole_list).context["with_address"]) == [member]
+    assert list(desk.get(whole_list).context["cl"].result_list) == [member]
 
 
 def test_erasing_a_person_covers_invitations_and_requests(alfa, owner):
