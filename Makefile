@@ -23,9 +23,10 @@ LINT_ENV := SECRET_KEY=lint DEBUG=1 DATABASE_URL=postgres://lint@127.0.0.1:1/lin
 help:  ## list the targets
 	@awk -F ':.*## +' '/^[a-z-]+:.*## /{printf "make %-11s %s\n", $$1, $$2}' Makefile
 
-run: python check  ## start the portal with its demo at http://127.0.0.1:8000/ (PORT=8001 changes the port, CLUSTER=FILE.toml the cluster)
+RUN_OPTIONS = $(if $(filter-out 0 no false off,$(NEW)),--new) $(if $(CLUSTER),--cluster "$$CLUSTER")
+run: python check  ## start the portal with its demo at http://127.0.0.1:8000/ (NEW=1 starts empty for your own cluster, CLUSTER=FILE.toml loads one, PORT=8001 changes the port)
 	@$(MAKE) --silent --jobs=2 $(VENV)/run.stamp $(VENV)/servers.stamp catalogue
-	@exec $(BIN)/python -m cluster_portal.local_services run $(if $(CLUSTER),--cluster "$$CLUSTER")
+	@exec $(BIN)/python -m cluster_portal.local_services run $(RUN_OPTIONS)
 
 dev: export DEBUG = 1
 dev: run  ## the same with Django's debug pages; an edit of the code or a template shows at the next visit
@@ -95,7 +96,7 @@ reset: python  ## empty the local data (.local/, or DATA_DIR), but for the backu
 	@exec $(PYTHON) -m cluster_portal.local_services reset
 
 check: python
-	@$(PYTHON) -m cluster_portal.local_services check
+	@$(PYTHON) -m cluster_portal.local_services check $(RUN_OPTIONS)
 
 python:
 	@command -v $(PYTHON) >/dev/null || { echo "The portal needs Python 3.11 or newer; there is no $(PYTHON) here." >&2; exit 1; }

@@ -47,6 +47,7 @@ import members.cluster_file
 import members.desk.admin
 import members.desk.areas
 import members.desk.colleagues
+import members.desk.first_steps
 import members.desk.involvement
 import members.desk.log
 import members.desk.mailings
@@ -175,12 +176,17 @@ def register_start_page() -> None:
         *cluster_portal.desk.notes.WAITING,
     ]
     start_page.CHECKLIST += [
-        *cluster_portal.identity.start_page.CHECKLIST,
-        *members.desk.start_page.FOUNDERS_CHECKLIST,
+        members.desk.first_steps.IMPORT_THE_LIST,
+        members.desk.first_steps.APPOINT_VOTERS,
+        cluster_portal.identity.start_page.LOGO_AND_TEXTS,
         *applications.desk.start_page.CHECKLIST,
+        members.fees.desk.start_page.SET_THE_FEE,
+        members.desk.first_steps.INVITE_MEMBERS,
+        cluster_portal.identity.start_page.TERMS_OF_MEMBERSHIP,
+        members.desk.first_steps.ENTER_FOUNDERS_CODES,
         *cluster_portal.mail.start_page.CHECKLIST,
         *cluster_portal.operations.desk.start_page.CHECKLIST,
-        *members.desk.start_page.LOG_IN_CHECKLIST,
+        *members.desk.first_steps.LOG_IN_CHECKLIST,
     ]
     cluster_portal.identity.start_page.FEE_IS_STATED += [lambda: Exists(FeeClass.objects.all())]
     start_page.DATES += [

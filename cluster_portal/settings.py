@@ -42,6 +42,8 @@ env.ENVIRON = environment.sanitise_environment(os.environ)
 DEBUG = env.bool("DEBUG", default=False)
 # Demo mode adds demo accounts, a banner and /demo/mail/. Never turn it on in production.
 DEMO = env.bool("DEMO", default=False)
+# A trial is the local portal of `make run NEW=1`. It has a banner, a set-up link and /demo/mail/, but no examples.
+TRIAL = env.bool("TRIAL", default=False)
 # Uploads, collected static files and backups go into this folder unless other variables say otherwise.
 DATA_DIR = Path(env.str("DATA_DIR", default=str(folders.DATA_DIR))).absolute()
 
@@ -408,8 +410,8 @@ BACKUP_AGE_RECIPIENT = env.str("BACKUP_AGE_RECIPIENT", default="")
 # Email
 # -----
 
-# Emails are queued in the database and sent through this SMTP server. Without it nothing is sent, and a demo only
-# shows its emails at /demo/mail/.
+# Emails are queued in the database and sent through this SMTP server. Without it nothing is sent, and a demo or a
+# trial only shows its emails at /demo/mail/.
 EMAIL_URL = env.str("EMAIL_URL", default="")
 if EMAIL_URL:
     # This defines EMAIL_HOST, EMAIL_PORT and Django's other SMTP settings.

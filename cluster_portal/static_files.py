@@ -145,8 +145,8 @@ class ReleaseFilesStorage(CompressedManifestStaticFilesStorage):
 
     def create_compressor(self, **options: Any) -> Compressor:
         """Return a compressor that skips the static files which have already been compressed."""
-        # A demo skips Brotli, which would be the slowest part of its first start.
-        return NewFilesCompressor(use_brotli=not settings.DEMO, **options)
+        # A local portal skips Brotli, which would be the slowest part of its first start.
+        return NewFilesCompressor(use_brotli=not (settings.DEMO or settings.TRIAL), **options)
 
 
 class StaticFilesMiddleware(WhiteNoiseMiddleware):

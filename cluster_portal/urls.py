@@ -6,7 +6,6 @@ has been set up.
 
 from allauth.account.decorators import reauthentication_required
 from allauth.account.views import password_set
-from django.conf import settings
 from django.conf.urls.i18n import i18n_patterns
 from django.contrib import admin
 from django.contrib.auth.decorators import login_not_required
@@ -29,6 +28,7 @@ from members.accounts.log_in_by_code import AddressView, CodeView
 from members.accounts.lost_factor import reset_second_factor_view
 from members.accounts.one_time_link import one_time_log_in_view
 from members.accounts.second_factor import dismiss_setup_prompt_view
+from members.accounts.set_up_link import set_up_link_view
 from members.accounts.undoing_changes import undo_change_view
 from members.accounts.views import confirm_email_view, log_in_again, my_details, sessions_and_log_ins_view
 from members.certificates import certificate_pdf_view, verify_certificate_view
@@ -97,6 +97,7 @@ urlpatterns = [
     path(".well-known/security.txt", allow_before_setup(views.security_txt), name="security"),
     path("sitemap.xml", sitemap, name="sitemap"),
     path("sitemap-<int:number>.xml", sitemap, name="sitemap-file"),
+    path("demo/mail/", demo_inbox_view, name="demo-mail"),
     path("mail/leave/<str:token>/", unsubscribe_view, name="mail-leave"),
     path("media/<path:name>", allow_before_setup(serve_picture), name="media"),
     *i18n_patterns(
@@ -158,6 +159,9 @@ urlpatterns = [
             allow_before_setup(one_time_log_in_view),
             name="one-time-link",
         ),
+        path(
+            pgettext_lazy("url", "set-up/link/<str:token>/"), allow_before_setup(set_up_link_view), name="set-up-link"
+        ),
         # One page serves people with and without an account. It replaces allauth's separate log-in and sign-up pages.
         path(pgettext_lazy("url", "account/login/code/"), AddressView.as_view(), name="account_request_login_code"),
         path(
@@ -178,8 +182,5 @@ urlpatterns = [
         prefix_default_language=False,
     ),
 ]
-
-if settings.DEMO:
-    urlpatterns.append(path("demo/mail/", demo_inbox_view, name="demo-mail"))
 
 handler500 = "cluster_portal.pages.errors.server_error"

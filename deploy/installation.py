@@ -22,8 +22,10 @@ from deploy.server import (
     CURRENT,
     DATA_DIR,
     ENVIRONMENT_FILE,
+    HOME,
     PORT,
     SITE,
+    Refusal,
     installation_lock,
     must_be_root,
     run,
@@ -36,6 +38,8 @@ CLONE = Path(__file__).resolve().parents[1]
 PACKAGES = ("git", "python3-venv", "postgresql", "redis-server", "nginx", "openssl", "ca-certificates")
 CERTIFICATE = Path("/etc/ssl/cluster-portal")
 COMMAND = Path("/usr/local/bin/portal")
+# This file exists on a server that was installed with --new. No later run loads the default cluster there.
+STARTS_EMPTY = HOME / "starts-empty"
 EPILOG = """
 the file for --smtp-file says how the portal sends mail:
   HOST=mail.example.org
@@ -65,7 +69,11 @@ def main() -> None:
     parser.add_argument("--host", required=True, type=str.lower, help="the portal's name in the internet")
     parser.add_argument("--coordinator", required=True, metavar="ADDRESS", help="who sets the portal up")
     parser.add_argument("--smtp-file", required=True, type=Path, metavar="FILE", help="the mail server: see below")
-    parser.add_argument("--cluster", type=Path, metavar="FILE.toml", help="another cluster's data (docs/identity.md)")
+    start = parser.add_mutually_exclusive_group()
+    start.add_argument(
+        "--new", action="store_true", help="start empty: the coordinator enters the cluster in a browser"
+    )
+    start.add_argument("--cluster", type=Path, metavar="FILE.toml", help="another cluster's data (docs/identity.md)")
     parser.add_argument("--self-signed", action="store_true", help="do not ask Let's Encrypt for a certificate")
     parser.add_argument("--no-systemd", action="store_true", help="say how to start the processes instead")
     options = parser.parse_args()
@@ -89,6 +97,8 @@ def install(options: Namespace) -> None:
         checks.check_cluster_file(options.cluster)
     mail = checks.read_and_test_mail_settings(options.smtp_file, options.host)
     with installation_lock():
+        if options.new:
+            remember_empty_start()
         install_packages(with_certbot=not options.self_signed)
         _create_system_users()
         make_database()
@@ -109,6 +119,23 @@ def install(options: Namespace) -> None:
             install_units()
         put_behind_nginx(options.host, options.coordinator, options.self_signed)
     _create_coordinator_and_exit(options)
+
+
+def remember_empty_start() -> None:
+    """Record that this server gets no default cluster. Raise Refusal if an earlier installation has loaded one."""
+    if not STARTS_EMPTY.exists() and CURRENT.exists() and _has_cluster():
+        raise Refusal(
+            "This server already holds a cluster, so nothing was changed. To keep it, run the same command without"
+            " --new. For another cluster, run it on a new server."
+        )
+    STARTS_EMPTY.touch()
+
+
+def _has_cluster() -> bool:
+    """Return whether the portal's database has been migrated and holds a cluster."""
+    if not run_sql("SELECT to_regclass('identity_identity')", database="portal").strip():
+        return False
+    return run_sql("SELECT count(*) FROM identity_identity", database="portal") != "0\n"
 
 
 def install_packages(*, with_certbot: bool) -> None:
@@ -189,7 +216,8 @@ def write_environment(host: str, mail: dict[str, str]) -> None:
 def _migrate_and_load_cluster(cluster: Path | None) -> None:
     """Run the migrations, collect the static files and load the initial data from the TOML file `cluster`.
 
-    Without a file, the built-in initial data is loaded if the database has no cluster yet. Existing data is kept.
+    Without a file, the built-in initial data is loaded if the database has no cluster yet, unless any run had
+    --new. Existing data is kept.
     """
     say("Preparing the database …")
     run("portal", "migrate", "--verbosity", "0")
@@ -199,7 +227,7 @@ def _migrate_and_load_cluster(cluster: Path | None) -> None:
         with tempfile.TemporaryDirectory() as folder:
             Path(folder).chmod(0o755)
             run("portal", "load-cluster", copy_cluster_file(cluster, Path(folder)))
-    elif run_sql("SELECT count(*) FROM identity_identity", database="portal") == "0\n":
+    elif not STARTS_EMPTY.exists() and not _has_cluster():
         run("portal", "seed-cluster")
 
 

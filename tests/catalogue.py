@@ -24,7 +24,7 @@ CATALOGUE = Path("cluster_portal/locale/lt/LC_MESSAGES/django.po")
 GUIDE = Path("docs/guide.lt.md")
 WORDS = ROOT / "tests" / "words_lt.txt"
 DICTIONARY = Path("/usr/share/hunspell")
-SKIPPED_FOLDERS = {".venv", ".local", ".git", "node_modules"}
+SKIPPED_FOLDERS = {".venv", ".local", ".local-own", ".git", "node_modules"}
 
 PLACEHOLDER = re.compile(r"%\(\w+\)[a-z]|%[sd]|\{\w*\}")
 NOT_PROSE = re.compile(

@@ -64,6 +64,7 @@ def pytest_configure(config: pytest.Config) -> None:
     os.environ.update(
         DEBUG="0",
         DEMO="1",
+        TRIAL="0",
         SECRET_KEY="of-the-tests-" + "x" * 50,
         ALLOWED_HOSTS="localhost,127.0.0.1,testserver",
     )
@@ -300,6 +301,14 @@ def applicant(db):
     from tests.support import factories
 
     return factories.person("applicant@example.org")
+
+
+@pytest.fixture
+def trial(settings):
+    """Configure the portal as `make run NEW=1` does."""
+    settings.DEMO = False
+    settings.TRIAL = True
+    settings.SITE_URL = "http://127.0.0.1:8000"
 
 
 @pytest.fixture

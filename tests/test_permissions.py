@@ -30,6 +30,7 @@ from cluster_portal.identity.colours import VERSION
 from cluster_portal.mail.models import LEAVE_SALT
 from members.accounts.lost_factor import make_reset_token
 from members.accounts.one_time_link import issue_log_in_url
+from members.accounts.set_up_link import issue_set_up_url
 from members.accounts.undoing_changes import undo_change_url
 from members.certificates import issue_certificate
 from members.models import AccountChange, BankEntry, Member, MemberInvitation, Representative, User, YearlyConfirmation
@@ -289,6 +290,7 @@ def create_records() -> World:
         "stop-change": [undo_change_url(change).rstrip("/").rpartition("/")[2]],
         "reset-second-factor": [make_reset_token(owner, person["superuser"])],
         "one-time-link": [issue_log_in_url(person["coordinator"]).rstrip("/").rpartition("/")[2]],
+        "set-up-link": [issue_set_up_url().rstrip("/").rpartition("/")[2]],
         "mail-leave": [signing.Signer(salt=LEAVE_SALT).sign_object(["a@example.org", "news", "lt"])],
         **{f"ballots:{name}": [on_ballot.pk] for name in ("detail", "recuse", "object", "take-back")},
         **{f"ballots:{name}": [token] for name in ("link", "link-recuse", "link-object", "link-take-back")},

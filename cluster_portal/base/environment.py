@@ -65,6 +65,7 @@ WANTED = {
     ),
     "DEBUG": SWITCH,
     "DEMO": SWITCH,
+    "TRIAL": SWITCH,
     "EMAIL_URL": (
         rf"smtp(s|\+tls|\+ssl)?://({PERSON})?{HOST}/?",
         "smtp+tls://NAME:PASSWORD@HOST:587, name and password percent-encoded",

@@ -159,6 +159,7 @@ class CoordinatorSite(admin.AdminSite):
         person = request.user
         waiting = to_do.ToDoList(person, self.visible_sources(start_page.WAITING, request))
         is_unfolded = request.GET.get("show") == Urgency.HOUSEKEEPING
+        sections = to_do.group_into_sections(waiting.groups(with_housekeeping=is_unfolded))
         return self.show(
             request,
             "admin/desk.html",
@@ -169,7 +170,8 @@ class CoordinatorSite(admin.AdminSite):
             todays_rows=start_page.earliest_rows(person, self.visible_sources(start_page.TODAY, request)),
             parts=start_page.visible_blocks(person),
             figures=start_page.visible_key_figures(person),
-            sections=to_do.group_into_sections(waiting.groups(with_housekeeping=is_unfolded)),
+            sections=sections,
+            awaits_decision=any(section.urgency == Urgency.DECISION for section in sections),
             has_folded_housekeeping=not is_unfolded and waiting.has_housekeeping(),
             snoozed=waiting.snoozed_count,
             snooze_until=to_do.default_snooze_date(),

@@ -14,6 +14,7 @@ from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext
 
+from cluster_portal.base.locality import is_local_trial
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.models import Snooze
 from cluster_portal.desk.permissions import Account, works_on
@@ -35,6 +36,8 @@ class Item:
     page: str
     # The `DeskArea` whose staff see the item. If it is empty, all staff do.
     area: str = ""
+    # A trial leaves out what matters only on a server, such as backups.
+    is_for_servers: bool = False
 
     @property
     def address(self) -> str:
@@ -113,6 +116,8 @@ def open_setup_items(person: Account) -> list[Item]:
     The list is empty while the person has snoozed the checklist.
     """
     items = [item for item in CHECKLIST if not item.area or works_on(person, item.area)]
+    if is_local_trial():
+        items = [item for item in items if not item.is_for_servers]
     snoozed = Snooze.objects.filter(person=OuterRef("pk"), source=CHECKLIST_SNOOZED, until__gt=timezone.localdate())
     account = get_user_model()._base_manager.filter(~Exists(snoozed), pk=person.pk)
     done = account.values_list(*(item.is_done() for item in items)).first() or ()

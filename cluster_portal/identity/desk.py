@@ -17,10 +17,10 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.database import lock_table
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.navigation import SECTIONS, Link
-from cluster_portal.identity.cluster_file import FileRefused, load
 from cluster_portal.identity.current import previewing
-from cluster_portal.identity.forms import IdentityForm, SetUpForm
+from cluster_portal.identity.forms import IdentityForm
 from cluster_portal.identity.models import Identity, LaidOut
+from cluster_portal.identity.set_up import PORTAL_IS_OPEN, SetUpForm, render_set_up_page
 
 Fieldset = tuple[str | Promise, dict[str, Any]]
 
@@ -64,6 +64,8 @@ JOINING_FIELDS = [
     "statutes_url",
 ]
 
+# “First steps” opens this page, which gathers what a new portal needs from the others. It has no tab of its own.
+FIRST_STEP = "first"
 # The keys are the values of the `part` query parameter.
 PARTS = {
     "names": DataPage(
@@ -92,6 +94,14 @@ PARTS = {
         fieldsets=[
             (_("Appearance"), {"fields": ["mark", "primary_colour"]}),
             (_("Emails"), {"fields": ["sender_name", "sender_address"]}),
+        ],
+        shown_on={"home": HOME},
+    ),
+    FIRST_STEP: DataPage(
+        title=_("Logo and texts"),
+        fieldsets=[
+            (HOME, {"fields": ["mark", *_bilingual_field_pairs("headline", "introduction")]}),
+            (_("The cluster’s contact details"), {"fields": CONTACT_FIELDS}),
         ],
         shown_on={"home": HOME},
     ),
@@ -136,13 +146,19 @@ class IdentityAdmin(DeskAdmin):
     ) -> HttpResponse:
         """Render the form with links to the other settings pages and buttons that preview the public pages."""
         part = self.requested_settings_page(request)
-        context |= {"parts": PARTS, "present": part, "pages": PARTS[part].shown_on, "show_save_and_continue": False}
+        tabs = {name: page for name, page in PARTS.items() if name != FIRST_STEP}
+        context |= {"parts": tabs, "present": part, "pages": PARTS[part].shown_on, "show_save_and_continue": False}
         # This admin has no list to go back to.
         context["back_link"] = Link(SECTIONS["settings"], reverse("admin:settings"))
+        if part == FIRST_STEP:
+            context |= {"parts": {}, "title": PARTS[part].title}
+            context["back_link"] = Link(_("First steps"), reverse("admin:index"))
         return super().render_change_form(request, context, *args, **kwargs)
 
     def response_post_save_change(self, request: HttpRequest, obj: Identity) -> HttpResponseRedirect:
-        """Redirect back to the same settings page after saving."""
+        """Redirect back to the same settings page after saving, or to “First steps” if the page is one of them."""
+        if self.requested_settings_page(request) == FIRST_STEP:
+            return redirect("admin:index")
         return redirect(request.get_full_path())
 
     def has_add_permission(self, request: HttpRequest, obj: Identity | None = None) -> bool:
@@ -200,15 +216,7 @@ class IdentityAdmin(DeskAdmin):
                 message = gettext("Nothing was saved: the portal has been set up meanwhile, as “%(name)s”.")
                 messages.error(request, message % {"name": existing})
             return redirect("admin:identity_identity_change", object_id=1)
-        if form.is_valid():
-            try:
-                load(form.as_cluster_file())
-            except FileRefused as refusal:
-                form.add_faults(refusal.faults)
-            else:
-                message = gettext("The portal is open. Now enter the cluster’s other details: texts, contacts, logo.")
-                messages.success(request, message)
-                return redirect("admin:identity_identity_change", object_id=1)
-        status = 422 if form.errors else 200
-        title = gettext("Set the portal up")
-        return self.admin_site.show(request, "admin/identity/set_up.html", title, status=status, form=form)
+        if not form.create_cluster():
+            return render_set_up_page(request, form)
+        messages.success(request, PORTAL_IS_OPEN)
+        return redirect("admin:index")

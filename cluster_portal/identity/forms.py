@@ -1,4 +1,4 @@
-"""The desk's forms for editing the cluster's identity and for setting up a new portal."""
+"""The desk's form for editing the cluster's identity."""
 
 from typing import Any, cast
 
@@ -8,21 +8,16 @@ from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
 from django.core.files.base import File as DjangoFile
 from django.utils import timezone
-from django.utils.text import slugify
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm, ShownStateField, copy_data_with_value
-from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.required import require_not_none
-from cluster_portal.base.slugs import numbered_slug_candidates
 from cluster_portal.base.text.cleaning import clean_line
-from cluster_portal.base.text.shortening import shorten
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from cluster_portal.identity import totals
-from cluster_portal.identity.cluster_file import Fault, File
 from cluster_portal.identity.logo import logo_svg_from_upload
-from cluster_portal.identity.models import PLAIN_PRIMARY, Identity
+from cluster_portal.identity.models import Identity
 from cluster_portal.identity.picture import PictureField, PictureInput
 
 COLOUR_INPUT = forms.TextInput(attrs={"type": "color"})
@@ -172,112 +167,3 @@ def _totals_year_label(year: int) -> str:
     """Return the text of a year's choice, which says which numbers it publishes."""
     described = ", ".join(source.describe(year) for source in totals.SOURCES)
     return gettext("%(year)s: %(totals)s") % {"year": year, "totals": described}
-
-
-def non_empty_lines(text: str) -> list[str]:
-    """Split a text into cleaned lines, and drop the empty ones."""
-    lines = [clean_line(line) for line in text.splitlines()]
-    return [line for line in lines if line]
-
-
-# An area's key becomes its slug, which may have 50 characters. This leaves space for a suffix such as "-2".
-LONGEST_KEY = 40
-
-
-def names_by_slug(names: list[str], fallback: str) -> dict[str, str]:
-    """Give each name a unique slug, and return the names by slug. `fallback` replaces a slug that would be empty."""
-    by_slug: dict[str, str] = {}
-    for name in names:
-        base = slugify(name.replace("_", " "))[:LONGEST_KEY].strip("-") or fallback
-        free_slug = next(slug for slug in numbered_slug_candidates(base) if slug not in by_slug)
-        by_slug[free_slug] = name
-    return by_slug
-
-
-class SetUpForm(Prompts, forms.Form):
-    """The form with the minimum that a new portal needs before it opens."""
-
-    name_lt = forms.CharField(label=_("Name (Lithuanian)"), max_length=120)
-    name_genitive_lt = forms.CharField(
-        label=_("Name in the genitive (Lithuanian)"), max_length=120, help_text=_("As in „… nariai“, „tapo … nare“.")
-    )
-    name_en = forms.CharField(label=_("Name (English)"), max_length=120, help_text=_("Without “the” at the beginning."))
-    founders = forms.CharField(
-        label=_("Founders"),
-        widget=forms.Textarea(attrs={"rows": 6}),
-        help_text=_("One per line. Each has one vote on every application; you can add their data later."),
-    )
-    coordinator = forms.CharField(
-        label=_("Coordinator"),
-        max_length=120,
-        help_text=_("The founder that coordinates the cluster, as written above."),
-    )
-    areas = forms.CharField(
-        label=_("Interests in the cluster"),
-        widget=forms.Textarea(attrs={"rows": 6}),
-        help_text=_("One per line: the Lithuanian name, a vertical bar, the English name."),
-    )
-    primary_colour = forms.CharField(label=_("Primary colour"), widget=COLOUR_INPUT, initial=PLAIN_PRIMARY)
-
-    def clean_founders(self) -> list[str]:
-        """Return the founders' names, entered one per line, as a list. Refuse a name that appears twice."""
-        names = non_empty_lines(self.cleaned_data["founders"])
-        if len({name.casefold() for name in names}) < len(names):
-            raise ValidationError(gettext("A founder is named twice."))
-        return names
-
-    def clean_areas(self) -> dict[str, str]:
-        """Parse lines of the form "Lithuanian name | English name" into a dict of English names by Lithuanian name."""
-        pairs = []
-        for line in non_empty_lines(self.cleaned_data["areas"]):
-            pair = [part.strip() for part in line.split("|")]
-            if len(pair) != 2 or not all(pair):
-                raise ValidationError(
-                    gettext("“%(line)s” does not have two names with one vertical bar between them.")
-                    % {"line": " | ".join(pair)}
-                )
-            pairs.append(pair)
-        if len({lt.casefold() for lt, _en in pairs}) < len(pairs):
-            raise ValidationError(gettext("An interest is named twice."))
-        return dict(pairs)
-
-    def clean(self) -> dict[str, Any]:
-        """Refuse a coordinator that is not one of the founders entered in the form."""
-        cleaned = super().clean() or {}
-        founders = cleaned.get("founders")
-        coordinator = cleaned.get("coordinator")
-        if founders and coordinator and coordinator not in founders:
-            self.add_error("coordinator", gettext("This is not one of the founders listed above."))
-        return cleaned
-
-    def as_cluster_file(self) -> File:
-        """Return the cleaned data as a dict shaped like a parsed set-up TOML file, ready for `cluster_file.load`."""
-        data = self.cleaned_data
-        founders = names_by_slug(data["founders"], fallback="founder")
-        areas = names_by_slug(list(data["areas"]), fallback="area")
-        identity_fields = ("name_lt", "name_genitive_lt", "name_en", "primary_colour")
-        return {
-            "key": "set-up-at-the-desk",
-            "identity": {name: data[name] for name in identity_fields},
-            "coordinator": next(key for key, name in founders.items() if name == data["coordinator"]),
-            "founders": {key: {"name": name} for key, name in founders.items()},
-            "areas": {key: {"name_lt": name, "name_en": data["areas"][name]} for key, name in areas.items()},
-        }
-
-    def add_faults(self, faults: tuple[Fault, ...]) -> None:
-        """Show the errors from saving the set-up data (`cluster_file.load`) at the form fields that caused them."""
-        file = self.as_cluster_file()
-        for fault in faults:
-            # The place is "identity.<field>" or "<table>.<key>.<field>". Each of those tables has one form field.
-            table, _dot, rest = fault.place.partition(".")
-            field = rest if table == "identity" else table
-            message = fault.message
-            if table in ("founders", "areas"):
-                key = rest.partition(".")[0]
-                if entry := file[table].get(key):
-                    name = entry.get("name") or entry["name_lt"]
-                    message = gettext("“%(name)s”: %(fault)s") % {"name": shorten(name, 60), "fault": message}
-            if field in self.fields:
-                self.add_error(field, message)
-            else:
-                self.add_error(None, message)

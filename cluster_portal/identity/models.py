@@ -17,6 +17,7 @@ from phonenumber_field.modelfields import PhoneNumberField
 
 from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.locality import is_local_trial
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import (
     AddressField,
@@ -300,6 +301,7 @@ class Identity(models.Model):
             if primary_contrast < colours.MIN_CONTRAST:
                 message = _(
                     "Against the page’s light backgrounds its contrast is only %(figure)s:1; it must be at least 4.5:1."
+                    " Choose a darker shade."
                 )
                 faults["primary_colour"] = low_contrast_error(message, primary_contrast)
             if signal_contrast < colours.MIN_CONTRAST:
@@ -317,9 +319,11 @@ class Identity(models.Model):
     def asks_second_factor(self) -> bool:
         """Return whether two-factor authentication is required of staff and suggested to those who vote for a founder.
 
-        It never is in a demo, whose accounts are open to everybody.
+        It never is in a demo, whose accounts are open to everybody, or in a trial that only its own computer reaches.
         """
-        return self.is_set_up and self.second_factor == SecondFactor.REQUIRED and not settings.DEMO
+        if settings.DEMO or is_local_trial():
+            return False
+        return self.is_set_up and self.second_factor == SecondFactor.REQUIRED
 
     @property
     def genitive(self) -> str:

@@ -21,34 +21,30 @@ def _fields_filled_condition(*names: str) -> Value:
     return Value(all(getattr(cluster, name) for name in names))
 
 
-def _fee_and_duties_condition() -> ExpressionWrapper:
-    """Return a query condition that is true if the page about joining states both the fee and the duties."""
+def fee_is_stated_condition() -> ExpressionWrapper:
+    """Return a query condition that is true if the public pages state a fee, or say that there is none."""
     has_fee = Q(_fields_filled_condition("fee_lt"))
     for condition in FEE_IS_STATED:
         has_fee |= Q(condition())
-    return ExpressionWrapper(has_fee & Q(_fields_filled_condition("duties_lt")), BooleanField())
+    return ExpressionWrapper(has_fee, BooleanField())
 
 
-CHECKLIST = [
-    Item(
-        title=_("Describe the terms of membership"),
-        why=_("Applicants look for them first."),
-        is_done=_fee_and_duties_condition,
-        page=f"{PAGE}?part=joining#id_fee_lt",
-        area=DeskArea.SETTINGS,
-    ),
-    Item(
-        title=_("Enter the cluster’s contact details"),
-        why=_("Applicants and visitors write to them; the postal address is at the foot of every email."),
-        is_done=lambda: _fields_filled_condition("contact_email", "postal_address"),
-        page=f"{PAGE}?part=names#id_contact_email",
-        area=DeskArea.SETTINGS,
-    ),
-    Item(
-        title=_("Describe your cluster"),
-        why=_("The home page begins with it."),
-        is_done=lambda: _fields_filled_condition("headline_lt", "introduction_lt"),
-        page=f"{PAGE}?part=texts#id_headline_lt",
-        area=DeskArea.SETTINGS,
-    ),
-]
+def _fee_and_duties_condition() -> ExpressionWrapper:
+    """Return a query condition that is true if the page about joining states both the fee and the duties."""
+    return ExpressionWrapper(Q(fee_is_stated_condition()) & Q(_fields_filled_condition("duties_lt")), BooleanField())
+
+
+LOGO_AND_TEXTS = Item(
+    title=_("Add your logo and texts"),
+    why=_("Say who you are and how to reach you. The home page and every email show it."),
+    is_done=lambda: _fields_filled_condition("introduction_lt", "contact_email", "postal_address"),
+    page=f"{PAGE}?part=first",
+    area=DeskArea.SETTINGS,
+)
+TERMS_OF_MEMBERSHIP = Item(
+    title=_("Describe the terms of membership"),
+    why=_("Applicants look for them first."),
+    is_done=_fee_and_duties_condition,
+    page=f"{PAGE}?part=joining#id_fee_lt",
+    area=DeskArea.SETTINGS,
+)

@@ -11,6 +11,7 @@ from cluster_portal.local_services.environment import read_dotenv
 from cluster_portal.local_services.folder import LocalServiceError, default_data_dir, lock
 from cluster_portal.local_services.portal import check_data_dir_and_port, run
 from cluster_portal.local_services.postgres import socket_dir
+from cluster_portal.local_services.trial import holds_trial, remember_trial
 
 
 def reset(data_dir: Path) -> None:
@@ -45,12 +46,15 @@ def main(arguments: list[str]) -> None:
     use_utf8()
     parser = ArgumentParser(epilog="“%(prog)s help” lists all other commands while the portal runs.")
     commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
-    commands.add_parser("check")  # Only the Makefile uses `check`, so it has no help text.
+    checking = commands.add_parser("check")  # Only the Makefile uses `check`, so it has no help text.
     variables = "The variables PORT and DATA_DIR choose another port than 8000 and another folder for its data."
     running = commands.add_parser("run", help="start the whole portal; Ctrl-C stops it", epilog=variables)
-    running.add_argument(
-        "--cluster", type=Path, metavar="FILE.toml", help="the cluster that an empty portal begins with"
-    )
+    for command in (checking, running):
+        start = command.add_mutually_exclusive_group()
+        start.add_argument("--new", action="store_true", help="start empty, and set up your own cluster in the browser")
+        start.add_argument(
+            "--cluster", type=Path, metavar="FILE.toml", help="the cluster that an empty portal begins with"
+        )
     commands.add_parser("reset", help="empty the local data, but for the backups")
     options = parser.parse_args(arguments)
 
@@ -64,7 +68,14 @@ def main(arguments: list[str]) -> None:
     data_dir = default_data_dir()
     if not port.isdecimal() or not 0 < int(port) < 65536:
         raise LocalServiceError(f"PORT must be a number from 1 to 65535, not “{port}”.")
+    if cluster and holds_trial(data_dir):
+        raise LocalServiceError(
+            f"{data_dir} holds a trial of your own cluster, so nothing was changed: set DATA_DIR to another folder."
+        )
     try:
+        # This comes first, so that a start which fails or is interrupted does not leave the folder to the demo.
+        if getattr(options, "new", False):
+            remember_trial(data_dir)
         match options.command:
             case "check":
                 check_data_dir_and_port(data_dir, int(port))

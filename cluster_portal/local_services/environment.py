@@ -16,6 +16,7 @@ from cluster_portal.local_services.folder import (
 )
 from cluster_portal.local_services.postgres import RUNTIME_ROLE, database_url
 from cluster_portal.local_services.processes import find_server_binary
+from cluster_portal.local_services.trial import holds_trial
 
 SERVICES = {"DATABASE_URL": "database", "REDIS_URL": "broker"}
 
@@ -45,6 +46,10 @@ def build_local_environment(services: BackingServices, port: int) -> dict[str, s
         "DATABASE_OWNER_URL": "",
     }
     variables = {name: os.environ.get(name) or value for name, value in variables.items()}
+    variables["TRIAL"] = "0"
+    if holds_trial(services.data_dir):
+        # The demo's published passwords must never open a cluster's own data.
+        variables |= {"TRIAL": "1", "DEMO": "0"}
     variables["DATABASE_URL"] = services.database_url
     is_local_database = services.database_url == database_url(services.data_dir)
     if is_local_database:
@@ -80,7 +85,8 @@ def use_local_environment() -> None:
     if not environment or not is_running(data_dir):
         raise LocalServiceError(
             f"The local {SERVICES[missing[0]]} is not running: "
-            f"start it with “{COMMAND} run” in another terminal, or set {missing[0]}."
+            f"start it with “{COMMAND} run” in another terminal, or set {missing[0]}. "
+            "If you started it with DATA_DIR, set the same DATA_DIR here."
         )
     if "DATABASE_URL" in missing:
         missing.append("DATABASE_OWNER_URL")

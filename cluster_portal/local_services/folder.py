@@ -3,6 +3,7 @@
 import fcntl
 import json
 import os
+import shlex
 from pathlib import Path
 from typing import Any, TextIO
 
@@ -22,10 +23,18 @@ def default_data_dir() -> Path:
     return Path(os.environ.get("DATA_DIR") or DATA_DIR).absolute()
 
 
+def command_for_folder(data_dir: Path, command: str) -> str:
+    """Return the shell command, preceded by the DATA_DIR that makes it use this folder unless that is the default."""
+    if data_dir == DATA_DIR:
+        return command
+    return f"DATA_DIR={shlex.quote(str(data_dir))} {command}"
+
+
 def read_state(data_dir: Path) -> dict[str, Any]:
     """Return the state saved by earlier runs, or an empty dict if it cannot be read.
 
-    The state contains the broker's port and password, the secret key and the environment variables.
+    The state contains the broker's port and password, the secret key, the environment variables, and whether the
+    folder holds a trial.
     """
     try:
         return json.loads((data_dir / "state.json").read_text())
@@ -79,5 +88,5 @@ def is_running(data_dir: Path) -> bool:
 
 
 def log_ins_file(data_dir: Path) -> Path:
-    """Return the path of the file that lists the demo's log-in details. The file is empty if there is no demo."""
+    """Return the path of the file that says how to log in, which every start writes and prints."""
     return data_dir / "log-ins.txt"

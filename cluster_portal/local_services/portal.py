@@ -13,8 +13,9 @@ from cluster_portal.base.environment import ON
 from cluster_portal.base.folders import COMMAND
 from cluster_portal.local_services.backing import BackingServices
 from cluster_portal.local_services.environment import build_local_environment
-from cluster_portal.local_services.folder import LocalServiceError, lock, log_ins_file, update_state
+from cluster_portal.local_services.folder import LocalServiceError, command_for_folder, lock, log_ins_file, update_state
 from cluster_portal.local_services.processes import Child, die_with_parent, stop, wait_until
+from cluster_portal.local_services.trial import holds_trial
 
 STOPS = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
 
@@ -32,7 +33,10 @@ def check_data_dir_and_port(data_dir: Path, port: int) -> None:
     another = 8000
     if 1023 < port < 65535:
         another = port + 1
-    raise LocalServiceError(f"{reason}: choose another one, e.g. “PORT={another} {COMMAND} run”.")
+    command = f"PORT={another} {COMMAND} run"
+    if holds_trial(data_dir):
+        command = command_for_folder(data_dir, command)
+    raise LocalServiceError(f"{reason}: choose another one, e.g. “{command}”.")
 
 
 def run(data_dir: Path, port: int, cluster: Path | None = None) -> None:
@@ -58,9 +62,9 @@ def run(data_dir: Path, port: int, cluster: Path | None = None) -> None:
         start(services, port, {**os.environ, **environment, "PYTHONDONTWRITEBYTECODE": ""}, children, cluster)
         update_state(data_dir, environment=environment)  # manage.py reads the environment from here.
         print(f"\nPortal ready at http://127.0.0.1:{port}/")
-        log_ins = log_ins_file(data_dir).read_text()
-        if log_ins:
-            print(f"{log_ins}The mail it sends: http://127.0.0.1:{port}/demo/mail/")
+        print(log_ins_file(data_dir).read_text(), end="")
+        if environment["DEMO"].lower() in ON:
+            print(f"The mail it sends: http://127.0.0.1:{port}/demo/mail/")
         print("Ctrl-C stops it.", flush=True)
         while not make_was_interrupted():
             for child in [*children, *services.children]:

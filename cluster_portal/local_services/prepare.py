@@ -25,12 +25,13 @@ from cluster_portal.base.database import connect_as_table_owner
 from cluster_portal.base.folders import COMMAND
 from cluster_portal.local_services.folder import LocalServiceError, log_ins_file
 from cluster_portal.local_services.postgres import RUNTIME_ROLE, database_url
+from cluster_portal.local_services.trial import forget_trial, has_started_before, other_cluster_error
 
 OWN_PACKAGES = ("applications", "cluster_portal", "members", "news")
 
 
 def prepare(cluster: Path | None = None) -> None:
-    """Migrate and seed the database, save the demo's log-ins to a file, and collect the static files.
+    """Migrate and seed the database, save the ways to log in to a file, and collect the static files.
 
     `cluster` is a TOML file with the initial data. Raise LocalServiceError on failure.
     """
@@ -38,10 +39,21 @@ def prepare(cluster: Path | None = None) -> None:
     # The portal's own role does not exist until the first migration has run.
     with connect_as_table_owner():
         check_connections()
+        if settings.TRIAL and not has_started_before(settings.DATA_DIR):
+            refuse_existing_cluster()
         refuse_unknown_migrations()
     print("Migrating the database …", flush=True)
     call_command("migrate", verbosity=0)
-    log_ins_file(settings.DATA_DIR).write_text(seed(cluster))
+    # This module imports models, which `django.setup` must precede.
+    from cluster_portal.local_services.ways_in import describe_first_log_in, describe_trial
+
+    if settings.TRIAL:
+        log_ins = describe_trial()
+    else:
+        log_ins = seed(cluster) or describe_first_log_in()
+    # A trial's links are secrets.
+    log_ins_file(settings.DATA_DIR).touch(0o600)
+    log_ins_file(settings.DATA_DIR).write_text(log_ins)
     # With DEBUG on, static files are served from their source folders.
     if not settings.DEBUG:
         print("Collecting the static files …", flush=True)
@@ -63,6 +75,27 @@ def check_connections() -> None:
         raise LocalServiceError(f"The broker cannot be used: {error}. Correct REDIS_URL.") from None
 
 
+def refuse_existing_cluster() -> None:
+    """Raise LocalServiceError, and take back the choice of a trial, if the database already has a cluster.
+
+    A new folder's database has one if it comes from DATABASE_URL, or if the first start of a demo was interrupted.
+    """
+    identity = apps.get_model("identity", "Identity")
+    if identity._meta.db_table not in connection.introspection.table_names() or not identity.objects.exists():
+        return
+    forget_trial(settings.DATA_DIR)
+    if _is_local_database():
+        raise other_cluster_error(settings.DATA_DIR)
+    raise LocalServiceError(
+        "The database already holds a cluster, so nothing was changed: unset DATABASE_URL, or set it to an empty one."
+    )
+
+
+def _is_local_database() -> bool:
+    """Return whether the database is the one in the data folder."""
+    return database_url(settings.DATA_DIR, RUNTIME_ROLE) == settings.DATABASE_URL
+
+
 def refuse_unknown_migrations() -> None:
     """Raise LocalServiceError if the database has a migration that this version of the portal does not know."""
     loader = MigrationLoader(connection)
@@ -72,7 +105,7 @@ def refuse_unknown_migrations() -> None:
     if not unknown:
         return
     reason = f"its migration {'.'.join(unknown[0])} is unknown here"
-    if database_url(settings.DATA_DIR, RUNTIME_ROLE) != settings.DATABASE_URL:
+    if not _is_local_database():
         raise LocalServiceError(
             f"The database is of another version of the portal ({reason}): set DATABASE_URL to a new, empty one."
         )
@@ -98,7 +131,7 @@ def seed(cluster: Path | None = None) -> str:
         except CommandError as refusal:
             print(faults.getvalue(), end="", flush=True)
             message = str(refusal)
-            is_another_cluster = log_ins_file(settings.DATA_DIR).exists() and faults.getvalue().startswith("key: ")
+            is_another_cluster = has_started_before(settings.DATA_DIR) and faults.getvalue().startswith("key: ")
             if is_another_cluster:
                 message += f" For another cluster empty the data first: “{COMMAND} reset”."
             raise LocalServiceError(message) from None

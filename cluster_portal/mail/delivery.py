@@ -25,6 +25,7 @@ from django.db.models import Case, QuerySet, Value, When
 from django.db.models.functions import Now
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.locality import has_mailbox
 from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.current import caching_identity, identity
 from cluster_portal.mail import expiry, outages
@@ -76,8 +77,8 @@ class Attempt:
 
 
 def is_sending_configured() -> bool:
-    """Return whether queued emails get sent: EMAIL_URL is set, or this is a demo that pretends to send."""
-    return bool(settings.EMAIL_URL or settings.DEMO)
+    """Return whether queued emails get sent: EMAIL_URL is set, or a demo or a trial pretends to send."""
+    return bool(settings.EMAIL_URL) or has_mailbox()
 
 
 def needs_second_worker() -> bool:
@@ -93,8 +94,8 @@ def needs_second_worker() -> bool:
 def deliver_due(*, is_helper: bool = False, once_connected: Callable[[], None] | None = None) -> int:
     """Send due emails over one connection for up to `RUN_SECONDS`, and return how many were sent.
 
-    Any number of workers may call this at once. Without EMAIL_URL the emails stay queued, except that a demo marks them
-    as sent and shows them at /demo/mail/. `DeliveryRun` explains the arguments.
+    Any number of workers may call this at once. Without EMAIL_URL the emails stay queued, except that a demo or a trial
+    marks them as sent and shows them at /demo/mail/. `DeliveryRun` explains the arguments.
     """
     mark_abandoned_as_uncertain()
     expiry.withdraw_expired()
@@ -367,9 +368,9 @@ def _superseded_emails_query() -> QuerySet[OutgoingMail]:
 def _should_wipe_content(attempt: Attempt) -> bool:
     """Return whether the email's body must be deleted now: it is confidential and will not be sent again.
 
-    A demo keeps all bodies, because it shows its emails on a page.
+    A demo or a trial keeps all bodies, because it shows its emails on a page.
     """
-    if settings.DEMO or not attempt.mail.confidential or attempt.status == Status.QUEUED:
+    if has_mailbox() or not attempt.mail.confidential or attempt.status == Status.QUEUED:
         return False
     if attempt.refused in (RefusalScope.MAIL, RefusalScope.MAILBOX):
         # It has run out of attempts, and staff can send it again once the cause is mended.

@@ -84,6 +84,7 @@ CHECKLIST = [
         lambda: Exists(OutgoingMail.objects.filter(status="sent")),
         "admin:mail_outgoingmail_test",
         DeskArea.SETTINGS,
+        is_for_servers=True,
     ),
 ]
 SEARCHED = [

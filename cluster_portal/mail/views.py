@@ -17,10 +17,12 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.utils import translation
 from django.utils.html import format_html, format_html_join
 from django.utils.translation import gettext as _
+from django.views.decorators.cache import never_cache
 from django.views.decorators.clickjacking import xframe_options_sameorigin
 from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_http_methods
 
+from cluster_portal.base.locality import may_open_mailbox
 from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, moves_url_token_to_cookie
 from cluster_portal.base.uploads.kept import attachment_response
 from cluster_portal.mail.forms import AnnouncementsForm
@@ -40,13 +42,16 @@ MAX_PK_DIGITS = 17
 
 
 @login_not_required
+@never_cache
 def demo_inbox_view(request: HttpRequest) -> HttpResponseBase:
-    """List the emails of the demo as their recipients see them, newest first. It exists only with DEMO=1.
+    """List the emails of a demo or a trial as their recipients see them, newest first. Elsewhere answer 404.
 
     `?mail=<id>` opens one email. Adding `&part=html` serves only its HTML for the iframe, `&part=pdf` serves its
     generated attachment, and `&file=<id>` an uploaded one. The URL has no language prefix, so `?lang=en` selects
     English.
     """
+    if not may_open_mailbox(request):
+        raise Http404
     if request.GET.get("part") == "html":
         mail = _requested_email_or_404(request)
         return iframe_response(request, mail.html if mail else "")

@@ -13,22 +13,12 @@ from django.utils.crypto import constant_time_compare
 from django.views.decorators.cache import cache_control
 
 from cluster_portal import __version__
+from cluster_portal.base.locality import is_local_request
 from cluster_portal.operations import metrics
 from cluster_portal.operations.checks import WATCHED, State, run_health_checks, worst_state
 from cluster_portal.operations.checks.database import database
 
 logger = logging.getLogger(__name__)
-# A request with one of these headers has come through a proxy, so it is not local even if the proxy is.
-PROXY_HEADERS = {
-    "HTTP_FORWARDED",
-    "HTTP_VIA",
-    "HTTP_X_FORWARDED_FOR",
-    "HTTP_X_FORWARDED_HOST",
-    "HTTP_X_FORWARDED_PROTO",
-    "HTTP_X_REAL_IP",
-}
-# The empty string is the REMOTE_ADDR of a connection through a Unix socket.
-LOCAL_IP_ADDRESSES = {"127.0.0.1", "::1", ""}
 
 
 @cache_control(no_store=True)
@@ -39,11 +29,6 @@ def healthz(request: HttpRequest) -> JsonResponse:
         logger.error("the database %s", finding.found)
         return JsonResponse({"status": "down"}, status=503)
     return JsonResponse({"status": "ok"})
-
-
-def is_local_request(request: HttpRequest) -> bool:
-    """Return whether the request comes directly from this machine, and not through a proxy."""
-    return request.META["REMOTE_ADDR"] in LOCAL_IP_ADDRESSES and PROXY_HEADERS.isdisjoint(request.META)
 
 
 def has_health_token(request: HttpRequest) -> bool:

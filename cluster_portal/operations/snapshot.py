@@ -1,4 +1,4 @@
-"""The snapshot of the released migrations, from which an empty demo or test database starts.
+"""The snapshot of the released migrations, from which an empty demo, trial or test database starts.
 
 Loading it takes a second, and running those migrations takes half a minute. `make snapshot` writes it.
 """

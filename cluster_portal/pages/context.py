@@ -11,6 +11,7 @@ from django.utils.encoding import escape_uri_path
 from django.utils.functional import SimpleLazyObject
 
 from cluster_portal.base.cached_urls import cached_reverse, cached_reverse_in
+from cluster_portal.base.locality import has_mailbox
 from cluster_portal.identity.current import cached_identity
 from members.directory.social_image import SIZE
 from members.models import User
@@ -23,6 +24,8 @@ def portal(request: HttpRequest) -> dict:
     return {
         "cluster": cached_identity(),
         "demo": settings.DEMO,
+        "trial": settings.TRIAL,
+        "has_mailbox": has_mailbox(),
         "mail_leaves": bool(settings.EMAIL_URL),
         "site_url": settings.SITE_URL,
         "canonical_url": settings.SITE_URL + escape_uri_path(request.path),

@@ -81,6 +81,14 @@ def has_logged_in_by_link(request: HttpRequest, person: User) -> bool:
     )
 
 
+def log_in_by_link(request: HttpRequest, person: User) -> HttpResponse:
+    """Log in the person whose link has been checked, and redirect to their first page or their second factor."""
+    # Another user may be logged in with this browser.
+    logout(request)
+    record_authentication(request, person, LogIn.Means.LINK)
+    return perform_login(request, Login(user=person, email=person.email))
+
+
 @moves_url_token_to_cookie
 @transaction.atomic
 def one_time_log_in_view(request: HttpRequest, token: str) -> HttpResponse:
@@ -93,9 +101,6 @@ def one_time_log_in_view(request: HttpRequest, token: str) -> HttpResponse:
         users = users.select_for_update()
     person = _find_user_by_token(token, users)
     if person and request.method == "POST":
-        # Another user may be logged in with this browser.
-        logout(request)
-        record_authentication(request, person, LogIn.Means.LINK)
-        return perform_login(request, Login(user=person, email=person.email))
+        return log_in_by_link(request, person)
     context = {"person": person, "was_opened": bool(token)}
     return render(request, "members/one_time_link.html", context, status=200 if person else 404)

@@ -1,9 +1,7 @@
-"""What members and people add to the desk's start page (dates, to-do items, figures, checklists) and to its search."""
+"""What members and people add to the desk's start page (dates, to-do items, figures) and to its search."""
 
 from datetime import date
 
-from allauth.mfa.models import Authenticator
-from django.contrib.auth.hashers import UNUSABLE_PASSWORD_PREFIX
 from django.db.models import Case, CharField, Count, Exists, F, OuterRef, Q, QuerySet, Value, When
 from django.db.models.functions import Concat, Replace
 from django.urls import reverse
@@ -16,9 +14,8 @@ from cluster_portal.country.lt.search import normalised_text_expression
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Row, Source, Urgency, join_with_dots
-from cluster_portal.desk.start_page import FigureSource, Item, NewEntry
+from cluster_portal.desk.start_page import FigureSource, NewEntry
 from cluster_portal.mail.models import BadAddress
-from members.accounts.second_factor import FACTORS
 from members.models import Member, MemberAccessRequest, User, YearlyConfirmation
 from members.people.contact_persons import uninvited_members_without_owner
 from members.vocabulary.english import untranslated_tags
@@ -26,7 +23,6 @@ from members.vocabulary.english import untranslated_tags
 MEMBER_PAGE = "admin:members_member_overview"
 MEMBER_FORM = "admin:members_member_change"
 MEMBER_LIST = "admin:members_member_changelist"
-FOUNDER_LIST = f"{MEMBER_LIST}?is_founder__exact=1"
 ERASE_PERSON_PAGE = "admin:members_user_anonymise"
 END_MEMBERSHIP_PAGE = "admin:members_member_end"
 
@@ -254,40 +250,6 @@ NEW = [
         area=DeskArea.MEMBERS,
         shortcut=_("Write to members"),
     )
-]
-
-FOUNDERS_CHECKLIST = [
-    Item(
-        title=_("Enter the founders’ company codes"),
-        why=_("The portal uses the code to recognise applicants that are already members."),
-        is_done=lambda: ~Exists(Member.objects.founders().filter(company_code="")),
-        page=FOUNDER_LIST,
-        area=DeskArea.MEMBERS,
-    ),
-    Item(
-        title=_("Appoint a voter for each founder"),
-        why=_("Founders decide on every application; one without a voter cannot vote."),
-        is_done=lambda: ~Exists(Member.objects.founders().lacking("voter")),
-        page=FOUNDER_LIST,
-        area=DeskArea.MEMBERS,
-    ),
-]
-LOG_IN_CHECKLIST = [
-    Item(
-        title=_("Set up two-factor authentication"),
-        why=_("A stolen password is then not enough to log in."),
-        is_done=lambda: Exists(Authenticator.objects.filter(user=OuterRef("pk"), type__in=FACTORS)),
-        page="mfa_index",
-    ),
-    Item(
-        title=_("Set a password or a passkey"),
-        why=_("You can then log in even if no email arrives."),
-        is_done=lambda: (
-            ~Q(password__startswith=UNUSABLE_PASSWORD_PREFIX)
-            | Exists(Authenticator.objects.filter(user=OuterRef("pk"), type=Authenticator.Type.WEBAUTHN))
-        ),
-        page="account_set_password",
-    ),
 ]
 
 

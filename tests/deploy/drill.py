@@ -178,12 +178,20 @@ def test_version_1_0_0_is_upgraded_with_a_pause_and_the_next_release_without_los
         assert after != before == home(server)
 
 
-def test_this_code_is_installed_and_restored_where_an_upgrade_fails(versions):
+def test_this_code_is_installed_empty_set_up_and_restored_where_an_upgrade_fails(versions):
     with new_server(versions, "main") as server:
-        link = install(server).splitlines()[-1]
+        install(server, "--new")
+        # A second run, without the option, completes the installation and loads no cluster either.
+        said = install(server, "--no-systemd")
+        assert "  portal run web\n" in said
+        assert "Portalas kuriamas" in home(server)
+        link = said.splitlines()[-1]
         assert link.startswith(f"https://{HOST}/paskyra/nuoroda/")
         assert server.run(*VISITOR, "enter", link).startswith("200 /paskyra/2fa/")
         before = home(server)
+        assert "Maisto klasteris" in before
+        assert "bandomasis" not in before
+        assert server.run(*VISITOR, "show", "/demo/mail/").startswith("(404,")
         server.run("runuser", "-u", "portal", "--", "sh", "-c", TRAP)
         server.run("systemctl", "start", "portal-backup")
         # There is only the backup, and no file from the trap.
@@ -193,7 +201,9 @@ def test_this_code_is_installed_and_restored_where_an_upgrade_fails(versions):
         assert "Portalas trumpam neveikia" in home(server)
         assert "portal resume" in server.run("portal", "rollback", "--yes")
         assert home(server) == before
-        assert "  portal run web\n" in install(server, "--no-systemd")  # Installing a second time works too.
+        # Without this file, the server is like one that was installed with the default cluster.
+        server.run("rm", "/srv/portal/starts-empty")
+        assert "already holds a cluster" in install(server, "--new", status=2)
 
         logs = server.run("sh", "-c", "journalctl; cat /var/log/nginx/*.log")
         assert "GET /paskyra/nuoroda/" in logs

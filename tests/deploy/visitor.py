@@ -15,6 +15,14 @@ from ssl import _create_unverified_context
 from urllib.parse import urlencode, urlsplit
 
 HOST = "klasteris.example.org"
+CLUSTER = {
+    "name_lt": "Maisto klasteris",
+    "name_genitive_lt": "Maisto klasterio",
+    "founders": "Alfa\nBeta",
+    "coordinator": "Alfa",
+    "vocabulary": "false",
+    "primary_colour": "#a01010",
+}
 EACH = 0.1  # This is the number of seconds between requests.
 UNVERIFIED = _create_unverified_context()  # The server's certificate is self-signed.
 
@@ -42,11 +50,12 @@ class Browser:
 
 
 def enter(link: str) -> None:
-    """Submit a one-time link's form, and print the status, path and heading of the resulting page."""
+    """Log in by a one-time link, set a cluster up, and print the status, path and heading of the resulting page."""
     browser = Browser()
-    _status, path, page = browser.open(link)
-    token = re.findall(r'name="csrfmiddlewaretoken" value="(\w+)"', page)[-1]
-    status, path, page = browser.open(path, {"csrfmiddlewaretoken": token})
+    status, path, page = browser.open(link)
+    for form in ({}, CLUSTER):
+        token = re.findall(r'name="csrfmiddlewaretoken" value="(\w+)"', page)[-1]
+        status, path, page = browser.open(path, {**form, "csrfmiddlewaretoken": token})
     print(status, path, *re.findall(r"<h1[^>]*>\s*(.*?)\s*</h1>", page, re.S))
 
 

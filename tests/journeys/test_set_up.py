@@ -38,7 +38,7 @@ def test_the_superuser_opens_the_portal_after_a_mistake(bare, tiny_default_vocab
     page.locator("[name=coordinator]").fill(TYPED["coordinator"])
     page.get_by_role("button", name="Atverti portalą").click()
     expect(page.get_by_text("Portalas veikia.")).to_be_visible()
-    expect(page.locator("[name=name_lt]")).to_have_value(TYPED["name_lt"])
+    expect(page.get_by_role("region", name="Pirmieji žingsniai")).to_be_visible()
     page.locator(".bar .menu > summary:visible").click()
     page.get_by_role("link", name="Į portalą").click()
     expect(page.locator("h1")).to_have_text(TYPED["name_lt"])

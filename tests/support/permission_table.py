@@ -165,6 +165,7 @@ TABLE = {
     "stop-change": OWNERS_LINK,
     "reset-second-factor": OWNERS_LINK,
     "one-time-link": ALL,  # The page says who will be logged in and who will be logged out.
+    "set-up-link": dict.fromkeys(PEOPLE, 404),  # Only an empty trial has it (see tests/members/accounts).
     "applications:list": SIGNED_IN,
     "applications:new": only("applicant", answer=302, others=200),
     "applications:detail": OWN,

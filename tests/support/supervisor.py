@@ -14,6 +14,7 @@ CONFIGURATION = (
     "SECRET_KEY",
     "DEBUG",
     "DEMO",
+    "TRIAL",
     "ALLOWED_HOSTS",
     "SITE_URL",
     "PORT",

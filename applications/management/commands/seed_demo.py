@@ -95,8 +95,7 @@ def _create_demo_data(file: File) -> None:
     accounts = {key: founder["demo_account"] for key, founder in file["founders"].items() if "demo_account" in founder}
     if len(accounts) < VOTERS_MIN:
         raise CommandError(
-            f"A demo needs at least {VOTERS_MIN} founders with a demo_account; the file has {len(accounts)}. "
-            "Without one `create_coordinator ADDRESS` lets somebody in."
+            f"A demo needs at least {VOTERS_MIN} founders with a demo_account; the file has {len(accounts)}."
         )
     # Hashing is slow by design, so all accounts share one hash.
     hashed = make_password(PASSWORD)

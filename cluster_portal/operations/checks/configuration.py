@@ -1,12 +1,12 @@
 """Health checks of the portal's configuration."""
 
 import os
-from urllib.parse import urlsplit
 
 from django.conf import settings
 from django.core.checks import run_checks
 
 from cluster_portal.base.environment import UNREAD
+from cluster_portal.base.locality import is_local_site
 from cluster_portal.operations.checks.finding import Finding, fault_finding, ok_finding, warning_finding
 
 
@@ -24,14 +24,12 @@ def environment() -> Finding:
     return ok_finding("every variable has a value that can be meant")
 
 
-def is_local_site() -> bool:
-    """Return whether SITE_URL points to localhost, as it does for a developer or a demo."""
-    return urlsplit(settings.SITE_URL).hostname in ("localhost", "127.0.0.1", "::1")
-
-
 def purpose() -> Finding:
-    """Check that DEBUG and DEMO are off, unless the portal runs on localhost."""
+    """Check that DEBUG, DEMO and TRIAL are off, unless the portal runs on localhost."""
     enabled = [name for name in ("DEBUG", "DEMO") if getattr(settings, name)]
+    if not enabled and settings.TRIAL and not is_local_site():
+        found = f"a trial serves {settings.SITE_URL}: it makes no backups, and its database cannot move to a server"
+        return warning_finding(found, "install the portal on a server, or set TRIAL=0 if this is one")
     if not enabled:
         return ok_finding("neither DEBUG nor DEMO is on")
     if is_local_site():

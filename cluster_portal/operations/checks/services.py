@@ -48,7 +48,7 @@ def mail_server() -> Finding:
     if not is_sending_configured():
         return fault_finding("no email leaves: EMAIL_URL is not set", "set EMAIL_URL and restart")
     if not settings.EMAIL_URL:
-        return ok_finding("none: a demo shows its emails at /demo/mail/")
+        return ok_finding("none: the emails are shown at /demo/mail/")
     default_port = 465 if settings.EMAIL_USE_SSL else 25
     place = f"{settings.EMAIL_HOST}:{settings.EMAIL_PORT or default_port}"
     server = EmailBackend()

@@ -18,6 +18,7 @@ CHECKLIST = [
         is_done=lambda: Exists(Backup.objects.filter(is_apart=True)),
         page="admin:operations_backup_changelist",
         area=DeskArea.SETTINGS,
+        is_for_servers=True,
     ),
 ]
 

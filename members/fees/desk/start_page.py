@@ -15,7 +15,8 @@ from cluster_portal.base.money import ZERO, euros
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source, Urgency, join_with_dots
-from cluster_portal.desk.start_page import FigureSource
+from cluster_portal.desk.start_page import FigureSource, Item
+from cluster_portal.identity.start_page import fee_is_stated_condition
 from members.fees.collectable import collectable_fees
 from members.fees.notices import fees_awaiting_first_notice
 from members.fees.reminders import fees_not_reminded_lately, sums_to_remind_of
@@ -180,3 +181,12 @@ SEARCHED = [
         icon="euro",
     )
 ]
+
+
+SET_THE_FEE = Item(
+    title=_("Set the membership fee"),
+    why=_("If membership is free, say so in the terms of membership instead."),
+    is_done=fee_is_stated_condition,
+    page="admin:fees-settings",
+    area=DeskArea.FEES,
+)

@@ -13,7 +13,8 @@ from django.utils.html import escape
 
 from cluster_portal.identity.models import Identity, LaidOut
 from cluster_portal.mail.models import OutgoingMail
-from members.models import Area, Member
+from members.models import Area, Member, Tag
+from members.vocabulary.loading import add_new_default_terms
 from tests.support import factories
 from tests.support.identity.set_up import ADDRESS, TYPED
 from tests.support.markup import markup
@@ -46,10 +47,10 @@ def test_the_superuser_is_led_to_the_page_and_what_it_says_opens_the_portal(desk
         assert desk.get(path).url == ADDRESS
     page = desk.get(ADDRESS)
     assert page.status_code == 200
-    assert list(page.context["form"].fields) == list(TYPED)
+    assert set(page.context["form"].fields) == {*TYPED, "vocabulary"}
 
     answer = desk.post(ADDRESS, TYPED)
-    assert answer.url == reverse("admin:identity_identity_change", args=[1])
+    assert answer.url == "/admin/"
     assert "Portalas veikia." in desk.get(answer.url).content.decode()
     founders = Member.objects.filter(is_founder=True).order_by("number").values_list("name", "number", "is_coordinator")
     assert list(founders) == [("Ąžuolo namai", 1, False), ("Beržo baldai", 2, True), ("UAB „Klevas & Ko“", 3, False)]
@@ -71,16 +72,14 @@ def test_the_superuser_is_led_to_the_page_and_what_it_says_opens_the_portal(desk
 @pytest.mark.parametrize(
     ("wrong", "words"),
     [
-        ({"name_lt": ""}, "Užpildykite lauką „Pavadinimas (lietuviškai)“."),
+        ({"name_lt": ""}, "Užpildykite lauką „Klasterio pavadinimas (lietuviškai)“."),
         ({"name_genitive_lt": "\u200b"}, "Užpildykite lauką „Pavadinimo kilmininkas (lietuviškai)“."),
         ({"name_en": "x" * 130}, "10 ženklų per ilgas"),
         ({"founders": " \n\n "}, "Užpildykite lauką „Steigėjai“."),
         ({"founders": "Beržo baldai\nberžo  BALDAI"}, "Steigėjas įrašytas du kartus."),
         ({"founders": f"Beržo baldai\n{'a' * 300}"}, f"„{'a' * 59}…“: Sutrumpinkite"),
-        ({"coordinator": ""}, "Užpildykite lauką „Koordinatorius“."),
+        ({"coordinator": ""}, "Užpildykite lauką „Koordinuojantis steigėjas“."),
         ({"coordinator": "Uosis"}, "Tokio steigėjo"),
-        ({"areas": ""}, "Užpildykite lauką „Interesai klasteryje“."),
-        ({"areas": "Pjovimas | Sawing\nStatyba"}, "Eilutėje „Statyba“ turi būti du pavadinimai"),
         ({"areas": "Pjovimas | Sawing | Sägen"}, "Eilutėje „Pjovimas | Sawing | Sägen“"),
         ({"areas": "Pjovimas | "}, "turi būti du pavadinimai"),
         ({"areas": "Pjovimas | Sawing\npjovimas | Cutting"}, "Interesų sritis įrašyta du kartus."),
@@ -105,9 +104,27 @@ def test_a_mistake_is_told_at_its_field_and_all_that_was_typed_is_kept(wrong, wo
     assert desk.get("/").status_code == 503
 
 
+def test_interests_and_english_names_are_optional_and_the_coordinator_is_found_in_any_case(desk):
+    with transaction.atomic():
+        desk.post(ADDRESS, {**TYPED, "name_en": "", "areas": "", "coordinator": "beržo  BALDAI"})
+        assert (Identity.objects.get().name_en, Area.objects.count()) == (TYPED["name_lt"], 0)
+        assert Member.objects.get(is_coordinator=True).name == "Beržo baldai"
+        transaction.set_rollback(True)
+    desk.post(ADDRESS, {**TYPED, "areas": "Eksportas"})
+    assert Area.objects.values_list("name_lt", "name_en").get() == ("Eksportas", "Eksportas")
+
+
+@pytest.mark.parametrize(("sent", "has_terms"), [(["false"], False), (["false", "on"], True), ([], True)])
+def test_the_vocabulary_comes_with_a_tick_or_for_a_program_that_knows_no_tick(desk, sent, has_terms):
+    assert '<input type="hidden" name="vocabulary" value="false">' in desk.get(ADDRESS).text
+    assert desk.post(ADDRESS, {**TYPED, "vocabulary": sent}).status_code == 302
+    add_new_default_terms()  # An upgrade does this.
+    assert Tag.objects.exists() == has_terms
+
+
 def test_mistakes_in_several_fields_are_told_at_once(desk):
-    answer = desk.post(ADDRESS, {**TYPED, "name_en": "", "areas": "Pjovimas", "primary_colour": "#ffff00"})
-    assert {"name_en", "areas"} <= set(answer.context["form"].errors)
+    answer = desk.post(ADDRESS, {**TYPED, "name_lt": "", "areas": "Pjovimas |", "primary_colour": "#ffff00"})
+    assert {"name_lt", "areas"} <= set(answer.context["form"].errors)
     assert nothing_is_created()
 
 

@@ -101,7 +101,7 @@ def test_manage_py_says_what_to_do_when_nothing_runs(data_dir: Path) -> None:
     process = supervisor("manage.py", "migrate", **environment(data_dir))
     said = process.communicate(timeout=TIMEOUT)[0]
     what_to_do = "start it with “make run” in another terminal, or set DATABASE_URL."
-    assert said == f"The local database is not running: {what_to_do}\n"
+    assert said.startswith(f"The local database is not running: {what_to_do} If you started it with DATA_DIR")
     assert process.returncode == 1
 
 

@@ -60,7 +60,7 @@ class Command(migrate.Command):
                 breaking = ", ".join(breaking_migrations())
                 if breaking:
                     raise CommandError(f"The old code cannot serve beside {breaking}.", returncode=MUST_PAUSE)
-            if settings.DEMO and not any(options[name] for name in PARTIAL_OPTIONS):
+            if (settings.DEMO or settings.TRIAL) and not any(options[name] for name in PARTIAL_OPTIONS):
                 load_snapshot_if_empty()
             with _rare_garbage_collection():
                 super().handle(*args, **options)
