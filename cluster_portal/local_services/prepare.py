@@ -26,6 +26,7 @@ from cluster_portal.base.folders import COMMAND
 from cluster_portal.local_services.folder import LocalServiceError, log_ins_file
 from cluster_portal.local_services.postgres import RUNTIME_ROLE, database_url
 from cluster_portal.local_services.trial import forget_trial, has_started_before, other_cluster_error
+from cluster_portal.local_services.ways_in import describe_first_log_in, describe_trial
 
 OWN_PACKAGES = ("applications", "cluster_portal", "members", "news")
 
@@ -44,9 +45,6 @@ def prepare(cluster: Path | None = None) -> None:
         refuse_unknown_migrations()
     print("Migrating the database …", flush=True)
     call_command("migrate", verbosity=0)
-    # This module imports models, which `django.setup` must precede.
-    from cluster_portal.local_services.ways_in import describe_first_log_in, describe_trial
-
     if settings.TRIAL:
         log_ins = describe_trial()
     else:
