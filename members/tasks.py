@@ -18,6 +18,8 @@ from members.privacy import erasure
 
 OFFICE_HOURS = range(8, 17)
 UPLOADS_KEPT = timedelta(hours=2)
+# The import page names this period.
+LEFT_OUT_VALUES_KEPT = timedelta(days=30)
 # How long log-in attempts are stored if their email address has no account.
 UNKNOWN_LOG_INS_KEPT = timedelta(days=7)
 
@@ -95,8 +97,14 @@ def forget_told_of_erasure() -> None:
 
 @shared_task
 def forget_uploads() -> None:
-    """Delete the uploaded member lists that have not been touched for `UPLOADS_KEPT`."""
-    Upload.objects.filter(changed_at__lt=timezone.now() - UPLOADS_KEPT).delete()
+    """Delete the uploaded member lists that have not been touched for `UPLOADS_KEPT`.
+
+    The result of an import that left values out stays for `LEFT_OUT_VALUES_KEPT`, because it lists them.
+    """
+    now = timezone.now()
+    Upload.objects.filter(changed_at__lt=now - UPLOADS_KEPT).exclude(
+        state=Upload.State.IMPORTED, outcome__contains={"leaves_out": True}, changed_at__gt=now - LEFT_OUT_VALUES_KEPT
+    ).delete()
 
 
 @shared_task

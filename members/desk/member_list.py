@@ -219,7 +219,7 @@ class MemberList(AdminWithOverview[Member]):
         form = DownloadForm(submitted_data(request))
         if form.is_valid():
             with EXPORTS.occupy_slot():
-                content, filename, row_count = form.build_file(members)
+                content, filename, row_count = form.build_file(members, logged_in_user_or_403(request))
             Transfer.objects.create(
                 person=logged_in_user_or_403(request),
                 what=form.cleaned_data["what"],

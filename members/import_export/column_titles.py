@@ -6,14 +6,13 @@ from functools import cache
 from django.conf import settings
 from django.utils.translation import override
 
-from cluster_portal.base.forms.changes import get_forward_field
 from cluster_portal.base.text.cleaning import unaccented_lower_words
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
+from members.import_export.billing_emails import BILLING_EMAIL, field_of_column
 from members.import_export.downloads import PORTAL_COLUMNS
 from members.import_export.rows import TEXT_LENGTH_MAX
-from members.models import Member
 
-COLUMNS = (*CSV_COLUMNS, *PRIVATE_COLUMNS)
+COLUMNS = (*CSV_COLUMNS, *PRIVATE_COLUMNS, BILLING_EMAIL)
 # A remark in brackets or after a comma is normally ignored, but not if the title contains one of these words. They
 # either change its meaning, as in "Aprašymas (EN)" and "Kodas (pašto)", or show that the text is a company's name.
 SIGNIFICANT_WORD = re.compile(r"\b(en|eng|angl\w*|pašt\w*|el|buv\w*|uab|ab|mb|vši|iį)\b", re.IGNORECASE)
@@ -84,7 +83,7 @@ TITLES = {
     "areas": "sritys, veiklos sritys, interesai, area, areas of activity, interests",
     "summary_lt": "santrauka, trumpas aprasymas, summary",
     "description_lt": "aprasymas, veiklos aprasymas, apie, apie imone, description",
-    "offers": "siulome, pasiula, offer",
+    "offers": "siulome, pasiula, produkcija, gaminama produkcija, produktai, gaminiai, offer, products",
     "seeks": "ieskome, poreikiai, needs",
     "founded": (
         "ikurta, ikurimo, ikurimo data, isteigta, steigimo metai, isteigimo metai, established, year founded, "
@@ -110,6 +109,12 @@ TITLES = {
     "contact_phone": (
         "telefonas, telefonai, mobilusis, mobilusis telefonas, kontaktinio asmens telefonas, phone, telephone, mobile, "
         "mobile phone, cell phone"
+    ),
+    BILLING_EMAIL: (
+        "el pastas saskaitoms, el pastas adresas saskaitoms, el pastas saskaitoms siusti, el pastas saskaitoms"
+        " fakturoms, saskaitu el pastas, saskaitu siuntimo el pastas, saskaitoms, buhalterijos el pastas, buhalteres"
+        " el pastas, buhalterio el pastas, el pastas mokejimo pranesimams, billing el mail address, invoice el mail,"
+        " invoicing el mail, el mail for invoices, accounting el mail, el pastas buhalterijos, el pastas buhalterijai"
     ),
     "": "nr, eil nr, eiles nr",
 }
@@ -143,7 +148,7 @@ def _fields_by_known_title() -> dict[str, str]:
 
 def _normalised_field_label(column: str) -> str:
     """Return the normalised verbose name of a member field in the active language."""
-    return normalise_title(str(get_forward_field(Member, column).verbose_name))
+    return normalise_title(str(field_of_column(column).verbose_name))
 
 
 def column_for_title(title: str) -> str | None:

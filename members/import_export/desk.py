@@ -18,14 +18,16 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.forms.changes import Change, get_forward_field
+from cluster_portal.base.forms.changes import Change
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import StaffReads
 from cluster_portal.desk.permissions import DeskArea
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
+from members.import_export.billing_emails import BILLING_EMAIL, field_of_column, may_transfer_billing_emails
 from members.import_export.column_titles import match_titles_to_fields
 from members.import_export.importing import Importer, RowEffect
 from members.import_export.reading import TOO_LONG, MemberTable, read_table
+from members.import_export.unreadable import note_left_out_values
 from members.models import Member, Tag, Transfer, Upload
 from members.people.contact_persons import has_contacts_to_invite, invitations_to_former_contacts
 from members.people.invitations import revoke_invitation
@@ -38,6 +40,7 @@ ROWS_PER_REQUEST_MAX = 3_000
 # The session stores a file's column titles and how the user matched them, in case the file is uploaded again.
 MATCHING_SESSION_KEY = "member_columns"
 EXAMPLES_SHOWN = 3  # Sample values shown for each column while the user matches it.
+OUT_OF_DATE = _("These details have changed since you looked. Review the changes again.")
 
 
 class UploadForm(Prompts, forms.Form):
@@ -76,7 +79,7 @@ class ColumnMatchingForm(Prompts, forms.Form):
         choices = [("", gettext("Leave out"))]
         for column in CSV_COLUMNS:
             choices.append((column, _member_field_label(column)))
-        for column in PRIVATE_COLUMNS:
+        for column in _private_columns(upload):
             choices.append((column, gettext("%(column)s – not public") % {"column": _member_field_label(column)}))
         for index, (title, column) in enumerate(zip(upload.titles, upload.columns, strict=True)):
             distinct_values = list(dict.fromkeys(cells[index] for _line, cells in upload.rows if cells[index]))
@@ -138,11 +141,18 @@ class TransferAdmin(StaffReads):
         upload = uploads.select_for_update().first()
         if "choose" in request.POST or upload is None:
             return self.receive_file(request, upload)
+        if upload.state == Upload.State.IMPORTED:
+            # A second press, or one on an old page, must not remove the result with its list of left-out values.
+            return redirect("admin:members_transfer_import")
         if "match" in request.POST:
             return self.match_columns(request, upload)
         if "discard" in request.POST:
             upload.delete()
-        elif upload.state != Upload.State.IMPORTED:
+        elif "leave_out" in request.POST:
+            self.leave_out_unreadable(request, upload)
+        elif "recheck" in request.POST and upload.state == Upload.State.CHECKED:
+            dry_run_and_store_outcome(upload)
+        else:
             self.confirm_import(request, upload)
         return redirect("admin:members_transfer_import")
 
@@ -187,9 +197,18 @@ class TransferAdmin(StaffReads):
         if not form.is_valid():
             return self.render_stage(request, upload, form)
         upload.columns = form.columns
+        upload.outcome["leaves_out"] = False
         request.session[MATCHING_SESSION_KEY] = (upload.titles, upload.columns)
         dry_run_and_store_outcome(upload)
         return redirect("admin:members_transfer_import")
+
+    def leave_out_unreadable(self, request: HttpRequest, upload: Upload) -> None:
+        """Work out the import again without the values that cannot be read, unless the page showed another file."""
+        if upload.state == Upload.State.CHECKED and request.POST["leave_out"] == upload.changed_at.isoformat():
+            upload.outcome["leaves_out"] = True
+            dry_run_and_store_outcome(upload)
+        elif not upload.outcome.get("leaves_out"):
+            messages.warning(request, OUT_OF_DATE)
 
     def confirm_import(self, request: HttpRequest, upload: Upload) -> None:
         """Import the uploaded member list that the user has reviewed and confirmed.
@@ -201,7 +220,7 @@ class TransferAdmin(StaffReads):
         if page_is_current and can_import(upload):
             imported = import_upload(upload)
         if not imported:
-            messages.warning(request, gettext("These details have changed since you looked. Review the changes again."))
+            messages.warning(request, OUT_OF_DATE)
 
     def render_stage(self, request: HttpRequest, upload: Upload | None, form: forms.Form | None = None) -> HttpResponse:
         """Render the member import page at its current stage: choose a file, match columns, review or see the result.
@@ -227,6 +246,7 @@ class TransferAdmin(StaffReads):
 def upload_context(upload: Upload) -> dict[str, Any]:
     """Return the template context that summarises an upload: its errors, its columns and what to do next."""
     columns = list(zip(upload.titles, upload.columns, strict=True))
+    private_columns = _private_columns(upload)
     errors = upload.outcome.get("errors", [])
     tags_without_english = 0
     if upload.state == Upload.State.IMPORTED:
@@ -238,7 +258,10 @@ def upload_context(upload: Upload) -> dict[str, Any]:
         "is_broken": upload.state == Upload.State.CHECKED and not can_import(upload) and bool(errors),
         "seen": upload.changed_at.isoformat(),
         "left_out": [title for title, column in columns if title and not column],
-        "private": [title or _member_field_label(column) for title, column in columns if column in PRIVATE_COLUMNS],
+        "private": [title or _member_field_label(column) for title, column in columns if column in private_columns],
+        "billing_is_refused": BILLING_EMAIL in upload.columns and BILLING_EMAIL not in private_columns,
+        "can_leave_out": upload.state == Upload.State.CHECKED and upload.outcome.get("can_leave_out", False),
+        "left_out_values": upload.outcome.get("left_out_values", []),
         "has_contacts_to_invite": has_contacts_to_invite(),
         "nameless": tags_without_english,
     }
@@ -257,14 +280,11 @@ def dry_run_and_store_outcome(upload: Upload) -> Importer:
     members.
     """
     failed_cells = upload.outcome.get("failed_cells", [])
-    importer = Importer(upload.titles, upload.columns, upload.rows, failed_cells)
+    leaves_out = upload.outcome.get("leaves_out", False)
+    permitted = (*CSV_COLUMNS, *_private_columns(upload))
+    columns = [column if column in permitted else "" for column in upload.columns]
+    importer = Importer(upload.titles, columns, upload.rows, failed_cells, leave_out_unreadable=leaves_out)
     duplicates = importer.possible_duplicates()
-    titles = dict(zip(upload.columns, upload.titles, strict=True))
-
-    def title_of(column: str) -> str:
-        """Return the column's title in the file, or the field's label if it has no title."""
-        return titles.get(column) or _member_field_label(column)
-
     changes = []
     for effect in sorted(importer.effects, key=lambda effect: (effect.line not in duplicates, effect.is_new)):
         similar_name = duplicates.get(effect.line, "")
@@ -272,7 +292,7 @@ def dry_run_and_store_outcome(upload: Upload) -> Importer:
             [effect.line, effect.member.name, effect.is_new, _field_changes_for_review(effect, similar_name)]
         )
     upload.outcome = {
-        "errors": [[line, title_of(column), reason, name] for line, column, reason, name in importer.errors],
+        "errors": [[line, _title_of(upload, column), reason, name] for line, column, reason, name in importer.errors],
         "changes": changes,
         "left_out": importer.left_out,
         "alike": len(duplicates),
@@ -282,7 +302,11 @@ def dry_run_and_store_outcome(upload: Upload) -> Importer:
         "inactive": [f"{member} ({member.get_status_display()})" for member in importer.inactive_members],
         "unread": upload.outcome.get("unread", []),
         "failed_cells": failed_cells,
-        "skipped_cells": [[line, title_of(column)] for line, column in importer.skipped_cells],
+        "skipped_cells": [[line, _title_of(upload, column)] for line, column in importer.skipped_cells],
+        "missing_founders": [[founder.pk, founder.name] for founder in importer.missing_founders],
+        "can_leave_out": bool(importer.unreadable) and not leaves_out,
+        "leaves_out": leaves_out,
+        "left_out_values": _describe_left_out_values(upload, importer),
     }
     upload.state = Upload.State.CHECKED
     upload.save()
@@ -302,6 +326,12 @@ def import_upload(upload: Upload) -> bool:
         return False
     with alerting_on_self_granted_access(upload.person):
         upload.outcome["consequences"] = importer.save_members()
+    if importer.leave_out_unreadable:
+        note_left_out_values(importer.unreadable, upload.person)
+        # Only now do the new members have the primary keys for the list's links.
+        upload.outcome["left_out_values"] = _describe_left_out_values(upload, importer)
+        # This result is stored for weeks, so it drops the personal data that it does not show.
+        upload.outcome["changes"] = []
 
     old_contact_emails = {}
     for effect in importer.effects:
@@ -325,6 +355,34 @@ def import_upload(upload: Upload) -> bool:
     return True
 
 
+def _private_columns(upload: Upload) -> tuple[str, ...]:
+    """Return the columns that are not public and that the upload's user may import."""
+    if may_transfer_billing_emails(upload.person):
+        return (*PRIVATE_COLUMNS, BILLING_EMAIL)
+    return PRIVATE_COLUMNS
+
+
+def _title_of(upload: Upload, column: str) -> str:
+    """Return the column's title in the file, or the field's label if it has no title."""
+    return upload.titles[upload.columns.index(column)] or _member_field_label(column)
+
+
+def _describe_left_out_values(upload: Upload, importer: Importer) -> list[dict[str, object]]:
+    """Return the rows of the table of values that the user has chosen to leave out."""
+    if not importer.leave_out_unreadable:
+        return []
+    return [
+        {
+            "member_pk": value.member.pk,
+            "name": value.member.name,
+            "title": _title_of(upload, value.column),
+            "cell": value.cell,
+            "reason": value.reason,
+        }
+        for value in importer.unreadable
+    ]
+
+
 def _field_changes_for_review(effect: RowEffect, similar_name: str) -> list[list[str]]:
     """Return [label, old value, new value] for each field that one row of the file changes.
 
@@ -338,7 +396,7 @@ def _field_changes_for_review(effect: RowEffect, similar_name: str) -> list[list
             rows.append(
                 [
                     _member_field_label(column),
-                    *Change(get_forward_field(Member, column), old, new).shortened_old_and_new,
+                    *Change(field_of_column(column), old, new).shortened_old_and_new,
                 ]
             )
     return rows
@@ -346,4 +404,4 @@ def _field_changes_for_review(effect: RowEffect, similar_name: str) -> list[list
 
 def _member_field_label(column: str) -> str:
     """Return the capitalised verbose name of the member field with this name."""
-    return str(capfirst(get_forward_field(Member, column).verbose_name))
+    return str(capfirst(field_of_column(column).verbose_name))

@@ -1,18 +1,18 @@
 """Downloading the desk's member list, or the representatives of those members, as XLSX or CSV."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from io import BytesIO
 from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
 from django import forms
+from django.conf import settings
 from django.contrib.admin.views.main import ChangeList
 from django.db.models import QuerySet
 from django.utils.text import capfirst
-from django.utils.translation import gettext, pgettext
+from django.utils.translation import gettext, override, pgettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.forms.changes import get_forward_field
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.text.typed_lists import join_phrases
 from cluster_portal.desk.filters import TextFilter
@@ -24,6 +24,12 @@ from members.directory.export import (
     member_rows,
     render_csv,
     with_municipality_and_areas,
+)
+from members.import_export.billing_emails import (
+    BILLING_EMAIL,
+    field_of_column,
+    load_billing_emails,
+    may_transfer_billing_emails,
 )
 from members.models import Member, Representative, Transfer, User
 
@@ -57,7 +63,7 @@ class DownloadForm(Prompts, forms.Form):
     )
     ending = radio_field(_("File"), ("xlsx", _("Excel workbook (XLSX)")), ("csv", _("Text table (CSV)")))
 
-    def build_file(self, members: QuerySet[Member]) -> tuple[bytes, str, int]:
+    def build_file(self, members: QuerySet[Member], reader: User) -> tuple[bytes, str, int]:
         """Build the file for these members. Return its content, its file name and its number of data rows."""
         translated = self.cleaned_data["words"] == "people"
         extension = self.cleaned_data["ending"]
@@ -66,7 +72,7 @@ class DownloadForm(Prompts, forms.Form):
             rows = list(_representative_rows(members, translated=translated))
         else:
             name = pgettext("file name", "members")
-            rows = list(translated_member_rows(members) if translated else member_rows(members))
+            rows = list(translated_member_rows(members, reader) if translated else member_rows(members))
         content = build_workbook(rows) if extension == "xlsx" else render_csv(rows)
         return content, f"{name}.{extension}", len(rows) - 1
 
@@ -88,10 +94,26 @@ def describe_active_filters(changelist: ChangeList, leave_out: type | None = Non
     return "; ".join(parts)
 
 
-def translated_member_rows(members: QuerySet[Member]) -> Iterator[list[Any]]:
-    """Yield a header row and then one row for each member, with titles and values in the active language."""
-    columns = (*PORTAL_COLUMNS, *CSV_COLUMNS, *PRIVATE_COLUMNS)
-    yield [column_title(get_forward_field(Member, column)) for column in columns]
+def is_members_download(titles: Sequence[str]) -> bool:
+    """Return whether these column titles begin like those of a download of members for people, in any language."""
+    for language, _name in settings.LANGUAGES:
+        with override(language):
+            own_titles = [column_title(field_of_column(column)) for column in PORTAL_COLUMNS]
+        if list(titles[: len(own_titles)]) == own_titles:
+            return True
+    return False
+
+
+def translated_member_rows(members: QuerySet[Member], reader: User) -> Iterator[list[Any]]:
+    """Yield a header row and then one row for each member, with titles and values in the active language.
+
+    The last column has the billing emails, if there are any and the reader works on fees.
+    """
+    columns = [*PORTAL_COLUMNS, *CSV_COLUMNS, *PRIVATE_COLUMNS]
+    billing_emails = load_billing_emails() if may_transfer_billing_emails(reader) else {}
+    if billing_emails:
+        columns.append(BILLING_EMAIL)
+    yield [column_title(field_of_column(column)) for column in columns]
     for member in with_municipality_and_areas(members):
         formatted = {
             "status": member.get_status_display(),
@@ -102,6 +124,7 @@ def translated_member_rows(members: QuerySet[Member]) -> Iterator[list[Any]]:
             "seeks": join_phrases(member.seeks),
             "phone": format_phone_compact(member.phone),
             "contact_phone": format_phone_compact(member.contact_phone),
+            BILLING_EMAIL: billing_emails.get(member.pk, ""),
         }
         row = []
         for column in columns:

@@ -12,10 +12,14 @@ from django.utils.translation import ngettext
 
 from cluster_portal.country.lt.codes import clean_code
 from cluster_portal.country.lt.date_parsing import months_come_first
-from cluster_portal.country.lt.names import short_and_legal_names
+from cluster_portal.country.lt.names import short_and_legal_names, split_legal_form, with_lithuanian_quotes
 from cluster_portal.country.lt.search import normalised_name_words
 from members.bulk_creation import BATCH_SIZE, NewMember, bulk_create_members
+from members.fees.mail.access import redirect_unsent_emails
+from members.import_export.billing_emails import BILLING_EMAIL, load_billing_emails, save_billing_emails
+from members.import_export.matching import MemberIndex, bare_name
 from members.import_export.rows import CellParser, Line, split_member_rows
+from members.import_export.unreadable import IDENTIFYING_COLUMNS, UnreadableValue, hold_back_partial_contact
 from members.models import Area, Member
 from members.organisation.forms import validate_joining_date
 from members.people.access import clean_up_replaced_contact, recall_emails_to_old_public_address
@@ -37,6 +41,21 @@ class RowEffect:
         return new_areas
 
 
+@dataclass(frozen=True)
+class ParsedRow:
+    """A member's row of a file: its cells, the values of those that were read, and the others' errors, by column."""
+
+    line: Line
+    cells: dict[str, str]
+    values: dict[str, Any]
+    errors: dict[str, str]
+
+    @property
+    def name_and_code(self) -> tuple[str, str]:
+        """Return what identifies the row's organisation. Either may be empty."""
+        return self.values.get("name", ""), self.values.get("company_code", "")
+
+
 class Importer:
     """An import that has been worked out but not yet saved. `save_members` saves it.
 
@@ -49,18 +68,20 @@ class Importer:
         columns: Sequence[str | None],
         rows: list[tuple[Line, list[str]]],
         failed_cells: Iterable[tuple[Line, int]] = (),
+        *,
+        leave_out_unreadable: bool = False,
     ) -> None:
         """Validate the rows of a member list and work out what they change, without saving anything.
 
         `titles` are the file's column titles, and `columns` names the member field of each. `failed_cells` has the line
-        and column index of each cell with a formula error. Such cells leave the stored values unchanged.
+        and column index of each cell with a formula error. Such cells leave the stored values unchanged. With
+        `leave_out_unreadable`, so do the cells that cannot be read, which otherwise keep their whole rows out.
         """
         members = Member.objects.unmerged().select_related("municipality").defer("search_vector")
         self.members = list(members.prefetch_related("areas", "steps"))
-        self.by_code = {member.company_code: member for member in self.members if member.company_code}
-        self.by_name: dict[str, list[Member]] = defaultdict(list)
-        for member in self.members:
-            self.by_name[member.name.casefold()].append(member)
+        self.index = MemberIndex(self.members)
+        self.billing_emails = load_billing_emails() if BILLING_EMAIL in columns else {}
+        self.leave_out_unreadable = leave_out_unreadable
         # The line of each member in the file. The key is `id(member)`, because new members have no primary key yet.
         self.lines: dict[int, Line] = {}
 
@@ -71,16 +92,22 @@ class Importer:
         self.unchanged = 0
         # The line and column of each formula error in a member's row.
         self.skipped_cells: list[tuple[Line, str]] = []
+        # The values that are left out, or that would be with `leave_out_unreadable`.
+        self.unreadable: list[UnreadableValue] = []
 
         # `left_out` has the line and text of each row that is not about a member, such as a heading.
         member_rows, self.left_out = split_member_rows(titles, columns, rows, self.is_existing_member)
         self.parser = CellParser(months_come_first(cells.get("joined_on", "") for _line, cells in member_rows))
         failed = {(line, columns[index]) for line, index in failed_cells}
-        for line, cells in member_rows:
-            skipped = [column for column in cells if (line, column) in failed]
-            self.skipped_cells += [(line, column) for column in skipped]
-            reasons = self.apply_row(line, cells, skipped)
-            self.errors += [(line, column, reasons[column], cells["name"]) for column in cells if column in reasons]
+        parsed_rows = [self.parse_row(line, cells) for line, cells in member_rows]
+        self.contested_pks = self.index.find_contested(row.name_and_code for row in parsed_rows)
+        self.listed_pks = {member.pk for row in parsed_rows for member in self.index.find(*row.name_and_code)}
+        for row in parsed_rows:
+            skipped = [column for column in row.cells if (row.line, column) in failed]
+            self.skipped_cells += [(row.line, column) for column in skipped]
+            reasons = self.apply_row(row, skipped)
+            name = row.cells["name"]
+            self.errors += [(row.line, column, reasons[column], name) for column in row.cells if column in reasons]
         self.refuse_taken_names()
         position = {line: index for index, (line, _cells) in enumerate(member_rows)}
         self.errors.sort(key=lambda error: position[error[0]])
@@ -100,25 +127,68 @@ class Importer:
         """Return the suspended and former members that appear in the file. An import never changes their status."""
         return [member for member in self.members if id(member) in self.lines and member.status != Member.Status.ACTIVE]
 
-    def is_existing_member(self, cells: dict[str, str]) -> bool:
-        """Return whether the row has the name or company code of an existing member."""
-        return cells["name"].casefold() in self.by_name or clean_code(cells.get("company_code", "")) in self.by_code
+    @property
+    def missing_founders(self) -> list[Member]:
+        """Return the founders without a company code that no row matches, if a new member may be one of them."""
+        if not self.added_members:
+            return []
+        founders = [member for member in self.members if member.is_active_founder and not member.company_code]
+        return [founder for founder in founders if founder.pk not in self.listed_pks]
 
-    def apply_row(self, line: Line, cells: dict[str, str], skipped: Collection[str]) -> dict[str, str]:
+    def is_existing_member(self, cells: dict[str, str]) -> bool:
+        """Return whether the row has the company code of an existing member, or its whole or short name."""
+        name = cells["name"]
+        code = clean_code(cells.get("company_code", ""))
+        return self.index.has_name(name) or name.casefold() in self.index.by_bare_name or code in self.index.by_code
+
+    def parse_row(self, line: Line, cells: dict[str, str]) -> ParsedRow:
+        """Convert a row's cells to field values."""
+        row = ParsedRow(line, cells, values={}, errors={})
+        for column, cell in cells.items():
+            try:
+                row.values[column] = self.parser.parse_cell(column, cell)
+            except ValidationError as error:
+                row.errors[column] = " ".join(error.messages)
+        return row
+
+    def apply_row(self, row: ParsedRow, skipped: Collection[str]) -> dict[str, str]:
         """Apply one row to a new or existing member in memory, ignoring the `skipped` columns.
 
         Return the row's error messages by column. If there are any, no member is changed.
         """
-        values, errors = self.parse_row(cells)
+        values = {column: value for column, value in row.values.items() if column not in skipped}
         areas = values.pop("areas", None)
-        if errors:
+        billing_email = values.pop(BILLING_EMAIL, None)
+        matches = self.index.find(*row.name_and_code)
+        errors = self.matching_errors(row, matches) | row.errors
+        if not IDENTIFYING_COLUMNS.isdisjoint(errors):
             # Validate the other cells too, so that the user sees all of the row's errors at once.
             return errors | field_errors(Member(**values), values)
 
-        legal_name = ""
-        if "legal_name" not in values and values["name"].casefold() not in self.by_name:
-            values["name"], legal_name = short_and_legal_names(values["name"])
-        matches = self.matching_members(values)
+        is_new = not matches
+        member = Member() if is_new else matches[0]
+        if "legal_name" not in row.cells:
+            values |= self.derive_names(values["name"], member)
+        old_values = {column: getattr(member, column) for column in values}
+        if errors := self.set_valid_fields(member, row, values, old_values):
+            return errors
+
+        changes = changed_fields(member, old_values, areas, is_new=is_new)
+        old_billing_email = self.billing_emails.get(member.pk, "")
+        if billing_email is not None and billing_email.lower() != old_billing_email.lower():
+            changes[BILLING_EMAIL] = (old_billing_email, billing_email)
+        if changes or is_new:
+            self.effects.append(RowEffect(line=row.line, member=member, is_new=is_new, changes=changes))
+        else:
+            self.unchanged += 1
+        self.lines[id(member)] = row.line
+        self.index.add(member)
+        return {}
+
+    def matching_errors(self, row: ParsedRow, matches: list[Member]) -> dict[str, str]:
+        """Return an error by column if it is unclear which member the row is about, or if an earlier row has it."""
+        if not matches:
+            return {}
         if len(matches) > 1:
             message = ngettext(
                 "%(count)d member has this name: enter the company code.",
@@ -126,70 +196,53 @@ class Importer:
                 len(matches),
             )
             return {"name": message % {"count": len(matches)}}
-        is_new = not matches
-        if is_new:
-            member = Member()
-            if legal_name:
-                values["legal_name"] = legal_name
-        else:
-            member = matches[0]
+        member = matches[0]
+        _name, code = row.name_and_code
+        if member.pk in self.contested_pks and code not in self.index.by_code:
+            message = _("Several rows fit this member: %(member)s. Enter its legal name and company code on its page.")
+            return {"name": message % {"member": member}}
         if id(member) in self.lines:
-            column = "company_code" if values.get("company_code") else "name"
+            column = "company_code" if code else "name"
             return {column: _("The same organisation as in line %(line)s.") % {"line": self.lines[id(member)]}}
-
-        values = {column: value for column, value in values.items() if column not in skipped}
-        if "areas" in skipped:
-            areas = None
-        old_values = {column: getattr(member, column) for column in values}
-        set_fields(member, values)
-        errors = field_errors(member, values)
-        if not errors and not is_new:
-            errors = joining_date_errors(member, old_values)
-        if errors:
-            set_fields(member, old_values)
-            return errors
-
-        changes = changed_fields(member, old_values, areas, is_new=is_new)
-        if changes or is_new:
-            self.effects.append(RowEffect(line=line, member=member, is_new=is_new, changes=changes))
-        else:
-            self.unchanged += 1
-        self.index_member(member, line)
         return {}
 
-    def parse_row(self, cells: dict[str, str]) -> tuple[dict[str, Any], dict[str, str]]:
-        """Convert a row's cells to field values. Return the values and the error messages, both by column."""
-        values = {}
-        errors = {}
-        for column, cell in cells.items():
-            try:
-                values[column] = self.parser.parse_cell(column, cell)
-            except ValidationError as error:
-                errors[column] = " ".join(error.messages)
-        return values, errors
+    def derive_names(self, listed_name: str, member: Member) -> dict[str, str]:
+        """Return the name, and the legal name if the member has none, from a list that has only one column of names.
 
-    def index_member(self, member: Member, line: Line) -> None:
-        """Record the member's line, name and company code, so that later rows about the same member are detected."""
-        self.lines[id(member)] = line
-        self.by_name[member.name.casefold()].append(member)
-        if member.company_code:
-            self.by_code[member.company_code] = member
-
-    def matching_members(self, values: dict[str, Any]) -> list[Member]:
-        """Return the existing or already imported members that a row's `values` may refer to.
-
-        If a member has the row's company code, the list contains only that member. Otherwise it contains the members
-        with the row's name, ignoring case. A namesake is skipped if it and the row have different company codes.
+        A member keeps its name if the list only spells it as the register does, which is often in capitals.
         """
-        code = values.get("company_code", "")
-        if code in self.by_code:
-            return [self.by_code[code]]
-        matches = {}
-        for member in self.by_name.get(values["name"].casefold(), []):
-            # A member with the same name but a different code is a different organisation.
-            if not (code and member.company_code):
-                matches[id(member)] = member
-        return list(matches.values())
+        form, _rest = split_legal_form(listed_name)
+        name, _legal_name = short_and_legal_names(listed_name)
+        if listed_name == member.name or (form and bare_name(listed_name) == bare_name(member.name)):
+            name = member.name
+        elif member.pk and self.index.has_name(listed_name):
+            # Shortening would hide from `refuse_taken_names` that another member has this name.
+            name = with_lithuanian_quotes(listed_name)
+        if form and not member.legal_name:
+            return {"name": name, "legal_name": with_lithuanian_quotes(listed_name)}
+        return {"name": name}
+
+    def set_valid_fields(
+        self, member: Member, row: ParsedRow, values: dict[str, Any], old_values: dict[str, Any]
+    ) -> dict[str, str]:
+        """Give the member the row's values, except those left out. Or else change nothing, and return the errors."""
+        set_fields(member, values)
+        errors = row.errors | field_errors(member, values)
+        if member.pk:
+            errors = joining_date_errors(member, old_values) | errors
+        if "legal_name" in errors and "legal_name" not in row.cells:
+            errors.setdefault("name", errors.pop("legal_name"))
+        if errors and IDENTIFYING_COLUMNS.isdisjoint(errors):
+            reasons = errors | hold_back_partial_contact(member, old_values, errors)
+            for column, cell in row.cells.items():
+                if column in reasons:
+                    self.unreadable.append(UnreadableValue(row.line, member, column, cell, reasons[column]))
+            if self.leave_out_unreadable:
+                set_fields(member, {column: old for column, old in old_values.items() if column in reasons})
+                return {}
+        if errors:
+            set_fields(member, old_values)
+        return errors
 
     def refuse_taken_names(self) -> None:
         """Reject the rows that rename a member to a name that another member will have after the import.
@@ -209,6 +262,7 @@ class Importer:
                 refused.append(effect)
         for effect in refused:
             self.effects.remove(effect)
+            self.unreadable = [value for value in self.unreadable if value.line != effect.line]
             effect.member.name = effect.changes["name"][0]
         if refused:
             # These members keep their old names, which other rows may have been about to take.
@@ -253,6 +307,7 @@ class Importer:
         self._create_members()
         self._replace_areas()
         self._update_members()
+        self._replace_billing_emails()
         consequences = []
         for effect in self.effects:
             old_values = {column: old for column, (old, _new) in effect.changes.items()}
@@ -282,8 +337,16 @@ class Importer:
             if not effect.is_new:
                 columns.update(effect.changes)
                 effect.member.updated_at = now
-        columns.discard("areas")
+        columns -= {"areas", BILLING_EMAIL}
         Member.objects.bulk_update(self.updated_members, [*columns, "updated_at"], batch_size=BATCH_SIZE)
+
+    def _replace_billing_emails(self) -> None:
+        """Save the changed billing emails, and move the waiting emails about fees to them."""
+        effects = [effect for effect in self.effects if BILLING_EMAIL in effect.changes]
+        save_billing_emails({effect.member.pk: effect.changes[BILLING_EMAIL][1] for effect in effects})
+        for effect in effects:
+            if not effect.is_new:
+                redirect_unsent_emails(effect.member)
 
 
 def all_names(member: Member) -> list[str]:

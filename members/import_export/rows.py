@@ -20,6 +20,8 @@ from cluster_portal.base.text.cleaning import AddressField
 from cluster_portal.country.lt.codes import clean_code, clean_vat_code
 from cluster_portal.country.lt.date_parsing import parse_possible_dates
 from cluster_portal.country.lt.places import Places
+from members.import_export.billing_emails import BILLING_EMAIL
+from members.import_export.downloads import is_members_download
 from members.models import Area, Kind, Municipality
 from members.models.places import find_municipality_by_name
 from members.organisation.forms import TagsField
@@ -99,6 +101,9 @@ def split_member_rows(
     for _line, whole_row in rows:
         rows_by_field.append({column: cell for column, cell in zip(columns, whole_row, strict=True) if column})
     certain = [is_known(cells) or is_organisation(cells) for cells in rows_by_field]
+    if is_members_download(titles):
+        # A row with a member's number is about a member, however little else it has.
+        certain = [is_certain or row[0].isdigit() for is_certain, (_line, row) in zip(certain, rows, strict=True)]
     # A doubtful row only counts as a member if it has more than half the usual number of filled cells.
     cells_needed = _usual_filled_cell_count(rows_by_field, certain) // 2 + 1
     status_indexes = [index for index, title in enumerate(titles) if STATUS_TITLE.search(title)]
@@ -295,6 +300,7 @@ class CellParser:
             "website": self.parse_website,
             "email": self.parse_email,
             "contact_email": self.parse_email,
+            BILLING_EMAIL: self.parse_email,
             "phone": self.parse_phone,
             "contact_phone": self.parse_phone,
             "areas": self.parse_areas,
@@ -379,6 +385,8 @@ class CellParser:
         """
         parts = [part.strip() for part in re.split(r"[|;\n]", cell)]
         names = [part for part in parts if part]
+        if names and not self.areas:
+            raise ValidationError(_("The cluster has no interests to choose from."))
         # Split at commas only as a fallback, because an area's name may contain one.
         if any(name.casefold() not in self.area_names for name in names):
             names = [name.strip() for name in ",".join(names).split(",")]

@@ -1,4 +1,4 @@
-"""The grammatical gender and the quotation marks of organisations' names in Lithuanian sentences."""
+"""The legal forms, grammatical gender and quotation marks of organisations' names in Lithuanian."""
 
 import re
 
@@ -11,6 +11,40 @@ COMPANY_FORMS = {"uab", "ab", "mb", "iį", "vį", "sį", "tūb", "kūb", "žūb"
 # The legal forms of other bodies. Their noun (įstaiga) is feminine, but a descriptive noun in the name takes priority.
 OTHER_FORMS = {"všį", "bį"}
 LEGAL_FORMS = COMPANY_FORMS | OTHER_FORMS
+# The register of legal entities often spells a legal form out.
+ABBREVIATIONS = {
+    "uždaroji akcinė bendrovė": "uab",
+    "uždara akcinė bendrovė": "uab",
+    "akcinė bendrovė": "ab",
+    "mažoji bendrija": "mb",
+    "individuali įmonė": "iį",
+    "valstybės įmonė": "vį",
+    "savivaldybės įmonė": "sį",
+    "tikroji ūkinė bendrija": "tūb",
+    "komanditinė ūkinė bendrija": "kūb",
+    "žemės ūkio bendrovė": "žūb",
+    "žemės ūkio kooperatinė bendrovė": "žūkb",
+    "žemės ūkio kooperatyvas": "žūk",
+    "kooperatinė bendrovė": "kb",
+    "viešoji įstaiga": "všį",
+    "biudžetinė įstaiga": "bį",
+}
+ANY_FORM = "|".join(sorted({*LEGAL_FORMS, *ABBREVIATIONS, *ABBREVIATIONS.values()}))
+NO_QUOTE = '[^„“”"«»]'
+QUOTED_REST = f'[„“”"«](?P<rest>{NO_QUOTE}+)[“”"»]'
+# These are the places in which a name can have its legal form.
+NAME_SHAPES = [
+    re.compile(shape, re.IGNORECASE)
+    for shape in (
+        # Other words may come first, as in: Lietuvos ir Danijos UAB „Alfa“.
+        rf"{NO_QUOTE}*?\b(?P<form>{ANY_FORM})[ ,.]*{QUOTED_REST}[,.]?",
+        rf"{QUOTED_REST}[ ,(]*(?P<form>{ANY_FORM}|)[.)]?",
+        rf"(?P<rest>{NO_QUOTE}+), ?(?P<form>{ANY_FORM})",
+        rf"(?P<form>{ANY_FORM}) (?P<rest>{NO_QUOTE}+)",
+        # The other forms usually follow a genitive, which is no name by itself, as in "J. Jonaičio IĮ".
+        rf"(?P<rest>{NO_QUOTE}*\w) (?P<form>uab|ab|mb)",
+    )
+]
 # Descriptive nouns that say what kind of organisation it is. Only nominatives are listed, because a genitive such as
 # "universiteto" refers to another organisation.
 HEAD_NOUNS = frozenset(
@@ -146,31 +180,36 @@ def short_and_legal_names(name: str) -> tuple[str, str]:
 
     The short name has no legal form or quotation marks. If the name cannot be shortened, the pair is the name and "".
     """
-    legal = re.sub(r'"(.*?)"', r"„\1“", name)
-    short = without_legal_form(legal)
-    if not short:
+    legal = with_lithuanian_quotes(name)
+    _form, short = split_legal_form(legal)
+    # A descriptive name, such as "VšĮ Kauno mokslo parkas", stays whole.
+    if legal.endswith(short) and (short == legal or _ends_in_organisation_noun(short)):
         return legal, ""
     return short, legal
 
 
-def without_legal_form(name: str) -> str:
-    """Return the name without its legal form and quotation marks, or "" if it cannot be shortened."""
-    if quoted := QUOTED.search(name):
-        if LEGAL_FORMS.issuperset(words_outside_quotes(name)):
-            return quoted[1]
-        return ""
-    before, comma, last = name.rpartition(", ")
-    if comma and last.lower() in LEGAL_FORMS:
-        return before
-    first, _, rest = name.partition(" ")
-    if first.lower() in LEGAL_FORMS and not _ends_in_organisation_noun(rest):
-        return rest
-    return ""
+def split_legal_form(name: str) -> tuple[str, str]:
+    """Return the name's legal form as a lower-case abbreviation, and the rest of it without quotation marks.
+
+    The form is "" if the name has none or cannot be split, as that of a company's branch cannot.
+    """
+    name = with_lithuanian_quotes(name)
+    for shape in NAME_SHAPES:
+        if match := shape.fullmatch(name):
+            form = match["form"].lower()
+            return ABBREVIATIONS.get(form, form), match["rest"].strip()
+    return "", name
+
+
+def with_lithuanian_quotes(name: str) -> str:
+    """Replace straight quotation marks, and two commas that stand for an opening one, with „ and “."""
+    return re.sub(r'(?:"|,,)([^"“”]{0,200})["“”]', r"„\1“", name)
 
 
 def has_company_form(name: str) -> bool:
     """Return whether the name has a company's legal form, such as UAB, outside quotation marks."""
-    return not COMPANY_FORMS.isdisjoint(words_outside_quotes(name))
+    form, _rest = split_legal_form(name)
+    return not COMPANY_FORMS.isdisjoint([form, *words_outside_quotes(name)])
 
 
 def _ends_in_organisation_noun(name: str) -> bool:

@@ -225,7 +225,7 @@ def test_a_new_member_that_may_be_there_already_is_shown_first(desk):
     first = [(row[1], row[3][0]) for row in page.context["upload"].outcome["changes"][:2]]
     said = "Panašiai vadinasi narys"
     assert first == [
-        ("Uždaroji akcinė bendrovė „Sviesos sprendimai“", [said, "", "BaltLed"]),
+        ("Sviesos sprendimai", [said, "", "BaltLed"]),
         ("Senasis vardas", [said, "", "Gama"]),
     ]
     assert "2 nauji nariai vadinasi panašiai kaip jau esantys." in text(page)

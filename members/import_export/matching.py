@@ -1,0 +1,88 @@
+"""Finding the member that a row of an imported list is about: by its company code, or else by its name."""
+
+from collections import defaultdict
+from collections.abc import Iterable
+
+from cluster_portal.country.lt.names import split_legal_form, with_lithuanian_quotes
+from members.models import Member
+
+
+class MemberIndex:
+    """The members by company code and by name. They may be unsaved, so they are told apart by `id(member)`."""
+
+    def __init__(self, members: Iterable[Member]) -> None:
+        """Index the stored members."""
+        self.by_code: dict[str, Member] = {}
+        self.by_name: dict[str, list[Member]] = defaultdict(list)
+        self.by_bare_name: dict[str, list[Member]] = defaultdict(list)
+        for member in members:
+            self.add(member)
+
+    def add(self, member: Member) -> None:
+        """Index the member under its present name and code. It can still be found by its earlier ones."""
+        self.by_name[_comparable_name(member.name)].append(member)
+        self.by_bare_name[bare_name(member.name)].append(member)
+        if member.company_code:
+            self.by_code[member.company_code] = member
+
+    def has_name(self, name: str) -> bool:
+        """Return whether a member has this very name, apart from case and the style of quotation marks."""
+        return _comparable_name(name) in self.by_name
+
+    def find(self, name: str, code: str) -> list[Member]:
+        """Return the members that a row with this name and company code may be about.
+
+        The code decides if a member has it. Otherwise the closest spelling counts: the whole name, then the row's name
+        without its legal form, then both names without theirs. A namesake with another code or legal form is another
+        organisation.
+        """
+        if code in self.by_code:
+            return [self.by_code[code]]
+        bare = bare_name(name)
+        form = _legal_form(name)
+        for namesakes in (
+            self.by_name.get(_comparable_name(name)),
+            self.by_name.get(bare),
+            self.by_bare_name.get(bare),
+        ):
+            matches = {id(member): member for member in namesakes or () if _may_be_same(member, code, form)}
+            if matches:
+                return list(matches.values())
+        return []
+
+    def find_contested(self, names_and_codes: Iterable[tuple[str, str]]) -> set[int]:
+        """Return the primary keys of the members that fit rows about different organisations equally well.
+
+        For example, a founder that is known only as "Alfa" fits both UAB „Alfa“ and MB „Alfa“.
+        """
+        codes: dict[int, set[str]] = defaultdict(set)
+        forms: dict[int, set[str]] = defaultdict(set)
+        for name, code in names_and_codes:
+            if code not in self.by_code:
+                for member in self.find(name, code):
+                    codes[member.pk].add(code)
+                    forms[member.pk].add(_legal_form(name))
+        return {pk for pk in codes if len(codes[pk] - {""}) > 1 or len(forms[pk] - {""}) > 1}
+
+
+def bare_name(name: str) -> str:
+    """Return the name in lower case, without its legal form and quotation marks."""
+    _form, rest = split_legal_form(name)
+    return rest.casefold()
+
+
+def _comparable_name(name: str) -> str:
+    return with_lithuanian_quotes(name).casefold()
+
+
+def _legal_form(name: str) -> str:
+    form, _rest = split_legal_form(name)
+    return form
+
+
+def _may_be_same(namesake: Member, code: str, form: str) -> bool:
+    """Return whether a row with this legal form, and with a code that no member has, may be about its namesake."""
+    if code and namesake.company_code:
+        return False
+    stored_form = _legal_form(namesake.name) or _legal_form(namesake.legal_name)
+    return not form or not stored_form or form == stored_form
