@@ -19,6 +19,7 @@ from django.utils.translation import override
 from cluster_portal.base.text.cleaning import AddressField
 from cluster_portal.country.lt.codes import clean_code, clean_vat_code
 from cluster_portal.country.lt.date_parsing import parse_possible_dates
+from cluster_portal.country.lt.names import collapse_whitespace
 from cluster_portal.country.lt.places import Places
 from members.import_export.billing_emails import BILLING_EMAIL
 from members.import_export.downloads import is_members_download
@@ -323,7 +324,8 @@ class CellParser:
         return self.readers[column](cell)
 
     def parse_name(self, cell: str) -> str:
-        """Return the name without a leading list number or trailing footnote asterisks."""
+        """Return the name on one line, without a leading list number or trailing footnote asterisks."""
+        cell = collapse_whitespace(cell)
         if not cell:
             raise ValidationError(_("The name is missing."))
         return re.sub(r"^[0-9]{1,3}[.)]( +|(?=(UAB|AB|MB|VšĮ|IĮ)\b))|(?<=[^* ]) ?\*{1,3}$", "", cell)

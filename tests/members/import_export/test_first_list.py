@@ -95,7 +95,7 @@ def test_a_member_is_found_in_the_registers_spelling_and_keeps_its_names(tmp_pat
     factories.member(stored)
     load(tmp_path, 'name\nUždaroji akcinė bendrovė "ŽIEDAS"\n')
     assert Member.objects.values_list("name", "legal_name").get() == (stored, "Uždaroji akcinė bendrovė „ŽIEDAS“")
-    assert load(tmp_path, "name\nŽiedas UAB\n") == ("0 added, 0 updated, 1 unchanged.\n", "")
+    assert load(tmp_path, 'name\n"Žiedas\nUAB"\n') == ("0 added, 0 updated, 1 unchanged.\n", "")
 
 
 def test_of_two_namesakes_none_becomes_the_founder_until_its_legal_form_is_known(tmp_path):
