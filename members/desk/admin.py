@@ -19,10 +19,12 @@ from cluster_portal.identity.current import identity
 from members.desk import merging
 from members.desk.adding import EntryForm
 from members.desk.certificates import CertificateSteps
+from members.desk.contacts import contacts_of
 from members.desk.inviting import InviteContacts, describe_sent_invitations
 from members.desk.member_list import MemberList
 from members.desk.mistakes import EnteredByMistake
 from members.desk.overview import member_overview
+from members.desk.people_steps import AddPerson, ChangeRole, ListedPersonStep, PersonHasLeft
 from members.desk.record_changes import DecideRecordChange
 from members.desk.renaming import Rename
 from members.desk.representatives import RepresentativeInline, show_access_loss_warnings
@@ -180,6 +182,17 @@ class MemberAdmin(MemberList, CertificateSteps):
             ),
             path("<int:pk>/rename/", wrap(partial(self.step_view, step=Rename)), name="members_member_rename"),
             path("voters/", wrap(self.appoint_voters_view), name="members_member_voters"),
+            path("<int:pk>/add-person/", wrap(self.add_person_view), name="members_member_add_person"),
+            path(
+                "<int:pk>/change-role/",
+                wrap(partial(self.listed_person_view, step=ChangeRole)),
+                name="members_member_change_role",
+            ),
+            path(
+                "<int:pk>/person-left/",
+                wrap(partial(self.listed_person_view, step=PersonHasLeft)),
+                name="members_member_person_left",
+            ),
             path("<int:pk>/photos/", wrap(self.photos_view), name="members_member_photos"),
             path("<int:pk>/merge/", wrap(self.merge_view), name="members_member_merge"),
             path("<int:pk>/mistake/", wrap(self.remove_mistaken_member_view), name="members_member_mistake"),
@@ -280,6 +293,26 @@ class MemberAdmin(MemberList, CertificateSteps):
         if request.method == "POST":
             self.lock(None)
         return self.run_step(request, AppointVoters(submitted_data(request), record=identity()))
+
+    def add_person_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+        """Show, preview or take the step that adds a person to the member."""
+        if request.method == "POST":
+            self.lock(str(pk))
+        member = self.get_editable_or_404(request, pk)
+        by = logged_in_user_or_403(request)
+        return self.run_step(request, AddPerson(submitted_data(request), record=member, by=by))
+
+    def listed_person_view(self, request: HttpRequest, pk: int, step: type[ListedPersonStep]) -> HttpResponse:
+        """Show, preview or take a step for the one of the member's people whom the query parameter `person` names."""
+        if request.method == "POST":
+            self.lock(str(pk))
+        member = self.get_editable_or_404(request, pk)
+        by = logged_in_user_or_403(request)
+        for listed in contacts_of(member):
+            if listed.key == request.GET.get("person"):
+                return self.run_step(request, step(submitted_data(request), record=member, by=by, listed=listed))
+        messages.info(request, gettext("That person is no longer listed as before. See the member’s people below."))
+        return redirect("admin:members_member_overview", pk)
 
     def photos_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Show or save the form of the member's photographs, which its representatives use too."""

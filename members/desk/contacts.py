@@ -1,6 +1,8 @@
 """The people whom the coordinator can call or write to at a member: its contact person and its representatives."""
 
 from dataclasses import dataclass, field
+from datetime import datetime
+from hashlib import sha256
 
 from django.db.models import Prefetch
 from django.utils.translation import gettext as _
@@ -19,10 +21,20 @@ class Contact:
     # The member's record and the person's account may each give another number or address.
     phones: list[PhoneNumber] = field(default_factory=list)
     emails: list[str] = field(default_factory=list)
+    is_contact_person: bool = False
+    # The time from which a new voter may vote, until it has passed.
+    waits_until: datetime | None = None
 
     def __str__(self) -> str:
         """Return the person's name, or else their email address."""
         return self.name or next(iter(self.emails), "")
+
+    @property
+    def key(self) -> str:
+        """Return what names the person in a URL. An old link to a contact person does not lead to their successor."""
+        if self.account:
+            return str(self.account.pk)
+        return sha256(" ".join([self.name, *self.emails]).encode()).hexdigest()[:16]
 
     @property
     def has_closed_account(self) -> bool:
@@ -62,6 +74,7 @@ def contacts_of(member: Member) -> list[Contact]:
         return contacts
     first = _contact_person_among(contacts, member) or Contact(name="")
     first.name = first.name or member.contact_name
+    first.is_contact_person = True
     first.roles.insert(0, _("contact person"))
     first.add_phone_and_email(member.contact_phone, member.contact_email)
     return [first, *(contact for contact in contacts if contact is not first)]
@@ -78,6 +91,7 @@ def _representatives_of(member: Member) -> list[Contact]:
     for role in sorted(member.representatives.all(), key=rank):
         contact = contacts.setdefault(role.user, Contact(name=role.user.get_full_name(), account=role.user))
         contact.roles.append(role.get_role_display())
+        contact.waits_until = contact.waits_until or role.waits_until
         contact.add_phone_and_email(role.user.phone, role.user.address)
     return list(contacts.values())
 

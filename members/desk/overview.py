@@ -83,6 +83,7 @@ def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Membe
             "steps": dict(available_membership_steps(member)),
             "duplicates": _likely_duplicates(member),
             "may_invite_contact": _may_invite_contact(member),
+            "lacks_voter": _lacks_voter(member),
             "access_remarks": describe_access_discrepancies(member),
             **_open_requests_context(member, filled),
         }
@@ -121,6 +122,11 @@ def _may_invite_contact(member: Member) -> bool:
     if not member.contact_email or any(owner.is_active for owner in owners):
         return False
     return with_invitable_contact(uninvited_members_without_owner()).filter(pk=member.pk).exists()
+
+
+def _lacks_voter(member: Member) -> bool:
+    has_voter = any(role.role == MemberRole.VOTER and role.user.is_active for role in member.representatives.all())
+    return member.is_active_founder and not has_voter
 
 
 def _timeline(

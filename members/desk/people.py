@@ -41,7 +41,7 @@ from members.privacy.erasure import describe_erasure_obstacles, pending_erasure_
 
 
 def _member_from_query_string(request: HttpRequest) -> Member | None:
-    """Return the member from whose overview a new person is being invited (the query parameter `member`), or None."""
+    """Return the member to which a new person is being invited (the query parameter `member`), or None."""
     pk = parse_pk(Member, request.GET.get("member", ""))
     if pk is None:
         return None

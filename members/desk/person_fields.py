@@ -1,4 +1,4 @@
-"""The optional form fields with which the desk's steps ask for a person."""
+"""The form fields with which the desk's steps ask for a person."""
 
 from django import forms
 from django.utils.functional import Promise
@@ -12,9 +12,10 @@ def name_field() -> forms.Field:
     return _field_like("contact_name", _("First and last name"))
 
 
-def email_field() -> forms.Field:
+def email_field(*, required: bool = False) -> forms.Field:
     """Return a field for the person's email address."""
     field = _field_like("contact_email", _("Email address"))
+    field.required = required
     field.error_messages["invalid"] = _("Enter an email address, for example, vardas@example.org.")
     return field
 

@@ -101,6 +101,8 @@ def _is_email_tied_to_person(billing: Billing, loss: AccessLoss) -> bool:
     if loss.person is None or _billing_email_author_pk(loss.member) != loss.person.pk:
         return False
     is_colleagues = users_with_address(billing.email).filter(representations__member=loss.member).exists()
+    if loss.future_addresses is not None:
+        return not is_colleagues and billing.email.lower() not in loss.future_addresses
     return not is_colleagues and billing.email.lower() != listed_access_address(loss.member).lower()
 
 

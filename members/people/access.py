@@ -53,6 +53,8 @@ class AccessLoss:
     keeps_access: bool = False
     # The user who is shown the sentences about the loss.
     reader: User | None = None
+    # For a preview of a change that also brings in other people, the addresses that have access afterwards.
+    future_addresses: Collection[str] | None = None
 
 
 # Hooks that return sentences about what a loss will do. They change nothing.
@@ -97,6 +99,14 @@ def describe_person_removal(member: Member, person: User, reader: User | None = 
     """Return sentences that tell `reader` what removing the person from the member will do."""
     loss = replace(access_loss_for_person(member, person), reader=reader)
     return [*_describe_what_removal_clears(loss, person), *_describe_retained_details(loss)]
+
+
+def describe_planned_loss(loss: AccessLoss) -> list[str]:
+    """Return sentences that say what the loss will do outside the member's own fields."""
+    sentences = [sentence for describe in ADDRESS_PREVIEWS + STAYING_ADDRESSES for sentence in describe(loss)]
+    if loss.keeps_access:
+        return sentences
+    return describe_access_loss(loss) + sentences
 
 
 def _describe_what_removal_clears(loss: AccessLoss, person: User) -> list[str]:
@@ -145,6 +155,12 @@ def stop_emails(loss: AccessLoss) -> None:
         recall_emails(
             Leaver(address, loss.member, loss.roles, loss.is_whole_membership, loss.member_leaves, loss.new_address)
         )
+
+
+def redirect_members_emails(member: Member) -> None:
+    """Move the member's waiting emails to those who get them now, after a change in which nobody lost access."""
+    for carry_out in ADDRESS_CONSEQUENCES:
+        carry_out(AccessLoss(member, set(), keeps_access=True))
 
 
 def _clean_up_after_removal(loss: AccessLoss, person: User) -> list[str]:
@@ -232,8 +248,7 @@ def clean_up_replaced_contact(member: Member, address: str, name: str) -> list[s
         return []
     if _still_has_access_via_member(member, address):
         # An editor gets the payment notices only as the contact person.
-        for carry_out in ADDRESS_CONSEQUENCES:
-            carry_out(AccessLoss(member, {address.lower()}, keeps_access=True))
+        redirect_members_emails(member)
         return []
     is_same_person = (
         name and member.contact_email and unaccented_lower_words(name) == unaccented_lower_words(member.contact_name)

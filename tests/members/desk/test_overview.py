@@ -120,12 +120,11 @@ def test_an_invitation_is_shown_as_valid_only_while_its_sender_may_invite(desk):
 
 
 @pytest.mark.parametrize(("has_owner", "role"), [(False, "owner"), (True, "editor")])
-def test_a_person_invited_from_the_overview_represents_that_member(desk, has_owner, role):
+def test_a_person_added_with_the_parameter_member_represents_that_member(desk, has_owner, role):
     alfa = factories.member()
     if has_owner:
         represent(alfa, "ona@example.org")
     form = f"{reverse('admin:members_user_add')}?member={alfa.pk}"
-    assert f'href="{form}"' in desk.get(overview(alfa)).text
     saved = desk.post(form, {**filled_in(desk.get(form), "email"), "email": "tomas@example.org"})
     assert saved.url == overview(alfa)
     assert alfa.representatives.get(user__email="tomas@example.org").role == role

@@ -1,0 +1,220 @@
+"""The steps of the card "People": adding a person, changing their role, and recording that they have left."""
+
+from hashlib import sha256
+from typing import Any, cast
+
+from django import forms
+from django.core.exceptions import ValidationError
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.desk.steps import Preview, Step
+from members.desk.contacts import Contact
+from members.desk.person_fields import email_field, name_field, phone_field
+from members.models import Member, Representative, User
+from members.people.change_preview import describe_change
+from members.people.changes import NOBODY, PeopleChange, contact_person_of
+from members.people.email_addresses import current_and_past_addresses
+from members.people.entered import EnteredPerson
+from members.people.represented import was_removed
+
+Role = Representative.Role
+# The contact person is stored in the member's record, but the steps offer it like a role.
+CONTACT = "contact"
+ROLE_LABELS = {
+    CONTACT: _("Contact person: your first contact at the member, who needs no account"),
+    Role.OWNER.value: _("Main representative: edits the member’s page and decides who acts for it"),
+    Role.EDITOR.value: _("Editor: edits the member’s page"),
+    Role.VOTER.value: _("Voter: votes for the founder"),
+}
+
+
+class PeopleStep(Step[Member]):
+    """A step whose effects depend on what is entered, so it is taken only after exactly these were shown.
+
+    The caller must lock the tables of members and roles.
+    """
+
+    template = "admin/members/member/people_step.html"
+    prompts = {"roles": _("Choose at least one role.")}
+    field_order = ("name", "email", "phone", "roles")
+
+    roles = forms.MultipleChoiceField(label=_("Roles"), widget=forms.CheckboxSelectMultiple)
+
+    def __init__(self, *args: Any, record: Member, by: User, **kwargs: Any) -> None:
+        """Offer the roles that this member can have."""
+        super().__init__(*args, record=record, **kwargs)
+        self.change = PeopleChange(record, by)
+        self.sentences: list[str] = []
+        labels = dict(ROLE_LABELS)
+        if record.status == Member.Status.FORMER:
+            labels = {CONTACT: labels[CONTACT]}
+        elif not record.is_founder:
+            del labels[Role.VOTER]
+        cast(forms.MultipleChoiceField, self.fields["roles"]).choices = list(labels.items())
+
+    @classmethod
+    def obstacle(cls, record: Member) -> str:
+        """Refuse to give roles in a former member."""
+        if record.status == Member.Status.FORMER:
+            return gettext("This organisation is no longer a member of the cluster.")
+        return ""
+
+    def plan(self, roles: set[str]) -> None:
+        """Fill in `change` from the valid fields and the ticked `roles`, or raise ValidationError."""
+        raise NotImplementedError
+
+    def clean(self) -> dict[str, Any]:
+        """Plan the change, and refuse to save it if the page showed other effects."""
+        cleaned = super().clean()
+        if self.errors:
+            return cleaned
+        self.plan(set(cleaned["roles"]))
+        if not (self.change.roles or self.change.contact):
+            raise ValidationError(gettext("This person already has these roles, so there is nothing to change."))
+        self.sentences = describe_change(self.change)
+        if "_preview" not in self.data and self.data.get("previewed") != self.fingerprint:
+            raise ValidationError(gettext("Nothing is saved yet, because the effects have changed. Read them again."))
+        return cleaned
+
+    @property
+    def fingerprint(self) -> str:
+        """A checksum of the effects that the page shows."""
+        return sha256("\n".join(self.sentences).encode()).hexdigest()
+
+    def preview(self) -> Preview:
+        """Describe the planned change. There is none until the form has been submitted with valid fields."""
+        self.is_valid()
+        return Preview(self.sentences)
+
+    def take(self, by: User) -> str:
+        """Save the planned change."""
+        self.change.save()
+        return gettext("The change to the member’s people is saved.")
+
+    def entered_person(self) -> EnteredPerson:
+        """Return the person in the fields for a name, an email address and a phone number."""
+        entered = self.cleaned_data
+        return EnteredPerson.find(entered["email"], entered["name"], str(entered["phone"]))
+
+    def give_roles(self, person: EnteredPerson, roles: set[str]) -> None:
+        """Plan these roles for the person, in addition to those that they have."""
+        present = self.change.present_roles(person)
+        if Role.VOTER in roles - present:
+            person.validate_as_voter(self.record)
+        if roles == {CONTACT} and was_removed(person.email, self.record):
+            raise ValidationError(_describe_contact_without_access())
+        self.change.set_roles(person, present | (roles - {CONTACT}))
+        stays_contact = self.change.contact is None and person.email == self.record.contact_email.lower()
+        if CONTACT in roles and not stays_contact:
+            self.change.contact = person
+
+
+def _describe_contact_without_access() -> str:
+    return gettext(
+        "A person who has been a representative needs a role besides that of contact person to have access. Choose one,"
+        " such as editor."
+    )
+
+
+class AddPerson(PeopleStep):
+    """The step that gives roles to the person with an email address, whether or not it has an account."""
+
+    title = _("Add a person")
+    button = _("Add the person")
+
+    name = name_field()
+    email = email_field(required=True)
+    phone = phone_field()
+
+    def plan(self, roles: set[str]) -> None:
+        """Plan the roles of the entered person."""
+        self.give_roles(self.entered_person(), roles)
+
+
+class ListedPersonStep(PeopleStep):
+    """A step for one of the people whom the card lists."""
+
+    def __init__(self, *args: Any, listed: Contact, **kwargs: Any) -> None:
+        """Tick the roles that the person has."""
+        super().__init__(*args, **kwargs)
+        self.person = contact_person_of(self.record)
+        self.is_contact = listed.is_contact_person
+        if account := listed.account:
+            self.person = EnteredPerson(account.email, listed.name, str(account.phone), account)
+            self.is_contact |= self.record.contact_email.lower() in current_and_past_addresses(account)
+        self.initial["roles"] = sorted(self.change.present_roles(self.person))
+        if self.is_contact:
+            self.initial["roles"].append(CONTACT)
+
+    def extra_context(self) -> dict[str, Any]:
+        """Name the person below the title."""
+        return {"also": [self.person]}
+
+
+class ChangeRole(ListedPersonStep):
+    """The step that replaces a person's roles with the ticked ones."""
+
+    title = _("Change the role")
+    prompts = {"roles": _("Choose at least one role, or go back and press “Has left”.")}
+
+    def obstacles(self) -> list[str]:
+        """Refuse a role to a contact person who has no email address."""
+        if not self.person.email:
+            return [gettext("A role needs an email address. First enter this person’s address under “Edit”.")]
+        return super().obstacles()
+
+    def plan(self, roles: set[str]) -> None:
+        """Plan the ticked roles. A contact person without a role may have an account already."""
+        person = EnteredPerson.find(self.person.email, self.person.name, self.person.phone)
+        present = self.change.present_roles(person)
+        if present and roles == {CONTACT}:
+            raise ValidationError(_describe_contact_without_access())
+        if Role.VOTER in roles - present:
+            person.validate_as_voter(self.record)
+        self.change.set_roles(person, roles - {CONTACT})
+        if CONTACT in roles and not self.is_contact:
+            self.change.contact = person
+        elif CONTACT not in roles and self.is_contact:
+            self.change.contact = NOBODY
+
+
+class PersonHasLeft(ListedPersonStep):
+    """The step that removes a person from the member, and gives roles to whoever replaces them."""
+
+    title = _("A person has left")
+    button = _("Confirm that the person has left")
+    template = "admin/members/member/person_left.html"
+    is_final = True
+
+    name = name_field()
+    email = email_field()
+    phone = phone_field()
+    roles = forms.MultipleChoiceField(
+        label=_("The successor’s roles"), widget=forms.CheckboxSelectMultiple, required=False
+    )
+
+    @classmethod
+    def obstacle(cls, record: Member) -> str:
+        """Allow the step for a former member too, which may still get emails about its fees."""
+        return ""
+
+    def plan(self, roles: set[str]) -> None:
+        """Plan the removal, and the roles of the successor if one was entered."""
+        self.change.set_roles(self.person, set())
+        if self.is_contact:
+            self.change.contact = NOBODY
+        entered = self.cleaned_data
+        if not (entered["email"] or entered["name"] or entered["phone"]):
+            return
+        if not entered["email"]:
+            raise ValidationError({"email": gettext("Enter the successor’s email address.")})
+        if not roles:
+            raise ValidationError({"roles": self.prompts["roles"]})
+        successor = self.entered_person()
+        # A shared mailbox can pass to the successor, but an account cannot: its holder could still log in.
+        has_same_account = successor.account and successor.email == self.person.email
+        if has_same_account or successor.email in self.change.removed_addresses():
+            message = gettext("The person who has left has an account with this address. Enter another address.")
+            raise ValidationError({"email": message})
+        self.give_roles(successor, roles)

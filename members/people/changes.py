@@ -1,0 +1,127 @@
+"""A change that staff make to a member's roles and contact person. `change_preview.py` describes it in advance."""
+
+from dataclasses import dataclass, field
+
+from members import emails
+from members.models import Member, MemberInvitation, Representative, User
+from members.people.access import AccessLoss, apply_access_loss, cleaning_up_lost_roles, redirect_members_emails
+from members.people.email_addresses import current_and_past_addresses
+from members.people.entered import EnteredPerson
+from members.people.invitations import revoke_invitation
+from members.people.named_fields import CONTACT_FIELDS
+from members.people.represented import listed_access_address
+from members.people.roles import emailing_role_changes
+from members.people.voters import notify_of_voter_changes
+
+Role = Representative.Role
+NOBODY = EnteredPerson(email="")
+
+
+def contact_person_of(member: Member) -> EnteredPerson:
+    """Return the contact person as the member's record has them, which is NOBODY if it has none."""
+    return EnteredPerson(member.contact_email.lower(), member.contact_name, str(member.contact_phone))
+
+
+@dataclass
+class PeopleChange:
+    """What the member's people are to become. The methods that answer questions must be called before `save`."""
+
+    member: Member
+    by: User
+    # All the roles that each person has afterwards. It lists only those whose roles change.
+    roles: dict[EnteredPerson, set[str]] = field(default_factory=dict)
+    # The new contact person or NOBODY. It is None if the contact person stays.
+    contact: EnteredPerson | None = None
+
+    def present_roles(self, person: EnteredPerson) -> set[str]:
+        """Return the roles that the person has in the member now."""
+        return set(self.member.representatives.filter(user=person.account).values_list("role", flat=True))
+
+    def set_roles(self, person: EnteredPerson, roles: set[str]) -> None:
+        """Plan these roles for the person. A main representative needs no role of editor."""
+        if Role.OWNER in roles:
+            roles = roles - {Role.EDITOR}
+        if roles != self.present_roles(person):
+            self.roles[person] = roles
+
+    def future_holders(self, *roles: str) -> set[str]:
+        """Return the email addresses of the active people who have any of these roles afterwards."""
+        present = self.member.representatives.filter(role__in=roles, user__is_active=True)
+        untouched = set(present.values_list("user__email", flat=True)) - {person.email for person in self.roles}
+        return untouched | {person.email for person, planned in self.roles.items() if planned.intersection(roles)}
+
+    def future_addresses(self) -> set[str]:
+        """Return the email addresses of the representatives and the contact person afterwards."""
+        contact = self.contact or contact_person_of(self.member)
+        return (self.future_holders(*Role.values) | {contact.email}) - {""}
+
+    def removed_addresses(self) -> set[str]:
+        """Return all email addresses of the people who lose their last role."""
+        accounts = [person.account for person, roles in self.roles.items() if person.account and not roles]
+        return {address for account in accounts for address in current_and_past_addresses(account)}
+
+    def loss_without_role(self) -> AccessLoss | None:
+        """Return the loss of the replaced contact address, or of the public one that stood in for the people."""
+        future = self.future_addresses()
+        address = listed_access_address(self.member).lower()
+        if not address or address in future | self.removed_addresses():
+            return None
+        if address == self.member.contact_email.lower():
+            return AccessLoss(self.member, {address}, self.member.contact_name, reader=self.by)
+        if future:
+            return AccessLoss(self.member, {address}, reader=self.by)
+        return None
+
+    def unanswered_invitations(self) -> list[MemberInvitation]:
+        """Return the member's invitations that were neither accepted nor revoked."""
+        return list(self.member.memberinvitations.filter(accepted_at=None, revoked_at=None).order_by("pk"))
+
+    def invitations_to_revoke(self) -> list[MemberInvitation]:
+        """Return the invitations to those who leave, and to roles that the invited people get now."""
+        gone = self.removed_addresses() | ({self.member.contact_email.lower()} - self.future_addresses())
+        given = {(person.email, role) for person, roles in self.roles.items() for role in roles}
+        return [
+            invitation
+            for invitation in self.unanswered_invitations()
+            if invitation.email.lower() in gone or (invitation.email.lower(), invitation.gives) in given
+        ]
+
+    def save(self) -> None:
+        """Make the change, and email those affected. The caller must lock the tables of members and roles."""
+        # Casting a vote locks the member's row before the voter's role, so use the same order.
+        Member.objects.select_for_update().get(pk=self.member.pk)
+        loss = self.loss_without_role()
+        for invitation in self.invitations_to_revoke():
+            revoke_invitation(invitation, self.by)
+        rows = self.member.representatives.all()
+        with emailing_role_changes(rows, self.by):
+            # The contact comes first, so that the clean-up finds the successor and passes waiting emails to them.
+            if self.contact:
+                self._save_contact(self.contact)
+            with cleaning_up_lost_roles(rows):
+                for person, roles in self.roles.items():
+                    self._save_roles(person, roles)
+        if loss:
+            apply_access_loss(loss)
+        elif self.contact:
+            redirect_members_emails(self.member)
+        notify_of_voter_changes()
+
+    def _save_contact(self, contact: EnteredPerson) -> None:
+        # An account's name can be longer than the field.
+        self.member.contact_name = contact.name[: Member._meta.get_field("contact_name").max_length]
+        self.member.contact_email = contact.email
+        self.member.contact_phone = contact.phone
+        self.member.save(update_fields=CONTACT_FIELDS)
+
+    def _save_roles(self, person: EnteredPerson, roles: set[str]) -> None:
+        present = self.present_roles(person)
+        account = person.get_or_create_account()
+        # The email to a new voter explains how to log in too.
+        if person.account is None and Role.VOTER not in roles:
+            emails.email_account_created(account)
+        if not present:
+            account.ask_again_about_contacts()
+        self.member.representatives.filter(user=account).exclude(role__in=roles).delete()
+        for role in sorted(roles - present):
+            self.member.representatives.create(user=account, role=role)

@@ -1,0 +1,182 @@
+"""Tests of the steps in the card "People" of a member's overview."""
+
+import pytest
+from django.urls import reverse
+
+from cluster_portal.mail.models import OutgoingMail
+from members.desk.contacts import contacts_of
+from members.models import Billing, Member, MemberInvitation, User
+from members.people.invitations import describe_why_invalid, save_and_send_invitation
+from members.people.represented import members_represented_by
+from news.events import registering
+from news.models import Registration
+from tests.support import factories
+from tests.support.forms import filled_in
+from tests.support.members.access import browser_of
+
+pytestmark = pytest.mark.django_db
+ONA = "ona@alfa.example"
+JONAS = "jonas@alfa.example"
+
+
+@pytest.fixture
+def desk(coordinator):
+    coordinator.language = "en"
+    coordinator.save()
+    return browser_of(coordinator)
+
+
+@pytest.fixture
+def alfa():
+    return factories.member(
+        "Alfa", is_founder=True, contact_name="Ona Onaitė", contact_email=ONA, contact_phone="+37061234567"
+    )
+
+
+def step_url(member: Member, step: str) -> str:
+    """Return the URL of the step for the first of the member's people."""
+    return reverse(f"admin:members_member_{step}", args=[member.pk], query={"person": contacts_of(member)[0].key})
+
+
+def preview(desk, url: str, **typed):
+    return desk.post(url, {**typed, "_preview": ""})
+
+
+def confirm(desk, url: str, page, **typed):
+    return desk.post(url, {**typed, "previewed": filled_in(page)["previewed"]})
+
+
+def take(desk, member: Member, step: str, **typed) -> str:
+    """Preview and confirm the step, and return what its preview said."""
+    url = step_url(member, step)
+    page = preview(desk, url, **typed)
+    assert confirm(desk, url, page, **typed).status_code == 302
+    member.refresh_from_db()
+    return " ".join(page.context["preview"].lines)
+
+
+def represent(member: Member, *roles: str, address: str = ONA) -> User:
+    person = factories.person(address, first_name="Ona", last_name="Onaitė")
+    for role in roles:
+        member.representatives.create(user=person, role=role)
+    return person
+
+
+def roles_in(member: Member) -> set[tuple[str, str]]:
+    return set(member.representatives.values_list("user__email", "role"))
+
+
+def register_ona(member: Member) -> None:
+    place = Registration(name="Ona Onaitė", member=member, email=ONA, language="lt")
+    registering.add_by_hand(factories.event(admits_guests=False), place)
+
+
+def invite(member: Member, address: str, by: User) -> None:
+    save_and_send_invitation(MemberInvitation(organisation=member, email=address, role="owner"), by)
+
+
+@pytest.mark.parametrize("has_account", [False, True])
+def test_a_person_is_added_with_or_without_an_account(desk, alfa, has_account):
+    if has_account:
+        factories.person(JONAS, first_name="Jonas", in_contacts=True)
+    said = take(desk, alfa, "add_person", email=JONAS.upper(), name="Jonas", roles=["owner", "editor"])
+    assert roles_in(alfa) == {(JONAS, "owner")}
+    assert User.objects.get(email=JONAS).in_contacts is None
+    assert ("gets an account" in said) == OutgoingMail.objects.filter(kind="account_made").exists() != has_account
+    assert "nothing to change" in preview(desk, step_url(alfa, "add_person"), email=JONAS, roles=["owner"]).text
+
+
+def test_the_preview_names_the_invitation_that_a_first_main_representative_ends(desk, alfa, coordinator):
+    invite(alfa, ONA, coordinator)
+    assert f"{ONA} stops working" in take(desk, alfa, "add_person", email=JONAS, roles=["owner"])
+    assert describe_why_invalid(MemberInvitation.objects.get())
+
+
+@pytest.mark.parametrize("role", ["contact", "editor"])
+def test_the_administrators_hear_of_staff_who_add_themselves(desk, alfa, coordinator, superuser, role):
+    take(desk, alfa, "add_person", email=coordinator.email, roles=[role])
+    assert OutgoingMail.objects.get(kind="own_access").to == superuser.email
+
+
+def test_a_contact_without_an_account_is_replaced_once(desk, alfa, coordinator):
+    register_ona(alfa)
+    invite(alfa, ONA, coordinator)
+    Billing.objects.create(member=alfa, email=ONA)
+    url = step_url(alfa, "person_left")
+    assert url in desk.get(reverse("admin:members_member_overview", args=[alfa.pk])).text
+
+    said = take(desk, alfa, "person_left", name="Jonas", email=JONAS, roles=["contact"])
+
+    for effect in ("cancelled for good", "is revoked", "The billing email of “Alfa” stays"):
+        assert effect in said
+    assert (alfa.contact_name, alfa.contact_email, alfa.contact_phone) == ("Jonas", JONAS, "")
+    assert Registration.objects.get().status == "cancelled"
+    assert MemberInvitation.objects.get().revoked_by == coordinator
+    assert not User.objects.filter(email=JONAS).exists()
+    assert "no longer listed" in desk.post(url, follow=True).text
+
+
+def test_a_shared_mailbox_passes_to_the_successor(desk, alfa):
+    register_ona(alfa)
+    assert "address is the same" in take(desk, alfa, "person_left", name="Jonas", email=ONA, roles=["contact"])
+    assert (alfa.contact_name, Registration.objects.get().status) == ("Jonas", "coming")
+
+
+@pytest.mark.parametrize("address", [ONA, "ona@home.example"])
+def test_the_successor_takes_over_every_role_and_waits_to_vote(desk, alfa, address):
+    represent(alfa, "owner", "voter", address=address)
+    other_voter = factories.founder().voter
+    Billing.objects.create(member=alfa, email=address)
+    ticked = desk.get(step_url(alfa, "person_left")).context["step"]["roles"].value()
+
+    said = take(desk, alfa, "person_left", email=JONAS, roles=ticked)
+
+    assert "billing email of “Alfa” is cleared" in said
+    assert (alfa.contact_email, Billing.objects.get().email) == (JONAS, "")
+    assert roles_in(alfa) == {(JONAS, "owner"), (JONAS, "voter")}
+    assert alfa.representatives.get(role="voter").waits_until
+    assert OutgoingMail.objects.get(to=other_voter.email).kind == "voters_changed"
+    assert not members_represented_by(ONA)
+
+
+def test_the_preview_says_what_is_vacant_without_a_successor(desk, alfa):
+    represent(alfa, "owner", "voter")
+    said = take(desk, alfa, "person_left", roles=["contact", "owner", "voter"])
+    assert "nobody can vote for Alfa" in said
+    assert "without a main representative" in said
+    assert contacts_of(alfa) == []
+
+
+def test_a_change_of_role_keeps_the_vote_and_the_registrations(desk, alfa):
+    take(desk, alfa, "change_role", roles=["contact", "owner", "voter"])
+    vote = alfa.representatives.get(role="voter")
+    register_ona(alfa)
+    assert "cancelled" not in take(desk, alfa, "change_role", roles=["editor", "voter"])
+    assert roles_in(alfa) == {(ONA, "editor"), (ONA, "voter")}
+    assert alfa.representatives.get(role="voter") == vote
+    assert (alfa.contact_email, Registration.objects.get().status) == ("", "coming")
+
+
+def test_nothing_is_saved_that_was_not_previewed(desk, alfa):
+    url = step_url(alfa, "person_left")
+    page = preview(desk, url)
+    assert "Nothing is saved yet" in confirm(desk, url, page, email=JONAS, roles=["owner"]).text
+    register_ona(alfa)
+    assert "cancelled for good" in confirm(desk, url, page).text
+    assert Member.objects.get(pk=alfa.pk).contact_email == ONA
+
+
+def test_slips_are_refused(desk, alfa):
+    represent(alfa, "owner")
+    voter = factories.founder("Beta").voter
+    slips: list[tuple[str, dict[str, str], str]] = [
+        ("person_left", {"name": "Jonas", "roles": "owner"}, "Enter the successor’s email"),
+        ("person_left", {"email": JONAS}, "at least one role"),
+        ("person_left", {"email": ONA, "roles": "owner"}, "has an account with this address"),
+        ("add_person", {"email": voter.email, "roles": "voter"}, "already votes for Beta"),
+        ("change_role", {"roles": "contact"}, "needs a role besides"),
+    ]
+    for step, typed, error in slips:
+        page = preview(desk, step_url(alfa, step), **typed)
+        assert error in page.text
+        assert "previewed" not in filled_in(page)
