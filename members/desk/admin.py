@@ -311,7 +311,7 @@ class MemberAdmin(MemberList, CertificateSteps):
         for listed in contacts_of(member):
             if listed.key == request.GET.get("person"):
                 return self.run_step(request, step(submitted_data(request), record=member, by=by, listed=listed))
-        messages.info(request, gettext("That person is no longer listed as before. See the member’s people below."))
+        messages.info(request, gettext("That person is no longer listed as before. The current list is below."))
         return redirect("admin:members_member_overview", pk)
 
     def photos_view(self, request: HttpRequest, pk: int) -> HttpResponse:

@@ -90,7 +90,7 @@ class PeopleStep(Step[Member]):
     def take(self, by: User) -> str:
         """Save the planned change."""
         self.change.save()
-        return gettext("The change to the member’s people is saved.")
+        return gettext("The list of people has been updated.")
 
     def entered_person(self) -> EnteredPerson:
         """Return the person in the fields for a name, an email address and a phone number."""

@@ -1,10 +1,14 @@
 """The form fields with which the desk's steps ask for a person."""
 
+from typing import TYPE_CHECKING
+
 from django import forms
-from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from members.models import Member
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
 
 
 def name_field() -> forms.Field:
@@ -25,8 +29,9 @@ def phone_field() -> forms.Field:
     return _field_like("contact_phone", _("Phone (optional)"))
 
 
-def _field_like(name: str, label: str | Promise) -> forms.Field:
-    field = forms.fields_for_model(Member, [name], labels={name: label}, help_texts={name: ""})[name]
+def _field_like(name: str, label: "StrOrPromise") -> forms.Field:
+    field = forms.fields_for_model(Member, [name], help_texts={name: ""})[name]
+    field.label = label
     # The browser would offer the details of the user who is typing.
     field.widget.attrs["autocomplete"] = "off"
     return field

@@ -61,8 +61,8 @@ class AppointVoters(Step):
     def adapt_to(self, user: Account) -> None:
         """Tell the user how to vote for the coordinator, if it has no contact person."""
         for founder in self.founders:
-            if founder.is_coordinator and not founder.contact_email:
-                hint = gettext("To vote for it yourself, enter %(email)s.") % {"email": user.get_username()}
+            if founder.is_coordinator and not founder.contact_email and isinstance(user, User):
+                hint = gettext("To vote for it yourself, enter %(email)s.") % {"email": user.email}
                 self.fields[f"email_{founder.pk}"].help_text = hint
 
     def state(self) -> str:
