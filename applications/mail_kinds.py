@@ -127,7 +127,11 @@ QUESTION = (
     date_placeholder("deadline", _("the last day for the answer"), "application.answer_by"),
 )
 ANSWER = text_placeholder(
-    "answer", _("what the applicant answered"), _("Precision metal parts."), "application.answer", required=True
+    "answer",
+    _("what the applicant answered"),
+    _("We mainly work with customers in Lithuania."),
+    "application.answer",
+    required=True,
 )
 GIVEN_REASON = _("the reason that the coordinator gave")
 REASON = text_placeholder(
@@ -169,13 +173,13 @@ VOTING_TIME = Placeholder(
 NUMBER = text_placeholder("number", _("the member’s number"), "12", "member.number")
 TITLE = text_placeholder("title", _("the news post’s title"), _("Example joins the cluster"), "post.title")
 SUMMARY = text_placeholder(
-    "summary", _("the news post’s summary; may be empty"), _("Makes precision metal parts."), "post.summary"
+    "summary", _("the news post’s summary; may be empty"), _("A family business from Kaunas."), "post.summary"
 )
 WHAT_NEXT = (
     Placeholder(
         "next_event",
         _("a sentence about the next event with free places; may be empty"),
-        _("Come to our next event, “Factory visit”: 14 May 2027, 10:00–12:00."),
+        _("Come to our next event, “Members’ meeting”: 14 May 2027, 10:00–12:00."),
         welcome.event_invitation_sentence,
     ),
     link_placeholder("event", _("link: that event; may be empty"), welcome.event_path),
@@ -190,7 +194,7 @@ FOUNDER = text_placeholder("founder", _("the founder in whose name the vote is c
 ABOUT = Placeholder(
     "about",
     _("what the organisation does, and its website"),
-    _("Makes precision metal parts."),
+    _("A family business from Kaunas."),
     summary_and_website,
 )
 ENDS = Placeholder("ends", _("when the vote ends"), _("15 May 2027, 14:05"), ballot_end_time, required=True)

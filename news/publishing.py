@@ -1,7 +1,7 @@
 """Publishing posts, at once or at a later time, and unpublishing them. The desk and scripts both use this module."""
 
 from collections.abc import Iterable
-from datetime import datetime
+from datetime import date, datetime, time
 
 from django.core.exceptions import ValidationError
 from django.db import transaction
@@ -30,6 +30,18 @@ def publish(posts: PostQuerySet, at: datetime | None = None, is_mailed: bool = T
         post.is_mailed = is_mailed
         post.save()
     return hidden
+
+
+@transaction.atomic
+def publish_old_news(posts: PostQuerySet, day: date) -> None:
+    """Publish the drafts and scheduled posts among `posts` as if at noon on a past day, and email nobody."""
+    now = timezone.now()
+    noon = datetime.combine(day, time(12), timezone.get_default_timezone())
+    for post in publish(posts, at=min(noon, now), is_mailed=False):
+        # A post of the last few days would otherwise still go to members or to an earlier event's waiting list.
+        post.mailed_at = now
+        post.to_members_by = None
+        post.save(update_fields=["mailed_at", "to_members_by"])
 
 
 def email_to_members(posts: Iterable[Post], by: User | None) -> None:

@@ -14,6 +14,7 @@ from applications.models import Application, Ballot
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.models import Announcement, Subscription
 from cluster_portal.operations.monthly_email import Counted
+from cluster_portal.reports.coverage import Coverage
 from cluster_portal.reports.tables import ReportRow, ReportTable, Value, count_with_list_url
 from members.models import Kind, Mailing, Member, User
 from members.models.mailings import TO_MEMBERS
@@ -55,10 +56,12 @@ def _founder_turnout_rows(year: int) -> list[ReportRow]:
             else:
                 did_not_vote[stand.founder.pk] += 1
 
+    caveat = Coverage().caveat(year)
     rows = []
     for founder in Member.objects.filter(ballots__in=ballots).distinct():
         values = [voted[founder.pk], recused[founder.pk], did_not_vote[founder.pk]]
-        rows.append(ReportRow(founder.name, values, reverse("admin:members_member_overview", args=[founder.pk])))
+        url = reverse("admin:members_member_overview", args=[founder.pk])
+        rows.append(ReportRow(founder.name, values, url, caveat=caveat))
     return rows
 
 

@@ -8,9 +8,10 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
 from cluster_portal.desk.permissions import Account
+from cluster_portal.reports.coverage import Coverage
 from cluster_portal.reports.models import ReportIntroduction
 from cluster_portal.reports.parts import Chapter, KeyFigure, Listing, Report, fill_in_todays_date, format_value
-from cluster_portal.reports.permissions import cluster_existed_in, portal_setup_date
+from cluster_portal.reports.permissions import cluster_existed_in
 from cluster_portal.reports.tables import READINESS, ReportRow, compute_tables, summary_figure_rows
 
 # Each function returns a chapter of the yearly report for a year and a reader, or None if it has nothing to say.
@@ -58,7 +59,8 @@ class FigureComparison:
     def __init__(self, year: int) -> None:
         """Count both years. A zero from before the portal kept records means only that nothing was entered."""
         self.year = year
-        self.began = portal_setup_date()
+        self.coverage = Coverage()
+        self.began = self.coverage.began
         earlier_rows = []
         if cluster_existed_in(year - 1):
             earlier_rows = [row for row in summary_figure_rows(year - 1) if row.values[0] is not None]
@@ -66,12 +68,25 @@ class FigureComparison:
             earlier_rows = [row for row in earlier_rows if row.values[0]]
         # These are the previous year's rows that are on record, by label.
         self.earlier = {row.label: row for row in earlier_rows}
-        self.rows = [row for row in summary_figure_rows(year) if row.values[0] != 0 or self._fell_to_zero(row)]
+        rows = [row for row in summary_figure_rows(year) if row.values[0] != 0 or self._fell_to_zero(row)]
+        self.rows = [replace(row, caveat=self._caveat(row)) for row in rows]
 
     def _fell_to_zero(self, row: ReportRow) -> bool:
         """Return whether a row's zero is worth showing, because it is certain and the previous year had more."""
         earlier = self.earlier.get(row.label)
         return self.year >= self.began.year and earlier is not None and earlier.values[0] != 0
+
+    def _caveat(self, row: ReportRow) -> str:
+        """Return the words that say since when the figure is recorded, if this year's or the last one's is partial."""
+        if row.values[0] is not None and (caveat := self.coverage.caveat(self.year, is_at_year_end=row.is_at_year_end)):
+            return caveat
+        caveat = self.coverage.caveat(self.year - 1, is_at_year_end=row.is_at_year_end)
+        if caveat and row.label in self.earlier:
+            return _("%(recorded_since)s, so %(year)s may be incomplete") % {
+                "recorded_since": caveat,
+                "year": self.year - 1,
+            }
+        return ""
 
     def key_figures(self) -> list[KeyFigure]:
         """Return the large numbers for the top of the report."""
@@ -83,7 +98,9 @@ class FigureComparison:
             if earlier := self.earlier.get(row.label):
                 number = f"{format_value(earlier.values[0])} {_format_out_of_total(earlier)}".strip()
                 before = _("In %(year)s: %(number)s") % {"year": self.year - 1, "number": number}
-            key_figures.append(KeyFigure(row.label, format_value(row.values[0]), _format_out_of_total(row), before))
+            key_figures.append(
+                KeyFigure(row.label, format_value(row.values[0]), _format_out_of_total(row), before, row.caveat)
+            )
         return key_figures[:KEY_FIGURES_SHOWN]
 
     def all_figures_chapter(self) -> Chapter | None:

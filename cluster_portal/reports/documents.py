@@ -74,13 +74,24 @@ def _serialise_part_for_typst(part: ChapterPart) -> dict[str, object]:
     """Return a part of a chapter as the plain data that `report.typ` reads."""
     if isinstance(part, Listing):
         rows = [
-            {"label": row.label, "cells": [asdict(cell) for cell in cells], "is_detail": row.is_detail}
+            {
+                "label": row.label,
+                "caveat": row.caveat,
+                "cells": [asdict(cell) for cell in cells],
+                "is_detail": row.is_detail,
+            }
             for row, cells in part.formatted_rows
         ]
         return {"kind": part.kind, "subject": part.subject, "columns": part.columns, "rows": rows}
     if isinstance(part, BarChart):
         bars = [asdict(bar) for bar in part.bars]
-        return {"kind": part.kind, "title": part.title, "description": part.description, "bars": bars}
+        return {
+            "kind": part.kind,
+            "title": part.title,
+            "caveat": part.caveat,
+            "description": part.description,
+            "bars": bars,
+        }
     return asdict(part)
 
 
@@ -152,11 +163,17 @@ def render_workbook(tables: list[Listing]) -> bytes:
     for number, table in enumerate(tables, 1):
         title = "".join(letter for letter in table.title if letter not in FORBIDDEN_IN_SHEET_NAME)
         sheet = book.create_sheet(f"{number}. {title}"[:SHEET_NAME_LENGTH])
-        sheet.append(formula_safe_cells(sheet, [table.subject, *table.columns]))
+        headings = [table.subject, *table.columns]
+        if any(row.caveat for row in table.rows):
+            headings.append(_("Note"))
+            sheet.column_dimensions[get_column_letter(len(headings))].width = 56
+        sheet.append(formula_safe_cells(sheet, headings))
         for cell in sheet[1]:
             cell.font = Font(bold=True)
         for row in table.rows:
             values = [value if isinstance(value, int | Decimal) else format_value(value) for value in row.values]
+            if row.caveat:
+                values.append(row.caveat)
             sheet.append(formula_safe_cells(sheet, [row.label, *values]))
             for cell in sheet[sheet.max_row]:
                 if isinstance(cell.value, Decimal):

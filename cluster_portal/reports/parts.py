@@ -99,6 +99,7 @@ class BarChart:
     period: str
     counted: str
     points: list[ChartPoint]
+    caveat: str = ""
     kind: str = field(default="chart", init=False)
 
     @property
@@ -119,7 +120,7 @@ class BarChart:
     @property
     def as_table(self) -> Listing:
         """Return the chart's numbers as a table."""
-        rows = [ReportRow(point.name, [point.value]) for point in self.points]
+        rows = [ReportRow(point.name, [point.value], caveat=self.caveat) for point in self.points]
         return Listing(self.title, self.period, [self.counted], rows)
 
     @property
@@ -149,6 +150,7 @@ class KeyFigure:
     number: str
     out_of: str
     before: str
+    caveat: str = ""
 
 
 @dataclass(frozen=True)

@@ -35,6 +35,10 @@ class ReportRow:
     out_of: int = 0
     # Whether the row only explains the one above it.
     is_detail: bool = False
+    # Whether a figure is counted on the year's last day, rather than over the whole year.
+    is_at_year_end: bool = False
+    # The words beside a figure whose records cover only a part of its time. See `Coverage`.
+    caveat: str = ""
 
 
 @dataclass(frozen=True)

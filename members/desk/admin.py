@@ -1,7 +1,7 @@
 """The member register at the desk: each member's form, and the views for its steps."""
 
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from django import forms
 from django.contrib import admin, messages
@@ -31,7 +31,7 @@ from members.desk.representatives import RepresentativeInline, show_access_loss_
 from members.desk.steps import STEPS
 from members.desk.voters import AppointVoters
 from members.fees.permissions import sees_fees
-from members.models import Member, MemberInvitation, Representative
+from members.models import Area, Member, MemberInvitation, Representative
 from members.organisation.forms import MemberForm
 from members.organisation.logo import resize_uploaded_logo
 from members.organisation.photo_forms import GalleryForm, resize_uploaded_photos
@@ -44,6 +44,9 @@ from members.people.contact_persons import (
 from members.people.invitation_views import revoke_or_resend_invitation
 from members.people.own_access import alerting_on_self_granted_access
 from members.permissions import logged_in_user_or_403
+
+if TYPE_CHECKING:
+    from django.contrib.admin.options import _FieldsetSpec
 
 MERGE_CANDIDATES_SHOWN = 20
 
@@ -109,6 +112,16 @@ class MemberAdmin(MemberList, CertificateSteps):
         models.URLField: {"widget": forms.URLInput(attrs={"class": "vTextField"})},
     }
     inlines = [RepresentativeInline]
+
+    def get_fieldsets(self, request: HttpRequest, obj: Member | None = None) -> "_FieldsetSpec":
+        """Leave out the interests if the cluster has none to choose from."""
+        fieldsets = super().get_fieldsets(request, obj)
+        if Area.objects.exists():
+            return fieldsets
+        return [
+            (title, {**options, "fields": [name for name in options["fields"] if name != "areas"]})
+            for title, options in fieldsets
+        ]
 
     def lock(self, object_id: str | None) -> None:
         """Lock the tables of members and representatives before a change. `object_id` is ignored.

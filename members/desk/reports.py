@@ -5,6 +5,7 @@
 
 from collections.abc import Callable, Iterable
 from datetime import date
+from itertools import dropwhile
 from operator import itemgetter
 from typing import TYPE_CHECKING
 
@@ -18,6 +19,7 @@ from cluster_portal.base.dates import short_date
 from cluster_portal.desk.permissions import Account
 from cluster_portal.identity.current import identity
 from cluster_portal.operations.monthly_email import Counted
+from cluster_portal.reports.coverage import Coverage
 from cluster_portal.reports.parts import BarChart, Chapter, ChapterPart, ChartPoint, Prose
 from cluster_portal.reports.permissions import years_until
 from cluster_portal.reports.tables import ReportRow, ReportTable, count_with_list_url, list_url
@@ -30,6 +32,8 @@ if TYPE_CHECKING:
 MEMBER_LIST = "admin:members_member_changelist"
 # The yearly report names all members of a cluster that has at most this many.
 ALL_NAMED_UP_TO = 30
+# The years before the portal are charted only if at most this share of the members has no joining date.
+UNDATED_SHARE_MAX = 0.1
 
 # The minimums that the European Cluster Collaboration Platform asks of a cluster.
 MIN_MEMBERS = 15
@@ -85,7 +89,8 @@ def _participating_members_and_total(year: int) -> tuple[list[int], int]:
 def figures(year: int) -> list[ReportRow]:
     """Return the report's rows that count the members, and those of them that took part in something."""
     active, count = _participating_members_and_total(year)
-    rows = [ReportRow(_("Members"), [count], f"{reverse(MEMBER_LIST)}?on={_year_end_or_today(year)}", is_key=True)]
+    url = f"{reverse(MEMBER_LIST)}?on={_year_end_or_today(year)}"
+    rows = [ReportRow(_("Members"), [count], url, is_key=True, is_at_year_end=True)]
     # If not one member took part, then attendance and answers were not recorded in that year.
     if active:
         label = _("Members that took part in something")
@@ -104,17 +109,10 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     parts: list[ChapterPart] = []
     notes = []
     active, count = _participating_members_and_total(year)
+    coverage = Coverage()
     if active:
-        sentence = ngettext(
-            "%(active)s of %(count)s member (%(percent)s%%) took part in something: came to an event, answered a"
-            " partner search or joined a project.",
-            "%(active)s of %(count)s members (%(percent)s%%) took part in something: came to an event, answered a"
-            " partner search or joined a project.",
-            count,
-        )
-        percent = round(100 * len(active) / count)
-        parts.append(Prose(sentence % {"active": len(active), "count": count, "percent": percent}))
-    if chart := _growth_chart(year):
+        parts.append(_describe_participation(len(active), count, coverage.caveat(year)))
+    if chart := _growth_chart(year, coverage):
         parts.append(chart)
         if undated := Member.objects.on(_year_end_or_today(year)).filter(joined_on=None).values("pk").count():
             note = _("Members whose joining date is unknown (%(count)s) count from the day they were entered.")
@@ -133,19 +131,47 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     return Chapter(_("Members"), parts, notes)
 
 
-def _growth_chart(last_year: int) -> BarChart | None:
-    """Return the chart of the members at the end of each year since the first that had any, if that makes two years."""
-    counts = {
-        str(year): Count("pk", filter=Q(pk__in=Member.objects.on(_year_end_or_today(year))))
-        for year in years_until(last_year)
-    }
-    points: list[ChartPoint] = []
-    for year, count in Member.objects.aggregate(**counts).items():
-        if count or points:
-            points.append(ChartPoint(year, year, count, is_pale=year != str(last_year)))
-    if len(points) < 2:
+def _describe_participation(active: int, count: int, caveat: str) -> Prose:
+    """Say how many members took part. Records of only a part of the year give a lower limit, and no percentage."""
+    if caveat:
+        sentence = ngettext(
+            "At least %(active)s of %(count)s member took part in something: came to an event, answered a"
+            " partner search or joined a project.",
+            "At least %(active)s of %(count)s members took part in something: came to an event, answered a"
+            " partner search or joined a project.",
+            count,
+        )
+        return Prose(sentence % {"active": active, "count": count}, line=caveat)
+    sentence = ngettext(
+        "%(active)s of %(count)s member (%(percent)s%%) took part in something: came to an event, answered a"
+        " partner search or joined a project.",
+        "%(active)s of %(count)s members (%(percent)s%%) took part in something: came to an event, answered a"
+        " partner search or joined a project.",
+        count,
+    )
+    return Prose(sentence % {"active": active, "count": count, "percent": round(100 * active / count)})
+
+
+def _growth_chart(last_year: int, coverage: Coverage) -> BarChart | None:
+    """Return the chart of the members at the end of each year since the first that had any, if that makes two years.
+
+    The years before the portal are left out if many members have no joining date, because they would all seem to have
+    joined in the year of their import.
+    """
+    years = years_until(last_year)
+    counts = Member.objects.aggregate(
+        total=Count("pk"),
+        undated=Count("pk", filter=Q(joined_on=None)),
+        **{str(year): Count("pk", filter=Q(pk__in=Member.objects.on(_year_end_or_today(year)))) for year in years},
+    )
+    if counts["undated"] > UNDATED_SHARE_MAX * counts["total"]:
+        years = [year for year in years if year >= coverage.began.year]
+    years = list(dropwhile(lambda year: not counts[str(year)], years))
+    if len(years) < 2:
         return None
-    return BarChart(_("Members over the years"), _("Year"), _("Members"), points)
+    points = [ChartPoint(str(year), str(year), counts[str(year)], is_pale=year != last_year) for year in years]
+    caveat = coverage.caveat(years[0], is_at_year_end=True)
+    return BarChart(_("Members over the years"), _("Year"), _("Members"), points, caveat)
 
 
 def _eu_platform_criteria_rows(year: int) -> list[ReportRow]:

@@ -14,7 +14,7 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.permissions import DeskArea
-from members.models import Member, Tag
+from members.models import Member, Tag, TagGroup
 from members.organisation.forms import TagsField
 from members.vocabulary.english import member_uses_outer_tag_q
 
@@ -112,7 +112,6 @@ class TagAdmin(DeskAdmin):
     list_filter = [UsedFilter, ("name_en", admin.EmptyFieldListFilter), "group"]
     search_fields = ["name_lt", "name_en"]
     search_help_text = _("Search by name")
-    fields = ["name_lt", "name_en", "group", "broader"]
     actions = ["merge"]
 
     class Media:
@@ -154,11 +153,19 @@ class TagAdmin(DeskAdmin):
             broader.update(obj.covered_terms())
         obj.place(obj.group, sorted(broader, key=lambda term: term.sort_key))
 
+    def get_fields(self, request: HttpRequest, obj: Tag | None = None) -> list[str]:
+        """Ask for the tag's place in the vocabulary only if the cluster has one."""
+        if TagGroup.objects.exists():
+            return list(TagPlaceForm.Meta.fields)
+        return list(TagForm.Meta.fields)
+
     def get_form(
         self, request: HttpRequest, obj: Tag | None = None, change: bool = False, **kwargs: Any
     ) -> type[forms.ModelForm]:
-        """Return the form of a tag's own page. The list's rows use the shorter `form`."""
-        return super().get_form(request, obj, change, form=TagPlaceForm, **kwargs)
+        """Return the form of a tag's own page. The list's rows, and a cluster without vocabulary, use `form`."""
+        if TagGroup.objects.exists():
+            kwargs["form"] = TagPlaceForm
+        return super().get_form(request, obj, change, **kwargs)
 
     @admin.action(description=_("Merge the chosen tags into one"), permissions=["change"])
     def merge(self, request: HttpRequest, queryset: models.QuerySet) -> HttpResponse | None:

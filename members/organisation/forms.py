@@ -134,7 +134,7 @@ class MemberForm(EditForm):
     certifications: PhrasesField | None = PhrasesField(
         label=_("Certificates"),
         required=False,
-        help_text=_("Up to 12 names, separated by commas, for example, ISO 9001, EN 1090-2."),
+        help_text=_("Up to 12 names, separated by commas, for example, ISO 9001, ISO 14001."),
         widget=forms.Textarea({"rows": 2}),
     )
     logo: LogoField | None = LogoField(

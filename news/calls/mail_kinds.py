@@ -84,7 +84,7 @@ KINDS = [
             Placeholder(
                 "offers",
                 _("the offers that it concerns, where it names any"),
-                _("Wanted: laser cutting"),
+                _("Wanted: transport services"),
                 describe_wanted_offers,
             ),
             text_placeholder(
@@ -110,7 +110,7 @@ KINDS = [
                 _("Alfa has answered your partner search"),
                 _describe_new_or_changed_answer,
             ),
-            text_placeholder("text", _("the answer"), _("We can weld the frames."), "answer.text", required=True),
+            text_placeholder("text", _("the answer"), _("We can start in May."), "answer.text", required=True),
             Placeholder(
                 "person",
                 _("the name and email address of the person who answered"),

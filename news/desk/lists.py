@@ -14,6 +14,7 @@ from cluster_portal.country.lt.search import normalised_text_expression
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.site import QUERY_LENGTH
 from news.models import Post, PostQuerySet, Registration
+from news.models.event import ATTENDANCE
 
 ROWS_ON_PAGE = 25
 IS_DRAFT = Q(status=Post.Status.DRAFT)
@@ -38,7 +39,7 @@ def event_list(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     counted = _posts_matching_search(request).annotate(
         coming_count=Count("registrations", filter=Q(registrations__status=Registration.State.COMING)),
         waiting_count=Count("registrations", filter=is_waiting),
-        attended_count=Count("registrations", filter=Q(registrations__attended=True)),
+        attended_count=ATTENDANCE,
     )
     events = cast(PostQuerySet, counted).agenda()
     announced = events.exclude(IS_DRAFT)

@@ -193,8 +193,14 @@ class PublishStep(PublishingStep[Post], PostsStep):
     field_order = ["at"]
     prompts = {"at": DAY_AND_TIME}
 
-    def __init__(self, data: QueryDict | None, posts: PostQuerySet, *, may_email_all: bool) -> None:
-        """Set up the form that publishes the drafts and scheduled posts among `posts`."""
+    def __init__(
+        self, data: QueryDict | None, posts: PostQuerySet, *, may_email_all: bool, may_be_old: bool = False
+    ) -> None:
+        """Set up the form that publishes the drafts and scheduled posts among `posts`.
+
+        With `may_be_old`, the page links to the step that publishes old news.
+        """
+        self.may_be_old = may_be_old
         super().__init__(data, posts, unpublished=list(posts.hidden()), may_email_all=may_email_all)
 
     def initial_choices(self) -> dict[str, object]:
@@ -210,10 +216,7 @@ class PublishStep(PublishingStep[Post], PostsStep):
 
     def state(self) -> str:
         """Return a fingerprint of the posts, to detect a colleague's edit while the page is open."""
-        shown = {
-            str(post.pk): snapshot_field_values(post, [*TEXTS, "members_only", "offers"]) for post in self.unpublished
-        }
-        return json.dumps(hash_field_values(shown))
+        return fingerprint_posts(self.unpublished)
 
     def obstacles(self) -> list[str]:
         """Return a list with one error message if all the posts are already published, or else an empty list.
@@ -238,6 +241,11 @@ class PublishStep(PublishingStep[Post], PostsStep):
             if SCHEDULE_BUTTON in self.data:
                 raise ValidationError(gettext("To schedule it, enter both the day and the time."))
             return None
+        # "Publish now" would ignore an earlier day, and email the old news to everybody.
+        if self.may_be_old and timezone.localdate(at) < timezone.localdate():
+            raise ValidationError(
+                gettext("This time has passed. Change or clear it, or choose “Publish with a past date” for old news.")
+            )
         if NOW_BUTTON in self.data:
             self.refuse_newly_entered_time(at)
             return None
@@ -317,6 +325,12 @@ class UnpublishStep(PostsStep):
             message = ngettext("%(count)d email was cancelled.", "%(count)d emails were cancelled.", cancelled_emails)
             sentences.append(message % {"count": cancelled_emails})
         return " ".join(sentences)
+
+
+def fingerprint_posts(posts: Sequence[Post]) -> str:
+    """Return a text that changes whenever the posts' words or readers do."""
+    shown = {str(post.pk): snapshot_field_values(post, [*TEXTS, "members_only", "offers"]) for post in posts}
+    return json.dumps(hash_field_values(shown))
 
 
 def _is_one_page(posts: Sequence[Post]) -> bool:

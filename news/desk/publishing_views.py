@@ -10,6 +10,7 @@ from django.utils.translation import gettext
 
 from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
 from members.permissions import logged_in_user_or_403
+from news.desk.old_news import PublishOldNews
 from news.desk.publishing_steps import TEST_BUTTON, PublishStep, UnpublishStep
 from news.mail import emails
 from news.models import Post, PostQuerySet
@@ -22,10 +23,18 @@ UNPUBLISH_URL_NAME = "admin:news_post_take_back"
 def publish_view(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     """Show the confirmation page for publishing the posts. On POST, publish them or send the user a test email."""
     posts = _selected_posts(request)
-    step = PublishStep(submitted_data(request), posts, may_email_all=may_email_all_members(request.user))
+    may_be_old = len(posts) == 1 and not PublishOldNews.obstacle(posts[0])
+    step = PublishStep(
+        submitted_data(request), posts, may_email_all=may_email_all_members(request.user), may_be_old=may_be_old
+    )
     if TEST_BUTTON in request.POST and posts.in_news().exists():
         _send_test_emails(request, posts.in_news())
     return post_admin.run_step(request, step)
+
+
+def publish_old_news_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
+    """Ask for the real date of old news, and publish it on POST."""
+    return post_admin.step_view(request, pk, PublishOldNews)
 
 
 def unpublish_view(post_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:

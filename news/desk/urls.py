@@ -21,6 +21,7 @@ PAGES: list[tuple[str, str, Callable[..., HttpResponseBase]]] = [
     ("picture/", "news_post_picture", picture_upload.upload_picture),
     ("<int:pk>/look/<slug:language>/", "news_post_look", preview.preview_saved),
     ("publish/", "news_post_publish", publishing_views.publish_view),
+    ("<int:pk>/publish-old/", "news_post_publish_old", publishing_views.publish_old_news_view),
     ("take-back/", "news_post_take_back", publishing_views.unpublish_view),
     ("<int:pk>/invite/", "news_post_invite", inviting.invite_view),
     # Version 1.1.0 has this URL for the invitation to a call.

@@ -17,6 +17,7 @@ from news.events import calendar, registration_views, status_labels, views
 from news.events.desk import overview, validation
 from news.events.desk.after_edit import notify_of_change, warn_of_remaining_guests
 from news.events.desk.copying import CopyEvent
+from news.events.desk.head_count import EnterHeadCount
 from news.events.desk.publishing_notes import describe_event_for_publishing
 from news.events.desk.steps import STEPS
 from news.events.organisations import render_attending_members
@@ -88,7 +89,7 @@ class EventKind(PostKind):
     desk_list_url_name = "admin:news_post_events"
     desk_list_title = _("Events")
     desk_filter = ("events", _("events"))
-    steps = {**STEPS, "copy": CopyEvent}
+    steps = {**STEPS, "copy": CopyEvent, "head-count": EnterHeadCount}
     overview_template = "admin/news/event/overview.html"
 
     def overview_context(self, request: HttpRequest) -> dict[str, Any]:

@@ -37,7 +37,7 @@ def _online_join_url(context: Context) -> str:
 
 
 EVENT = (
-    text_placeholder("title", _("the event’s title"), _("Lean production for foremen"), "post.title"),
+    text_placeholder("title", _("the event’s title"), _("Export training"), "post.title"),
     text_placeholder("when", _("its day and hours"), _("14 May 2027, 10:00–13:00"), "post.when"),
     text_placeholder("where", _("its venue"), "Kaunas, Savanorių pr. 1", "post.where"),
     link_placeholder("post", _("link: the event’s page"), post_url),

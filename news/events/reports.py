@@ -3,7 +3,6 @@
 from collections import defaultdict
 from datetime import date
 
-from django.db.models import Count, Q
 from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
@@ -11,40 +10,48 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import Account
+from cluster_portal.reports.coverage import Coverage
 from cluster_portal.reports.parts import BarChart, Chapter, ChapterPart, ChartPoint, Listing
-from cluster_portal.reports.permissions import portal_setup_date
 from cluster_portal.reports.tables import ReportRow, list_url
 from members.models import Member
 from news.models import Post, Registration
+from news.models.event import ATTENDANCE
+
+CHARTED_MONTHS_MIN = 3
 
 
 def figures(year: int) -> list[ReportRow]:
     """Return the report's rows that count the year's events, their participants and the members taking part.
 
-    There are no rows for the years before the first event, and no participants unless attendance was marked.
+    There are no rows for the years before the first event, and no participants unless they were marked or counted.
     """
-    starts = dict(Post.objects.held().filter(starts_at__year__lte=year).values_list("pk", "starts_at__year"))
-    if not starts:
+    events = Post.objects.held().filter(starts_at__year__lte=year).annotate(present=ATTENDANCE)
+    counted = list(events.values_list("pk", "starts_at__year", "present"))
+    if not counted:
         return []
-    held = [pk for pk, start_year in starts.items() if start_year == year]
+    attendance = {pk: present for pk, start_year, present in counted if start_year == year}
+    held = list(attendance)
     rows = [ReportRow(_("Events"), [len(held)], list_url(Post, id__in=held), is_key=True)]
-    present = Registration.objects.filter(post__in=held, attended=True)
-    participants = present.count()
+    participants = sum(attendance.values())
     if held and not participants:
         return rows
+    present = Registration.objects.filter(post__in=held, attended=True)
+    # No list has the people of a head count, and it does not tell which members came.
+    are_all_named = present.count() == participants
+    participants_url = ""
+    if are_all_named:
+        participants_url = list_url(Registration, post__in=held, attended__exact=1)
+    rows.append(ReportRow(_("Participants in events"), [participants], participants_url, is_key=True))
     members = list(Member.objects.filter(pk__in=present.values("member")).values_list("pk", flat=True))
-    participants_url = list_url(Registration, post__in=held, attended__exact=1)
-    return [
-        *rows,
-        ReportRow(_("Participants in events"), [participants], participants_url, is_key=True),
-        ReportRow(_("Members that took part in events"), [len(members)], list_url(Member, id__in=members)),
-    ]
+    if members or are_all_named:
+        rows.append(ReportRow(_("Members that took part in events"), [len(members)], list_url(Member, id__in=members)))
+    return rows
 
 
 def chapter(year: int, reader: Account) -> Chapter | None:
     """Return the chapter that charts the participants by month, and names the year's events."""
     held = Post.objects.held().filter(starts_at__year=year).order_by("starts_at", "pk")
-    events = held.annotate(present=Count("registrations", filter=Q(registrations__attended=True)))
+    events = held.annotate(present=ATTENDANCE)
     if not events:
         return None
     has_attendance = any(event.present for event in events)
@@ -63,16 +70,24 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     columns = [_("Day")]
     notes = []
     if has_attendance:
-        parts.append(_participation_chart(year, present_by_month))
+        if chart := _participation_chart(year, present_by_month):
+            parts.append(chart)
         columns.append(_("Participants"))
+    if any(event.head_count for event in events):
+        notes.append(_("Participants are an event’s head count, or else those marked as present."))
+        notes.append(_("A head count names nobody, so more members may have taken part than this report says."))
+    elif has_attendance:
         notes.append(_("Participants are those marked as present. A person counts once at each event."))
     parts.append(Listing(_("Events"), _("Event"), columns, rows))
     return Chapter(_("Events"), parts, notes)
 
 
-def _participation_chart(year: int, present_by_month: dict[int, int]) -> BarChart:
-    """Return the chart of the year's months so far. `present_by_month` has the months in which events were held."""
-    began = portal_setup_date()
+def _participation_chart(year: int, present_by_month: dict[int, int]) -> BarChart | None:
+    """Return the chart of the year's months so far, or None if too few are known.
+
+    `present_by_month` has the months in which events were held.
+    """
+    coverage = Coverage()
     points = []
     for month in range(1, 13):
         first_day = date(year, month, 1)
@@ -80,7 +95,13 @@ def _participation_chart(year: int, present_by_month: dict[int, int]) -> BarChar
             break
         value = present_by_month.get(month) or None
         # A zero is certain only for a month in which the portal was in use and no event was held.
-        if month not in present_by_month and first_day >= began:
+        if month not in present_by_month and first_day >= coverage.began:
             value = 0
         points.append(ChartPoint(date_format(first_day, "M"), date_format(first_day, "F"), value))
-    return BarChart(_("Participants by month"), _("Month"), _("Participants"), points)
+    known = [point for point in points if point.value is not None]
+    if caveat := coverage.caveat(year):
+        # A few quiet months at the end say nothing about a year whose beginning is unknown.
+        known = [point for point in known if point.value]
+    if len(known) < CHARTED_MONTHS_MIN:
+        return None
+    return BarChart(_("Participants by month"), _("Month"), _("Participants"), points, caveat)

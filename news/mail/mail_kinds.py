@@ -56,7 +56,7 @@ def post_summary(context: Context) -> str:
 SUMMARY = Placeholder(
     "summary",
     _("the news post’s summary, or how its text begins"),
-    _("Makes precision metal parts."),
+    _("A family business from Kaunas."),
     post_summary,
 )
 

@@ -5,7 +5,8 @@ from datetime import datetime
 
 from django.core.validators import MaxValueValidator, MinValueValidator
 from django.db import models
-from django.db.models import CheckConstraint, F, Q
+from django.db.models import CheckConstraint, Count, F, Q
+from django.db.models.functions import Greatest
 from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext
@@ -19,6 +20,10 @@ ONLINE_URL_LENGTH = 2000  # Outlook wraps a Teams link into one of 700 character
 ONLINE_VENUE = (
     r"^\W*((nuotoliu|nuotolinis|nuotoliniu būdu|internetu|virtualiai|online|teams|zoom|google meet|webex"
     r"|ms|microsoft|per|via|platforma|platformoje|renginys)\W*)+$"
+)
+# The number of people who came to an event. More names may be ticked after its head count was entered.
+ATTENDANCE = Greatest(
+    "head_count", Count("registrations", filter=Q(registrations__attended=True)), output_field=models.IntegerField()
 )
 
 
@@ -43,6 +48,8 @@ class EventDetails(models.Model):
     last_day = models.DateField(_("last day to register"), null=True, blank=True)
     admits_guests = models.BooleanField(_("guests may come"), default=False, db_default=False)
     cancelled_at = models.DateTimeField(_("event cancelled"), null=True, blank=True)
+    # How many people came in all, including those marked as present. See `ATTENDANCE`.
+    head_count = models.PositiveIntegerField(_("head count"), null=True, blank=True)
     # The event that this one was copied from, if the people left on its waiting list are invited when this one appears.
     waiting_list_of = models.ForeignKey("news.Post", models.SET_NULL, null=True, editable=False, related_name="+")
     # The version of the calendar entry. Calendars replace an entry only with a higher number (RFC 5545, SEQUENCE).

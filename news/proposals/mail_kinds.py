@@ -9,7 +9,7 @@ from news.mail.mail_kinds import LINK
 
 PROPOSED = _("You received this email because you proposed a post in the cluster’s portal.")
 # A required placeholder cannot stand in the subject, which the outbox keeps after the text has been erased.
-TITLE = text_placeholder("title", _("the proposed post’s title"), _("Our new laser cutter"), "title", required=True)
+TITLE = text_placeholder("title", _("the proposed post’s title"), _("Our new premises"), "title", required=True)
 
 KINDS = [
     EmailKind(

@@ -42,6 +42,7 @@
     par(text(size: 26pt, weight: 600, fill: primary, figure.number) + text(size: 11pt, fill: muted, " " + figure.out_of))
     par(text(size: 9.5pt, figure.label))
     if figure.before != "" { par(small(figure.before)) }
+    if figure.caveat != "" { par(small(figure.caveat)) }
   }),
 ))
 
@@ -73,6 +74,7 @@
 
 #let chart(part) = {
   heading(level: 3, part.title)
+  if part.caveat != "" { block(above: 6pt, sticky: true, small(part.caveat)) }
   let bar(one) = {
     text(size: 9.5pt, weight: 600, one.number)
     block(above: 4pt, below: 0pt, width: 62%, height: one.height * 0.62pt, radius: (top: 1.5pt), fill: if one.is_pale { primary.lighten(40%) } else { primary })
@@ -104,7 +106,9 @@
     table.header(..(part.subject, ..part.columns).map(column => text(size: 9pt, weight: 600, fill: muted, column))),
     ..rows.map(row => {
       let show-cell(cell) = if row.is_detail or cell.is_unknown { small(cell.text) } else { cell.text }
-      (if row.is_detail { small(row.label) } else { row.label }, ..row.cells.map(show-cell))
+      let name = if row.is_detail { small(row.label) } else { row.label }
+      if row.caveat != "" { name += linebreak() + small(row.caveat) }
+      (name, ..row.cells.map(show-cell))
     }).flatten(),
   ))
 }

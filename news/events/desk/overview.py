@@ -3,6 +3,7 @@
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.text import capfirst
 from django.utils.translation import gettext, pgettext
 
 from cluster_portal.base.dates import day_in_words
@@ -11,6 +12,7 @@ from cluster_portal.desk.navigation import Subject
 from news.desk.actions import Action, invite_action
 from news.desk.mailings import mailings_to_respondents
 from news.events.desk import door
+from news.events.desk.head_count import EnterHeadCount
 from news.events.desk.steps import AddAttendee
 from news.events.status_labels import StatusLabel, event_state_label
 from news.mail.inviting import InvitationsSent, summarise_sent_invitations
@@ -78,7 +80,10 @@ def headline_figures(post: Post, counts: door.AttendanceCounts) -> list[Figure]:
         found.append(Figure(label, counts.waiting, f"{overview}#waiting"))
     # Alone, the first figure would only repeat the count of the tab or the places in the header.
     if len(found) == 1 and not (shows_places and counts.coming):
-        return []
+        found = []
+    if post.head_count:
+        url = reverse("admin:news_post_head-count", args=[post.pk])
+        found.append(Figure(capfirst(gettext("head count")), post.head_count, url))
     return found
 
 
@@ -116,6 +121,14 @@ def _email_attendees_action(post: Post) -> Action:
     return Action(gettext("Send slides to those who came"), url, "mail")
 
 
+def _head_count_action(post: Post) -> Action:
+    """Return the action that records how many people came."""
+    label = gettext("Enter the head count")
+    if post.head_count:
+        label = gettext("Change the head count")
+    return Action(label, reverse("admin:news_post_head-count", args=[post.pk]), "users")
+
+
 def _has_written_to_attendees(post: Post) -> bool:
     """Return whether an email has been sent to the group of those who attended."""
     return mailings_to_respondents(post).filter(groups__contains=["attended"], sent_at__isnull=False).exists()
@@ -130,6 +143,8 @@ def _main_action(post: Post, counts: door.AttendanceCounts, invited: Invitations
         return None
     if post.is_over and counts.present and not _has_written_to_attendees(post):
         return _email_attendees_action(post)
+    if post.is_over and not counts.participants and not post.head_count:
+        return _head_count_action(post)
     # The invitation that was ordered with the publication is queued a moment later.
     is_invited = invited.people or post.to_members_by_id
     if is_invited or post.takes_attendance or post.free_places() == 0:
@@ -161,4 +176,6 @@ def _next_actions(post: Post, counts: door.AttendanceCounts, invite: Action | No
     if is_held and post.is_over and counts.participants:
         url = reverse("admin:news_post_xlsx", args=[post.pk])
         actions.append(Action(gettext("Download the list"), url, "download"))
+    if not EnterHeadCount.obstacle(post):
+        actions.append(_head_count_action(post))
     return actions

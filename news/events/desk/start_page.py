@@ -29,8 +29,12 @@ BOOKED = count_subquery(_REGISTRATIONS.coming())
 ON_WAITING_LIST = count_subquery(_REGISTRATIONS.waiting())
 PARTICIPANTS = count_subquery(_REGISTRATIONS.participants())
 PRESENT = count_subquery(_REGISTRATIONS.filter(attended=True))
-# People were expected, but nobody is marked as present.
-IS_UNTICKED = Exists(_REGISTRATIONS.coming().exclude(name="")) & ~Exists(_REGISTRATIONS.filter(attended=True))
+# People were expected, but nobody is marked as present and there is no head count.
+IS_UNTICKED = (
+    Q(head_count=None)
+    & Exists(_REGISTRATIONS.coming().exclude(name=""))
+    & ~Exists(_REGISTRATIONS.filter(attended=True))
+)
 LACKS_LINK = ExpressionWrapper(Q(online_url="") & (Q(venue="") | Q(venue__iregex=ONLINE_VENUE)), BooleanField())
 
 

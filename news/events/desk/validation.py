@@ -139,6 +139,8 @@ def _is_too_late_to_reschedule(stored: Post) -> bool:
     """
     if not (stored.pk and stored.is_event and stored.has_begun):
         return False
+    if stored.head_count:
+        return True
     rows = stored.registrations.listed()
     if stored.is_hidden:
         return rows.exists()

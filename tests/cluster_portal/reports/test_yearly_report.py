@@ -171,8 +171,41 @@ def test_the_charts_say_their_numbers_and_invent_none(year):
         ["15 February", 1],
         ["15 March", None],
     ]
+    assert parts(year - 3, "Events", BarChart) == []
+    for month in (3, 5):
+        event(noon(year - 3, month), head_count=9)
     [before_the_portal] = parts(year - 3, "Events", BarChart)
-    assert [point.value for point in before_the_portal.points] == [None, 1, *[None] * 10]
+    assert [point.value for point in before_the_portal.points] == [None, 1, 9, None, 9, *[None] * 7]
+    assert (before_the_portal.caveat.startswith("fully recorded since"), months.caveat) == (True, "")
+
+
+def test_the_first_report_says_beside_each_figure_since_when_it_is_recorded(client, year, monkeypatch):
+    monkeypatch.setattr("cluster_portal.reports.coverage.portal_setup_date", lambda: date(year, 6, 1))
+    caveat = f"fully recorded since 1 June {year}"
+    [came] = members(1, since=year - 3)
+    factories.member(joined_on=None)
+    event(noon(year, 4), [came], head_count=30)
+    client.force_login(factories.person(is_staff=True, language="en"))
+
+    page = client.get("/admin/reports/year/")
+    assert [figure.caveat for figure in page.context["report"].key_figures] == [
+        f"{caveat}, so {year - 1} may be incomplete",
+        *[caveat] * 3,
+    ]
+    assert sentences(year, "Members")[0].startswith("At least 1 of 2 members took part")
+    assert parts(year, "Members", BarChart) + parts(year, "Events", BarChart) == []
+    printed = pdf.text(client.get(f"/admin/reports/year/{year}.pdf").content)
+    assert " ".join(printed.split()).count(caveat) == page.text.count(caveat) == 10
+    book = load_workbook(BytesIO(client.get(f"/admin/reports/year/{year}.xlsx").content))
+    assert ("Participants in events", 30, "not on record", caveat) in [row for sheet in book for row in sheet.values]
+
+
+def test_a_head_count_includes_those_who_are_ticked_and_a_whole_year_has_no_caveat(year):
+    event(noon(year, 2), [None], head_count=30)
+    event(noon(year, 3), [None, None], head_count=1)
+    assert [row[2] for row in table(year, "Events")[1:]] == [30, 2]
+    report = yearly_report(year, AnonymousUser())
+    assert [(figure.number, figure.caveat) for figure in report.key_figures] == [("2", ""), ("32", "")]
 
 
 def test_a_member_took_part_if_it_came_answered_or_joined_a_project(year):
@@ -260,7 +293,7 @@ def test_the_page_asks_the_same_however_much_there_is(
     client, coordinator, year, full_year, django_assert_num_queries, django_assert_max_num_queries
 ):
     client.force_login(coordinator)
-    with django_assert_max_num_queries(51) as few:
+    with django_assert_max_num_queries(52) as few:
         client.get("/admin/reports/year/")
     expected = len(few)
     for days, member in enumerate(members(3, since=year)):
