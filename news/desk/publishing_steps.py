@@ -241,14 +241,13 @@ class PublishStep(PublishingStep[Post], PostsStep):
             if SCHEDULE_BUTTON in self.data:
                 raise ValidationError(gettext("To schedule it, enter both the day and the time."))
             return None
-        # "Publish now" would ignore an earlier day, and email the old news to everybody.
+        if NOW_BUTTON in self.data:
+            self.refuse_newly_entered_time(at)
+            return None
         if self.may_be_old and timezone.localdate(at) < timezone.localdate():
             raise ValidationError(
                 gettext("This time has passed. Change or clear it, or choose “Publish with a past date” for old news.")
             )
-        if NOW_BUTTON in self.data:
-            self.refuse_newly_entered_time(at)
-            return None
         if at <= timezone.now():
             raise ValidationError(gettext("This time has passed. Choose a later one, or press “Publish now”."))
         publishing.refuse_too_late(self.unpublished, at)

@@ -47,6 +47,8 @@ def overview_context(request: HttpRequest, post: Post) -> dict[str, object]:
     waiting = selection.filtered_lines(list(rows.waiting().filter(attended=False).select_related("member")))
     if not AddAttendee.obstacle(post):
         values["adding"] = AddAttendee(record=post)
+    if not EnterHeadCount.obstacle(post):
+        values["counting"] = _head_count_action(post)
     return values | {
         "figures": headline_figures(post, counts),
         "selection": selection,
@@ -176,6 +178,6 @@ def _next_actions(post: Post, counts: door.AttendanceCounts, invite: Action | No
     if is_held and post.is_over and counts.participants:
         url = reverse("admin:news_post_xlsx", args=[post.pk])
         actions.append(Action(gettext("Download the list"), url, "download"))
-    if not EnterHeadCount.obstacle(post):
+    if not counts.present and not EnterHeadCount.obstacle(post):
         actions.append(_head_count_action(post))
     return actions
