@@ -23,4 +23,4 @@ class Coverage:
             counted_from = date(year, 12, 31)
         if self.began <= max(counted_from, identity().formed_on or date.min):
             return ""
-        return _("fully recorded since %(day)s") % {"day": date_format(self.began)}
+        return _("Fully recorded since %(day)s") % {"day": date_format(self.began)}

@@ -176,12 +176,12 @@ def test_the_charts_say_their_numbers_and_invent_none(year):
         event(noon(year - 3, month), head_count=9)
     [before_the_portal] = parts(year - 3, "Events", BarChart)
     assert [point.value for point in before_the_portal.points] == [None, 1, 9, None, 9, *[None] * 7]
-    assert (before_the_portal.caveat.startswith("fully recorded since"), months.caveat) == (True, "")
+    assert (before_the_portal.caveat.startswith("Fully recorded since"), months.caveat) == (True, "")
 
 
 def test_the_first_report_says_beside_each_figure_since_when_it_is_recorded(client, year, monkeypatch):
     monkeypatch.setattr("cluster_portal.reports.coverage.portal_setup_date", lambda: date(year, 6, 1))
-    caveat = f"fully recorded since 1 June {year}"
+    caveat = f"Fully recorded since 1 June {year}"
     [came] = members(1, since=year - 3)
     factories.member(joined_on=None)
     event(noon(year, 4), [came], head_count=30)

@@ -72,7 +72,7 @@ def offered(desk, event) -> tuple[list[str], list[str], list[str]]:
             (["Registracija baigėsi"], ["Įrašyti atvykusį"], ["change/#id_places", "participants.pdf", "copy/"]),
         ),
         (at(14, 11), {}, (["Vyksta dabar"], ["Įrašyti atvykusį"], ["write/?group=attended", "copy/"])),
-        (at(15, 9), {}, (["Įvyko"], [], ["copy/", "participants.xlsx"])),
+        (at(15, 9), {}, (["Įvyko"], [], ["copy/", "participants.xlsx", "head-count/"])),
         (at(14, 11), {"cancelled_at": at(4, 9)}, (["Atšauktas"], [], ["copy/"])),
     ],
 )
