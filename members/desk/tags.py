@@ -153,11 +153,11 @@ class TagAdmin(DeskAdmin):
             broader.update(obj.covered_terms())
         obj.place(obj.group, sorted(broader, key=lambda term: term.sort_key))
 
-    def get_fields(self, request: HttpRequest, obj: Tag | None = None) -> list[str]:
+    def get_fields(self, request: HttpRequest, obj: Tag | None = None) -> tuple[str, ...]:
         """Ask for the tag's place in the vocabulary only if the cluster has one."""
         if TagGroup.objects.exists():
-            return list(TagPlaceForm.Meta.fields)
-        return list(TagForm.Meta.fields)
+            return tuple(TagPlaceForm.Meta.fields)
+        return tuple(TagForm.Meta.fields)
 
     def get_form(
         self, request: HttpRequest, obj: Tag | None = None, change: bool = False, **kwargs: Any

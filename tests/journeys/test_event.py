@@ -103,7 +103,8 @@ def test_a_training_is_announced_filled_moved_held_and_counted(person, inbox, co
 
     desk.goto(f"/admin/reports/year/?year={start.year}")
     for label, count in (("Renginiai", 1), ("Renginių dalyviai", 4), ("Renginiuose dalyvavę nariai", 2)):
-        expect(desk.get_by_role("row", name=re.compile(rf"^{label} {count}\b"))).to_be_visible()
+        row = desk.get_by_role("row").filter(has=desk.get_by_role("link", name=label, exact=True))
+        expect(row.get_by_role("cell").first).to_have_text(str(count))
 
 
 @pytest.fixture

@@ -68,7 +68,7 @@ class EnterHeadCount(EventStep):
         return Preview(
             [
                 gettext("The yearly report counts this many participants. Nobody is emailed."),
-                gettext("A member counts as having come only if one of its people is marked as present."),
+                gettext("A member counts as having come only if somebody from it is marked as present."),
             ]
         )
 
