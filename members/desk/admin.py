@@ -231,7 +231,11 @@ class MemberAdmin(MemberList, CertificateSteps):
         members = Member.objects.all()
         if member_pk:
             members = members.filter(pk=member_pk)
-        messages.success(request, describe_sent_invitations(invite_contacts(members, logged_in_user_or_403(request))))
+        count = invite_contacts(members, logged_in_user_or_403(request))
+        if member_pk and not count:
+            # The step's page says why nothing was sent.
+            return redirect("admin:members_member_invite_contact", member_pk)
+        messages.success(request, describe_sent_invitations(count))
         if member_pk:
             return redirect("admin:members_member_overview", member_pk)
         return redirect("admin:members_member_changelist")

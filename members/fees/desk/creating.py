@@ -5,6 +5,7 @@ from typing import Any
 
 from django import forms
 from django.urls import reverse
+from django.utils import timezone
 from django.utils.functional import cached_property
 from django.utils.html import format_html
 from django.utils.text import capfirst
@@ -71,7 +72,7 @@ class CreateYearlyFees(YearStep):
         return cleaned
 
     def preview(self) -> Preview:
-        """Explain how to fill in the table of amounts, and which class was guessed for the members without one."""
+        """Explain how to fill in the table of amounts, and what was assumed about classes and days of joining."""
         sentences = [
             _("You can change any amount. Enter 0 to waive a fee, or leave the field empty to decide later."),
             _("Saving sends nothing. You send the payment notices afterwards."),
@@ -80,6 +81,10 @@ class CreateYearlyFees(YearStep):
         if guesses:
             message = _("Members whose class is not known: %(count)d. They got the class “%(name)s”, so check them.")
             sentences.append(message % {"count": len(guesses), "name": guesses[0].fee_class})
+        undated = [proposal.member for proposal in self.suggested_fees if proposal.member.joined_on is None]
+        if undated and self.year <= timezone.localdate().year:
+            message = _("The whole year’s fee is proposed where the day of joining is not known: %(members)s.")
+            sentences.append(message % {"members": notices.format_short_member_list(undated)})
         return Preview(sentences)
 
     def take(self, by: User) -> str:

@@ -132,3 +132,9 @@ def test_three_hundred_members_need_no_query_each(desk):
         desk.post(URL, filled_in(desk.get(URL), "seen"))
     assert len(saved()) == 300
     assert len(queries) < 80
+
+
+def test_the_page_names_those_who_get_a_whole_years_fee_for_lack_of_a_day_of_joining(desk):
+    factories.member("A", joined_on=None)
+    factories.member("B", joined_on=date(YEAR - 1, 5, 1))
+    assert desk.get(URL).context["preview"].lines[-1].endswith("įstojimo diena nežinoma: A.")
