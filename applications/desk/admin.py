@@ -17,6 +17,7 @@ from applications.models import Application, Status
 from applications.models.application import ApplicationQuerySet
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.desk.admin import parse_pk
+from cluster_portal.desk.filter_bar import FilterValues, values_if_several
 from cluster_portal.desk.overviews import AdminWithOverview
 
 
@@ -59,6 +60,11 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         This adds the year of the decision and the existence of minutes, because the reports link to those filters.
         """
         return super().lookups(request) | {"decided_at__year", "minutes__isnull"}
+
+    def offered_filter_values(self) -> FilterValues:
+        """Offer only the statuses that submitted applications have."""
+        submitted = Application.objects.filter(submitted_at__isnull=False)
+        return {"status": values_if_several(submitted.order_by().values_list("status", flat=True).distinct())}
 
     @admin.display(description=_("number"), ordering="pk")
     def reference(self, application: Application) -> str:

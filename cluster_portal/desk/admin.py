@@ -30,6 +30,7 @@ from cluster_portal.base.forms.editing import EditForm, RecordFormSet, writable_
 from cluster_portal.base.forms.editor import EditorField, FormattedField
 from cluster_portal.base.history import recent_revisions, tracked_field_names
 from cluster_portal.base.required import require_not_none
+from cluster_portal.desk.filter_bar import FilterValues
 from cluster_portal.desk.filters import canonical_query_string
 from cluster_portal.desk.models import SavedFilter
 from cluster_portal.desk.navigation import Subject
@@ -172,19 +173,15 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         return [name for name in super().get_fields(request, obj) if name != "seen"]
 
     def formfield_for_dbfield(self, db_field: models.Field, request: HttpRequest, **kwargs: Any) -> forms.Field | None:
-        """Return the form field without the admin's icons for changing and viewing the related object.
-
-        The "add" icon stays only on autocomplete fields, where the wanted record may not exist yet. A text with
-        formatting gets the editor.
-        """
+        """Return the form field without the admin's icons for the related object. A formatted text gets the editor."""
         if isinstance(db_field, FormattedField):
             kwargs |= {"form_class": EditorField, "profile": db_field.profile}
         field = super().formfield_for_dbfield(db_field, request, **kwargs)
         if field and isinstance(field.widget, RelatedFieldWidgetWrapper):
             field.widget.can_change_related = False
             field.widget.can_view_related = False
-            if db_field.name not in self.autocomplete_fields:
-                field.widget.can_add_related = False
+            field.widget.can_add_related = False
+            field.widget.can_delete_related = False
         return field
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
@@ -213,6 +210,13 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         if getattr(response, "template_name", "") == "admin/invalid_setup.html":
             return redirect(request.path)
         return response
+
+    def offered_filter_values(self) -> FilterValues:
+        """Return the values that the list's filters offer. A filter that is not named offers all of its own.
+
+        A filter with no values is not shown, but its query parameter still works.
+        """
+        return {}
 
     def saved_filters(self, request: HttpRequest) -> list[SavedFilter]:
         """Return the filters that staff have saved for this list."""
@@ -276,10 +280,6 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         label = gettext("Select this object for an action - {}").format(obj)
         context = {"name": ACTION_CHECKBOX_NAME, "pk": str(obj.pk), "label": label}
         return render_to_string("admin/action_checkbox.html", context)
-
-    def get_action_choices(self, request: HttpRequest, default_choices: Any = None) -> list[tuple[str, str]]:
-        """Label the empty choice "Choose an action" instead of showing dashes."""
-        return super().get_action_choices(request, [("", gettext("Choose an action"))])
 
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None

@@ -1,11 +1,7 @@
 """Saved filters and a free-text filter for the desk's lists."""
 
-from collections.abc import Iterator
-from typing import Any
-
 from django import forms
 from django.contrib import admin
-from django.contrib.admin.views.main import ChangeList
 from django.db.models import QuerySet
 from django.http import HttpRequest, QueryDict
 from django.utils.translation import gettext_lazy as _
@@ -45,7 +41,6 @@ class SavedFilterForm(Prompts, forms.Form):
 class TextFilter(admin.SimpleListFilter):
     """A list filter with a text input, for fields with too many values to list. Subclasses define `filter_by_text`."""
 
-    template = "admin/text_filter.html"
     input_type = "search"
     parameter_name: str
 
@@ -58,13 +53,10 @@ class TextFilter(admin.SimpleListFilter):
         """Return a dummy choice, because Django hides a filter that has none."""
         return [("", "")]
 
-    def choices(self, changelist: ChangeList) -> Iterator[Any]:
-        """Yield the template data for the filter's text box: the other query parameters, and a link that clears it."""
+    def other_parameters(self) -> list[tuple[str, str]]:
+        """Return the list's other query parameters, which the filter's form keeps."""
         left_out = (self.parameter_name, "p")
-        yield {
-            "others": [(name, value) for name, value in self.request.GET.items() if name not in left_out],
-            "query_string": changelist.get_query_string(remove=[self.parameter_name]),
-        }
+        return [(name, value) for name, values in self.request.GET.lists() if name not in left_out for value in values]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
         """Filter the list by the entered text, using `filter_by_text`. Without a text, return it unchanged."""

@@ -88,8 +88,10 @@ PICTURE = re.compile(
     rf'<svg xmlns="{SVG}" viewBox="0 0 (\d+) (\d+)"><image width="\d+" height="\d+" '
     r'href="data:image/png;base64,[A-Za-z0-9+/]+=*"/></svg>'
 )
-# In a page, a raster logo is at most this many times as wide as it is high.
-MAX_ASPECT_RATIO = 3
+# In a page or a PDF, a logo is at most this many times as wide as it is high.
+MAX_ASPECT_RATIO = 6
+# From this ratio on, a phone's header has no room for the cluster's name beside the logo.
+WIDE_ASPECT_RATIO = 2
 
 
 def logo_svg_from_upload(picture: bytes) -> str:
@@ -213,16 +215,28 @@ def render_logo_html(mark: str, size: int, url: str = "") -> SafeString:
     A vector logo is inlined and takes its colour from the CSS `color`. A raster logo is loaded from `url`, or from a
     data URL if there is none, as in a preview. Screen readers skip the logo, because the cluster's name is next to it.
     """
-    if picture := PICTURE.fullmatch(mark):
-        width, height = map(int, picture.groups())
-        aspect_ratio = min(max(width / height, 1), MAX_ASPECT_RATIO)
-        shown_width = round(size * aspect_ratio)
+    aspect_ratio = shown_aspect_ratio(mark)
+    classes = "brand-mark"
+    if aspect_ratio >= WIDE_ASPECT_RATIO:
+        classes += " is-wide"
+    width = round(size * aspect_ratio)
+    if PICTURE.fullmatch(mark):
         source = url or f"data:image/svg+xml,{quote(mark)}"
-        return format_html('<img class="brand-mark" src="{}" width="{}" height="{}" alt="">', source, shown_width, size)
+        return format_html('<img class="{}" src="{}" width="{}" height="{}" alt="">', classes, source, width, size)
     attributes = format_html(
-        'class="brand-mark" width="{}" height="{}" aria-hidden="true" focusable="false"', size, size
+        'class="{}" width="{}" height="{}" aria-hidden="true" focusable="false"', classes, width, size
     )
     return mark_safe(mark.replace("<svg ", f"<svg {attributes} ", 1))
+
+
+def shown_aspect_ratio(mark: str) -> float:
+    """Return how many times as wide as high a sanitised logo is shown. A tall or unmeasurable one gets a square."""
+    view_box = mark.partition(' viewBox="')[2].partition('"')[0]
+    try:
+        _left, _top, width, height = map(float, view_box.replace(",", " ").split())
+        return min(max(1, width / height), MAX_ASPECT_RATIO)
+    except (ValueError, ZeroDivisionError):
+        return 1
 
 
 def recolour_logo(mark: str, colour: str) -> str:

@@ -153,9 +153,8 @@ def _tag_groups_with_members(member_count: int) -> list[TagGroup]:
 
 
 def _largest_groups(groups: list[TagGroup]) -> list[TagGroup]:
-    """Return the groups with the most members, in the given order."""
-    largest = sorted(groups, key=lambda group: -group.member_count)[:GROUPS_SHOWN]
-    return [group for group in groups if group in largest]
+    """Return the groups with the most members, the largest first. Equal ones keep the given order."""
+    return sorted(groups, key=lambda group: -group.member_count)[:GROUPS_SHOWN]
 
 
 def _events_call_and_news(*, is_for_member: bool) -> tuple[list[Post], list[Post], list[Post]]:

@@ -19,6 +19,7 @@ from django.utils import timezone, translation
 from django.utils.translation import gettext as _
 
 from cluster_portal.identity.current import identity
+from cluster_portal.identity.logo import shown_aspect_ratio
 from cluster_portal.reports.glyphs import FONTS, printable
 from cluster_portal.reports.introduction_text import html_to_pdf_blocks
 from cluster_portal.reports.parts import BarChart, ChapterPart, Listing, Report, format_value
@@ -134,10 +135,14 @@ def compile_typst_pdf(layout: Path, words: dict[str, Any], moment: datetime, **o
     )
 
 
-def pdf_branding() -> dict[str, str]:
-    """Return the cluster's branding for PDF templates: its logo's SVG as `mark`, and its main colour as `primary`."""
+def pdf_branding() -> dict[str, str | float]:
+    """Return the cluster's branding for PDF templates: its logo's SVG and aspect ratio, and its main colour."""
     cluster = identity()
-    return {"mark": cluster.mark_file(), "primary": cluster.primary_colour}
+    return {
+        "mark": cluster.mark_file(),
+        "mark_ratio": shown_aspect_ratio(cluster.mark),
+        "primary": cluster.primary_colour,
+    }
 
 
 @cache

@@ -5,16 +5,17 @@ from datetime import date, timedelta
 from typing import TYPE_CHECKING, Any, cast
 
 from django.contrib import admin
-from django.db.models import Exists, OuterRef, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.http import HttpRequest
 from django.utils import timezone
 from django.utils.html import escape
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.desk.filter_bar import FilterValues, values_if_several
 from cluster_portal.desk.filters import TextFilter
 from members.desk.involvement import without_recent_activity
 from members.directory.query import TITLES
-from members.models import Member, Representative, Tag
+from members.models import Member, MembershipStep, Representative, Tag
 from members.models.member import LACKS, MemberQuerySet
 from members.people.contact_persons import uninvited_members_without_owner
 
@@ -142,6 +143,31 @@ class LeftFilter(YearFilter):
     title = _("year of leaving")
     parameter_name = "steps__day__year"
     members_between = Member.objects.left
+
+
+def member_filter_values() -> FilterValues:
+    """Return the values that members have for the filters of their list, from one query."""
+    columns = {
+        "status__exact": "status",
+        "kind__exact": "kind",
+        "is_founder__exact": "is_founder",
+        "municipality__county__code__exact": "municipality__county",
+        "municipality__code__exact": "municipality",
+    }
+    conditions = {
+        "has_offers": ~Q(offers=[]),
+        "has_needs": ~Q(seeks=[]),
+        "has_anyone_left": Exists(MembershipStep.objects.filter(kind=MembershipStep.Kind.END)),
+    }
+    rows = list(Member.with_mistakes.order_by().values(*columns.values(), **conditions).distinct())
+    values = {parameter: values_if_several(row[column] for row in rows) for parameter, column in columns.items()}
+    if not any(row["has_offers"] for row in rows):
+        values[OffersFilter.parameter_name] = set()
+    if not any(row["has_needs"] for row in rows):
+        values[SeeksFilter.parameter_name] = set()
+    if not any(row["has_anyone_left"] for row in rows):
+        values[LeftFilter.parameter_name] = set()
+    return values
 
 
 class MemberFilter(TextFilter):

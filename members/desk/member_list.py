@@ -22,6 +22,7 @@ from cluster_portal.base.concurrency import respond_503_when_busy
 from cluster_portal.base.dates import short_date
 from cluster_portal.country.lt.search import clean_query_with_warning, query_words, text_array_expression
 from cluster_portal.desk.admin import submitted_data
+from cluster_portal.desk.filter_bar import FilterValues
 from cluster_portal.desk.models import SavedFilter
 from cluster_portal.desk.overviews import AdminWithOverview, OverviewChangeList
 from members.desk.contacts import contacts_of, representatives_prefetch
@@ -35,6 +36,7 @@ from members.desk.filters import (
     MunicipalityFilter,
     OffersFilter,
     SeeksFilter,
+    member_filter_values,
 )
 from members.desk.involvement import last_activity_time_expression
 from members.directory.highlight import matching_former_name
@@ -112,6 +114,10 @@ class MemberList(AdminWithOverview[Member]):
             return [status, UnpaidFilter, *others]
         return [status, *others]
 
+    def offered_filter_values(self) -> FilterValues:
+        """Offer only what tells the cluster's members apart."""
+        return member_filter_values()
+
     def saved_filters(self, request: HttpRequest) -> list[SavedFilter]:
         """Leave out the saved filters by fees for the staff who do not see fees."""
         saved = super().saved_filters(request)
@@ -135,7 +141,7 @@ class MemberList(AdminWithOverview[Member]):
         """Return the allowed URL filter parameters, including those that links in the reports use."""
         return super().lookups(request) | {"steps__kind", "summary_en__gt", "id__in"}
 
-    @admin.action(description=_("Write to their representatives …"))
+    @admin.action(description=_("Write to the selected members"))
     def write(self, request: HttpRequest, members: models.QuerySet) -> HttpResponse:
         """Create a draft email to the representatives of the selected members and redirect to it."""
         return redirect(

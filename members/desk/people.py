@@ -21,6 +21,7 @@ from cluster_portal.base.concurrency import respond_503_when_busy
 from cluster_portal.base.database import lock_table
 from cluster_portal.country.lt.search import clean_query_with_warning, query_words
 from cluster_portal.desk.admin import DeskAdmin, parse_pk, submitted_data
+from cluster_portal.desk.filter_bar import FilterValues, values_if_several
 from cluster_portal.desk.navigation import Link, Subject
 from cluster_portal.desk.permissions import DeskArea, works_on
 from cluster_portal.desk.timeline import Timeline, logged_entries
@@ -84,6 +85,14 @@ class UserAdmin(DeskAdmin):
     def lookups(self, request: HttpRequest) -> set[str]:
         """Return the allowed URL filter parameters, including the language, which saved filters may still use."""
         return super().lookups(request) | {"language__exact"}
+
+    def offered_filter_values(self) -> FilterValues:
+        """Offer the filters by closed accounts and by staff only if the accounts differ in that."""
+        rows = list(User.objects.order_by().values("is_active", "is_staff").distinct())
+        return {
+            "is_active__exact": values_if_several(row["is_active"] for row in rows),
+            "is_staff__exact": values_if_several(row["is_staff"] for row in rows),
+        }
 
     def lock(self, object_id: str | None) -> None:
         """Lock the tables of members and roles, and only then the account's row.

@@ -86,8 +86,10 @@ def describe_active_filters(changelist: ChangeList, leave_out: type | None = Non
         if type(list_filter) is leave_out:
             continue
         name = capfirst(list_filter.title)
-        if isinstance(list_filter, TextFilter) and list_filter.entered_text:
-            parts.append(f"{name}: {list_filter.entered_text}")
+        if isinstance(list_filter, TextFilter):
+            if list_filter.entered_text:
+                parts.append(f"{name}: {list_filter.entered_text}")
+            continue
         # A filter's first choice is "All".
         _all, *choices = list_filter.choices(changelist)
         parts += [f"{name}: {choice['display']}" for choice in choices if choice["selected"]]

@@ -10,9 +10,9 @@
 #let muted = rgb("#545e59")
 #let hairline = 0.5pt + rgb("#aeb8b2")
 
-#let emblem(size) = image(bytes(data.mark), format: "svg", width: size)
+#let emblem(size) = image(bytes(data.mark), format: "svg", height: size, width: size * data.mark_ratio, fit: "contain")
 // The portal's ornament is a hairline with one notch, under the middle of the logo.
-#let notched(middle) = layout(size => box(width: size.width, height: 11pt, place(curve(
+#let notched(middle) = layout(size => box(height: size.width, height: 11pt, place(curve(
   stroke: 0.9pt + primary,
   curve.move((0pt, 0pt)),
   curve.line((middle - 10pt, 0pt)),
@@ -62,7 +62,7 @@
 #block(above: 9pt, below: 9pt, data.date)
 #if data.edition != "" { block(above: 9pt, text(style: "italic", data.edition)) }
 
-#block(width: 100%, above: 1.4em, fill: soft, stroke: (left: 3pt + primary), inset: (x: 12pt, y: 10pt), {
+#block(width: 100%, above: 1.4em, fill: soft, stroke: (left: 3pt + muted), inset: (x: 12pt, y: 10pt), {
   block(below: 9pt, text(size: 9pt, fill: muted, data.decision.heading))
   block(above: 9pt, below: 9pt, text(size: 12.5pt, weight: 600, data.decision.sentence))
   block(above: 9pt, data.decision.grounds)

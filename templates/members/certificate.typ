@@ -13,7 +13,7 @@
 ))
 #set align(center)
 
-#pdf.artifact(image(bytes(data.mark), format: "svg", height: 46pt))
+#pdf.artifact(image(bytes(data.mark), format: "svg", height: 46pt, width: 46pt * data.mark_ratio, fit: "contain"))
 #v(4pt)
 #text(size: 15pt, weight: 600, fill: primary, lt.cluster)
 #v(10pt)

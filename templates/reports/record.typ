@@ -25,7 +25,7 @@
 
 #grid(
   columns: (auto, 1fr), column-gutter: 12pt, align: left + horizon,
-  image(bytes(data.mark), format: "svg", height: 30pt, alt: data.cluster), text(size: 12pt, weight: 600, fill: primary, data.cluster),
+  image(bytes(data.mark), format: "svg", height: 30pt, width: 30pt * data.mark_ratio, fit: "contain", alt: data.cluster), text(size: 12pt, weight: 600, fill: primary, data.cluster),
 )
 #v(6pt)
 #{ show heading: it => text(size: 19pt, weight: 600, it.body); heading(level: 1, data.title) }

@@ -115,7 +115,7 @@
 
 #grid(
   columns: (auto, 1fr), column-gutter: 12pt, align: left + horizon,
-  image(bytes(data.mark), format: "svg", height: 30pt, alt: data.cluster), text(size: 13pt, weight: 600, fill: primary, data.cluster),
+  image(bytes(data.mark), format: "svg", height: 30pt, width: 30pt * data.mark_ratio, fit: "contain", alt: data.cluster), text(size: 13pt, weight: 600, fill: primary, data.cluster),
 )
 #heading(level: 1, data.title)
 #block(above: 12pt, text(fill: muted, data.status))

@@ -17,7 +17,7 @@
   pagebreak(weak: true)
   grid(
     columns: (auto, 1fr), column-gutter: 12pt, align: left + horizon,
-    pdf.artifact(image(bytes(data.mark), format: "svg", height: 32pt)),
+    pdf.artifact(image(bytes(data.mark), format: "svg", height: 32pt, width: 32pt * data.mark_ratio, fit: "contain")),
     text(size: 13pt, weight: 600, fill: primary, data.cluster),
   )
   heading(level: 1, notice.title)
@@ -40,7 +40,7 @@
     ..notice.total.map(words => text(size: 15pt, weight: 600, words)),
   ))
 
-  block(above: 10mm, width: 100%, inset: 16pt, radius: 4pt, fill: primary.lighten(94%), {
+  block(above: 10mm, width: 100%, inset: 16pt, radius: 4pt, fill: rgb("#eff3f0"), {
     heading(level: 2, notice.how)
     grid(
       columns: (auto, 1fr), column-gutter: 20pt, row-gutter: 11pt,

@@ -166,12 +166,12 @@ LIKE_OURS = (
 
 @pytest.mark.parametrize(
     ("picture", "size"),
-    [(png(600, 200), (120, 40)), (png(2000, 100), (120, 40)), (SHADED, (40, 40)), (LIKE_OURS, (40, 40))],
+    [(png(600, 200), (120, 40)), (png(2000, 100), (240, 40)), (SHADED, (40, 40)), (LIKE_OURS, (40, 40))],
 )
 def test_any_other_picture_is_a_logo_on_pages_in_documents_and_as_an_icon(picture, size, desk):
     assert save(desk, "looks", mark=upload(picture)).status_code == 302
     stranger = Client()
-    logo = f'<img class="brand-mark" src="/mark/light.svg" width="{size[0]}" height="{size[1]}" alt="">'
+    logo = f'src="/mark/light.svg" width="{size[0]}" height="{size[1]}" alt="">'
     assert logo in markup(stranger.get("/"))
     icon = Image.open(BytesIO(stranger.get("/favicon.ico").content)).convert("RGB")
     assert icon.getpixel((24, 24))[1] < 100  # The icon is neither white nor empty.
@@ -244,7 +244,7 @@ def test_the_preview_is_the_page_as_it_would_be_and_saves_nothing(desk):
     assert shown.status_code == 200
     for words in (
         "/7a1f5c-",
-        '<img class="brand-mark" src="data:image/svg+xml,',
+        ' src="data:image/svg+xml,',
         "Tai peržiūra: užverkite ją ir grįšite į formą.",
     ):
         assert words in home

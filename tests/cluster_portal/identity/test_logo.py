@@ -144,3 +144,16 @@ def test_the_mark_takes_the_colour_of_its_place():
     assert "currentcolor" not in recolour_logo(kept, "#7a1f5c").lower()
     assert recolour_logo(kept, "#7a1f5c").count("#7a1f5c") == 2
     assert render_logo_html(kept, 40).startswith('<svg class="brand-mark" width="40" height="40" aria-hidden="true"')
+
+
+@pytest.mark.parametrize(
+    ("view_box", "shown"),
+    [
+        ("0,0,400,100", 'class="brand-mark is-wide" width="160"'),
+        ("0 0 10 40", 'class="brand-mark" width="40"'),
+        ("0 0 10 0", 'class="brand-mark" width="40"'),
+        ("0 0", 'class="brand-mark" width="40"'),
+    ],
+)
+def test_a_drawing_is_shown_as_wide_as_it_is(view_box, shown):
+    assert shown in render_logo_html(f'<svg viewBox="{view_box}"></svg>', 40)

@@ -85,12 +85,12 @@ def test_twelve_members_are_shown_by_group_and_by_logo_once_their_offers_fill_a_
     factories.member("Su logotipu", offers=OFFERS[3:], logo="logos/a.png", joined_on="2020-01-01")
     page = markup(client.get("/"))
     groups = re.findall(r'href="(/nariai/\?group=[^"]+)".*?<p class="meta">(\d+) nar', page)
-    assert sorted(count for _url, count in groups) == ["1", "2", "2", "2"]
+    assert [count for _url, count in groups] == ["2", "2", "2", "1"]
     for url, count in groups:
         assert client.get(url.replace("/nariai/", "/api/v1/members")).json()["count"] == int(count)
     logos = page.partition('<ul class="logos">')[2].partition("</ul>")[0]
     assert logos.count("<li>") == 6
-    assert "Su logotipu" in logos
+    assert "Su logotipu" in text_of(logos)
     assert "Visos grupės" not in page
 
 

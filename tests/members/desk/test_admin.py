@@ -422,12 +422,6 @@ def test_a_list_that_is_not_filtered_offers_no_longer_one(desk):
     assert ["Rodyti visus" in shown for shown in lists] == [False, True]
 
 
-def test_a_list_leads_to_its_filters_which_a_phone_has_below_all_rows(desk):
-    shown = markup(desk.get(page("member_changelist")))
-    assert '<a href="#changelist-filter">Filtrai</a>' in shown.split('id="result_list"')[0]
-    assert 'id="changelist-filter"' in shown
-
-
 def test_dates_stand_in_the_list_by_their_figures(desk):
     factories.member("Alfa", joined_on=date(2020, 4, 27))
     assert '<td class="field-joined">2020-04-27</td>' in markup(desk.get(page("member_changelist")))
