@@ -64,7 +64,7 @@ def arrange_filters(changelist: ChangeList, offered: FilterValues) -> FilterBar:
     # A fold takes as much room as one filter.
     if len(folded) == 1:
         return FilterBar(menus, [])
-    return FilterBar(menus[:FILTERS_SHOWN] + [menu for menu in rest if menu.chosen], folded)
+    return FilterBar([menu for menu in rest if menu.chosen] + menus[:FILTERS_SHOWN], folded)
 
 
 def _filter_menu(changelist: ChangeList, list_filter: ListFilter, offered: FilterValues) -> FilterMenu | None:

@@ -90,7 +90,7 @@ PICTURE = re.compile(
 )
 # In a page or a PDF, a logo is at most this many times as wide as it is high.
 MAX_ASPECT_RATIO = 6
-# From this ratio on, a phone's header has no room for the cluster's name beside the logo.
+# From this ratio on, the site's header has no room for the cluster's name beside the logo.
 WIDE_ASPECT_RATIO = 2
 
 

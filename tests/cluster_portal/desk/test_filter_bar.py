@@ -13,10 +13,12 @@ MEMBERS = "/admin/members/member/"
 APPLICATIONS = "/admin/applications/application/"
 
 
-@pytest.fixture(autouse=True)
-def in_english(coordinator):
+@pytest.fixture
+def desk(client, coordinator):
     coordinator.language = "en"
     coordinator.save()
+    client.force_login(coordinator)
+    return client
 
 
 @pytest.fixture
@@ -32,19 +34,16 @@ def menus(desk, url):
 
 def test_three_filters_and_those_in_use_are_shown(desk, varied_members):
     bar = desk.get(MEMBERS, {"joined_on__year": "2020", "q": "a"}).context["bar"]
-    assert [menu.title for menu in bar.shown] == ["status", "involvement", "lacks", "year of joining"]
-    assert (bar.shown[-1].chosen, bar.shown[-1].clear_url) == ("2020", "?q=a")
+    assert [menu.title for menu in bar.shown] == ["year of joining", "status", "involvement", "lacks"]
+    assert (bar.shown[0].chosen, bar.shown[0].clear_url) == ("2020", "?q=a")
     assert "county" in [menu.title for menu in bar.folded]
 
 
 def test_filters_offer_only_what_members_have(desk, varied_members):
     found = menus(desk, MEMBERS)
     for title in ("status", "founder", "municipality"):
-        assert [desk.get(MEMBERS + choice.url).context["cl"].result_count for choice in found[title].choices] == [
-            2,
-            1,
-            1,
-        ]
+        counts = [desk.get(MEMBERS + choice.url).context["cl"].result_count for choice in found[title].choices]
+        assert counts == [2, 1, 1]
 
 
 def test_a_filter_with_nothing_to_choose_is_absent_until_a_link_uses_it(desk):
