@@ -12,7 +12,7 @@
 
 #let emblem(size) = image(bytes(data.mark), format: "svg", height: size, width: size * data.mark_ratio, fit: "contain")
 // The portal's ornament is a hairline with one notch, under the middle of the logo.
-#let notched(middle) = layout(size => box(height: size.width, height: 11pt, place(curve(
+#let notched(middle) = layout(size => box(width: size.width, height: 11pt, place(curve(
   stroke: 0.9pt + primary,
   curve.move((0pt, 0pt)),
   curve.line((middle - 10pt, 0pt)),
@@ -51,7 +51,7 @@
   pdf.artifact(emblem(34pt)), text(size: 13pt, weight: 600, fill: primary, data.cluster),
 )
 #v(-4pt)
-#pdf.artifact(notched(17pt))
+#pdf.artifact(notched(17pt * data.mark_ratio))
 #v(10pt)
 
 #if data.example != "" {

@@ -84,6 +84,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
 
     hand.begin()  # Write to the owners of all members without a logo.
     hand.press("link", "Nariai")
+    desk.locator("summary", has_text="Ko trūksta").click()
     hand.press("link", "Logotipo")
     hand.press("link", "Rašyti šiems nariams")
     desk.locator("[name=subject_lt]").fill("Jūsų logotipas")

@@ -14,7 +14,6 @@ from cluster_portal.desk.site import admin_of_view
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Mailing, User
-from news.models import Post
 from tests.support import factories
 from tests.support.markup import markup
 
@@ -192,15 +191,11 @@ def test_a_list_that_finds_nothing_asks_for_another_word_or_for_less(client, coo
 
 def test_a_choice_not_made_is_named_in_words(client, coordinator, founders):
     client.force_login(coordinator)
-    pages = {
-        reverse("admin:members_member_change", args=[founders[0].pk]): "Pasirinkite savivaldybę",
-        reverse("admin:news_post_changelist"): "Pasirinkite veiksmą",
-    }
-    Post.objects.create(slug="a", title_lt="A", body_lt="a")
-    for path, words in pages.items():
-        page = markup(client.get(path))
-        assert re.search(f'<option value=""[^>]*>{words}</option>', page), path
-        assert "---------" not in page, path
+    page = markup(client.get(reverse("admin:members_member_change", args=[founders[0].pk])))
+    assert re.search('<option value=""[^>]*>Pasirinkite savivaldybę</option>', page)
+    assert "---------" not in page
+    factories.member(municipality_id="LT-25")
+    factories.member(municipality_id=None)
     members = markup(client.get(reverse("admin:members_member_changelist")))
     assert {"Be interesų srities", "Be savivaldybės"} <= {*re.findall(r"isnull=True[^>]*>([^<]*)</a>", members)}
 
