@@ -81,7 +81,7 @@ def _filter_menu(changelist: ChangeList, list_filter: ListFilter, offered: Filte
         return menu
 
     default, *choices = (
-        Choice(str(choice["display"]), choice["query_string"], choice["selected"])
+        Choice(str(choice["display"]), str(choice["query_string"]), bool(choice["selected"]))
         for choice in list_filter.choices(changelist)
     )
     # An old link can ask for a value that is no longer among the choices.

@@ -1,4 +1,4 @@
-"""The public home page. The numbers of things that it shows are chosen so that it stays under 300 words."""
+"""The public home page. The numbers of things that it shows are chosen so that it has about 300 words."""
 
 import re
 from typing import NamedTuple

@@ -45,7 +45,7 @@
 ))
 
 #grid(
-  columns: (34pt, 1fr),
+  columns: (auto, 1fr),
   column-gutter: 12pt,
   align: left + horizon,
   pdf.artifact(emblem(34pt)), text(size: 13pt, weight: 600, fill: primary, data.cluster),

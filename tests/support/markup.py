@@ -23,8 +23,11 @@ def markup(response) -> str:
 
 
 def visible_words(response) -> list[str]:
-    """Return the words and numbers that a visitor sees on a page, including its header and footer."""
-    html = markup(response)
+    """Return the words and numbers that a visitor sees on a page, including its header and footer.
+
+    The names below members' logos are left out, because they repeat what the logos say.
+    """
+    html = re.sub(r'<ul class="logos">.*?</ul>', "", markup(response))
     unseen = r'</summary>.*?</details>|<a class="skip".*?</a>|<span\s+class="visually-hidden".*?</span>|<[^>]+>'
     text = unescape(re.sub(unseen, " ", html[html.index("<body") :]))
     return [word for word in text.split() if re.search(r"\w", word)]
