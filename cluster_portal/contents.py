@@ -234,6 +234,12 @@ def register_desk_navigation() -> None:
         "settings": [
             Identity,
             Page(_("Colleagues"), "admin:colleagues", purpose=_("Who works at this desk, on what and until when")),
+            Page(
+                _("Hand over"),
+                "admin:hand-over",
+                lambda request: is_lead_coordinator(request.user),
+                purpose=_("Pass your rights and tasks to your successor"),
+            ),
             DecisionRule,
             Page(
                 _("Fees"),

@@ -31,6 +31,7 @@ from members.models import (
     User,
     YearlyConfirmation,
 )
+from members.people.represented import listed_access_address
 
 # This is the `OutgoingMail.kind` of the email that confirms an erasure.
 ERASED = "erased"
@@ -113,22 +114,36 @@ def email_departure_notice(announced: Departure) -> None:
 def email_membership_changed(step: MembershipStep, put: Callable[..., None] = queue_mails) -> None:
     """Email a member's representatives that its membership is suspended, ended or restored, from when and why.
 
-    Pass a `MailPreview` as `put` to render the emails without queuing them.
+    If it has none, its listed address is told of an ending or a readmission. Pass a `MailPreview` as `put` to render
+    the emails without queuing them.
     """
     editors, voters = _split_editors_and_voters(step.member)
     template = f"members/emails/membership_{step.kind}"
-    if step.kind == MembershipStep.Kind.END and step.day > timezone.localdate():
+    if step.ending == MembershipStep.Ending.EXCLUDED:
+        template = "members/emails/membership_excluded"
+    elif step.kind == MembershipStep.Kind.END and step.day > timezone.localdate():
         template = "members/emails/membership_ending"
-    for people in (editors, voters):
+    others = users_as_recipients(voters)
+    if not editors and not voters and step.kind in (MembershipStep.Kind.END, MembershipStep.Kind.READMIT):
+        others = _listed_recipients(step.member)
+    for recipients in (users_as_recipients(editors), others):
         put(
             key=f"member:{step.member_id}:step:{step.made_at.isoformat()}",
-            recipients=users_as_recipients(people),
+            recipients=recipients,
             template=template,
-            context={"member": step.member, "day": step.day, "reason": step.reason, "is_closed": people is voters},
+            context={"member": step.member, "day": step.day, "reason": step.reason, "is_closed": recipients is others},
             topic=organisation_topic(step.member),
             series=organisation_topic(step.member),
             kind="step",
         )
+
+
+def _listed_recipients(member: Member) -> list[Recipient]:
+    """Return the member's listed address, if it has one, in the language of its account or else the main language."""
+    address = listed_access_address(member)
+    if not address:
+        return []
+    return [contact_as_recipient(address, User.objects.filter(email__iexact=address).first())]
 
 
 def email_account_created(user: User) -> None:
@@ -140,6 +155,26 @@ def email_new_staff_and_colleagues(person: User, by: User) -> None:
     """Email `person` their invitation to work as staff, and notify the other staff that `by` added them."""
     _email_users("desk_invitation", [person], person=person, by=by)
     _email_users("colleague", staff_with_access().exclude(pk=person.pk), person=person, by=by)
+
+
+def email_handover(successor: User, by: User, put: Callable[..., None] = queue_mails) -> None:
+    """Email the successor that `by` has handed the desk over, and tell the other staff of the successor's rights."""
+    context = {"person": successor, "by": by}
+    others = staff_with_access().exclude(email=successor.email)
+    queue_notification(
+        "members/emails/handover", users_as_recipients([successor]), context, topic="colleagues", put=put
+    )
+    queue_notification("members/emails/colleague", users_as_recipients(others), context, topic="colleagues", put=put)
+
+
+def email_desk_access_removed(person: User, by: User, put: Callable[..., None] = queue_mails) -> None:
+    """Email a person that `by` has removed their access to the desk.
+
+    Somebody who has never logged in gets no email, because the address may be mistyped.
+    """
+    if person.last_login:
+        recipients = users_as_recipients([person])
+        queue_notification("members/emails/desk_access_removed", recipients, {"by": by}, topic="account", put=put)
 
 
 def email_self_granted_access_alert(person: User, access: list[tuple[Member, str | Promise]]) -> None:

@@ -192,6 +192,7 @@ DAY = text_placeholder("day", _("from which day"), _("14 May 2027"), "day")
 REPRESENTATIVE = text_placeholder("person", _("who did it"), _("A representative"), "by")
 CHANGES = changes_placeholder(_("was:"), _("is now:"))
 DESK_WORK = text_placeholder("work", _("what the person works on"), _("everything"), "person.desk_work")
+BY_COLLEAGUE = Placeholder("by", _("who did it"), _("The coordinator"), lambda context: name_and_email(context["by"]))
 ANSWER = text_placeholder(
     "answer", _("the coordinator’s word"), _("Please give the full name."), "answer", required=True
 )
@@ -234,6 +235,7 @@ PEOPLE_CHANGED = (
 )
 REQUEST = main_link_placeholder(_("link: the request"), context_value_getter("request.get_absolute_url"))
 PASS_ON = _("Nobody acts for this organisation in the portal yet. Please pass the message on.")
+ABOUT_MEMBERSHIP = _("You received this email because it concerns your organisation’s membership of the cluster.")
 TO_MEMBERS = _("You received this email because your organisation belongs to the cluster.")
 
 KINDS = [
@@ -345,8 +347,19 @@ KINDS = [
         Placeholder(
             "person", _("who works there"), "Vardenė Pavardenė", lambda context: name_and_email(context["person"])
         ),
-        Placeholder("by", _("who did it"), _("The coordinator"), lambda context: name_and_email(context["by"])),
+        BY_COLLEAGUE,
         DESK_WORK,
+    ),
+    define_email_kind(
+        "members/emails/handover",
+        _("To a successor: the coordinator’s desk is handed over"),
+        main_link_placeholder(_("link: the coordinator’s desk"), view_path_getter("admin:index")),
+        BY_COLLEAGUE,
+        DESK_WORK,
+        reason=GAVE_ADDRESS,
+    ),
+    define_email_kind(
+        "members/emails/desk_access_removed", _("To a colleague: access to the desk is removed"), BY_COLLEAGUE
     ),
     define_email_kind(
         "members/emails/own_access",
@@ -573,6 +586,16 @@ KINDS = [
         DAY,
         REASON,
         CONTACTS,
+        reason=ABOUT_MEMBERSHIP,
+    ),
+    define_email_kind(
+        "members/emails/membership_excluded",
+        _("To a member’s representatives: the member is excluded"),
+        MEMBER,
+        DAY,
+        text_placeholder("reason", _("the reason"), _("The founders decided so."), "reason", required=True),
+        CONTACTS,
+        reason=ABOUT_MEMBERSHIP,
     ),
     define_email_kind(
         "members/emails/membership_ending",
@@ -581,9 +604,15 @@ KINDS = [
         DAY,
         REASON,
         MY_ORGANISATION,
+        reason=ABOUT_MEMBERSHIP,
     ),
     define_email_kind(
-        "members/emails/membership_readmit", _("To a member’s representatives: a member again"), MEMBER, DAY, PAGE
+        "members/emails/membership_readmit",
+        _("To a member’s representatives: a member again"),
+        MEMBER,
+        DAY,
+        PAGE,
+        reason=ABOUT_MEMBERSHIP,
     ),
     define_email_kind(
         "members/emails/mailing",

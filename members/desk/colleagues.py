@@ -1,6 +1,6 @@
 """The desk page that lists the staff, their work areas and their last days.
 
-A lead (see `is_lead_coordinator`) can invite colleagues there and end their desk access.
+A lead (see `is_lead_coordinator`) can invite colleagues there, end their desk access and hand over.
 """
 
 from datetime import date
@@ -10,7 +10,7 @@ from django import forms
 from django.contrib import messages
 from django.core.exceptions import PermissionDenied, ValidationError
 from django.http import Http404, HttpRequest, HttpResponse, QueryDict
-from django.shortcuts import redirect
+from django.shortcuts import get_object_or_404, redirect
 from django.urls import URLPattern, path
 from django.utils.timezone import localdate
 from django.utils.translation import get_language, gettext_lazy
@@ -19,9 +19,11 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.text.cleaning import clean_email_address
+from cluster_portal.desk.admin import desk_admin_for, submitted_data
 from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator, staff_with_access
 from cluster_portal.desk.site import CoordinatorSite
 from members import emails
+from members.desk.handing_over import HandOver, RemoveAccess, may_remove_access, removal_needs_preview
 from members.models import FeeSettings, Representative, User
 from members.people.email_addresses import users_with_address
 from members.permissions import logged_in_user_or_403
@@ -130,7 +132,7 @@ def may_change_access(by: User, person: User) -> bool:
 
 
 def staff_page_urls(site: CoordinatorSite) -> list[URLPattern]:
-    """Return a list with one URL pattern, for the admin page that lists, invites and removes staff."""
+    """Return the URL patterns of the page that lists, invites and removes staff, and of its steps."""
 
     def page(request: HttpRequest) -> HttpResponse:
         """List the staff, and let a lead coordinator invite a colleague or end a colleague's staff access."""
@@ -148,7 +150,7 @@ def staff_page_urls(site: CoordinatorSite) -> list[URLPattern]:
                 person = form.save()
                 messages.success(request, _("Invited to the desk: %(person)s.") % {"person": person})
                 return redirect("admin:colleagues")
-        people = [(person, is_lead_coordinator(by) and may_change_access(by, person)) for person in staff_with_access()]
+        people = [(person, may_remove_access(by, person)) for person in staff_with_access().select_related("successor")]
         return site.show(
             request,
             "admin/members/colleagues.html",
@@ -158,20 +160,51 @@ def staff_page_urls(site: CoordinatorSite) -> list[URLPattern]:
             form=form if is_lead_coordinator(by) else None,
         )
 
-    return [path("colleagues/", site.admin_view(page), name="colleagues")]
+    return [
+        path("colleagues/", site.admin_view(page), name="colleagues"),
+        path("colleagues/hand-over/", site.admin_view(hand_over_view), name="hand-over"),
+        path("colleagues/<int:pk>/remove/", site.admin_view(remove_access_view), name="colleague-remove"),
+    ]
+
+
+def _lead_coordinator_or_403(request: HttpRequest) -> User:
+    """Return the user, who must be a lead coordinator. A POST locks the table of roles, and reads the user again."""
+    by = logged_in_user_or_403(request)
+    if request.method == "POST":
+        lock_table(Representative)
+        by = User.objects.get(pk=by.pk)
+    if not is_lead_coordinator(by):
+        raise PermissionDenied
+    return by
+
+
+def hand_over_view(request: HttpRequest) -> HttpResponse:
+    """Preview (GET) or make (POST) the user's handover to a successor."""
+    step = HandOver(submitted_data(request), record=_lead_coordinator_or_403(request))
+    return desk_admin_for(User).run_step(request, step)
+
+
+def remove_access_view(request: HttpRequest, pk: int) -> HttpResponse:
+    """Preview (GET) or make (POST) the removal of a person's access to the desk."""
+    by = _lead_coordinator_or_403(request)
+    step = RemoveAccess(submitted_data(request), record=get_object_or_404(User, pk=pk), asked_by=by)
+    return desk_admin_for(User).run_step(request, step)
 
 
 def end_desk_access(request: HttpRequest, by: User) -> HttpResponse:
     """Remove staff status from the user whose primary key is in `POST["end"]`, and redirect to the staff list.
 
-    Raise Http404 if that user is not staff, is a superuser or is `by`, the logged-in user.
+    If the removal needs a preview, redirect to that instead. Raise Http404 if that user is not staff, or if `by` may
+    not remove them.
     """
     pk = request.POST["end"]
     if not pk.isdecimal():
         raise Http404
     person = User.objects.select_for_update().filter(pk=pk, is_staff=True).first()
-    if person is None or not may_change_access(by, person):
+    if person is None or not may_remove_access(by, person):
         raise Http404
+    if removal_needs_preview(person):
+        return redirect("admin:colleague-remove", person.pk)
     person.is_staff = False
     person.save(update_fields=["is_staff"])
     messages.success(request, _("No longer works at the desk: %(person)s.") % {"person": person})

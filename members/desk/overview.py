@@ -26,6 +26,7 @@ from members.models import (
     MemberAccessRequest,
     MemberInvitation,
     MemberRole,
+    MembershipStep,
     RecordChange,
 )
 from members.people.access_list import describe_access_discrepancies
@@ -68,8 +69,9 @@ def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Membe
     )
     by_activity = entries_by_activity(member, filled)
     addresses = [role.user.email for role in member.representatives.all()]
-    context = {
+    context: dict[str, object] = {
         "member": member,
+        "ending": MembershipStep.ending_in_force(member),
         "filled": filled,
         "contacts": contacts_of(member),
         "addresses": [*addresses, member.contact_email, member.email],

@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.country.lt.search import normalised_text_expression
 from cluster_portal.desk.figures import Figure
-from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.desk.permissions import Account, DeskArea, is_lead_coordinator
 from cluster_portal.desk.rows import Row, Source, Urgency, join_with_dots
 from cluster_portal.desk.start_page import FigureSource, NewEntry
 from cluster_portal.mail.models import BadAddress
@@ -25,6 +25,16 @@ MEMBER_FORM = "admin:members_member_change"
 MEMBER_LIST = "admin:members_member_changelist"
 ERASE_PERSON_PAGE = "admin:members_user_anonymise"
 END_MEMBERSHIP_PAGE = "admin:members_member_end"
+
+
+def _predecessors_to_remove(person: Account) -> QuerySet[User]:
+    """Return the colleagues who have handed over to the person, and whose access the person may remove."""
+    predecessors = User.objects.filter(
+        Value(is_lead_coordinator(person)), successor=person.pk, is_staff=True, is_active=True
+    )
+    if person.is_superuser:
+        return predecessors
+    return predecessors.filter(is_superuser=False)
 
 
 def people_requesting_erasure() -> QuerySet[User]:
@@ -185,6 +195,18 @@ WAITING = [
         urgency=Urgency.HOUSEKEEPING,
         button=pgettext_lazy("to do", "Invite"),
         button_page="admin:members_member_invite_contact",
+    ),
+    Source(
+        name="predecessors",
+        title=_("Finish the handover"),
+        records=_predecessors_to_remove,
+        page="admin:colleague-remove",
+        area=DeskArea.SETTINGS,
+        label="email",
+        moment="date_joined",
+        row_title=_("Finish the handover from %(name)s"),
+        hint=_("Remove your predecessor’s access once you no longer need help"),
+        icon="user-minus",
     ),
     Source(
         name="members-unconfirmed",

@@ -86,6 +86,8 @@ class User(AbstractBaseUser, PermissionsMixin):
         models.CharField(max_length=12, choices=DeskArea), verbose_name=_("works on"), default=list, blank=True
     )
     desk_until = models.DateField(_("last day at the desk"), null=True, blank=True)
+    # The person to whom this one has handed over the desk. The invitations that this one sent rest on their rights.
+    successor = models.ForeignKey("self", models.SET_NULL, null=True, editable=False, related_name="predecessors")
     is_active = models.BooleanField(_("active"), default=True)
     date_joined = models.DateTimeField(_("date joined"), default=timezone.now)
     email = AddressField(_("email address"), unique=True)
@@ -117,7 +119,14 @@ class User(AbstractBaseUser, PermissionsMixin):
                     END IF;
                     RETURN NULL;
                 """,
-            )
+            ),
+            pgtrigger.Trigger(
+                name="returns_without_successor",
+                when=pgtrigger.Before,
+                operation=pgtrigger.UpdateOf("is_staff"),
+                condition=pgtrigger.Q(old__is_staff=False, new__is_staff=True),
+                func="NEW.successor_id := NULL; RETURN NEW;",
+            ),
         ]
 
     def __str__(self) -> str:
@@ -153,6 +162,13 @@ class User(AbstractBaseUser, PermissionsMixin):
         if self.desk_until is None:
             return work
         return gettext("%(work)s, until %(day)s") % {"work": work, "day": short_date(self.desk_until)}
+
+    @property
+    def successor_at_desk(self) -> "User | None":
+        """Return the person to whom this one has handed over, if that person still works at the desk."""
+        if self.successor and is_coordinator(self.successor):
+            return self.successor
+        return None
 
     def get_full_name(self) -> str:
         """Return the first and last name, or an empty string if the user has neither."""

@@ -28,7 +28,7 @@ class MembershipStep(models.Model):
         ADMIT = "admit", _("Admitted to the cluster")
         SUSPEND = "suspend", _("Suspended")
         RETURN = "return", _("Returned after a suspension")
-        END = "end", _("Left the cluster")
+        END = "end", _("Membership ended")
         READMIT = "readmit", _("Returned")
         FOUND = "found", _("Became a founder")
         END_FOUNDING = "end-founding", _("No longer a founder")
@@ -36,8 +36,12 @@ class MembershipStep(models.Model):
         MISTAKE = "mistake", _("Entered by mistake")
         # An ending and a readmission on one day undo each other. They get these kinds when a step is dated before them,
         # so that no query counts them.
-        VOID_END = "void-end", _("Left the cluster, which was undone")
+        VOID_END = "void-end", _("Membership ended, which was undone")
         VOID_READMIT = "void-readmit", _("Returned, which was undone")
+
+    class Ending(models.TextChoices):
+        LEFT = "left", _("Left the cluster")
+        EXCLUDED = "excluded", _("Excluded from the cluster")
 
     # The kinds that change the member's status.
     OF_STATUS = (Kind.SUSPEND, Kind.RETURN, Kind.END, Kind.READMIT)
@@ -46,6 +50,10 @@ class MembershipStep(models.Model):
 
     member = models.ForeignKey(Member, models.CASCADE, related_name="steps")
     kind = models.CharField(max_length=12, choices=Kind)
+    # This is empty if nobody said how the membership ended, and for all other steps. The public must never see it.
+    ending = models.CharField(
+        _("how the membership ended"), max_length=8, choices=Ending, blank=True, default="", db_default=""
+    )
     day = models.DateField(validators=[day_until_now])
     reason = LineField(max_length=500, blank=True)
     joined_on = models.DateField(null=True, blank=True, validators=[day_until_now])
@@ -84,11 +92,40 @@ class MembershipStep(models.Model):
                 condition=~Q(kind__in=["suspend", "end"]) | ~Q(reason="") | Q(by=None),
                 name="membership_step_has_reason",
             ),
+            CheckConstraint(
+                condition=Q(ending="") | Q(ending__in=["left", "excluded"], kind__in=["end", "void-end"]),
+                name="membership_step_ending_known",
+            ),
         ]
 
     def __str__(self) -> str:
         """Return the kind of event, such as "Suspended", and its date."""
-        return f"{self.get_kind_display()} ({short_date(self.day)})"
+        return f"{self.title} ({short_date(self.day)})"
+
+    @property
+    def label(self) -> str:
+        """Return what happened, such as "Suspended" or "Excluded from the cluster"."""
+        return self.get_ending_display() or self.get_kind_display()
+
+    @property
+    def title(self) -> str:
+        """Return the step's label for a history, which also says if a departure or an exclusion was undone."""
+        if not self.ending:
+            return self.label
+        later_that_day = MembershipStep.objects.filter(member=self.member_id, day=self.day, made_at__gt=self.made_at)
+        if self.kind == self.Kind.VOID_END or later_that_day.filter(kind=self.Kind.READMIT).exists():
+            return _("%(step)s, which was undone") % {"step": self.label}
+        return self.label
+
+    @classmethod
+    def ending_in_force(cls, member: Member) -> "MembershipStep | None":
+        """Return the step that ended a former member's membership. Of several on one day, the last counts."""
+        if member.status != Member.Status.FORMER:
+            return None
+        last = cls.last_effective_status_change(member)
+        if last is None:
+            return None
+        return member.steps.filter(kind=cls.Kind.END, day=last.day).first()
 
     @classmethod
     def undone_steps_after_day(cls, member: Member, day: date) -> list["MembershipStep"]:

@@ -72,10 +72,11 @@ class Contacts:
 def open_invitations() -> QuerySet[MemberInvitation]:
     """Return the invitations that staff have sent and that are not accepted, revoked or expired."""
     now = timezone.now()
+    staff = staff_with_access(DeskArea.MEMBERS).order_by()
     return MemberInvitation.objects.filter(
         Q(invited_at__gt=now - MemberInvitation.VALID)
         | Q(invited_at__gt=now - MemberInvitation.VALID_FOR_CONTACT, is_to_contact=True),
-        invited_by__in=staff_with_access(DeskArea.MEMBERS).order_by(),
+        Q(invited_by__in=staff) | Q(invited_by__successor__in=staff),
         accepted_at=None,
         revoked_at=None,
     )

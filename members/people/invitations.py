@@ -156,14 +156,18 @@ def resend_invitation(invitation: Invitation, by: User) -> bool:
     person = find_active_user_by_email(invitation.email)
     if describe_why_invalid(invitation) or (person and invitation.obstacle(person)):
         return False
-    invitation.save(update_fields=["invited_at"])
+    if _person_responsible_for(invitation) != invitation.invited_by:
+        # The new email must not be signed by somebody who has handed over, or send replies to them.
+        invitation.invited_by = by
+    invitation.save(update_fields=["invited_at", "invited_by"])
     emails.email_invitation(invitation, person, make_invitation_token(invitation))
     return True
 
 
 def describe_why_invalid(invitation: Invitation) -> str:
     """Return a message that says why the invitation cannot be accepted, or an empty string if it is valid."""
-    inviter = {"person": invitation.invited_by}
+    responsible = _person_responsible_for(invitation)
+    inviter = {"person": responsible}
     if invitation.revoked_at:
         return _("It has been revoked. If you think this is a mistake, ask %(person)s to invite you again.") % inviter
     if invitation.accepted_at:
@@ -173,7 +177,7 @@ def describe_why_invalid(invitation: Invitation) -> str:
         )
     if not invitation.is_waiting:
         return _("It has expired. Ask %(person)s to invite you again.") % inviter
-    if not _may_invite(invitation, invitation.invited_by):
+    if not _may_invite(invitation, responsible):
         return (
             _(
                 "%(person)s, who invited you, no longer decides who acts for the organisation. Ask its representatives"
@@ -182,6 +186,14 @@ def describe_why_invalid(invitation: Invitation) -> str:
             % inviter
         )
     return ""
+
+
+def _person_responsible_for(invitation: Invitation) -> User:
+    """Return the inviter or, after a handover, the successor who could send this invitation from the desk."""
+    successor = invitation.invited_by.successor
+    if successor and works_on(successor, invitation.AREA) and not invitation.hosts().exists():
+        return successor
+    return invitation.invited_by
 
 
 def is_addressed_to(invitation: Invitation, person: User) -> bool:

@@ -43,7 +43,7 @@ OF_MEMBER = [
         key="steps",
         model="members.MembershipStep",
         title=_("Steps of the membership"),
-        fields="day kind",
+        fields="day kind ending",
         of="member",
     ),
     DownloadTable(

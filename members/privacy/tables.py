@@ -36,6 +36,14 @@ TABLES = [
         erase=anonymising.anonymise_and_close_account,
     ),
     PersonalDataTable(
+        key="predecessors",
+        model="members.User",
+        title=_("People whose work at the desk you took over"),
+        fields="first_name last_name",
+        of="successor",
+        stays=BY_NUMBER,
+    ),
+    PersonalDataTable(
         key="addresses",
         model="account.EmailAddress",
         title=_("Email addresses"),

@@ -29,12 +29,15 @@ def apply_membership_step(
     day: date | None = None,
     reason: str = "",
     tells: bool = False,
+    ending: str = "",
 ) -> None:
     """Apply and record a change of membership, such as `Suspension`, from `day` (today by default).
 
-    If `tells` is true, the member's representatives get an email. A change of a founder's status is always announced to
+    If `tells` is true, the member is told in an email. A change of a founder's status is always announced to
     the founders' voters. If the member has given notice to leave, `day` may be in the future. The notice is then only
     confirmed, and `end_due_memberships` ends the membership on that day.
+
+    `ending` is a `MembershipStep.Ending`, or empty if it is not known how the membership ends.
 
     This locks the member table and runs in one transaction. Raise StepRefused if the member's state or the date does
     not allow the change.
@@ -51,7 +54,9 @@ def apply_membership_step(
         if undone := _steps_to_void(locked, kind, day):
             locked.joined_on = undone[-1].joined_on
             _mark_steps_void(undone)
-        step = MembershipStep(member=locked, kind=kind, day=day, reason=reason, joined_on=locked.joined_on, by=by)
+        step = MembershipStep(
+            member=locked, kind=kind, ending=ending, day=day, reason=reason, joined_on=locked.joined_on, by=by
+        )
         departure = pending_departure(locked, kind)
         if departure and day > timezone.localdate():
             departure.confirmed_day = day

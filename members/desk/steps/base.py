@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 class MemberStep(Step):
-    """The base of membership steps. Its form asks for a date, a reason and whether to email the representatives.
+    """The base of membership steps. Its form asks for a date, a reason and whether to email the member.
 
     A subclass sets `kind`, `title` and `done`, and implements `obstacle`, `effects` and `make`.
     """
@@ -36,13 +36,13 @@ class MemberStep(Step):
         widget=forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"}),
     )
     reason = forms.CharField(label=gettext_lazy("Reason"), max_length=500, required=False)
-    tells = forms.BooleanField(label=gettext_lazy("Email its representatives"), required=False, initial=True)
+    tells = forms.BooleanField(label=gettext_lazy("Email the member"), required=False, initial=True)
 
     def __init__(self, *args: Any, record: Member, **kwargs: Any) -> None:
         """Create the form for a change of membership, such as a suspension, dated today by default.
 
         When ending the membership of a member that has given notice to leave, the date and reason come from that
-        notice. The checkbox for emailing the member's representatives is removed if there is no email to send.
+        notice. The checkbox for emailing the member is removed if there is no email to send.
         """
         # The departure that the member has announced. Only the step that ends a membership uses it.
         self.announced = pending_departure(record, self.kind)
@@ -52,6 +52,7 @@ class MemberStep(Step):
         if self.announced:
             self.initial["day"] = self.announced.confirmed_day or self.announced.day
             self.initial["reason"] = self.announced.confirmed_reason or self.announced.reason
+            self.initial["ending"] = MembershipStep.Ending.LEFT
             latest_day += Departure.AHEAD
         self.fields["day"].widget.attrs["max"] = latest_day.isoformat()
         self.fields["reason"].required = self.kind in MembershipStep.WITH_REASON
@@ -63,6 +64,11 @@ class MemberStep(Step):
     def ends_access(self) -> bool:
         """Return whether this action takes access away from the member's people. This base class returns False."""
         return False
+
+    @property
+    def chosen_ending(self) -> str:
+        """Return the `MembershipStep.Ending` that the form shows. This base class asks for none."""
+        return ""
 
     @classmethod
     def effects(cls, member: Member) -> list[str]:
@@ -137,7 +143,7 @@ class MemberStep(Step):
         return Preview(sentences, letters=self.letters)
 
     def email(self) -> list[Letter]:
-        """Render, without sending, the emails about this change of membership for the member's representatives.
+        """Render, without sending, the emails about this change of membership for the member.
 
         They use the form's current date and reason. The list is empty unless the change affects the member's status.
         """
@@ -150,6 +156,7 @@ class MemberStep(Step):
         step = MembershipStep(
             member=self.record,
             kind=self.kind,
+            ending=self.chosen_ending,
             day=day or timezone.localdate(),
             reason=self["reason"].value() or _("(the reason that you give)"),
         )
@@ -160,8 +167,7 @@ class MemberStep(Step):
     def take(self, by: User) -> "StrOrPromise":
         """Apply the change of membership with the form's date and reason, and return the success message.
 
-        The member's representatives are emailed if the user chose that. A future date only schedules the end of the
-        membership.
+        The member is emailed if the user chose that. A future date only schedules the end of the membership.
         """
         day = self.cleaned_data["day"]
         apply_membership_step(
@@ -171,6 +177,7 @@ class MemberStep(Step):
             day=day,
             reason=self.cleaned_data["reason"],
             tells=self.cleaned_data.get("tells", False),
+            ending=self.chosen_ending,
         )
         if day > timezone.localdate():
             return _("Confirmed: the membership ends on %(day)s.") % {"day": short_date(day)}

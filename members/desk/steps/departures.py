@@ -12,7 +12,7 @@ from cluster_portal.desk.steps import StepRefused
 from members.desk.steps.applying import apply_membership_step
 from members.desk.steps.status import EndOfMembership
 from members.fees.access import apply_departure_fee_choice, notify_of_remaining_debt
-from members.models import Departure, Member
+from members.models import Departure, Member, MembershipStep
 
 
 def end_due_memberships() -> int:
@@ -37,6 +37,7 @@ def end_due_memberships() -> int:
                     by=departure.confirmed_by,
                     day=departure.confirmed_day,
                     reason=departure.confirmed_reason,
+                    ending=MembershipStep.Ending.LEFT,
                 )
                 apply_departure_fee_choice(departure, require_not_none(departure.confirmed_day), departure.confirmed_by)
                 notify_of_remaining_debt(departure.member)

@@ -1,16 +1,21 @@
 """The steps that suspend, end and restore a membership."""
 
+from dataclasses import replace
 from datetime import date
 from typing import Any, ClassVar
 
+from django import forms
+from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.dates import short_date
+from cluster_portal.desk.steps import Preview
 from members.desk.steps.base import MemberStep
 from members.fees.desk.membership import AsksAboutFeesOnLeaving, ChargesReadmissionFees
 from members.models import Member, MembershipStep
 
+Ending = MembershipStep.Ending
 Kind = MembershipStep.Kind
 Status = Member.Status
 
@@ -122,6 +127,22 @@ class EndOfMembership(AsksAboutFeesOnLeaving, StatusStep):
     title = gettext_lazy("End the membership")
     done = gettext_lazy("The membership has ended.")
 
+    ending = forms.ChoiceField(
+        label=gettext_lazy("How the membership ends"),
+        choices=[
+            (Ending.LEFT, gettext_lazy("The member leaves of its own accord")),
+            (Ending.EXCLUDED, gettext_lazy("The member is excluded")),
+        ],
+        required=False,
+        widget=forms.RadioSelect,
+        help_text=gettext_lazy(
+            "An exclusion is named in the email to the member and in the yearly report, but on no public page. If you"
+            " choose neither, they say only that the membership ended."
+        ),
+        error_messages={"invalid_choice": gettext_lazy("Choose how the membership ends.")},
+    )
+    field_order = ["ending"]
+
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Create the form. Below the day, say how to undo the member's readmission if that was its last step."""
         super().__init__(*args, **kwargs)
@@ -129,6 +150,26 @@ class EndOfMembership(AsksAboutFeesOnLeaving, StatusStep):
         if last and last.kind == Kind.READMIT:
             message = _("To undo a readmission that was a mistake or had a wrong date, enter its date (%(day)s).")
             self["day"].help_text = message % {"day": short_date(last.day)}
+
+    @property
+    def chosen_ending(self) -> str:
+        """Return whether the member leaves or is excluded, or an empty string. The form need not be valid."""
+        return str(self["ending"].value() or "")
+
+    def clean(self) -> dict[str, Any]:
+        """Refuse an exclusion in advance, because the member could call it off by withdrawing its own notice."""
+        cleaned = super().clean()
+        if self.chosen_ending == Ending.EXCLUDED and "day" in cleaned and cleaned["day"] > timezone.localdate():
+            self.add_error("day", _("A member cannot be excluded in advance. Choose today or an earlier day."))
+        return cleaned
+
+    def preview(self) -> Preview:
+        """Add a warning to the preview if no email can reach the member."""
+        preview = super().preview()
+        if self.letters:
+            return preview
+        warning = _("The portal has nobody to email about the end of this membership. Tell the member yourself.")
+        return replace(preview, sentences=[*preview.sentences, warning])
 
 
 class Readmission(ChargesReadmissionFees, StatusStep):

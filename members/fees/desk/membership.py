@@ -86,7 +86,7 @@ class AsksAboutFeesOnLeaving(DatedStep):
             widget=forms.RadioSelect,
             error_messages={"invalid_choice": _("Choose what happens to the open fees.")},
         )
-        self.order_fields(["day", "reason", "open_fees"])
+        self.order_fields(["ending", "day", "reason", "open_fees"])
 
     def _has_fees_for_later_years(self) -> bool:
         """Return whether an open fee is for a year after the membership, and the answer decides about that."""
@@ -143,7 +143,7 @@ class AsksAboutFeesOnLeaving(DatedStep):
             sentences.append(_("Until that day, no notice or reminder is sent for a fee that will change."))
             sentences.append(_("On that day, the member gets an email about what it still owes."))
         elif "tells" in self.fields:
-            sentences.append(_("If you email its representatives, the member is also told what it still owes."))
+            sentences.append(_("If you email the member, it is also told what it still owes."))
         else:
             sentences.append(_("The member gets an email about what it still owes."))
         return " ".join(sentences)

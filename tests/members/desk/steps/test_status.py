@@ -55,7 +55,7 @@ def test_a_member_leaves_from_a_day_for_a_reason_and_its_people_get_the_email_th
     assert (mail.to, mail.subject) == ("ona@example.org", "Membership ended: “Alfa”")
     assert "Bendrovė likviduota." in mail.text
     record = desk.get(reverse("admin:members_member_overview", args=[alfa.pk])).content.decode()
-    assert "Išstojo iš klasterio (2024-05-14): Bendrovė likviduota" in record.split('id="timeline"')[1]
+    assert "Narystė pasibaigė (2024-05-14): Bendrovė likviduota" in record.split('id="timeline"')[1]
 
 
 def test_a_suspension_from_a_day_ahead_is_not_shown_as_the_members_own_leaving(desk, alfa):

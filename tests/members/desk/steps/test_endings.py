@@ -1,0 +1,87 @@
+"""Tests of recording whether a member left or was excluded, and of who is told."""
+
+from datetime import date, timedelta
+
+import pytest
+from django.urls import reverse
+from django.utils.timezone import localdate
+
+from cluster_portal.mail.models import OutgoingMail
+from members.desk import reports
+from members.desk.steps import end_due_memberships
+from members.models import Departure, MembershipStep, Representative
+from tests.support import factories
+from tests.support.markup import markup
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def alfa():
+    return factories.member("Alfa", joined_on=date(2021, 3, 1), contact_email="ona@example.org")
+
+
+@pytest.fixture
+def take(client, coordinator, alfa):
+    client.force_login(coordinator)
+
+    def post(kind="end", **typed):
+        url = reverse("admin:members_member_step", args=[alfa.pk, kind])
+        return client.post(url, {"day": "2024-05-14", "reason": "Nutarta.", "tells": "on", **typed}, follow=True)
+
+    return post
+
+
+def reported(reader) -> list[str]:
+    chapter = reports.chapter(2024, reader)
+    assert chapter
+    return [part.title for part in chapter.parts if getattr(part, "text", "") == "Alfa"]
+
+
+@pytest.mark.parametrize(
+    ("typed", "label", "subject"),
+    [
+        ({"ending": "left"}, "Išstojo iš klasterio", "Narystė pasibaigė: „Alfa“"),
+        ({"ending": "excluded"}, "Pašalinta iš klasterio", "Organizacija „Alfa“ pašalinta iš klasterio"),
+        ({}, "Narystė pasibaigė", "Narystė pasibaigė: „Alfa“"),
+    ],
+)
+def test_the_overview_the_report_and_the_contacts_email_say_how_it_ended(take, coordinator, typed, label, subject):
+    header, timeline = markup(take(**typed)).split('id="timeline"')
+    assert f"{label} (2024" in header
+    assert f"{label} (2024-05-14): Nutarta" in timeline
+    assert reported(coordinator) == [f"{label} (1)"]
+    assert list(OutgoingMail.objects.values_list("to", "subject")) == [("ona@example.org", subject)]
+
+
+def test_a_wrong_exclusion_is_undone_and_corrected(take, coordinator):
+    take(ending="excluded")
+    assert "Pašalinta iš klasterio – atšaukta" in markup(take("readmit"))
+    assert OutgoingMail.objects.filter(subject__startswith="Vėl").get().to == "ona@example.org"
+    assert take(ending="left").context["ending"].title == "Išstojo iš klasterio"
+    assert reported(coordinator) == ["Išstojo iš klasterio (1)"]
+
+
+def test_an_undone_readmission_leaves_the_exclusion_in_force(take):
+    take(ending="excluded")
+    assert take("readmit", day="2025-01-10").context["ending"] is None
+    assert take(day="2025-01-10").context["ending"].title == "Pašalinta iš klasterio"
+
+
+def test_a_removed_person_is_not_told_as_the_contact(take, alfa):
+    Representative.objects.create(member=alfa, user=factories.person("ona@example.org"), role="editor").delete()
+    assert "Praneškite nariui patys" in markup(take(_preview=""))
+    take(ending="excluded")
+    assert OutgoingMail.objects.count() == 0
+
+
+def test_only_a_notice_preselects_leaving_and_ends_a_membership_in_advance(client, take, alfa, applicant):
+    url = reverse("admin:members_member_end", args=[alfa.pk])
+    assert client.get(url).context["step"]["ending"].value() is None
+    ahead = localdate() + timedelta(days=9)
+    Departure.objects.create(member=alfa, day=ahead, reason="Išvykstame.", asked_by=applicant)
+    assert client.get(url).context["step"]["ending"].value() == "left"
+    assert list(take(day=ahead, ending="excluded").context["step"].errors) == ["day"]
+    take(day=ahead, ending="left")
+    Departure.objects.update(confirmed_day=localdate())
+    assert (end_due_memberships(), MembershipStep.objects.get().ending) == (1, "left")

@@ -1,0 +1,124 @@
+"""Tests of handing the desk over, of undoing that, and of removing a predecessor."""
+
+import pytest
+from django.test import Client
+from django.urls import reverse
+from django.utils.timezone import localdate
+
+from cluster_portal.desk.models import Task
+from cluster_portal.desk.permissions import is_lead_coordinator
+from cluster_portal.mail.models import OutgoingMail
+from members.models import MemberInvitation, User
+from members.people.contact_persons import open_invitations
+from members.people.invitations import describe_why_invalid, resend_invitation, save_and_send_invitation
+from tests.support import factories
+from tests.support.markup import markup
+
+pytestmark = pytest.mark.django_db
+ONA = "ona@example.org"
+
+
+def browser(person: User) -> Client:
+    client = Client()
+    client.force_login(person)
+    return client
+
+
+def submit(by: User, email: str = ONA, **typed: str):
+    return browser(by).post(reverse("admin:hand-over"), {"email": email, "email_again": email, **typed})
+
+
+def hand_over(by: User, email: str = ONA) -> User:
+    assert submit(by, email).status_code == 302
+    return User.objects.get(email=email.lower())
+
+
+def remove(by: User, person: User):
+    return browser(by).post(reverse("admin:colleague-remove", args=[person.pk]), {"seen": ""})
+
+
+def administrators() -> set[User]:
+    return set(User.objects.filter(is_superuser=True))
+
+
+@pytest.fixture
+def work(superuser):
+    Task.objects.create(text="Paskambinti", due_on=localdate(), assignee=superuser)
+    invitation = MemberInvitation(organisation=factories.member(), email="jonas@example.org", role="owner")
+    save_and_send_invitation(invitation, superuser)
+
+
+def test_the_successor_gets_the_work_and_removes_the_first_coordinator(superuser, work):
+    ona = hand_over(superuser)
+    assert (administrators(), Task.objects.get().assignee, ona.has_usable_password()) == ({superuser, ona}, ona, False)
+    assert OutgoingMail.objects.get(to=ONA).subject == "Jums perduoti koordinatoriaus darbai"
+    removal = reverse("admin:colleague-remove", args=[superuser.pk])
+    assert removal in markup(browser(ona).get("/admin/"))
+    assert markup(browser(ona).get("/admin/colleagues/")).count("Administratorius") == 2
+    assert browser(ona).post("/admin/colleagues/", {"end": superuser.pk})["Location"] == removal
+    for _press in range(2):
+        remove(ona, superuser)
+    assert (administrators(), browser(superuser).get("/admin/").status_code) == ({ona}, 403)
+    assert OutgoingMail.objects.get(kind="desk_access_removed").to == superuser.email
+
+
+def test_invitations_outlast_several_handovers_and_keep_their_sender(superuser, work):
+    ona = hand_over(superuser)
+    remove(ona, superuser)
+    remove(ona, hand_over(ona, "klaida@example.org"))
+    remove(hand_over(ona, "rasa@example.org"), ona)
+    invitation = open_invitations().get()
+    assert (describe_why_invalid(invitation), invitation.invited_by) == ("", superuser)
+
+
+def test_an_invitation_that_the_successor_sends_again_is_hers(superuser, work):
+    ona = hand_over(superuser)
+    resend_invitation(MemberInvitation.objects.get(), ona)
+    assert MemberInvitation.objects.get().invited_by == ona
+
+
+def test_the_invitations_of_an_administrator_who_never_handed_over_lapse(superuser, work):
+    remove(factories.person(is_staff=True, is_superuser=True), superuser)
+    assert describe_why_invalid(MemberInvitation.objects.get()) != ""
+
+
+def test_a_handover_to_a_wrong_address_is_undone(superuser, work):
+    wrong = hand_over(superuser, "klaida@example.org")
+    assert wrong.email in submit(superuser).context["obstacles"][0]
+    remove(superuser, wrong)
+    assert (administrators(), Task.objects.get().assignee) == ({superuser}, superuser)
+    assert OutgoingMail.objects.get(to=wrong.email).status == OutgoingMail.Status.DISCARDED
+    assert hand_over(superuser).is_superuser
+
+
+def test_a_slip_or_a_preview_changes_nothing_and_keeps_what_was_typed(superuser):
+    closed = factories.person(is_active=False)
+    for email, typed in (
+        (ONA, {"email_again": "oma@example.org"}),
+        (ONA, {"_preview": ""}),
+        (superuser.email, {}),
+        (closed.email, {}),
+    ):
+        assert f'value="{email}"' in markup(submit(superuser, email, **typed))
+    assert (administrators(), OutgoingMail.objects.count()) == ({superuser}, 0)
+
+
+def test_nobody_hands_over_more_than_they_have(coordinator):
+    deputy = factories.person(is_staff=True, desk_until=localdate())
+    assert (submit(deputy).status_code, remove(deputy, coordinator).status_code) == (403, 403)
+    successor = hand_over(coordinator, deputy.email.upper())
+    assert (successor, is_lead_coordinator(successor), administrators()) == (deputy, True, set())
+
+
+def test_the_last_administrator_stays(superuser, coordinator):
+    for by in (superuser, coordinator):
+        assert len(remove(by, superuser).context["obstacles"]) == 1
+    assert administrators() == {superuser}
+
+
+def test_a_predecessor_who_is_invited_back_has_no_successor(superuser):
+    ona = hand_over(superuser)
+    remove(ona, superuser)
+    browser(ona).post("/admin/colleagues/", {"email": superuser.email, "areas": ["news"]})
+    superuser.refresh_from_db()
+    assert (superuser.is_staff, superuser.is_superuser, superuser.successor) == (True, False, None)
