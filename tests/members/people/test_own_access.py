@@ -98,6 +98,8 @@ def test_all_code_that_creates_a_role_reports_it_or_only_sets_a_portal_up():
     assert silent == {
         "applications/management/commands/seed_demo.py",
         "members/people/voters.py",
+        # This reports through `emailing_role_changes`.
+        "members/people/changes.py",
         # These define `take_in`, whose callers report.
         "applications/models/colleagues.py",
         "members/models/invitations.py",
