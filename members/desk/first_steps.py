@@ -41,7 +41,7 @@ APPOINT_VOTERS = Item(
     title=_("Appoint a voter for each founder"),
     why=_("Founders decide on every application; one without a voter cannot vote."),
     is_done=lambda: ~Exists(Member.objects.founders().lacking("voter")),
-    page="admin:members_member_changelist",
+    page="admin:members_member_voters",
     area=DeskArea.MEMBERS,
 )
 INVITE_MEMBERS = Item(
