@@ -39,6 +39,7 @@ gc.set_threshold(50_000)
 # These files have very long tests.
 SLOWEST = [
     "tests/journeys/test_crawl.py",
+    "tests/journeys/test_day_one.py",
     "tests/test_package.py",
     "tests/benchmarks/test_bench.py",
     "tests/released/test_data.py",
@@ -255,17 +256,14 @@ def uploads_root(tmp_path_factory):
 def clean_slate(request, settings, broker_client, uploads_root):
     """Reset the broker, the active language and the cached identity, and store files in a temporary folder.
 
-    The folder is the test's, or the module's if it uses `module_rows`. The URLconf is loaded only once per process. It
-    is imported here so that it has the demo's URLs even if the first test turns the demo off.
+    The folder is the test's, or the module's if it uses `module_rows`.
     """
-    from importlib import import_module
 
     from django.utils import translation
 
     from cluster_portal.identity import current
     from tests.support.storages import storages_in
 
-    import_module("cluster_portal.urls")
     translation.deactivate()  # A request in the previous test may have left a language active.
     current._last.clear()  # A test that commits may have left its cluster's identity cached.
     if "module_rows" in request.fixturenames:

@@ -36,7 +36,7 @@ def _fee_and_duties_condition() -> ExpressionWrapper:
 
 LOGO_AND_TEXTS = Item(
     title=_("Add your logo and texts"),
-    why=_("Say who you are and how to reach you. The home page and every email show it."),
+    why=_("The home page says who you are and how to reach you."),
     is_done=lambda: _fields_filled_condition("introduction_lt", "contact_email", "postal_address"),
     page=f"{PAGE}?part=first",
     area=DeskArea.SETTINGS,

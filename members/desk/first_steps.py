@@ -7,8 +7,10 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.start_page import Item
+from cluster_portal.mail.models import BadAddress
 from members.accounts.second_factor import FACTORS
-from members.models import Member, MemberInvitation, MemberRole
+from members.models import Member, MemberInvitation
+from members.people.contact_persons import with_invitable_contact
 
 
 def _has_other_members() -> Q:
@@ -21,11 +23,27 @@ def _founders_have_codes() -> Q:
     return Q(~Exists(Member.objects.founders().filter(company_code="")))
 
 
+def _has_members_list() -> Q:
+    """Return the condition that the members have been entered. A cluster may consist of its founders alone."""
+    return _has_other_members() | _founders_have_codes()
+
+
+def _members_are_invited() -> Q:
+    """Return the condition that the members have been entered, and that their contact persons have been invited.
+
+    A member that cannot be invited, or whose invitation has expired, is left to the to-do list.
+    """
+    ever_invited = MemberInvitation.objects.filter(organisation=OuterRef("pk"))
+    bad_address = BadAddress.objects.filter(address__iexact=OuterRef("contact_email"))
+    members = Member.objects.public().filter(is_example=False).lacking("owner")
+    remaining = with_invitable_contact(members).filter(~Exists(ever_invited), ~Exists(bad_address))
+    return _has_members_list() & Q(~Exists(remaining))
+
+
 IMPORT_THE_LIST = Item(
     title=_("Import the members’ list"),
     why=_("Upload your Excel workbook as it is, with the founders in it."),
-    # A cluster may consist of its founders alone.
-    is_done=lambda: _has_other_members() | _founders_have_codes(),
+    is_done=_has_members_list,
     page="admin:members_transfer_import",
     area=DeskArea.MEMBERS,
 )
@@ -47,7 +65,7 @@ APPOINT_VOTERS = Item(
 INVITE_MEMBERS = Item(
     title=_("Invite the members"),
     why=_("Their contact persons can then keep their pages up to date."),
-    is_done=lambda: Exists(MemberInvitation.objects.filter(role=MemberRole.OWNER)),
+    is_done=_members_are_invited,
     page="admin:members_member_invite",
     area=DeskArea.MEMBERS,
 )

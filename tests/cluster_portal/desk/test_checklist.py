@@ -14,6 +14,7 @@ from cluster_portal.desk.tasks import forget_snoozed
 from cluster_portal.identity.models import Identity
 from cluster_portal.operations.models import Backup
 from members.models import Member, User
+from members.people.contact_persons import invite_contacts
 from members.people.voters import create_voter
 from tests.support import factories
 from tests.support.mail.sink import queued
@@ -53,29 +54,27 @@ def back_up() -> None:
 def test_each_item_is_done_when_the_data_say_so_and_the_list_goes_with_the_last(desk, coordinator):
     coordinator.set_unusable_password()
     coordinator.save()
-    Identity.objects.update(headline_lt="", fee_lt="")
+    Identity.objects.update(duties_lt="", fee_lt="")
     desk.force_login(coordinator)
     identity = "/admin/identity/identity/"
-    founders = "/admin/members/member/?is_founder__exact=1"
+    contacts = {"contact_email": "info@example.org", "postal_address": "Gatvė 1, Vilnius"}
     steps = [
         (
-            f"{identity}?part=joining#id_fee_lt",
-            lambda: Identity.objects.update(fee_lt="Nemokama", duties_lt="Dalyvauti"),
+            "/admin/members/transfer/import/",
+            lambda: Member.objects.update(company_code="121215434", contact_email="alfa@example.org"),
         ),
-        (
-            f"{identity}?part=names#id_contact_email",
-            lambda: Identity.objects.update(contact_email="info@example.org", postal_address="Gatvė 1, Vilnius"),
-        ),
-        (f"{identity}?part=texts#id_headline_lt", lambda: Identity.objects.update(headline_lt="Klasteris")),
-        (founders, lambda: Member.objects.update(company_code="121215434")),
-        (founders, lambda: create_voter(Member.objects.get(), coordinator)),
+        ("/admin/members/member/voters/", lambda: create_voter(Member.objects.get(), coordinator)),
+        (f"{identity}?part=first", lambda: Identity.objects.update(**contacts)),
         ("/admin/applications/decisionrule/", lambda: adopt_the_rule(desk, coordinator)),
+        ("/admin/fees/settings/", lambda: Identity.objects.update(fee_lt="Nemokama")),
+        ("/admin/members/member/invite/", lambda: invite_contacts(Member.objects.all(), coordinator)),
+        (f"{identity}?part=joining#id_fee_lt", lambda: Identity.objects.update(duties_lt="Dalyvauti")),
         ("/admin/mail/outgoingmail/test/", lambda: queued(status="sent", sent_at=timezone.now())),
         ("/admin/operations/backup/", back_up),
         ("/paskyra/2fa/", lambda: Authenticator.objects.create(user=coordinator, type="totp", data={})),
         ("/paskyra/password/set/", lambda: Authenticator.objects.create(user=coordinator, type="webauthn", data={})),
     ]
-    assert len(steps) == len(CHECKLIST)
+    assert len(steps) == len(CHECKLIST) - 1  # The next test has the remaining one.
     left = [address for address, _do in steps]
     assert undone(desk) == left
     page = desk.get("/admin/").content.decode()
@@ -85,6 +84,18 @@ def test_each_item_is_done_when_the_data_say_so_and_the_list_goes_with_the_last(
         left.remove(address)
         assert [item.address for item in open_setup_items(coordinator)] == left
     assert "Pirmieji" not in desk.get("/admin/").content.decode()
+
+
+def test_the_founders_codes_are_asked_for_if_the_list_has_not_brought_them(desk):
+    founders = "/admin/members/member/?is_founder__exact=1"
+    factories.member("Beta")
+    assert founders in undone(desk)
+    Member.objects.filter(name="Alfa").update(company_code="121215434")
+    assert founders not in undone(desk)
+
+
+def test_a_trial_leaves_out_what_only_a_server_needs(desk, trial):
+    assert not {"/admin/mail/outgoingmail/test/", "/admin/operations/backup/", "/paskyra/2fa/"} & set(undone(desk))
 
 
 def test_each_sees_what_concerns_them(desk):
