@@ -26,6 +26,11 @@ APPLICANT = "vadove@example.org"
 LOGO = (
     b'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 90 30"><rect width="90" height="30" fill="#a01010"/></svg>'
 )
+# A trigger keeps anybody from shortening the wait, so it is off while the day passes.
+END_THE_VOTERS_WAIT = """
+SET LOCAL session_replication_role = replica;
+UPDATE members_representative SET votes_from = votes_from - interval '1 day' RETURNING id
+"""
 # Three votes of five decide. This ends the founders' time to change them, and does what the beat does each minute.
 END_THE_BALLOT = """
 from django.db import transaction
@@ -111,13 +116,12 @@ def test_from_one_command_and_a_workbook_to_the_first_admission(new_portal):
     hand = CarefulHand(new_portal.open_page())
     set_up(hand, new_portal.printed_url("Set up your cluster: "))
     take_first_steps(hand)
-    print(f"Day one took {hand.presses} presses.")
     assert hand.presses <= 30
     tables = {"member": 24, "representative": 5, "paymentnotice": 24, "memberinvitation": 23, "area": 0, "taggroup": 0}
     assert {table: len(new_portal.sql(f"SELECT FROM members_{table}")) for table in tables} == tables
 
-    # The new voters' day of waiting passes. The applicant and the voters do without JavaScript.
-    new_portal.sql("UPDATE members_representative SET votes_from = votes_from - interval '1 day' RETURNING id")
+    new_portal.sql(END_THE_VOTERS_WAIT)
+    # The applicant and the voters do without JavaScript.
     mailbox = new_portal.open_page(java_script_enabled=False)
     apply(new_portal.open_page(java_script_enabled=False), mailbox)
     hand.begin()
