@@ -143,7 +143,7 @@ def test_from_one_command_and_a_workbook_to_the_first_admission(new_portal):
     hand.page.reload()
     hand.press("link", "Priimti į klasterį")
     hand.press("button", "Priimti nariu")
-    assert "Maisto klasterio" in latest_email(mailbox, APPLICANT)
+    assert "Nario numeris – 25" in latest_email(mailbox, APPLICANT)
     mailbox.goto("/naujienos/")
     expect(mailbox.locator("main")).to_contain_text("„Nauja kepykla“ tapo Maisto klasterio nare")
 
