@@ -31,6 +31,7 @@ def test_a_register_is_imported_from_the_start_page(person):
     page.goto("/admin/")
     page.locator(".bar .narrow > summary").click()
     page.locator(".bar").get_by_role("link", name="Nariai").click()
+    page.locator("summary", has_text="Veiksmai").click()
     page.get_by_role("link", name="Importuoti narius").click()
     look("choose")
     choose("Žąsis;1;\r\n", is_first=True)
@@ -43,6 +44,7 @@ def test_a_register_is_imported_from_the_start_page(person):
     expect(page.get_by_role("heading", name="Nariai importuoti")).to_be_visible()
     look("imported")
     page.get_by_role("link", name="Į narių sąrašą").click()
+    page.locator("summary", has_text="Veiksmai").click()
     page.get_by_role("link", name="Atsisiųsti (Excel)").click()
     look("download")
     with page.expect_download() as download:
