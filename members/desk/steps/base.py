@@ -36,7 +36,9 @@ class MemberStep(Step):
         widget=forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"}),
     )
     reason = forms.CharField(label=gettext_lazy("Reason"), max_length=500, required=False)
-    tells = forms.BooleanField(label=gettext_lazy("Email the member"), required=False, initial=True)
+    tells = forms.BooleanField(
+        label=gettext_lazy("Email the member"), required=False, initial=True, show_hidden_initial=True
+    )
 
     def __init__(self, *args: Any, record: Member, **kwargs: Any) -> None:
         """Create the form for a change of membership, such as a suspension, dated today by default.

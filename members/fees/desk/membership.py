@@ -187,6 +187,14 @@ class AsksAboutFeesOnLeaving(DatedStep):
                 sentences.append(message % {"fees": ", ".join(titles)})
         return replace(preview, sentences=sentences)
 
+    def _tells_of_debt(self) -> bool:
+        """Return whether the member is told what it owes, which it is unless the user unticked the email to it."""
+        if self.cleaned_data.get("tells", True):
+            return True
+        # The form of version 1.2.0 had no such checkbox for a member without representatives.
+        has_representatives = self.record.representatives.filter(user__is_active=True).exists()
+        return not has_representatives and self["tells"].html_initial_name not in self.data
+
     def take(self, by: User) -> "StrOrPromise":
         """End the membership and apply the answer, or store the answer with a departure that lies ahead.
 
@@ -215,7 +223,7 @@ class AsksAboutFeesOnLeaving(DatedStep):
         elif self.announced:
             access.apply_departure_fee_choice(self.announced, day, by)
         access.update_notices_for_departure(self.record, by)
-        if self.cleaned_data.get("tells", True):
+        if self._tells_of_debt():
             access.notify_of_remaining_debt(self.record)
         if not self.open_fees:
             return message

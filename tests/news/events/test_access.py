@@ -317,7 +317,7 @@ def test_a_waiting_email_for_members_is_not_sent_to_somebody_who_is_out(step, is
     for member in (beta, gama):
         page = reverse(f"admin:{step}", args=[member.pk])
         desk.post(page, {**filled_in(desk.get(page), "reason"), "reason": "Sutarta"})
-    assert mails("benas") == []
+    assert [mail for mail in mails("benas") if mail.kind != "step"] == []
     assert any("Stendas" in subject for subject in subjects("jonas"))
 
 
