@@ -457,16 +457,10 @@ KINDS = [
     ),
     define_email_kind(
         "members/emails/voter_appointed_with_others",
-        _("To a founder’s new voter: the right to vote, and the other founders’ voters"),
+        _("To a founder’s new voter: the right to vote, when several founders’ voters change at once"),
         main_link_placeholder(_("link: the log-in"), view_path_getter("account_login")),
         MEMBER,
         text_placeholder("when", _("from when the person may vote"), _MOMENT, "votes_from"),
-        _voter_changes_placeholder(_describe_voter_changes_by_founder),
-        CONTACTS,
-    ),
-    define_email_kind(
-        "members/emails/voters_of_several_changed",
-        _("To founders: several founders’ voters have changed"),
         _voter_changes_placeholder(_describe_voter_changes_by_founder),
         CONTACTS,
     ),
@@ -475,6 +469,12 @@ KINDS = [
         _("To founders: a founder’s voters have changed"),
         MEMBER,
         _voter_changes_placeholder(_describe_voter_changes),
+        CONTACTS,
+    ),
+    define_email_kind(
+        "members/emails/voters_of_several_changed",
+        _("To founders: several founders’ voters have changed"),
+        _voter_changes_placeholder(_describe_voter_changes_by_founder),
         CONTACTS,
     ),
     define_email_kind(

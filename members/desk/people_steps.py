@@ -204,6 +204,7 @@ class PersonHasLeft(ListedPersonStep):
         self.change.set_roles(self.person, set())
         if self.is_contact:
             self.change.contact = NOBODY
+            self.change.contact_has_left = True
         entered = self.cleaned_data
         if not (entered["email"] or entered["name"] or entered["phone"]):
             return
@@ -218,3 +219,8 @@ class PersonHasLeft(ListedPersonStep):
             message = gettext("The person who has left has an account with this address. Enter another address.")
             raise ValidationError({"email": message})
         self.give_roles(successor, roles)
+        contact = contact_person_of(self.record)
+        is_unchanged = (successor.email, successor.name) == (contact.email, contact.name) and not successor.phone
+        if CONTACT in roles and is_unchanged:
+            # Only an account with a mistyped address goes, so the contact entry keeps its phone number.
+            self.change.contact = None

@@ -93,11 +93,12 @@ class AppointVoters(Step):
         return Preview(
             [
                 _("Each person below becomes a voter, and gets an account if they have none."),
+                _("Whoever reads the mail of these addresses can open members-only pages at once."),
                 _(
                     "They can vote 24 hours from now, so that a mistake can be noticed. If you open a vote sooner,"
                     " they get its link when that time is up."
                 ),
-                _("All voters and these founders’ representatives get one email each about the appointments."),
+                _("All voters and these founders’ representatives are told of the appointments by email."),
             ]
         )
 

@@ -74,7 +74,8 @@ def _append_email_if_permitted(sentence: str, billing: Billing, loss: AccessLoss
 def clear_leavers_billing_email(loss: AccessLoss) -> None:
     """Clear the billing email if it goes with the person, and move the waiting emails to those who remain.
 
-    A replaced contact address stays, because it may be the accounting office's. A former member may still owe.
+    The address of a contact person who is replaced but has not left stays, because it may be the accounting office's.
+    A former member may still owe.
     """
     if loss.is_whole_membership:
         return
@@ -86,7 +87,8 @@ def clear_leavers_billing_email(loss: AccessLoss) -> None:
 
 
 def _should_clear_billing_email(billing: Billing, loss: AccessLoss) -> bool:
-    return bool(billing.email) and _is_leaving_or_losing_owner_role(loss) and _is_email_tied_to_person(billing, loss)
+    is_leaving = loss.contact_has_left or _is_leaving_or_losing_owner_role(loss)
+    return bool(billing.email) and is_leaving and _is_email_tied_to_person(billing, loss)
 
 
 def _is_leaving_or_losing_owner_role(loss: AccessLoss) -> bool:

@@ -300,6 +300,7 @@ def dry_run_and_store_outcome(upload: Upload) -> Importer:
         "updated": len(importer.updated_members),
         "unchanged": importer.unchanged,
         "inactive": [f"{member} ({member.get_status_display()})" for member in importer.inactive_members],
+        "replaced_contacts": _members_with_replaced_contacts(importer),
         "unread": upload.outcome.get("unread", []),
         "failed_cells": failed_cells,
         "skipped_cells": [[line, _title_of(upload, column)] for line, column in importer.skipped_cells],
@@ -353,6 +354,21 @@ def import_upload(upload: Upload) -> bool:
     upload.rows = []
     upload.save()
     return True
+
+
+def _members_with_replaced_contacts(importer: Importer) -> list[str]:
+    """Return the names of the members to which the file may bring back a person who has left.
+
+    Past contact persons are not stored, so every change counts, except that the first import may fill empty fields.
+    """
+    is_repeated = Transfer.objects.filter(what=Transfer.What.IMPORT).exists()
+    columns = ("contact_name", "contact_email", BILLING_EMAIL)
+    return [
+        effect.member.name
+        for effect in importer.effects
+        if not effect.is_new
+        and any(old or is_repeated for column, (old, _new) in effect.changes.items() if column in columns)
+    ]
 
 
 def _private_columns(upload: Upload) -> tuple[str, ...]:

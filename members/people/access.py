@@ -55,6 +55,10 @@ class AccessLoss:
     reader: User | None = None
     # For a preview of a change that also brings in other people, the addresses that have access afterwards.
     future_addresses: Collection[str] | None = None
+    # For the same preview, the names of those who get a role.
+    future_names: Collection[str] = ()
+    # Whether a contact person without a role is known to have left, and is not merely replaced.
+    contact_has_left: bool = False
 
 
 # Hooks that return sentences about what a loss will do. They change nothing.

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from members.models import Representative, User
+from members.models import Member, Representative, User
 from members.people.access import AccessLoss, access_loss_for_person, describe_planned_loss
 from members.people.changes import NOBODY, PeopleChange, contact_person_of
 from members.people.entered import EnteredPerson
@@ -24,10 +24,11 @@ Role = Representative.Role
 def describe_change(change: PeopleChange) -> list[str]:
     """Return what each person gains or loses, what follows for the member, and who is told. Nothing is changed."""
     sentences = list(_describe_contact(change))
-    if loss := change.loss_without_role():
+    for loss in change.losses_without_role():
         sentences += _describe_loss_without_role(change, loss)
     for person, roles in change.roles.items():
         sentences += _describe_roles(change, person, roles)
+    sentences += _describe_new_access(change)
     sentences += _describe_invitations(change)
     sentences += _describe_vacancies_and_emails(change)
     return list(dict.fromkeys(sentences))
@@ -41,7 +42,7 @@ def _describe_loss_without_role(change: PeopleChange, loss: AccessLoss) -> Itera
         yield _("The public email has members’ access while there is no representative and no contact address.")
     else:
         yield _("The address %(email)s loses the access that it has through this member.") % {"email": address}
-    yield from describe_planned_loss(loss)
+    yield from describe_planned_loss(replace(loss, reader=change.by, future_names=change.future_names()))
     if address != member.contact_email.lower():
         return
     if is_public:
@@ -83,7 +84,11 @@ def _describe_lost_roles(change: PeopleChange, account: User, lost: set[str], ke
         keeps_access=keeps_access,
         reader=change.by,
         future_addresses=change.future_addresses(),
+        future_names=change.future_names(),
     )
+    if change.contact_has_left:
+        # The contact entry may have another address of the same person.
+        loss.addresses.update({change.member.contact_email.lower()} - change.future_addresses() - {""})
     yield from describe_planned_loss(loss)
     if keeps_access:
         return
@@ -109,8 +114,18 @@ def _describe_contact(change: PeopleChange) -> Iterator[str]:
     yield _("%(new)s becomes the contact person.") % values
     if new.email == old.email:
         yield _("The address is the same, so its access, registrations and invitations stay.")
-    elif new.name and new.name.casefold() == old.name.casefold():
+    elif new.name and new.name.casefold() == old.name.casefold() and not change.removed_addresses():
+        # Editing the contact entry would leave the roles with the old address.
         yield _("If this is the same person with a new address, go back and correct the address under “Edit”.")
+
+
+def _describe_new_access(change: PeopleChange) -> Iterator[str]:
+    if change.member.status != Member.Status.ACTIVE:
+        return
+    present = PeopleChange(change.member, change.by).future_addresses()
+    for address in sorted(change.future_addresses() - present):
+        message = _("Check the address %(email)s: whoever reads its mail can open members-only pages at once.")
+        yield message % {"email": address}
 
 
 def _describe_invitations(change: PeopleChange) -> Iterator[str]:

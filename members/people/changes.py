@@ -32,6 +32,8 @@ class PeopleChange:
     roles: dict[EnteredPerson, set[str]] = field(default_factory=dict)
     # The new contact person or NOBODY. It is None if the contact person stays.
     contact: EnteredPerson | None = None
+    # Whether the present contact person no longer works for the member.
+    contact_has_left: bool = False
 
     def present_roles(self, person: EnteredPerson) -> set[str]:
         """Return the roles that the person has in the member now."""
@@ -60,17 +62,25 @@ class PeopleChange:
         accounts = [person.account for person, roles in self.roles.items() if person.account and not roles]
         return {address for account in accounts for address in current_and_past_addresses(account)}
 
-    def loss_without_role(self) -> AccessLoss | None:
-        """Return the loss of the replaced contact address, or of the public one that stood in for the people."""
+    def future_names(self) -> list[str]:
+        """Return the names that the accounts of those who get a role have afterwards."""
+        people = [person for person, roles in self.roles.items() if roles]
+        return [person.account.get_full_name() if person.account else person.name for person in people]
+
+    def losses_without_role(self) -> list[AccessLoss]:
+        """Return the losses of the replaced contact address, and of the public one that stood in for the people."""
         future = self.future_addresses()
-        address = listed_access_address(self.member).lower()
-        if not address or address in future | self.removed_addresses():
-            return None
-        if address == self.member.contact_email.lower():
-            return AccessLoss(self.member, {address}, self.member.contact_name, reader=self.by)
-        if future:
-            return AccessLoss(self.member, {address}, reader=self.by)
-        return None
+        unaffected = {"", *future, *self.removed_addresses()}
+        contact = contact_person_of(self.member)
+        listed = listed_access_address(self.member).lower()
+        losses = []
+        if contact.email not in unaffected:
+            losses.append(
+                AccessLoss(self.member, {contact.email}, contact.name, contact_has_left=self.contact_has_left)
+            )
+        if future and listed not in {contact.email, *unaffected}:
+            losses.append(AccessLoss(self.member, {listed}))
+        return losses
 
     def unanswered_invitations(self) -> list[MemberInvitation]:
         """Return the member's invitations that were neither accepted nor revoked."""
@@ -90,7 +100,7 @@ class PeopleChange:
         """Make the change, and email those affected. The caller must lock the tables of members and roles."""
         # Casting a vote locks the member's row before the voter's role, so use the same order.
         Member.objects.select_for_update().get(pk=self.member.pk)
-        loss = self.loss_without_role()
+        losses = self.losses_without_role()
         for invitation in self.invitations_to_revoke():
             revoke_invitation(invitation, self.by)
         rows = self.member.representatives.all()
@@ -101,9 +111,9 @@ class PeopleChange:
             with cleaning_up_lost_roles(rows):
                 for person, roles in self.roles.items():
                     self._save_roles(person, roles)
-        if loss:
+        for loss in losses:
             apply_access_loss(loss)
-        elif self.contact:
+        if self.contact:
             redirect_members_emails(self.member)
         notify_of_voter_changes()
 

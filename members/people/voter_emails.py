@@ -1,13 +1,22 @@
-"""The emails about changes to the founders' voters. Each person gets one, however many founders are concerned."""
+"""The emails about changes to the founders' voters. Each person gets one, however many founders are concerned.
+
+Emails are not combined if that would replace a text that the cluster has edited with a default one.
+"""
 
 from collections import defaultdict
 
 from django.db.models import Q, QuerySet
 
 from cluster_portal.base.history import acting_user_pk
+from cluster_portal.mail.models import Wording
 from cluster_portal.mail.outbox import queue_notification
 from members.emails import organisation_topic, users_as_recipients
 from members.models import Member, Representative, User, VoterEvent
+
+APPOINTED = "members/emails/voter_appointed"
+APPOINTED_WITH_OTHERS = "members/emails/voter_appointed_with_others"
+CHANGED = "members/emails/voters_changed"
+SEVERAL_CHANGED = "members/emails/voters_of_several_changed"
 
 
 def email_voters_changed(changes: dict[Member, list[VoterEvent]]) -> None:
@@ -25,15 +34,27 @@ def email_voters_changed(changes: dict[Member, list[VoterEvent]]) -> None:
             announced[person][founder] = of_founder
     for event in events:
         if event.pgh_label == "appointed" and event.user.is_active:
-            _email_appointment(event, announced.pop(event.user, {}), by)
+            others = {}
+            if _may_combine(event.user, {APPOINTED, CHANGED}, into=APPOINTED_WITH_OTHERS):
+                others = announced.pop(event.user, {})
+            _email_appointment(event, others, by)
     for person, theirs in announced.items():
-        _email_announcement(person, theirs, by)
+        if _may_combine(person, {CHANGED}, into=SEVERAL_CHANGED):
+            _email_announcement(person, theirs, by)
+        else:
+            for founder, of_founder in theirs.items():
+                _email_announcement(person, {founder: of_founder}, by)
 
 
 def email_founder_status_changed(founder: Member, by: User | None) -> None:
     """Email a founder's representatives and all founders' voters that the founder has lost or regained its vote."""
     for person in _people_to_notify(founder, changes=[]):
         _email_announcement(person, {founder: []}, by)
+
+
+def _may_combine(person: User, templates: set[str], into: str) -> bool:
+    edited = set(Wording.objects.filter(language=person.language).values_list("template", flat=True))
+    return into in edited or edited.isdisjoint(templates)
 
 
 def _people_to_notify(founder: Member, changes: list[VoterEvent]) -> QuerySet[User]:
@@ -46,9 +67,9 @@ def _people_to_notify(founder: Member, changes: list[VoterEvent]) -> QuerySet[Us
 
 
 def _email_appointment(event: VoterEvent, others: dict[Member, list[VoterEvent]], by: User | None) -> None:
-    template = "members/emails/voter_appointed"
+    template = APPOINTED
     if others:
-        template = "members/emails/voter_appointed_with_others"
+        template = APPOINTED_WITH_OTHERS
     queue_notification(
         template,
         users_as_recipients([event.user]),
@@ -61,9 +82,9 @@ def _email_appointment(event: VoterEvent, others: dict[Member, list[VoterEvent]]
 
 def _email_announcement(person: User, changes: dict[Member, list[VoterEvent]], by: User | None) -> None:
     founder, *others = changes
-    template = "members/emails/voters_changed"
+    template = CHANGED
     if others:
-        template = "members/emails/voters_of_several_changed"
+        template = SEVERAL_CHANGED
     queue_notification(
         template,
         users_as_recipients([person]),

@@ -124,7 +124,8 @@ def _affected_registrations(loss: AccessLoss) -> QuerySet[Registration]:
     if loss.is_whole_membership:
         return rows
     staying = loss.member.representatives.exclude(user__email__in=loss.addresses).select_related("user")
-    if any(is_same_name(role.user.get_full_name(), loss.name) for role in staying):
+    names = [*(role.user.get_full_name() for role in staying), *loss.future_names]
+    if any(is_same_name(name, loss.name) for name in names):
         return rows.filter(email__in=loss.addresses)
     by_name = [row.pk for row in rows if is_same_name(row.name, loss.name)]
     return rows.filter(Q(email__in=loss.addresses) | Q(pk__in=by_name))

@@ -4,7 +4,9 @@ from datetime import timedelta
 from typing import ClassVar
 
 from django import forms
+from django.urls import reverse
 from django.utils import formats, timezone
+from django.utils.html import format_html
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
@@ -13,27 +15,38 @@ from applications.desk.steps.base import ApplicationStep, textarea_field
 from applications.desk.waiting_voters import describe_waiting_voters, vote_link_recipients
 from applications.models import Ballot, DecisionRule, Status
 from applications.workflow import balloting
+from cluster_portal.desk.permissions import Account, DeskArea, works_on
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import deduplicate_recipients
 from members.models import Member, User
 
 
-def _describe_founders_without_voter(founders: list[Member]) -> list[str]:
-    """Return a warning that names the founders for which no user can vote, so that no ballot email reaches them.
+class StepForVoters(ApplicationStep):
+    """A step that emails the voters, and warns of the founders that have none."""
 
-    The result is a list with that one sentence, or an empty list if every founder has a voter.
-    """
-    with_voter = {role.member for role in emails.voting_representatives(founders)}
-    names = [str(founder) for founder in founders if founder not in with_voter]
-    if not names:
-        return []
-    sentence = gettext(
-        "These founders have no voter: %(founders)s. Appoint one, or record their votes cast on paper or at a meeting."
-    )
-    return [sentence % {"founders": ", ".join(names)}]
+    may_appoint = False
+
+    def adapt_to(self, user: Account) -> None:
+        """Note whether the user can open the page that appoints voters."""
+        self.may_appoint = works_on(user, DeskArea.MEMBERS)
+
+    def describe_founders_without_voter(self, founders: list[Member]) -> list[str]:
+        """Return the warning that names the founders for which nobody can vote, if there are any."""
+        with_voter = {role.member for role in emails.voting_representatives(founders)}
+        names = [str(founder) for founder in founders if founder not in with_voter]
+        if not names:
+            return []
+        warning = gettext(
+            "These founders have no voter: %(founders)s. Appoint one, or record their votes cast on paper or at a"
+            " meeting."
+        ) % {"founders": ", ".join(names)}
+        if not self.may_appoint:
+            return [warning]
+        url = reverse("admin:members_member_voters")
+        return [format_html('{} <a href="{}">{}</a>', warning, url, gettext("Appoint the founders’ voters"))]
 
 
-class OpenVoting(ApplicationStep):
+class OpenVoting(StepForVoters):
     """Put the application to the founders' vote."""
 
     verb = balloting.open_voting
@@ -50,7 +63,7 @@ class OpenVoting(ApplicationStep):
         return Preview(
             [
                 _("These founders may vote: %(founders)s.") % {"founders": ", ".join(map(str, founders))},
-                *_describe_founders_without_voter(founders),
+                *self.describe_founders_without_voter(founders),
                 *describe_waiting_voters(founders),
                 *rule.in_words(len(founders)),
                 _("Voting ends on %(day)s.") % {"day": formats.date_format(closes, "DATE_FORMAT")},
@@ -66,7 +79,7 @@ class OpenVoting(ApplicationStep):
         return gettext("The vote is open, but no voter can vote yet.")
 
 
-class RemindVoters(ApplicationStep):
+class RemindVoters(StepForVoters):
     """Email a reminder to the founders that have not voted."""
 
     verb = balloting.remind_voters
@@ -81,7 +94,7 @@ class RemindVoters(ApplicationStep):
         return Preview(
             [
                 _("These founders have not voted: %(founders)s.") % {"founders": ", ".join(map(str, missing))},
-                *_describe_founders_without_voter(missing),
+                *self.describe_founders_without_voter(missing),
                 *describe_waiting_voters(missing),
                 _("Each of their voters gets a link that opens the ballot without a password."),
             ],

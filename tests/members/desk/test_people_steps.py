@@ -1,10 +1,14 @@
 """Tests of the steps in the card "People" of a member's overview."""
 
+from urllib.parse import urlencode
+
 import pytest
 from django.urls import reverse
+from lxml import html
 
 from cluster_portal.mail.models import OutgoingMail
 from members.desk.contacts import contacts_of
+from members.fees.mail.recipients import payer_of
 from members.models import Billing, Member, MemberInvitation, User
 from members.people.invitations import describe_why_invalid, save_and_send_invitation
 from members.people.represented import members_represented_by
@@ -12,6 +16,7 @@ from news.events import registering
 from news.models import Registration
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.members import import_export
 from tests.support.members.access import browser_of
 
 pytestmark = pytest.mark.django_db
@@ -107,11 +112,12 @@ def test_a_contact_without_an_account_is_replaced_once(desk, alfa, coordinator):
 
     said = take(desk, alfa, "person_left", name="Jonas", email=JONAS, roles=["contact"])
 
-    for effect in ("cancelled for good", "is revoked", "The billing email of “Alfa” stays"):
+    for effect in ("cancelled for good", "is revoked", "The billing email of “Alfa” is cleared"):
         assert effect in said
     assert (alfa.contact_name, alfa.contact_email, alfa.contact_phone) == ("Jonas", JONAS, "")
     assert Registration.objects.get().status == "cancelled"
     assert MemberInvitation.objects.get().revoked_by == coordinator
+    assert [to.email for to in payer_of(alfa.pk).recipients] == [JONAS]
     assert not User.objects.filter(email=JONAS).exists()
     assert "no longer listed" in desk.post(url, follow=True).text
 
@@ -180,3 +186,92 @@ def test_slips_are_refused(desk, alfa):
         page = preview(desk, step_url(alfa, step), **typed)
         assert error in page.text
         assert "previewed" not in filled_in(page)
+
+
+def press(desk, page, label: str, **typed):
+    """Follow the link or submit the form with this label, as a browser without JavaScript does."""
+    document = html.fromstring(page.text)
+    control = document.xpath("(//a|//button)[starts-with(normalize-space(), $label)]", label=label)[0]
+    if control.tag == "a":
+        return desk.get(control.get("href"), follow=True)
+    form = next(control.iterancestors("form"))
+    form.fields.update(typed)
+    data = urlencode([*form.form_values(), (control.get("name", ""), "")])
+    url = page.wsgi_request.get_full_path()
+    return desk.post(url, data, content_type="application/x-www-form-urlencoded", follow=True)
+
+
+def test_a_contact_person_is_replaced_in_five_presses_without_scripts(desk, alfa):
+    page = press(desk, desk.get("/admin/"), "Members")
+    page = press(desk, page, "Alfa")
+    page = press(desk, page, "Has left")
+    page = press(desk, page, "Show what will happen", name="Jonas", email=JONAS)
+    press(desk, page, "Confirm that the person has left")
+    alfa.refresh_from_db()
+    assert (alfa.contact_name, alfa.contact_email) == ("Jonas", JONAS)
+
+
+def test_a_person_is_added_and_a_role_changed_without_scripts(desk, alfa):
+    page = press(desk, desk.get(reverse("admin:members_member_overview", args=[alfa.pk])), "Add a person")
+    page = press(desk, page, "Show what will happen", name="Jonas", email=JONAS, roles=["editor"])
+    page = press(desk, page, "Add the person")
+    page = press(desk, page, "Change the role: Jonas")
+    page = press(desk, page, "Show what will happen", roles=["owner"])
+    press(desk, page, "Change the role")
+    assert roles_in(alfa) == {(JONAS, "owner")}
+
+
+@pytest.mark.parametrize("account", ["none", "under another address", "removed earlier"])
+def test_the_billing_email_goes_with_a_contact_who_has_left(desk, alfa, account):
+    if account == "under another address":
+        represent(alfa, "owner", address="ona@home.example")
+    elif account == "removed earlier":
+        represent(alfa, "owner").representations.all().delete()
+    Billing.objects.create(member=alfa, email=ONA.capitalize())
+    said = take(desk, alfa, "person_left")
+    assert "“Alfa” is cleared" in said
+    assert "“Alfa” stays" not in said
+    assert Billing.objects.get().email == ""
+
+
+@pytest.mark.parametrize(("step", "address"), [("add_person", JONAS), ("person_left", ONA)])
+def test_the_billing_email_stays_while_somebody_at_the_member_reads_it(desk, alfa, step, address):
+    Billing.objects.create(member=alfa, email=ONA)
+    take(desk, alfa, step, name="Jonas", email=address, roles=["contact"])
+    assert Billing.objects.get().email == ONA
+
+
+def test_a_mistyped_address_is_replaced_at_no_cost_to_the_person_who_was_meant(desk, alfa):
+    typo = "ona@alfa.example.org"
+    register_ona(alfa)
+    said = take(desk, alfa, "add_person", name="Ona Onaitė", email=typo, roles=["owner", "voter"])
+    assert f"Check the address {typo}" in said
+    assert typo in desk.get(reverse("admin:members_member_voters")).text
+    stranger = browser_of(User.objects.get(email=typo))
+    assert stranger.get(reverse("ballots:list")).status_code == 200
+
+    said = take(desk, alfa, "person_left", name="Ona Onaitė", email=ONA, roles=["contact", "owner", "voter"])
+
+    assert "cancelled" not in said
+    assert (alfa.contact_phone, Registration.objects.get().status) == ("+37061234567", "coming")
+    assert roles_in(alfa) == {(ONA, "owner"), (ONA, "voter")}
+    assert not members_represented_by(typo)
+    assert stranger.get(reverse("ballots:list")).status_code == 403
+    assert not OutgoingMail.objects.unsent().filter(to=typo, kind="voter_appointed")
+
+
+def test_editing_the_contact_is_not_advised_if_the_wrong_address_would_keep_a_role(desk, alfa):
+    represent(alfa, "voter")
+    assert "“Edit”" not in take(desk, alfa, "person_left", name="Ona Onaitė", email=JONAS, roles=["contact", "voter"])
+
+
+@pytest.mark.parametrize("successor", ["", JONAS])
+def test_an_old_workbook_warns_before_it_brings_back_a_contact(desk, successor):
+    member = factories.member("Alfa")
+    workbook = f"name,contact_name,contact_email\nAlfa,Ona,{ONA}\n"
+    page = import_export.choose(desk, workbook)
+    assert "An old file" not in page.text
+    import_export.press(desk, page)
+    member.refresh_from_db()
+    take(desk, member, "person_left", email=successor, roles=["contact"])
+    assert "these members: Alfa. An old file" in import_export.choose(desk, workbook).text

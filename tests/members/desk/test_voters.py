@@ -4,7 +4,9 @@ import pytest
 from django.urls import reverse
 
 from cluster_portal.base.required import require_not_none
-from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.kinds import KINDS
+from cluster_portal.mail.models import OutgoingMail, Wording
+from cluster_portal.mail.words import default_wording
 from members.models import Member, Representative, User
 from members.people.voters import notify_of_voter_changes
 from tests.support import factories
@@ -89,3 +91,33 @@ def test_a_vote_on_the_same_day_says_when_the_voters_get_their_links(desk, appli
     assert page.context["preview"].recipients == []
     assert "can vote only from" in page.text
     assert "can vote only from" in desk.post(url, follow=True).text
+
+
+@pytest.mark.parametrize(
+    ("edited", "own", "total"),
+    [
+        (["voter_appointed"], 1, 2),
+        (["voters_changed"], 2, 3),
+        (["voters_changed", "voters_of_several_changed"], 1, 2),
+        (["voter_appointed", "voter_appointed_with_others"], 1, 1),
+    ],
+)
+def test_combining_emails_does_not_bypass_the_clusters_own_texts(desk, edited, own, total):
+    for name in edited:
+        kind = KINDS[f"members/emails/{name}"]
+        text = default_wording(kind, "en").text
+        Wording.objects.create(template=kind.template, language="en", subject="Our words", text=text)
+    for name in ("alfa", "beta", "gama"):
+        founder(name, f"ona@{name}.example")
+    desk.post(PAGE, filled_in(desk.get(PAGE)))
+    hers = OutgoingMail.objects.filter(to="ona@alfa.example")
+    assert (sum("Our words" in mail.subject for mail in hers), len(hers)) == (own, total)
+
+
+@pytest.mark.parametrize("areas", [["applications"], ["applications", "members"]])
+def test_a_vote_leads_to_the_page_if_the_user_can_open_it(desk, coordinator, applicant, areas):
+    User.objects.filter(pk=coordinator.pk).update(desk_areas=areas)
+    founder("<b>Alfa")
+    page = desk.get(reverse("admin:applications_application_open_voting", args=[factories.submitted(applicant).pk]))
+    assert "have no voter: &lt;b&gt;Alfa" in page.text
+    assert (PAGE in page.text) == (desk.get(PAGE).status_code == 200) == ("members" in areas)
