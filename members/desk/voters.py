@@ -93,7 +93,7 @@ class AppointVoters(Step):
         return Preview(
             [
                 _("Each person below becomes a voter, and gets an account if they have none."),
-                _("Whoever reads the mail of these addresses can open members-only pages at once."),
+                _("Whoever uses these mailboxes can open members-only pages at once."),
                 _(
                     "They can vote 24 hours from now, so that a mistake can be noticed. If you open a vote sooner,"
                     " they get its link when that time is up."

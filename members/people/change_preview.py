@@ -124,7 +124,7 @@ def _describe_new_access(change: PeopleChange) -> Iterator[str]:
         return
     present = PeopleChange(change.member, change.by).future_addresses()
     for address in sorted(change.future_addresses() - present):
-        message = _("Check the address %(email)s: whoever reads its mail can open members-only pages at once.")
+        message = _("Check the address %(email)s: whoever uses that mailbox can open members-only pages at once.")
         yield message % {"email": address}
 
 
