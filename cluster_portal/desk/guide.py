@@ -27,6 +27,7 @@ SECTION_TASKS = {
     "news": ["news"],
     "mail": ["email"],
     "reports": ["report"],
+    "settings": ["first_day", "handover"],
 }
 TASK = re.compile(r"(?P<title>.+?)\n(?P<text>.+)!\[(?P<alt>.+)\]\(\.\./static/(?P<picture>.+)\)\s*", re.DOTALL)
 ABOUT_THE_DEMO = re.compile(r"^>.*\n", re.MULTILINE)

@@ -12,9 +12,11 @@ from PIL import Image
 from playwright.sync_api import Browser, Page, sync_playwright
 
 from cluster_portal.base.folders import ROOT
-from tests.screenshots.demo import running_demo
+from tests.journeys.hand import Hand
+from tests.screenshots.demo import running_demo, running_trial
 from tests.screenshots.scenes import Coordinator, scenes
 from tests.support.chromium import CHROMIUM, OPTIONS
+from tests.support.identity.set_up import TYPED
 
 WITH_INTER = {**os.environ, "FONTCONFIG_FILE": str(Path(__file__).with_name("fonts.conf"))}
 # The guide's pictures are just wide enough for the desk to show its whole menu.
@@ -23,7 +25,7 @@ README_WIDTH = 1280
 
 
 def main() -> None:
-    """Start a demo in a temporary folder and take the pictures."""
+    """Start a demo and then a trial, each in a temporary folder, and take the pictures."""
     if not CHROMIUM or not has_inter():
         sys.exit("The pictures need a browser and the font Inter: sudo apt-get install chromium fonts-inter")
     # Exit normally on SIGTERM, so that the demo is stopped and the temporary folder is removed.
@@ -31,6 +33,8 @@ def main() -> None:
     print("Starting a fresh demo …", flush=True)
     with TemporaryDirectory() as folder, running_demo(Path(folder, "demo")) as url:
         take_pictures(url)
+    with TemporaryDirectory() as folder, running_trial(Path(folder, "trial")) as link:
+        take_first_day_pictures(link)
 
 
 def has_inter() -> bool:
@@ -55,6 +59,23 @@ def take_pictures(url: str) -> None:
             page = new_page(browser, url, GUIDE_WIDTH)
             for name, height in scenes(page, language):
                 save(page, f"static/guide/{language}/{name}.webp", height)
+
+
+def take_first_day_pictures(link: str) -> None:
+    """Set a trial up through its link, and take the picture of its desk in both languages."""
+    with sync_playwright() as playwright:
+        browser = playwright.chromium.launch(executable_path=CHROMIUM, args=OPTIONS, env=WITH_INTER)
+        page = new_page(browser, link, GUIDE_WIDTH)
+        page.goto(link)
+        for name, value in {**TYPED, "first_name": "Ona", "last_name": "Onaitė", "email": "ona@example.org"}.items():
+            page.fill(f"[name={name}]", value)
+        Hand(page).press("button", "Atverti portalą")
+        for language in ("en", "lt"):
+            page.goto("/en/account/my-details/")
+            page.select_option("[name=language]", language)
+            Hand(page).press("button", "Save my details")
+            page.goto("/admin/")
+            save(page, f"static/guide/{language}/first_day.webp", height=830)
 
 
 def new_page(browser: Browser, url: str, width: int) -> Page:

@@ -1,4 +1,4 @@
-"""A demo that runs only while the pictures are taken."""
+"""A demo and a trial that run only while the pictures are taken."""
 
 import signal
 import subprocess
@@ -20,21 +20,34 @@ Post.objects.filter(slug="suvirinimas-robotu").update(starts_at=ten, ends_at=ten
 
 
 @contextmanager
-def running_demo(data_dir: Path) -> Iterator[str]:
-    """Run the demo on a free port during the block, with its data in `data_dir`, and yield its URL."""
+def _running_portal(data_dir: Path, *options: str) -> Iterator[tuple[str, str]]:
+    """Run a portal on a free port during the block, and yield its URL and what its start printed."""
     if ENV_FILE.exists():
         sys.exit(f"Move {ENV_FILE} away first. The demo would use its settings, such as another database.")
     port = free_port()
-    variables = environment(data_dir, PORT=str(port))
-    demo = supervisor("-m", "cluster_portal.local_services", "run", **variables)
+    portal = supervisor("-m", "cluster_portal.local_services", "run", *options, **environment(data_dir, PORT=str(port)))
     try:
-        output = read_until_ready(demo)
+        output = "\n".join(read_until_ready(portal))
         url = f"http://127.0.0.1:{port}/"
         if f"Portal ready at {url}" not in output:
-            sys.exit("\n".join(output))
-        shell = [sys.executable, "manage.py", "shell", "--verbosity", "0", "--command", MOVE_TODAYS_EVENT]
-        subprocess.run(shell, cwd=ROOT, env=variables, check=True)
-        yield url
+            sys.exit(output)
+        yield url, output
     finally:
-        demo.send_signal(signal.SIGINT)
-        demo.communicate(timeout=TIMEOUT)
+        portal.send_signal(signal.SIGINT)
+        portal.communicate(timeout=TIMEOUT)
+
+
+@contextmanager
+def running_demo(data_dir: Path) -> Iterator[str]:
+    """Run the demo during the block, with its data in `data_dir`, and yield its URL."""
+    with _running_portal(data_dir) as (url, _output):
+        shell = [sys.executable, "manage.py", "shell", "--verbosity", "0", "--command", MOVE_TODAYS_EVENT]
+        subprocess.run(shell, cwd=ROOT, env=environment(data_dir), check=True)
+        yield url
+
+
+@contextmanager
+def running_trial(data_dir: Path) -> Iterator[str]:
+    """Run an empty portal during the block, and yield the link that sets it up."""
+    with _running_portal(data_dir, "--new") as (_url, output):
+        yield output.partition("Set up your cluster: ")[2].split()[0]

@@ -82,3 +82,6 @@ def scenes(page: Page, language: str) -> Iterator[tuple[str, int]]:
 
     coordinator.follow("Reports")
     yield "report", 790
+
+    coordinator.follow("Settings", "Colleagues", "Hand over")
+    yield "handover", 720

@@ -49,8 +49,8 @@ def test_only_a_demo_mentions_the_demo(settings, is_demo):
 def test_the_help_leads_to_the_guide_in_the_users_language(client, coordinator):
     client.force_login(coordinator)
     anchors = re.findall(r'href="/admin/guide/#(\w+)"', client.get("/admin/help/").text)
-    # The first task is about the start page, which belongs to no section of the help.
-    assert sorted(anchors) == sorted(task.anchor for task in read_guide_tasks("lt")[1:])
+    # The task about the start page belongs to no section of the help.
+    assert sorted(anchors) == sorted(task.anchor for task in read_guide_tasks("lt") if task.anchor != "start")
     page = markup(client.get("/admin/guide/"))
     assert "<strong>Priimti nariu</strong>" in page
     assert re.search(r'<img src="/static/guide/lt/start.webp" alt="[^"]+" width="\d+" height="\d+"', page)

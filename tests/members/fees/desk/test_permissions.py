@@ -13,6 +13,7 @@ from django.db.migrations.state import ProjectState
 from django.urls import reverse
 
 from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator
+from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail, Wording
 from members.fees.notices import send_notices
 from members.models import Billing, Fee, Representative
@@ -134,6 +135,7 @@ def test_staff_who_work_only_on_fees_reach_them_and_meet_no_closed_door(client, 
 
 
 def test_a_cluster_without_fees_sees_only_where_to_set_them(client):
+    Identity.objects.update(fee_lt="Nemokama")  # Until then, “First steps” asks for the fee.
     client.force_login(factories.person(is_staff=True, language="en"))
     member = factories.member()
     paths = [
