@@ -86,6 +86,7 @@ import members.organisation.views
 import members.people.access
 import members.people.email_addresses
 import members.privacy.erasure
+import members.privacy.import_results
 import members.privacy.member_tables
 import members.privacy.tables
 import members.retention
@@ -512,7 +513,11 @@ def register_personal_data() -> None:
         *news.proposals.privacy.RULES,
     ]
     retention.RULES |= {rule.name: rule for rule in rules}
-    retention.FORGET_ADDRESS += [news.privacy.erase_responses_of_address, members.fees.privacy.erase_billing_email]
+    retention.FORGET_ADDRESS += [
+        news.privacy.erase_responses_of_address,
+        members.fees.privacy.erase_billing_email,
+        members.privacy.import_results.erase_address,
+    ]
 
 
 def register_operations() -> None:

@@ -9,7 +9,7 @@ from django.db.models import Q, QuerySet
 from django.urls import translate_url
 from django.utils import timezone
 from django.utils.functional import Promise
-from django.utils.translation import get_language
+from django.utils.translation import get_language, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.changes import Change
@@ -342,6 +342,9 @@ def email_roles_changed(
         note = _("The billing email was cleared. A main representative can enter a new one on the page “Fees”.")
     elif had_billing_email and removed:
         note = _("The billing email stays. Check on the page “Fees” that it does not belong to anybody who has left.")
+    author: User | Promise | str | None = by
+    if by and not by.get_full_name() and isinstance(access, MemberInvitation) and access.is_to_contact:
+        author = pgettext_lazy("who changed", "the cluster’s coordinator")
     for people, series, details in (
         (remaining.values(), "", {"page": access.people_page, "note": note}),
         (removed, REMOVAL, {"page": None}),
@@ -350,7 +353,7 @@ def email_roles_changed(
             key=f"{organisation_topic(access.organisation)}:people:{timezone.now().isoformat()}",
             recipients=users_as_recipients(people),
             template=f"{access._meta.app_label}/emails/people_changed",
-            context={"organisation": access.organisation, "changes": changes, "by": by, **details},
+            context={"organisation": access.organisation, "changes": changes, "by": author, **details},
             series=series,
             topic=organisation_topic(access.organisation),
         )

@@ -218,11 +218,9 @@ class MemberAdmin(MemberList, CertificateSteps):
             self.lock(None)
             if pk is None and not request.POST.keys() & InviteContacts.base_fields.keys():
                 return self._invite_without_preview(request)
-        members = Member.objects.filter(is_example=False)
-        if pk is not None:
-            members = Member.objects.filter(pk=self.get_editable_or_404(request, pk).pk)
+        member = None if pk is None else self.get_editable_or_404(request, pk)
         sender = logged_in_user_or_403(request)
-        step = InviteContacts(submitted_data(request), members, sender, again="again" in request.GET)
+        step = InviteContacts(submitted_data(request), member, sender, again="again" in request.GET)
         return self.run_step(request, step)
 
     def _invite_without_preview(self, request: HttpRequest) -> HttpResponse:

@@ -3,7 +3,6 @@
 from copy import copy
 
 from django import forms
-from django.db.models import QuerySet
 from django.http import QueryDict
 from django.urls import reverse
 from django.utils.translation import gettext as _
@@ -15,6 +14,7 @@ from cluster_portal.identity.current import identity
 from cluster_portal.identity.models import Identity
 from members.models import Member, User
 from members.people.contact_persons import (
+    INVITATIONS_PER_REQUEST,
     classify_contacts,
     describe_invitation_terms,
     fingerprint_contacts,
@@ -53,8 +53,13 @@ class InviteContacts(Step[Identity]):
         widget=forms.Textarea(attrs={"rows": 5}),
     )
 
-    def __init__(self, data: QueryDict | None, members: QuerySet[Member], sender: User, *, again: bool) -> None:
-        """Create the step. It opens as a repetition if `again` asks for that, or if everybody has been invited."""
+    def __init__(self, data: QueryDict | None, member: Member | None, sender: User, *, again: bool) -> None:
+        """Create the step for one member, or for all if `member` is None.
+
+        It opens as a repetition if `again` asks for that, or if everybody has been invited.
+        """
+        self.member = member
+        members = Member.objects.filter(pk=member.pk) if member else Member.objects.filter(is_example=False)
         self.sender = sender
         self.contacts = classify_contacts(members)
         uninvited = [contact for contact in self.contacts.invitable if not contact.earlier]
@@ -64,7 +69,9 @@ class InviteContacts(Step[Identity]):
             self.repeats = bool(self.unanswered) and (again or not uninvited)
         else:
             self.repeats = data.get("again") == "True"
-        self.chosen = self.unanswered if self.repeats else uninvited
+        group = self.unanswered if self.repeats else uninvited
+        self.chosen = group[:INVITATIONS_PER_REQUEST]
+        self.remaining_count = len(group) - len(self.chosen)
         super().__init__(data, record=identity(), initial={"again": self.repeats})
         if sender.get_full_name():
             for name in NAME_FIELDS:
@@ -100,6 +107,12 @@ class InviteContacts(Step[Identity]):
                 count,
             )
         sentences = [summary % {"count": count}, describe_invitation_terms(self.sender)]
+        if self.remaining_count:
+            message = _(
+                "Invitations are sent in batches, so this page opens again for the rest (%(count)d). Copy your own"
+                " words to use them again."
+            )
+            sentences.append(message % {"count": self.remaining_count})
         addresses = {contact.recipient.email.lower() for contact in self.chosen}
         if count > 1:
             sentences.append(_("Each member’s email has its own name and link. An example is shown below."))
@@ -128,8 +141,16 @@ class InviteContacts(Step[Identity]):
         send_invitations(self.chosen, sender, message=self.cleaned_data["message"])
         return describe_sent_invitations(len(self.chosen))
 
+    def success_url(self) -> str:
+        """Lead on to the next batch, if there is one."""
+        if self.remaining_count:
+            return reverse("admin:members_member_invite", query={"again": 1} if self.repeats else None)
+        return self.back_url()
+
     def back_url(self) -> str:
-        """Return to the desk's start page."""
+        """Return to the one member's overview, or else to the desk's start page."""
+        if self.member:
+            return reverse("admin:members_member_overview", args=[self.member.pk])
         return reverse("admin:index")
 
 

@@ -301,6 +301,7 @@ def dry_run_and_store_outcome(upload: Upload) -> Importer:
         "unchanged": importer.unchanged,
         "inactive": [f"{member} ({member.get_status_display()})" for member in importer.inactive_members],
         "replaced_contacts": _members_with_replaced_contacts(importer),
+        "to_suspend": [member.name for member in importer.members_to_suspend],
         "unread": upload.outcome.get("unread", []),
         "failed_cells": failed_cells,
         "skipped_cells": [[line, _title_of(upload, column)] for line, column in importer.skipped_cells],

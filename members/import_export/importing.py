@@ -18,7 +18,7 @@ from members.bulk_creation import BATCH_SIZE, NewMember, bulk_create_members
 from members.fees.mail.access import redirect_unsent_emails
 from members.import_export.billing_emails import BILLING_EMAIL, load_billing_emails, save_billing_emails
 from members.import_export.matching import MemberIndex, bare_name
-from members.import_export.rows import CellParser, Line, split_member_rows
+from members.import_export.rows import CellParser, Line, find_suspended_lines, split_member_rows
 from members.import_export.unreadable import IDENTIFYING_COLUMNS, UnreadableValue, hold_back_partial_contact
 from members.models import Area, Member
 from members.organisation.forms import validate_joining_date
@@ -97,6 +97,7 @@ class Importer:
 
         # `left_out` has the line and text of each row that is not about a member, such as a heading.
         member_rows, self.left_out = split_member_rows(titles, columns, rows, self.is_existing_member)
+        self.suspended_lines = find_suspended_lines(titles, rows)
         self.parser = CellParser(months_come_first(cells.get("joined_on", "") for _line, cells in member_rows))
         failed = {(line, columns[index]) for line, index in failed_cells}
         parsed_rows = [self.parse_row(line, cells) for line, cells in member_rows]
@@ -126,6 +127,12 @@ class Importer:
     def inactive_members(self) -> list[Member]:
         """Return the suspended and former members that appear in the file. An import never changes their status."""
         return [member for member in self.members if id(member) in self.lines and member.status != Member.Status.ACTIVE]
+
+    @property
+    def members_to_suspend(self) -> list[Member]:
+        """Return the members that the file calls suspended, but that are active after the import."""
+        active = [member for member in (*self.members, *self.added_members) if member.status == Member.Status.ACTIVE]
+        return [member for member in active if self.lines.get(id(member)) in self.suspended_lines]
 
     @property
     def missing_founders(self) -> list[Member]:
@@ -175,7 +182,8 @@ class Importer:
 
         changes = changed_fields(member, old_values, areas, is_new=is_new)
         old_billing_email = self.billing_emails.get(member.pk, "")
-        if billing_email is not None and billing_email.lower() != old_billing_email.lower():
+        # Members enter billing emails themselves, so an empty cell of an older list must not clear one.
+        if billing_email and billing_email.lower() != old_billing_email.lower():
             changes[BILLING_EMAIL] = (old_billing_email, billing_email)
         if changes or is_new:
             self.effects.append(RowEffect(line=row.line, member=member, is_new=is_new, changes=changes))

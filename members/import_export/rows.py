@@ -51,7 +51,7 @@ TOTAL = re.compile(
 COUNT = re.compile(r"[0-9][0-9 .,%+]*(E\+[0-9]+)?( ?[^\W\d]+\.?)?")
 # A subtotal such as "12 members".
 MEMBER_COUNT = re.compile(r"[0-9]+ (nar|member|įmon)\w+")
-# The start of a note, such as "prepared by". No organisation's name starts like this.
+# The start of a note, such as "prepared by". Only the asterisk can also start an organisation's name.
 NOTE = re.compile(
     r"(sąraš(as|ą)|parengė|sudarė|tvirtinu|(pa)?tvirtinta|suderinta|pritarta|parašas|atnaujinta|pastab(a|os)|prepared"
     r" by)\b|\*|a\. ?v\.?$",
@@ -80,6 +80,9 @@ NON_MEMBERS = re.compile(
 )
 # The title of a column that says whether an organisation is still a member, or until when.
 STATUS_TITLE = re.compile(r"\b(išstoj|narystės pabaiga|būsena|statusas|status|left|until)", re.IGNORECASE)
+SUSPENDED = re.compile(r"\b(sustabdyt|suspend)", re.IGNORECASE)
+# The portal's own statuses of records that are no members.
+VOID_RECORD = re.compile(r"per klaidą|by mistake|prijungtas prie kito|merged into", re.IGNORECASE)
 LETTER = re.compile(r"[^\W\d_]")
 
 Line = int | str  # A row's number, or its number and sheet name as in "12 (Members)".
@@ -107,7 +110,7 @@ def split_member_rows(
         certain = [is_certain or row[0].isdigit() for is_certain, (_line, row) in zip(certain, rows, strict=True)]
     # A doubtful row only counts as a member if it has more than half the usual number of filled cells.
     cells_needed = _usual_filled_cell_count(rows_by_field, certain) // 2 + 1
-    status_indexes = [index for index, title in enumerate(titles) if STATUS_TITLE.search(title)]
+    status_indexes = _status_indexes(titles)
 
     members: list[tuple[Line, Texts]] = []
     others: list[tuple[Line, str]] = []
@@ -150,6 +153,16 @@ def split_member_rows(
     return members, others
 
 
+def find_suspended_lines(titles: Sequence[str], rows: list[tuple[Line, list[str]]]) -> set[Line]:
+    """Return the lines of the rows whose status says that the membership is suspended."""
+    indexes = _status_indexes(titles)
+    return {line for line, cells in rows if any(SUSPENDED.search(cells[index]) for index in indexes)}
+
+
+def _status_indexes(titles: Sequence[str]) -> list[int]:
+    return [index for index, title in enumerate(titles) if STATUS_TITLE.search(title)]
+
+
 def _identifying_text_of_row(name: str, texts: list[str]) -> str:
     """Return the text that identifies a row of an imported list, given its name cell and its non-empty cells.
 
@@ -168,7 +181,7 @@ def is_organisation(cells: Texts) -> bool:
 
     Notes and totals are ruled out first, because the sum of a column of codes can look like a code.
     """
-    name = cells["name"][:TEXT_LENGTH_MAX]
+    name = cells["name"][:TEXT_LENGTH_MAX].lstrip("* ")
     if NOTE.match(name):
         return False
     other_cells = [cell for column, cell in cells.items() if cell and column != "name"]
@@ -176,7 +189,9 @@ def is_organisation(cells: Texts) -> bool:
     if is_named_like_total and all(is_count(cell) for cell in other_cells):
         return False
     code = clean_code(_normalise_integer_text(cells.get("company_code", "")))
-    return bool(COMPANY_CODE.fullmatch(code) or ORGANISATION.search(name))
+    # A footnote may name an organisation too, but it has hardly any other cells.
+    is_footnote = cells["name"].startswith("*") and len(set(other_cells)) < 2
+    return bool(COMPANY_CODE.fullmatch(code) or (ORGANISATION.search(name) and not is_footnote))
 
 
 def is_total_or_signature(main_text: str, texts: list[str]) -> bool:
@@ -212,7 +227,7 @@ def status_says_left(text: str) -> bool:
     year = re.match(r"20[0-9]{2}\b", text)
     if year:
         return int(year[0]) <= today.year
-    return bool(NON_MEMBERS.search(text[:TEXT_LENGTH_MAX]))
+    return bool(NON_MEMBERS.search(text[:TEXT_LENGTH_MAX]) or VOID_RECORD.search(text))
 
 
 def _count_filled_cells(cells: Texts) -> int:
@@ -324,11 +339,11 @@ class CellParser:
         return self.readers[column](cell)
 
     def parse_name(self, cell: str) -> str:
-        """Return the name on one line, without a leading list number or trailing footnote asterisks."""
+        """Return the name on one line, without a leading list number or the asterisks that point to a footnote."""
         cell = collapse_whitespace(cell)
         if not cell:
             raise ValidationError(_("The name is missing."))
-        return re.sub(r"^[0-9]{1,3}[.)]( +|(?=(UAB|AB|MB|VšĮ|IĮ)\b))|(?<=[^* ]) ?\*{1,3}$", "", cell)
+        return re.sub(r"^([0-9]{1,3}[.)]|\*{1,3})( +|(?=(UAB|AB|MB|VšĮ|IĮ)\b))|(?<=[^* ]) ?\*{1,3}$", "", cell)
 
     def parse_kind(self, cell: str) -> str:
         """Return the `Kind` value for a cell such as "UAB" or "university". An empty cell means a company.

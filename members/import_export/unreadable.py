@@ -8,17 +8,15 @@ from django.contrib.contenttypes.models import ContentType
 from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.text.shortening import shorten
 from cluster_portal.desk.models import Note
 from members.bulk_creation import BATCH_SIZE
-from members.import_export.billing_emails import BILLING_EMAIL, field_of_column
+from members.directory.export import PRIVATE_COLUMNS
+from members.import_export.billing_emails import field_of_column
 from members.import_export.rows import Line
 from members.models import Member, User
 
 # These are never left out. Without them, a row could change the wrong member or add one for the second time.
 IDENTIFYING_COLUMNS = frozenset(("name", "company_code"))
-# With this many characters of each value, all columns of a row fit into one note.
-NOTED_LENGTH_MAX = 180
 
 
 @dataclass(frozen=True)
@@ -37,33 +35,31 @@ def hold_back_partial_contact(
 ) -> dict[str, str]:
     """Return the changed columns of the contact person that must be left out with the `unread` ones, with the reason.
 
-    Otherwise one person's name would stand beside another's email address. `member` has the row's new values.
+    Otherwise one person's name would stand beside another's email or phone. `member` has the row's new values.
     """
-    changed = [
-        column
-        for column in ("contact_name", "contact_email", "contact_phone")
-        if column in old_values and column not in unread and getattr(member, column) != old_values[column]
-    ]
-    for kept, replaced in (("contact_email", "contact_name"), ("contact_name", "contact_email")):
-        if kept in unread and replaced in changed and old_values[replaced]:
-            return dict.fromkeys(changed, _("A contact person is replaced only if both name and email can be read."))
+    stored = {column: old_values.get(column, getattr(member, column)) for column in PRIVATE_COLUMNS}
+    changed = [column for column in stored if column not in unread and getattr(member, column) != stored[column]]
+    identifying = {"contact_name", "contact_email"}
+    may_be_replaced = not identifying.isdisjoint(changed) and any(stored[column] for column in identifying)
+    keeps_old_phone = "contact_phone" in unread and stored["contact_phone"]
+    if may_be_replaced and (keeps_old_phone or not identifying.isdisjoint(unread)):
+        return dict.fromkeys(changed, _("A contact person is replaced only if all their details can be read."))
     return {}
 
 
 def note_left_out_values(values: Iterable[UnreadableValue], author: User) -> None:
-    """Write each saved member's left-out values into a note on its page, unless it has the same note already."""
+    """Name each saved member's left-out columns in a note on its page, unless it has the same note already.
+
+    The note does not quote the cells. Any of them may hold personal data, which no erasure would find there.
+    """
     lines: dict[int, list[str]] = defaultdict(list)
     for value in values:
-        line = str(capfirst(field_of_column(value.column).verbose_name))
-        # Staff who do not work on fees read notes too.
-        if value.column != BILLING_EMAIL:
-            line += f": {shorten(value.cell, NOTED_LENGTH_MAX) or '–'}"
-        lines[value.member.pk].append(line)
+        lines[value.member.pk].append(str(capfirst(field_of_column(value.column).verbose_name)))
     content_type = ContentType.objects.get_for_model(Member)
     noted = set(Note.objects.filter(content_type=content_type, object_id__in=lines).values_list("object_id", "text"))
     notes = []
     for pk, member_lines in lines.items():
-        text = "\n".join([_("These values were left out of an import."), *member_lines])
+        text = "\n".join([_("These details were left out of an import:"), *member_lines])
         if (pk, text) not in noted:
             notes.append(Note(content_type=content_type, object_id=pk, text=text, author=author))
     Note.objects.bulk_create(notes, batch_size=BATCH_SIZE)

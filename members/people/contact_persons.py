@@ -27,6 +27,9 @@ from members.models import Member, MemberInvitation, MemberRole, Representative,
 from members.people.invitations import make_invitation_token
 from members.people.represented import removed_or_closed_account_q
 
+# Each email is rendered while tables are locked, so one press sends at most this many invitations.
+INVITATIONS_PER_REQUEST = 100
+
 
 class Obstacle(TextChoices):
     """Why a member's contact person is not invited. Each label introduces a list of members."""
@@ -164,11 +167,12 @@ def _accounts_by_address(addresses: list[str]) -> dict[str, User]:
 
 @transaction.atomic
 def invite_contacts(members: QuerySet[Member], by: User) -> int:
-    """Invite those contact persons of the members who can be invited and have no valid invitation. Return how many."""
+    """Invite a batch of the members' contact persons who can be invited and have no valid invitation. Count them."""
     lock_table(Representative)
     contacts = [contact for contact in classify_contacts(members).invitable if not contact.has_valid_invitation]
-    send_invitations(contacts, by)
-    return len(contacts)
+    batch = contacts[:INVITATIONS_PER_REQUEST]
+    send_invitations(batch, by)
+    return len(batch)
 
 
 def send_invitations(contacts: Iterable[Contact], by: User, *, message: str = "", year: int | None = None) -> None:

@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.models import SavedFilter
 from cluster_portal.mail.models import LEAVE_MARK, Content
-from members.privacy import anonymising
+from members.privacy import anonymising, import_results
 from members.privacy.table_types import (
     BY_NUMBER,
     RECORD,
@@ -132,7 +132,15 @@ TABLES = [
         erase=anonymising.erase_from_member_contacts,
         effects=anonymising.describe_contact_erasure,
     ),
-    # This follows the table above so that it is erased first, while the members still have the person's address.
+    # The next two follow the table above so that they are erased first, while members still have the person's address.
+    PersonalDataTable(
+        key="named_in_imports",
+        model="members.Upload",
+        title=_("Imported lists of members that name you"),
+        fields="changed_at",
+        of=import_results.results_naming_user_q,
+        erase=import_results.erase_user,
+    ),
     PersonalDataTable(
         key="public_contact_of_members",
         model="members.Member",

@@ -87,9 +87,11 @@ class Command(BaseCommand):
             self.stderr.write(f"The file is not in UTF-8; it was read as {table.encoding}.")
 
     def report_problems(self, importer: Importer) -> None:
-        """Print the ignored rows, the skipped formula errors and the validation errors to stderr."""
+        """Print the ignored rows and suspensions, the skipped formula errors and the validation errors to stderr."""
         for line, text in importer.left_out:
             self.stderr.write(f"line {line}: left out, as it is not about a member: {_quote_and_truncate(text)}")
+        for member in importer.members_to_suspend:
+            self.stderr.write(f"{member}: suspended in the file, but active in the portal. Suspend it at the desk.")
         for line, column in importer.skipped_cells:
             self.stderr.write(f"line {line}, column {column}: a formula error was skipped; a stored value stays.")
         for line, column, reason, _name in importer.errors:

@@ -69,6 +69,8 @@ def test_a_sender_without_a_name_is_never_a_bare_address(desk, alfa, coordinator
     for text in (first.text, second.text, markup(Client().get(link(first), follow=True))):
         assert "Klasterio koordinatorius" in text
         assert coordinator.email not in text
+    by_code(ONA).post(link(first), NAME)
+    assert "Pakeitė klasterio koordinatorius." in OutgoingMail.objects.get(kind="people_changed").text
 
 
 def test_a_changed_address_is_shown_before_it_is_invited(desk, alfa):
@@ -122,6 +124,14 @@ def test_new_contacts_and_silent_ones_are_emailed_separately(desk, alfa, query, 
     assert [mail.to for mail in emails()] == [ONA, address]
 
 
+def test_many_invitations_are_sent_in_batches(desk, alfa, monkeypatch):
+    monkeypatch.setattr("members.desk.inviting.INVITATIONS_PER_REQUEST", 1)
+    member("Beta", contact_email="beta@example.org")
+    assert "likusiems (1)" in markup(desk.get(PAGE))
+    assert [send(desk).url for _batch in range(2)] == [PAGE, "/admin/"]
+    assert [mail.to for mail in emails()] == [ONA, "beta@example.org"]
+
+
 def test_a_successor_repeats_the_invitations_of_a_sender_who_has_left(desk, alfa):
     send(desk)
     User.objects.update(is_staff=False)
@@ -132,7 +142,9 @@ def test_a_successor_repeats_the_invitations_of_a_sender_who_has_left(desk, alfa
 
 def test_one_members_page_invites_only_its_contact(desk, alfa):
     member(contact_email="beta@example.org")
-    send(desk, f"/admin/members/member/{alfa.pk}/invite/")
+    overview = f"/admin/members/member/{alfa.pk}/"
+    assert f'href="{overview}invite/"' in desk.get(overview).text
+    assert send(desk, f"{overview}invite/").url == overview
     assert [mail.to for mail in emails()] == [ONA]
 
 

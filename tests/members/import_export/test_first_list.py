@@ -3,9 +3,11 @@
 from datetime import date
 
 import pytest
+from django.core.management import call_command
 from django.db import transaction
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.translation import override
 
 from cluster_portal.country.lt.names import gendered_word_for_member, short_and_legal_names
 from cluster_portal.desk.models import Note
@@ -13,6 +15,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.fees.issuing import queue_notices
 from members.fees.mail.recipients import payer_of
 from members.models import Billing, FeeClass, Member, Upload, User
+from members.privacy.erasure import anonymise
 from members.tasks import LEFT_OUT_VALUES_KEPT, UPLOADS_KEPT, forget_uploads
 from tests.support import factories, food_cluster
 from tests.support.fees import factories as fees
@@ -63,7 +66,23 @@ def test_the_list_is_imported_and_its_download_fills_another_portal(desk):
     assert without_numbers(download(desk, ending="csv")) == without_numbers(before)
 
 
+@pytest.mark.parametrize("language", ["lt", "en"])
+def test_no_member_becomes_active_unannounced(desk, language):
+    with override(language):
+        rows = [f"{status.label};UAB Nr{index}" for index, status in enumerate(Member.Status)]
+    preview = choose(desk, "\n".join(["Būsena;name", *rows]))
+    for page in (preview, press(desk, preview)):
+        assert "sustabdykite jų puslapiuose: Nr1 <" in " ".join(page.text.replace("<", " <").split())
+    assert {member.name for member in Member.objects.all()} == {"Nr0", "Nr1"}
+
+
 # Names
+
+
+def test_an_asterisk_begins_a_footnote_only_in_a_row_without_a_members_details(tmp_path):
+    rows = f'*Alfa;{CODE};;\n* UAB "Beta";;1999;5\n* UAB Gama moka pusę;;;\n* UAB Delta;tikslinama;;\n'
+    load(tmp_path, f"name;company_code;founded;employees\n{rows}")
+    assert dict(Member.objects.values_list("name", "legal_name")) == {"*Alfa": "", "Beta": "UAB „Beta“"}
 
 
 @pytest.mark.parametrize(
@@ -129,7 +148,40 @@ def test_leaving_out_erases_nothing_and_mixes_no_two_contact_persons(desk):
     assert Member.objects.values(*stored, "employees").get() == {**stored, "employees": 8}
     assert Billing.objects.get().email == "books@example.org"
     note = Note.objects.get().text
-    assert ("Jonas" in note, "a@a.lt, b@a.lt" in note, "secret" in note) == (True, True, False)
+    assert ("Kontaktinis asmuo" in note, "Jonas" in note, "@" in note) == (True, False, False)
+
+
+@pytest.mark.parametrize(
+    ("stored", "cells"),
+    [
+        (("", "ona@example.org", ""), "Jonas;a@a.lt, b@a.lt;"),
+        (("Ona", "ona@example.org", "+37060000001"), "Jonas;jonas@example.org;860000002, 860000003"),
+    ],
+)
+def test_a_new_contact_person_inherits_no_address_or_phone(desk, stored, cells):
+    columns = ("contact_name", "contact_email", "contact_phone")
+    factories.member("Alfa", **dict(zip(columns, stored, strict=True)))
+    press(desk, leave_out(desk, choose(desk, f"name;founded;{';'.join(columns)}\nAlfa;1999;{cells}")))
+    assert Member.objects.values_list("founded", *columns).get() == (1999, *stored)
+
+
+@pytest.mark.parametrize("has_account", [False, True])
+def test_an_erased_person_leaves_the_list_and_others_stay(desk, has_account):
+    content = (
+        "name;company_code;contact_email;contact_phone\n"
+        "UAB Alfa;;Ona@a.lt, b@a.lt;860000002, 860000003\n"
+        "UAB Beta;;ona@a.lt;860000002, 860000003\n"
+        "UAB Gama;1;ona@a.lt, b@a.lt;\n"
+        "UAB Delta;;ilona@a.lt, ona@a.lt.example.org;\n"
+    )
+    press(desk, leave_out(desk, choose(desk, content)))
+    if has_account:
+        anonymise(factories.person("ona@a.lt"))
+    else:
+        call_command("forget", "ona@a.lt")
+    page = desk.get(PAGE)
+    assert [value["name"] for value in page.context["left_out_values"]] == ["Delta"]
+    assert ("b@a.lt" in str(Upload.objects.get().outcome), page.context["faulty_rows"]) == (False, 1)
 
 
 def test_a_company_code_is_never_left_out(desk):
@@ -162,6 +214,12 @@ def test_the_list_outlasts_old_pages_and_the_upload(desk):
 
 
 # Billing emails
+
+
+def test_an_old_list_does_not_clear_a_billing_email(tmp_path):
+    Billing.objects.create(member=factories.member("Alfa"), email="books@example.org")
+    load(tmp_path, "name;billing_email;founded\nAlfa;;1999\n")
+    assert Billing.objects.values_list("email", "member__founded").get() == ("books@example.org", 1999)
 
 
 def test_a_new_billing_email_gets_the_waiting_notice_and_the_class_stays(tmp_path, coordinator):

@@ -16,7 +16,8 @@ from cluster_portal.operations.retention import FORGET_ADDRESS
 class Command(ServerCommand):
     help = (
         "Wipes the address of somebody without an account, such as a subscriber or a guest of an event, from emails,"
-        " subscriptions, registrations and billing details. People with an account are erased at the desk."
+        " subscriptions, registrations, billing details and the results of imports. People with an account are erased"
+        " at the desk."
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:

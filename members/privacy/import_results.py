@@ -1,0 +1,63 @@
+"""Finding and erasing a person in the results of imports, which quote the cells that could not be read.
+
+A file that has not been imported yet is left alone. It is deleted within hours (see `forget_uploads`).
+"""
+
+import re
+from collections.abc import Iterator
+
+from django.db import transaction
+from django.db.models import Q, QuerySet
+
+from members.models import Member, Upload, User
+from members.privacy.table_types import user_email_addresses
+
+# Besides "left_out_values", these lists in `Upload.outcome` can have details of people.
+QUOTING_LISTS = ("errors", "left_out", "changes", "consequences")
+
+
+def results_naming_user_q(user: User) -> Q:
+    """Return a filter for the uploads whose results an erasure of the user would change."""
+    addresses = user_email_addresses(user)
+    return Q(pk__in=[upload.pk for address in addresses for upload in _without_person(Upload.objects.all(), address)])
+
+
+def erase_user(user: User) -> None:
+    """Erase the user from the results of imports, under each of their addresses."""
+    for address in user_email_addresses(user):
+        erase_address(address)
+
+
+@transaction.atomic
+def erase_address(address: str) -> int:
+    """Erase the person with this address from the results of imports, and return from how many."""
+    changed = list(_without_person(Upload.objects.select_for_update(), address))
+    return Upload.objects.bulk_update(changed, ["outcome"])
+
+
+def _without_person(uploads: QuerySet[Upload], address: str) -> Iterator[Upload]:
+    """Yield, unsaved, each imported upload that names the address, without the entries that do.
+
+    All left-out values of the person's members go too, because their name or phone may be among them.
+    """
+    mention = re.compile(rf"(?<!\w)(?<!\w[.+-]){re.escape(address)}(?![.-]?\w)", re.IGNORECASE)
+    for upload in uploads.filter(state=Upload.State.IMPORTED):
+        outcome = dict(upload.outcome)
+        if values := outcome.get("left_out_values"):
+            member_pks = {value["member_pk"] for value in values if _mentions(value, mention)}
+            member_pks.update(Member.with_mistakes.filter(contact_email__iexact=address).values_list("pk", flat=True))
+            outcome["left_out_values"] = [value for value in values if value["member_pk"] not in member_pks]
+        for key in outcome.keys() & QUOTING_LISTS:
+            outcome[key] = [entry for entry in outcome[key] if not _mentions(entry, mention)]
+        if outcome != upload.outcome:
+            upload.outcome = outcome
+            yield upload
+
+
+def _mentions(entry: object, mention: re.Pattern[str]) -> bool:
+    """Return whether any text in this JSON value has the pattern."""
+    if isinstance(entry, dict):
+        entry = list(entry.values())
+    if isinstance(entry, list):
+        return any(_mentions(part, mention) for part in entry)
+    return mention.search(str(entry)) is not None
