@@ -179,8 +179,9 @@ def _create_demo_members(examples: dict[str, Any], owner: User, coordinator: Use
         )
         members[slug] = member
         _create_demo_photos(member, drawings)
-        first_area = index % len(areas)
-        member.areas.set(areas[first_area : first_area + 2])
+        if areas:
+            first_area = index % len(areas)
+            member.areas.set(areas[first_area : first_area + 2])
     first = next(iter(members.values()))
     Representative.objects.create(member=first, user=owner, role=Representative.Role.OWNER)
     _create_demo_contacts(examples["contacts"], members)

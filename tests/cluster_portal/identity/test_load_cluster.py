@@ -104,12 +104,13 @@ def test_the_guide_names_every_field_that_a_file_may_have():
     assert named == fields
 
 
-def test_the_example_of_the_guide_is_created(tmp_path):
+@pytest.mark.slow
+def test_the_example_of_the_guide_gives_a_demo(tmp_path):
     factories.bare_portal()
     (example,) = re.findall(r"```toml\n(.*?)```", Path(settings.BASE_DIR, "docs", "identity.md").read_text(), re.S)
     file = tmp_path / "klasteris.toml"
     file.write_text(example)
-    call_command("load_cluster", file)
+    call_command("seed_demo", file)
     assert Member.objects.filter(is_founder=True).count() == 3
 
 
