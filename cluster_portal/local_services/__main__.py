@@ -11,13 +11,14 @@ from cluster_portal.local_services.environment import read_dotenv
 from cluster_portal.local_services.folder import LocalServiceError, default_data_dir, lock
 from cluster_portal.local_services.portal import check_data_dir_and_port, run
 from cluster_portal.local_services.postgres import socket_dir
-from cluster_portal.local_services.trial import holds_trial, remember_trial
+from cluster_portal.local_services.trial import confirm_deleting_trial, holds_trial, new_trial_command, remember_trial
 
 
 def reset(data_dir: Path) -> None:
     """Delete the local portal's database, uploads and everything else in `data_dir`, except for the backups.
 
-    Raise LocalServiceError if the data is in use, or if the folder does not look like the portal's data folder.
+    Raise LocalServiceError if the data is in use, or if the folder does not look like the portal's data folder. A
+    trial is deleted only if the user confirms it.
     """
     if not data_dir.exists():
         print(f"There is no local data in {data_dir}.")
@@ -25,7 +26,10 @@ def reset(data_dir: Path) -> None:
     backups = data_dir / "backups"
     if not (data_dir / "lock").exists() and set(data_dir.iterdir()) - {backups}:
         raise LocalServiceError(f"{data_dir} does not hold the portal's local data: nothing was removed.")
+    is_trial = holds_trial(data_dir)
     with lock(data_dir):
+        if is_trial:
+            confirm_deleting_trial(data_dir)
         shutil.rmtree(socket_dir(data_dir), ignore_errors=True)
         for entry in set(data_dir.iterdir()) - {backups}:
             if entry.is_dir() and not entry.is_symlink():
@@ -35,6 +39,8 @@ def reset(data_dir: Path) -> None:
     message = f"The local data in {data_dir} is gone."
     if backups.exists():
         message += f" The backups in {backups} stay."
+    if is_trial:
+        message += f" To set a cluster up again: {new_trial_command(data_dir)}"
     print(message)
 
 

@@ -7,7 +7,7 @@ import shlex
 from pathlib import Path
 from typing import Any, TextIO
 
-from cluster_portal.base.folders import DATA_DIR
+from cluster_portal.base.folders import COMMAND, DATA_DIR
 from cluster_portal.base.folders import ROOT as ROOT
 
 
@@ -28,6 +28,11 @@ def command_for_folder(data_dir: Path, command: str) -> str:
     if data_dir == DATA_DIR:
         return command
     return f"DATA_DIR={shlex.quote(str(data_dir))} {command}"
+
+
+def reset_command(data_dir: Path) -> str:
+    """Return the shell command that empties this folder, and no other."""
+    return command_for_folder(data_dir, f"{COMMAND} reset")
 
 
 def read_state(data_dir: Path) -> dict[str, Any]:

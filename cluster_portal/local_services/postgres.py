@@ -13,8 +13,7 @@ from functools import partial
 from pathlib import Path
 from typing import IO
 
-from cluster_portal.base.folders import COMMAND
-from cluster_portal.local_services.folder import LocalServiceError
+from cluster_portal.local_services.folder import LocalServiceError, reset_command
 from cluster_portal.local_services.processes import Child, find_server_binary
 
 # This is the name of both the database and the role that owns it.
@@ -130,7 +129,7 @@ def _check_data_major_version(folder: Path, postgres: str) -> None:
     if made_by != f"PostgreSQL {installed}":
         raise LocalServiceError(
             f"The data in {folder} is of {made_by}, and PostgreSQL {installed} is installed: "
-            f"keep it and set DATA_DIR to another folder, or empty it with “{COMMAND} reset”."
+            f"keep it and set DATA_DIR to another folder, or empty it with “{reset_command(folder.parent)}”."
         )
 
 

@@ -22,8 +22,7 @@ from redis import Redis
 from redis.exceptions import RedisError
 
 from cluster_portal.base.database import connect_as_table_owner
-from cluster_portal.base.folders import COMMAND
-from cluster_portal.local_services.folder import LocalServiceError, log_ins_file
+from cluster_portal.local_services.folder import LocalServiceError, log_ins_file, reset_command
 from cluster_portal.local_services.postgres import RUNTIME_ROLE, database_url
 from cluster_portal.local_services.trial import forget_trial, has_started_before, other_cluster_error
 from cluster_portal.local_services.ways_in import describe_first_log_in, describe_trial
@@ -109,7 +108,7 @@ def refuse_unknown_migrations() -> None:
         )
     raise LocalServiceError(
         f"The data in {settings.DATA_DIR} are of another version of the portal ({reason}): "
-        f"empty them with “{COMMAND} reset”, or keep them and set DATA_DIR to another folder."
+        f"empty them with “{reset_command(settings.DATA_DIR)}”, or keep them and set DATA_DIR to another folder."
     )
 
 
@@ -131,7 +130,7 @@ def seed(cluster: Path | None = None) -> str:
             message = str(refusal)
             is_another_cluster = has_started_before(settings.DATA_DIR) and faults.getvalue().startswith("key: ")
             if is_another_cluster:
-                message += f" For another cluster empty the data first: “{COMMAND} reset”."
+                message += f" For another cluster empty the data first: “{reset_command(settings.DATA_DIR)}”."
             raise LocalServiceError(message) from None
         shutil.copyfile(cluster, saved_file)
     files = []

@@ -40,10 +40,25 @@ def forget_trial(data_dir: Path) -> None:
     update_state(data_dir, is_trial=False)
 
 
+def confirm_deleting_trial(data_dir: Path) -> None:
+    """Ask whether to delete the trial, and raise LocalServiceError unless the user agrees."""
+    print(f"{data_dir} holds the trial of your own cluster. Everything that you entered there will be lost.")
+    try:
+        answer = input("To delete it, type “delete”: ")
+    except (EOFError, KeyboardInterrupt):
+        answer = ""
+    if answer.strip().lower() != "delete":
+        raise LocalServiceError("Nothing was removed.")
+
+
+def new_trial_command(data_dir: Path) -> str:
+    """Return the shell command that starts a new trial in this folder."""
+    return command_for_folder(data_dir, f"{COMMAND} run {NEW_OPTION}")
+
+
 def other_cluster_error(data_dir: Path) -> LocalServiceError:
     """Return the refusal to start a trial in a folder that holds a cluster, with the command to use instead."""
-    other_dir = data_dir.with_name(f"{data_dir.name}-own")
-    command = command_for_folder(other_dir, f"{COMMAND} run {NEW_OPTION}")
+    command = new_trial_command(data_dir.with_name(f"{data_dir.name}-own"))
     return LocalServiceError(
         f"{data_dir} already holds a cluster, so nothing was changed. Start your own in another folder: {command}"
     )

@@ -1,11 +1,13 @@
 """Tests of how a data folder becomes and stays a trial, and of what its start prints."""
 
+import io
 import re
 import socket
 from urllib.parse import urlsplit
 
 import pytest
 
+from cluster_portal.local_services.__main__ import reset
 from cluster_portal.local_services.backing import BackingServices
 from cluster_portal.local_services.environment import build_local_environment
 from cluster_portal.local_services.folder import LocalServiceError, log_ins_file
@@ -65,3 +67,16 @@ def test_a_cluster_without_staff_gets_a_command_that_can_be_typed(settings, tmp_
     command = describe_first_log_in().splitlines()[1]
     assert command.startswith(f"  DATA_DIR='{settings.DATA_DIR}' /")
     assert command.endswith("/manage.py create_coordinator you@example.org")
+
+
+def test_a_reset_asks_before_it_deletes_a_trial(data_dir, monkeypatch, capsys):
+    remember_trial(data_dir)
+    for typed in ("", "\n", "no\n"):
+        monkeypatch.setattr("sys.stdin", io.StringIO(typed))
+        with pytest.raises(LocalServiceError, match="Nothing was removed"):
+            reset(data_dir)
+    assert holds_trial(data_dir)
+    monkeypatch.setattr("sys.stdin", io.StringIO("delete\n"))
+    reset(data_dir)
+    assert list(data_dir.iterdir()) == []
+    assert capsys.readouterr().out.endswith(f": DATA_DIR={data_dir} make run NEW=1\n")

@@ -39,7 +39,7 @@ def test_a_run_on_data_of_another_version_is_refused_and_changes_nothing(data_di
         assert refusal("run", **given).splitlines()[-1] == (
             f"The database is of another version of the portal ({misfit}): {what_to_do}"
         )
-    what_to_do = "empty them with “make reset”, or keep them and set DATA_DIR to another folder."
+    what_to_do = f"empty them with “DATA_DIR={data_dir} make reset”, or keep them and set DATA_DIR to another folder."
     assert refusal("run", **environment(data_dir, PORT=str(free_port()))).splitlines()[-1] == (
         f"The data in {data_dir} are of another version of the portal ({misfit}): {what_to_do}"
     )

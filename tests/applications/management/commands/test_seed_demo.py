@@ -226,7 +226,7 @@ def test_a_run_on_data_with_a_cluster_takes_no_other(settings, tmp_path, capsys)
         seed(SECOND_CLUSTER)
     said = capsys.readouterr()
     assert "This portal has already been set up as “Production Innovation Valley cluster”" in said.out
-    assert "For another cluster empty the data first: “make reset”." in str(refused.value)
+    assert f"For another cluster empty the data first: “DATA_DIR={settings.DATA_DIR} make reset”." in str(refused.value)
     assert not (tmp_path / "cluster.toml").exists()
 
 
