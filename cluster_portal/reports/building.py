@@ -117,7 +117,7 @@ class FigureComparison:
 
         notes = []
         if int(columns[-1]) <= self.began.year:
-            note = _("The portal has kept records since %(day)s. Figures for earlier times may be incomplete.")
+            note = _("The portal has kept full records since %(day)s. Figures for earlier times may be incomplete.")
             notes.append(note % {"day": date_format(self.began)})
         return Chapter(title, [Listing(title, _("Indicator"), columns, rows)], notes)
 

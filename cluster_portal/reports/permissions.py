@@ -3,7 +3,9 @@
 from datetime import date
 
 from django.apps import apps
-from django.db.models import Min
+from django.db.migrations.recorder import MigrationRecorder
+from django.db.models import Min, Subquery
+from django.db.models.functions import Greatest
 from django.http import HttpRequest
 from django.utils import timezone
 
@@ -31,11 +33,15 @@ def cluster_existed_in(year: int) -> bool:
     return formed_on is None or formed_on.year <= year
 
 
-def portal_setup_date() -> date:
-    """Return the day on which the portal was set up. Of earlier times it knows only what was entered afterwards."""
+def first_recorded_day() -> date:
+    """Return the day since which the portal has recorded everything that the report counts.
+
+    That is the day of its set-up, or of its upgrade from version 1.0.0, which had no events or partner searches.
+    """
     history = apps.get_model("identity.IdentityEvent")
-    set_up_at = history.objects.aggregate(first=Min("pgh_created_at"))["first"]
-    return timezone.localdate(set_up_at or timezone.now())
+    upgrade = MigrationRecorder.Migration._default_manager.filter(app="news", name="0004_events").values("applied")[:1]
+    began_at = history.objects.aggregate(first=Min(Greatest("pgh_created_at", Subquery(upgrade))))["first"]
+    return timezone.localdate(began_at or timezone.now())
 
 
 def years_until(last_year: int) -> list[int]:

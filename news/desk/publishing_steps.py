@@ -241,17 +241,26 @@ class PublishStep(PublishingStep[Post], PostsStep):
             if SCHEDULE_BUTTON in self.data:
                 raise ValidationError(gettext("To schedule it, enter both the day and the time."))
             return None
+        self.refuse_past_day(at)
         if NOW_BUTTON in self.data:
             self.refuse_newly_entered_time(at)
             return None
-        if self.may_be_old and timezone.localdate(at) < timezone.localdate():
-            raise ValidationError(
-                gettext("This time has passed. Change or clear it, or choose “Publish with a past date” for old news.")
-            )
         if at <= timezone.now():
             raise ValidationError(gettext("This time has passed. Choose a later one, or press “Publish now”."))
         publishing.refuse_too_late(self.unpublished, at)
         return at
+
+    def refuse_past_day(self, at: datetime) -> None:
+        """Raise ValidationError for a day before today, which may mean old news that nobody should get by email."""
+        if at.date() >= timezone.localdate():
+            return
+        message = gettext("Nothing was published: this day has passed. Change it, or clear it to publish now.")
+        if self.may_be_old:
+            message = gettext(
+                "Nothing was published: this day has passed. Is this old news? Then press “Publish with a past date”."
+                " Otherwise change or clear the time."
+            )
+        raise ValidationError(message)
 
     def refuse_newly_entered_time(self, at: datetime) -> None:
         """Raise ValidationError if the user entered a future time but pressed "Publish now".

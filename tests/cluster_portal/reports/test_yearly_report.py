@@ -6,6 +6,7 @@ from io import BytesIO
 
 import pytest
 from django.contrib.auth.models import AnonymousUser
+from django.db.migrations.recorder import MigrationRecorder
 from django.utils import timezone, translation
 from lxml import html
 from openpyxl import load_workbook
@@ -16,7 +17,7 @@ from cluster_portal.identity.models import Identity
 from cluster_portal.reports.building import yearly_report
 from cluster_portal.reports.models import ReportIntroduction
 from cluster_portal.reports.parts import BarChart, Listing, Prose
-from cluster_portal.reports.permissions import portal_setup_date
+from cluster_portal.reports.permissions import first_recorded_day
 from members.figures.publishing import publish_totals
 from members.models import Fee, MembershipStep, YearlyFigures
 from news.models import CallAnswer, CallPartner, Post, Registration
@@ -29,7 +30,7 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture(autouse=True)
 def year(db, monkeypatch):
     """Move the clock to June of the second year after the portal was set up, and return that year."""
-    year = portal_setup_date().year + 2
+    year = first_recorded_day().year + 2
     monkeypatch.setattr("django.utils.timezone.now", lambda: noon(year, 6))
     with translation.override("en"):
         yield year
@@ -180,7 +181,7 @@ def test_the_charts_say_their_numbers_and_invent_none(year):
 
 
 def test_the_first_report_says_beside_each_figure_since_when_it_is_recorded(client, year, monkeypatch):
-    monkeypatch.setattr("cluster_portal.reports.coverage.portal_setup_date", lambda: date(year, 6, 1))
+    monkeypatch.setattr("cluster_portal.reports.coverage.first_recorded_day", lambda: date(year, 6, 1))
     caveat = f"Fully recorded since 1 June {year}"
     [came] = members(1, since=year - 3)
     factories.member(joined_on=None)
@@ -198,6 +199,16 @@ def test_the_first_report_says_beside_each_figure_since_when_it_is_recorded(clie
     assert " ".join(printed.split()).count(caveat) == page.text.count(caveat) == 10
     book = load_workbook(BytesIO(client.get(f"/admin/reports/year/{year}.xlsx").content))
     assert ("Participants in events", 30, "not on record", caveat) in [row for sheet in book for row in sheet.values]
+
+
+def test_records_are_full_only_since_the_upgrade_that_brought_events_and_a_demo_lacks_none(year):
+    MigrationRecorder.Migration.objects.filter(app="news", name__gte="0004").update(applied=noon(year, 3))
+    event(noon(year, 4))
+    [events] = yearly_report(year, AnonymousUser()).key_figures
+    assert events.caveat == f"Fully recorded since 15 March {year}"
+    factories.person(is_demo=True)
+    [events] = yearly_report(year, AnonymousUser()).key_figures
+    assert events.caveat == ""
 
 
 def test_a_head_count_includes_those_who_are_ticked_and_a_whole_year_has_no_caveat(year):

@@ -38,9 +38,10 @@ def test_old_news_keeps_its_date_and_is_emailed_to_nobody(desk, coordinator, day
     assert (tasks.mail_new_posts(), OutgoingMail.objects.count()) == (0, 0)
 
 
-def test_a_past_day_on_the_publishing_page_publishes_nothing_and_shows_the_way(desk):
+@pytest.mark.parametrize("button", ["_schedule", "_now"])
+def test_a_past_day_on_the_publishing_page_publishes_nothing_and_shows_the_way(desk, button):
     post = draft()
-    page = desk.post(f"/admin/news/post/publish/?post={post.pk}", {"at": "2020-04-01T10:00", "_schedule": "1"})
+    page = desk.post(f"/admin/news/post/publish/?post={post.pk}", {"at": "2020-04-01T10:00", button: "1"})
     assert step_url(post) in page.text
     assert Post.objects.live().count() == 0
 

@@ -75,7 +75,7 @@ def test_a_post_is_published_without_emails(desk, readers):
 def test_a_scheduled_post_appears_by_itself_and_no_time_is_in_the_past(desk, client, readers):
     address = f"{PUBLISH}?post={post().pk}"
     past = desk.post(address, {"at": "2026-01-02T10:00"})
-    assert past.context["step"].errors["at"][0].startswith("Šis laikas jau praėjo.")
+    assert "jau praėjo." in past.context["step"].errors["at"][0]
     assert past.context["step"]["is_mailed"].value() is False  # The form keeps the user's choice.
     tomorrow = timezone.now() + timedelta(days=1)
     desk.post(address, {"at": typed(tomorrow), "is_mailed": "on"})
@@ -261,8 +261,8 @@ def test_enter_presses_schedule_which_needs_a_time(desk):
     assert Post.objects.scheduled().get().published_at == in_days(3)
 
 
-@pytest.mark.parametrize(("days", "is_published"), [(None, True), (-1, True), (3, True), (4, False)])
-def test_publish_now_stops_only_at_a_later_time_that_was_typed(desk, days, is_published):
+@pytest.mark.parametrize(("days", "is_published"), [(None, True), (-1, False), (3, True), (4, False)])
+def test_publish_now_stops_at_a_past_day_or_a_later_time_that_was_typed(desk, days, is_published):
     planned = post(status="published", published_at=in_days(3) + timedelta(seconds=5))
     desk.post(f"{PUBLISH}?post={planned.pk}", {"_now": "", "at": typed(in_days(days)) if days else ""})
     assert Post.objects.published().exists() == is_published
