@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.text.cleaning import clean_email_address
 from cluster_portal.desk.models import Task
 from cluster_portal.desk.navigation import Link
-from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator
+from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator, works_on
 from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.outbox import MailPreview
@@ -165,7 +165,7 @@ class HandOver(ColleagueStep):
         else:
             successor.save()
             EmailAddress.objects.create(user=successor, email=successor.email, primary=True)
-        self.record.predecessors.update(successor=successor)
+        self.record.predecessors.filter(is_staff=False).update(successor=successor)
         self.record.successor = successor
         self.record.save(update_fields=["successor"])
         self.open_tasks().update(assignee=successor)
@@ -199,12 +199,15 @@ class RemoveAccess(ColleagueStep):
         person = self.record
         message = _("%(person)s loses all rights at the desk at once. The account and its history stay.")
         sentences = [message % {"person": name_and_email(person)}]
-        if self.asked_by.successor_id == person.pk:
+        if self.asked_by.successor_id == person.pk and not person.successor_at_desk:
             sentences.append(_("This undoes your handover."))
+        if person.successor_at_desk not in (None, self.asked_by):
+            message = _("This person has handed over to %(person)s, whose access stays.")
+            sentences.append(message % {"person": person.successor})
         if count := self.open_tasks().count():
             sentences.append(_("This person’s open tasks (%(count)s) pass to you.") % {"count": count})
         if count := open_invitations().filter(invited_by=person).count():
-            if person.successor_at_desk:
+            if person.successor and works_on(person.successor, DeskArea.MEMBERS):
                 message = _("The unanswered invitations (%(count)s) stay valid.")
             else:
                 message = _("The unanswered invitations that this person sent from the desk (%(count)s) stop working.")
@@ -219,7 +222,7 @@ class RemoveAccess(ColleagueStep):
         person.is_staff = False
         person.is_superuser = False
         person.save(update_fields=["is_staff", "is_superuser"])
-        person.predecessors.filter(is_staff=True).update(successor=None)
+        person.predecessors.filter(is_staff=True).update(successor=person.successor_at_desk)
         # The invitations of those who have already left rested on this person's rights.
         person.predecessors.update(successor=by)
         self.open_tasks().update(assignee=by)

@@ -6,7 +6,7 @@
 from collections.abc import Callable, Iterable
 from datetime import date
 from itertools import dropwhile
-from operator import attrgetter, itemgetter
+from operator import itemgetter
 from typing import TYPE_CHECKING
 
 from django.db.models import Count, F, Q, QuerySet
@@ -24,7 +24,7 @@ from cluster_portal.reports.parts import BarChart, Chapter, ChapterPart, ChartPo
 from cluster_portal.reports.permissions import years_until
 from cluster_portal.reports.tables import ReportRow, ReportTable, count_with_list_url, list_url
 from members.desk.involvement import took_part_in_year_q
-from members.models import Member, MembershipStep, ReceivedMessage, User
+from members.models import Member, ReceivedMessage, User
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -58,23 +58,11 @@ def _joining_date(member: Member, year: int) -> date:
     return max((day for day in later if Member.objects.on(day).contains(member)), default=first)
 
 
-def _membership_endings(year: int) -> list[MembershipStep]:
-    """Return the steps that ended memberships in the year, in order of date. A member's last one of a day counts."""
-    members = Member.objects.left(date(year, 1, 1), date(year, 12, 31)).only("name")
-    endings = []
-    for member in members.annotate(left_on=F("steps__day")).prefetch_related("steps"):
-        that_day = [step for step in member.steps.all() if step.kind == "end" and step.day == member.left_on]
-        endings.append(that_day[0])
-    return sorted(endings, key=attrgetter("day"))
-
-
 def _departed_member_rows(year: int) -> list[ReportRow]:
-    """Return a row for each membership that ended in the year, with its day and, if that is known, how it ended."""
-    rows = []
-    for step in _membership_endings(year):
-        url = reverse("admin:members_member_overview", args=[step.member_id])
-        rows.append(ReportRow(step.member.name, [short_date(step.day), step.get_ending_display() or None], url))
-    return rows
+    """Return the year's ended memberships by date. The report is passed around, so it never tells of an exclusion."""
+    members = Member.objects.left(date(year, 1, 1), date(year, 12, 31)).only("name")
+    members = members.annotate(left_on=F("steps__day"))
+    return _member_rows((member, member.left_on) for member in members)
 
 
 def _member_rows(members_and_dates: Iterable[tuple[Member, date]]) -> list[ReportRow]:
@@ -129,9 +117,10 @@ def chapter(year: int, reader: Account) -> Chapter | None:
         if undated := Member.objects.on(_year_end_or_today(year)).filter(joined_on=None).values("pk").count():
             note = _("Members whose joining date is unknown (%(count)s) count from the day they were entered.")
             notes.append(note % {"count": undated})
-    named = {_("Joined the cluster"): [row.label for row in joined_member_rows(year)]}
-    for step in _membership_endings(year):
-        named.setdefault(step.label, []).append(step.member.name)
+    named = {
+        _("Joined the cluster"): [row.label for row in joined_member_rows(year)],
+        _("Memberships ended"): [row.label for row in _departed_member_rows(year)],
+    }
     if count <= ALL_NAMED_UP_TO:
         named[_("All members")] = [member.name for member in Member.objects.on(_year_end_or_today(year))]
     for title, names in named.items():
@@ -258,7 +247,7 @@ YEAR = [
     ReportTable(
         name="left",
         title=gettext_lazy("Memberships ended"),
-        columns=[gettext_lazy("Day"), gettext_lazy("How it ended")],
+        columns=[gettext_lazy("Day")],
         rows=_departed_member_rows,
         subject=gettext_lazy("Member"),
     ),

@@ -24,7 +24,7 @@ from cluster_portal.mail.outbox import (
 )
 from members.emails import contact_as_recipient, email_contact_invitation
 from members.models import Member, MemberInvitation, MemberRole, Representative, User
-from members.people.invitations import make_invitation_token
+from members.people.invitations import make_invitation_token, passes_to_successor_q
 from members.people.represented import removed_or_closed_account_q
 
 # Each email is rendered while tables are locked, so one press sends at most this many invitations.
@@ -79,7 +79,7 @@ def open_invitations() -> QuerySet[MemberInvitation]:
     return MemberInvitation.objects.filter(
         Q(invited_at__gt=now - MemberInvitation.VALID)
         | Q(invited_at__gt=now - MemberInvitation.VALID_FOR_CONTACT, is_to_contact=True),
-        Q(invited_by__in=staff) | Q(invited_by__successor__in=staff),
+        Q(invited_by__in=staff) | Q(passes_to_successor_q(), invited_by__successor__in=staff),
         accepted_at=None,
         revoked_at=None,
     )

@@ -11,7 +11,7 @@ from django.apps import apps
 from django.core import signing
 from django.core.exceptions import PermissionDenied, ValidationError
 from django.db import transaction
-from django.db.models import Q
+from django.db.models import Exists, OuterRef, Q
 from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
@@ -191,9 +191,25 @@ def describe_why_invalid(invitation: Invitation) -> str:
 def _person_responsible_for(invitation: Invitation) -> User:
     """Return the inviter or, after a handover, the successor who could send this invitation from the desk."""
     successor = invitation.invited_by.successor
-    if successor and works_on(successor, invitation.AREA) and not invitation.hosts().exists():
+    if not successor or not works_on(successor, invitation.AREA) or invitation.hosts().exists():
+        return invitation.invited_by
+    passed_on = MemberInvitation.objects.filter(passes_to_successor_q())
+    if not isinstance(invitation, MemberInvitation) or passed_on.contains(invitation):
         return successor
     return invitation.invited_by
+
+
+def passes_to_successor_q() -> Q:
+    """Return a query condition: the sender's own role in the member has not changed since the invitation.
+
+    What a former coordinator sent as a main representative must lapse with that role, whoever has the desk.
+    """
+    changes = apps.get_model("members.RepresentativeEvent").objects.filter(
+        Q(member=OuterRef("organisation")) | Q(member__merged_into=OuterRef("organisation")),
+        user=OuterRef("invited_by"),
+        pgh_created_at__gt=OuterRef("invited_at"),
+    )
+    return ~Q(Exists(changes))
 
 
 def is_addressed_to(invitation: Invitation, person: User) -> bool:

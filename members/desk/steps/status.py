@@ -136,8 +136,7 @@ class EndOfMembership(AsksAboutFeesOnLeaving, StatusStep):
         required=False,
         widget=forms.RadioSelect,
         help_text=gettext_lazy(
-            "An exclusion is named in the email to the member and in the yearly report, but on no public page. If you"
-            " choose neither, they say only that the membership ended."
+            "Only the desk and the member itself see this. The yearly report says only that the membership ended."
         ),
         error_messages={"invalid_choice": gettext_lazy("Choose how the membership ends.")},
     )

@@ -37,14 +37,12 @@ def test_the_board_reads_who_joined_who_left_and_the_figures_that_are_not_zero()
     last = timezone.localdate().year - 1
     factories.member("Alfa", joined_on=date(last - 1, 5, 1))
     gone = factories.member("Beta", joined_on=date(last, 1, 10), status="former", kind="institution")
-    MembershipStep.objects.create(
-        member=gone, kind="end", ending="left", day=date(last, 3, 31), joined_on=gone.joined_on
-    )
+    MembershipStep.objects.create(member=gone, kind="end", day=date(last, 3, 31), joined_on=gone.joined_on)
     back = factories.member("Gama", joined_on=date(last, 12, 1))
     MembershipStep.objects.create(member=back, kind="end", day=date(last, 2, 5), joined_on=date(last - 3, 1, 1))
     assert numbers(YEAR, last) == {
         "joined": {"Beta": [f"{last}-01-10"], "Gama": [f"{last}-12-01"]},
-        "left": {"Beta": [f"{last}-03-31", "Išstojo iš klasterio"], "Gama": [f"{last}-02-05", None]},
+        "left": {"Beta": [f"{last}-03-31"], "Gama": [f"{last}-02-05"]},
     }
     assert counted(last) == {"Priimta narių": [2], "Pasibaigusios narystės": [2], "Nariai": [2]}
 
@@ -67,7 +65,7 @@ def test_what_was_undone_or_came_later_changes_no_figure_of_a_year():
         False,
     )
     found = numbers(YEAR, last)
-    assert ("joined" in found, found["left"]) == (False, {"Beta": [f"{last}-12-31", None]})
+    assert ("joined" in found, found["left"]) == (False, {"Beta": [f"{last}-12-31"]})
     assert counted(last) == {"Nariai": [1], "Pasibaigusios narystės": [1]}
 
 

@@ -1,16 +1,19 @@
 """Tests of handing the desk over, of undoing that, and of removing a predecessor."""
 
+from datetime import timedelta
+
 import pytest
 from django.test import Client
 from django.urls import reverse
-from django.utils.timezone import localdate
+from django.utils.timezone import localdate, now
 
 from cluster_portal.desk.models import Task
 from cluster_portal.desk.permissions import is_lead_coordinator
 from cluster_portal.mail.models import OutgoingMail
-from members.models import MemberInvitation, User
+from members.models import MemberInvitation, Representative, User
 from members.people.contact_persons import open_invitations
 from members.people.invitations import describe_why_invalid, resend_invitation, save_and_send_invitation
+from members.privacy.erasure import anonymise
 from tests.support import factories
 from tests.support.markup import markup
 
@@ -122,3 +125,39 @@ def test_a_predecessor_who_is_invited_back_has_no_successor(superuser):
     browser(ona).post("/admin/colleagues/", {"email": superuser.email, "areas": ["news"]})
     superuser.refresh_from_db()
     assert (superuser.is_staff, superuser.is_superuser, superuser.successor) == (True, False, None)
+
+
+def test_undoing_a_second_handover_keeps_the_first(superuser, work):
+    ona = hand_over(superuser)
+    remove(ona, hand_over(ona, "klaida@example.org"))
+    remove(ona, superuser)
+    assert describe_why_invalid(open_invitations().get()) == ""
+
+
+def test_removing_a_successor_who_has_handed_over_says_who_keeps_the_desk(superuser):
+    ona = hand_over(superuser)
+    rasa = hand_over(ona, "rasa@example.org")
+    assert rasa.email in markup(browser(superuser).get(reverse("admin:colleague-remove", args=[ona.pk])))
+    remove(superuser, ona)
+    superuser.refresh_from_db()
+    assert superuser.successor == rasa
+
+
+def test_what_a_predecessor_sent_as_a_main_representative_lapses_with_that_role(superuser, work):
+    remove(hand_over(superuser), superuser)
+    MemberInvitation.objects.update(invited_at=now() - timedelta(days=1))
+    invitation = MemberInvitation.objects.get()
+    Representative.objects.create(member=invitation.organisation, user=superuser, role="owner").delete()
+    assert describe_why_invalid(invitation) != ""
+    assert not open_invitations().exists()
+
+
+def test_a_successors_closed_account_does_not_block_another_handover(superuser):
+    User.objects.filter(pk=hand_over(superuser).pk).update(is_active=False)
+    assert hand_over(superuser, "rasa@example.org").predecessors.get() == superuser
+
+
+def test_the_invitations_of_an_erased_predecessor_stay_valid(superuser, work):
+    remove(hand_over(superuser), superuser)
+    anonymise(superuser)
+    assert describe_why_invalid(open_invitations().get()) == ""

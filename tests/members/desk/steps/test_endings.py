@@ -46,11 +46,11 @@ def reported(reader) -> list[str]:
         ({}, "Narystė pasibaigė", "Narystė pasibaigė: „Alfa“"),
     ],
 )
-def test_the_overview_the_report_and_the_contacts_email_say_how_it_ended(take, coordinator, typed, label, subject):
+def test_the_overview_and_the_email_say_how_it_ended_but_not_the_report(take, coordinator, typed, label, subject):
     header, timeline = markup(take(**typed)).split('id="timeline"')
     assert f"{label} (2024" in header
     assert f"{label} (2024-05-14): Nutarta" in timeline
-    assert reported(coordinator) == [f"{label} (1)"]
+    assert reported(coordinator) == ["Pasibaigusios narystės (1)"]
     assert list(OutgoingMail.objects.values_list("to", "subject")) == [("ona@example.org", subject)]
 
 
@@ -59,7 +59,7 @@ def test_a_wrong_exclusion_is_undone_and_corrected(take, coordinator):
     assert "Pašalinta iš klasterio – atšaukta" in markup(take("readmit"))
     assert OutgoingMail.objects.filter(subject__startswith="Vėl").get().to == "ona@example.org"
     assert take(ending="left").context["ending"].title == "Išstojo iš klasterio"
-    assert reported(coordinator) == ["Išstojo iš klasterio (1)"]
+    assert reported(coordinator) == ["Pasibaigusios narystės (1)"]
 
 
 def test_an_undone_readmission_leaves_the_exclusion_in_force(take):
