@@ -75,7 +75,7 @@ def take_first_day_pictures(link: str) -> None:
             page.select_option("[name=language]", language)
             Hand(page).press("button", "Save my details")
             page.goto("/admin/")
-            save(page, f"static/guide/{language}/first_day.webp", height=830)
+            save(page, f"static/guide/{language}/first_day.webp", height=900)
 
 
 def new_page(browser: Browser, url: str, width: int) -> Page:

@@ -84,4 +84,4 @@ def scenes(page: Page, language: str) -> Iterator[tuple[str, int]]:
     yield "report", 790
 
     coordinator.follow("Settings", "Colleagues", "Hand over")
-    yield "handover", 720
+    yield "handover", 750
