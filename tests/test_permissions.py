@@ -328,7 +328,8 @@ def answers(client, paths: dict[str, str]) -> dict[str, Answer]:
     found = {}
     for name, path in paths.items():
         response = client.get(path)
-        if ":" in path:  # An emailed link redirects to a page whose URL does not contain the token.
+        # A link with a secret redirects to a page whose URL does not contain it.
+        if ":" in path or name == "set-up-link":
             response = client.get(response.url)
         if response.streaming:
             list(response.streaming_content)  # Reading to the end closes the file.

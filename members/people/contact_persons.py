@@ -27,8 +27,8 @@ from members.models import Member, MemberInvitation, MemberRole, Representative,
 from members.people.invitations import make_invitation_token, passes_to_successor_q
 from members.people.represented import removed_or_closed_account_q
 
-# Each email is rendered while tables are locked, so one press sends at most this many invitations.
-INVITATIONS_PER_REQUEST = 100
+# Each email is rendered while tables are locked, so one press sends no more than the largest cluster needs.
+INVITATIONS_PER_REQUEST = 300
 
 
 class Obstacle(TextChoices):
