@@ -248,6 +248,7 @@ def upload_context(upload: Upload) -> dict[str, Any]:
     columns = list(zip(upload.titles, upload.columns, strict=True))
     private_columns = _private_columns(upload)
     errors = upload.outcome.get("errors", [])
+    without_address = Member.objects.public().filter(pk__in=upload.outcome.get("without_address", []), contact_email="")
     tags_without_english = 0
     if upload.state == Upload.State.IMPORTED:
         tags_without_english = Tag.objects.filter(name_en="").count()
@@ -263,6 +264,7 @@ def upload_context(upload: Upload) -> dict[str, Any]:
         "can_leave_out": upload.state == Upload.State.CHECKED and upload.outcome.get("can_leave_out", False),
         "left_out_values": upload.outcome.get("left_out_values", []),
         "has_contacts_to_invite": has_contacts_to_invite(),
+        "uninvitable": without_address.lacking("owner").only("name"),
         "nameless": tags_without_english,
     }
 
@@ -293,6 +295,8 @@ def dry_run_and_store_outcome(upload: Upload) -> Importer:
         )
     upload.outcome = {
         "errors": [[line, _title_of(upload, column), reason, name] for line, column, reason, name in importer.errors],
+        # The names are stored apart from the errors, which go when a person whom they quote is erased.
+        "refused": list({line: name for line, _column, _reason, name in importer.errors}.items()),
         "changes": changes,
         "left_out": importer.left_out,
         "alike": len(duplicates),
@@ -328,6 +332,8 @@ def import_upload(upload: Upload) -> bool:
         return False
     with alerting_on_self_granted_access(upload.person):
         upload.outcome["consequences"] = importer.save_members()
+    if "contact_email" in upload.columns:
+        upload.outcome["without_address"] = [one.pk for one in importer.listed_members if not one.contact_email]
     if importer.leave_out_unreadable:
         note_left_out_values(importer.unreadable, upload.person)
         # Only now do the new members have the primary keys for the list's links.

@@ -17,9 +17,9 @@ from cluster_portal.country.lt.search import normalised_name_words
 from members.bulk_creation import BATCH_SIZE, NewMember, bulk_create_members
 from members.fees.mail.access import redirect_unsent_emails
 from members.import_export.billing_emails import BILLING_EMAIL, load_billing_emails, save_billing_emails
-from members.import_export.matching import MemberIndex, bare_name
+from members.import_export.matching import Lookalikes, MemberIndex, all_names, bare_name
 from members.import_export.rows import CellParser, Line, find_suspended_lines, split_member_rows
-from members.import_export.unreadable import IDENTIFYING_COLUMNS, UnreadableValue, hold_back_partial_contact
+from members.import_export.unreadable import UnreadableValue, hold_back_partial_contact
 from members.models import Area, Member
 from members.organisation.forms import validate_joining_date
 from members.people.access import clean_up_replaced_contact, recall_emails_to_old_public_address
@@ -103,6 +103,8 @@ class Importer:
         parsed_rows = [self.parse_row(line, cells) for line, cells in member_rows]
         self.contested_pks = self.index.find_contested(row.name_and_code for row in parsed_rows)
         self.listed_pks = {member.pk for row in parsed_rows for member in self.index.find(*row.name_and_code)}
+        names = {row.line: [row.values.get("name", ""), row.values.get("legal_name", "")] for row in parsed_rows}
+        self.lookalikes = Lookalikes(self.members, self.listed_pks, names)
         for row in parsed_rows:
             skipped = [column for column in row.cells if (row.line, column) in failed]
             self.skipped_cells += [(row.line, column) for column in skipped]
@@ -129,10 +131,15 @@ class Importer:
         return [member for member in self.members if id(member) in self.lines and member.status != Member.Status.ACTIVE]
 
     @property
+    def listed_members(self) -> list[Member]:
+        """Return the new and existing members that the file's valid rows are about."""
+        return [member for member in (*self.members, *self.added_members) if id(member) in self.lines]
+
+    @property
     def members_to_suspend(self) -> list[Member]:
         """Return the members that the file calls suspended, but that are active after the import."""
-        active = [member for member in (*self.members, *self.added_members) if member.status == Member.Status.ACTIVE]
-        return [member for member in active if self.lines.get(id(member)) in self.suspended_lines]
+        active = [member for member in self.listed_members if member.status == Member.Status.ACTIVE]
+        return [member for member in active if self.lines[id(member)] in self.suspended_lines]
 
     @property
     def missing_founders(self) -> list[Member]:
@@ -168,7 +175,7 @@ class Importer:
         billing_email = values.pop(BILLING_EMAIL, None)
         matches = self.index.find(*row.name_and_code)
         errors = self.matching_errors(row, matches) | row.errors
-        if not IDENTIFYING_COLUMNS.isdisjoint(errors):
+        if "name" in errors or "company_code" in errors:
             # Validate the other cells too, so that the user sees all of the row's errors at once.
             return errors | field_errors(Member(**values), values)
 
@@ -240,7 +247,9 @@ class Importer:
             errors = joining_date_errors(member, old_values) | errors
         if "legal_name" in errors and "legal_name" not in row.cells:
             errors.setdefault("name", errors.pop("legal_name"))
-        if errors and IDENTIFYING_COLUMNS.isdisjoint(errors):
+        if "company_code" in errors and (reason := self.why_code_is_needed(row, member)):
+            errors["company_code"] += f" {reason}"
+        elif errors and "name" not in errors:
             reasons = errors | hold_back_partial_contact(member, old_values, errors)
             for column, cell in row.cells.items():
                 if column in reasons:
@@ -251,6 +260,15 @@ class Importer:
         if errors:
             set_fields(member, old_values)
         return errors
+
+    def why_code_is_needed(self, row: ParsedRow, member: Member) -> str:
+        """Return why the row could change the wrong member or add one twice without its code, or "" if it cannot."""
+        other = self.lookalikes.find(row.line, row.values["company_code"], member)
+        if other is None:
+            return ""
+        if isinstance(other, Member):
+            return _("The code cannot be left out, as the row may be about this member: %(name)s.") % {"name": other}
+        return _("The code cannot be left out, as line %(line)s has a similar name.") % {"line": other}
 
     def refuse_taken_names(self) -> None:
         """Reject the rows that rename a member to a name that another member will have after the import.
@@ -355,11 +373,6 @@ class Importer:
         for effect in effects:
             if not effect.is_new:
                 redirect_unsent_emails(effect.member)
-
-
-def all_names(member: Member) -> list[str]:
-    """Return the member's name, legal name and former names."""
-    return [member.name, member.legal_name, *member.former_names.splitlines()]
 
 
 def set_fields(member: Member, values: dict[str, Any]) -> None:

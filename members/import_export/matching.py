@@ -4,6 +4,8 @@ from collections import defaultdict
 from collections.abc import Iterable
 
 from cluster_portal.country.lt.names import split_legal_form, with_lithuanian_quotes
+from cluster_portal.country.lt.search import normalised_name_words
+from members.import_export.rows import Line
 from members.models import Member
 
 
@@ -63,6 +65,46 @@ class MemberIndex:
                     codes[member.pk].add(code)
                     forms[member.pk].add(_legal_form(name))
         return {pk for pk in codes if len(codes[pk] - {""}) > 1 or len(forms[pk] - {""}) > 1}
+
+
+class Lookalikes:
+    """The members and rows that a row could be confused with if its unreadable company code were left out."""
+
+    def __init__(self, members: list[Member], listed_pks: set[int], names_by_line: dict[Line, list[str]]) -> None:
+        """Index the file's names and the stored members, before any row has changed them."""
+        self.names_by_line = names_by_line
+        named: list[tuple[Member | Line, list[str]]] = [(member, all_names(member)) for member in members]
+        named += names_by_line.items()
+        self.bare_names = {name: bare_name(name) for _owner, names in named for name in names if name}
+        self.words = normalised_name_words(set(self.bare_names.values()))
+        self.by_words: dict[frozenset[str], set[Member | Line]] = defaultdict(set)
+        for owner, names in named:
+            for words in self._words_of(names):
+                self.by_words[words].add(owner)
+        # A member that no row matches may be in the file under a new name.
+        unlisted = [member for member in members if member.pk not in listed_pks]
+        self.by_code_end = {end: member for member in unlisted for end in _code_ends(member.company_code)}
+
+    def find(self, line: Line, code: str, matched: Member) -> Member | Line | None:
+        """Return another row's line or a member other than `matched` that resembles the row, if there is one."""
+        for words in self._words_of(self.names_by_line[line]):
+            if others := [owner for owner in self.by_words[words] if owner not in (line, matched)]:
+                return min(others, key=str)
+        return next((self.by_code_end[end] for end in _code_ends(code) if end in self.by_code_end), None)
+
+    def _words_of(self, names: list[str]) -> list[frozenset[str]]:
+        return [self.words[self.bare_names[name]] for name in names if name]
+
+
+def _code_ends(code: str) -> list[str]:
+    """Return the first and the last four digits. One slip in a code of nine digits cannot spoil both."""
+    digits = "".join(filter(str.isdigit, code))
+    return [f"{digits[:4]}…", f"…{digits[-4:]}"] if digits else []
+
+
+def all_names(member: Member) -> list[str]:
+    """Return the member's name, legal name and former names."""
+    return [member.name, member.legal_name, *member.former_names.splitlines()]
 
 
 def bare_name(name: str) -> str:

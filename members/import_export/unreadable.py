@@ -15,9 +15,6 @@ from members.import_export.billing_emails import field_of_column
 from members.import_export.rows import Line
 from members.models import Member, User
 
-# These are never left out. Without them, a row could change the wrong member or add one for the second time.
-IDENTIFYING_COLUMNS = frozenset(("name", "company_code"))
-
 
 @dataclass(frozen=True)
 class UnreadableValue:

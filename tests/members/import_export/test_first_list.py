@@ -172,6 +172,7 @@ def test_an_erased_person_leaves_the_list_and_others_stay(desk, has_account):
         "UAB Alfa;;Ona@a.lt, b@a.lt;860000002, 860000003\n"
         "UAB Beta;;ona@a.lt;860000002, 860000003\n"
         "UAB Gama;1;ona@a.lt, b@a.lt;\n"
+        "MB Gama;;;\n"
         "UAB Delta;;ilona@a.lt, ona@a.lt.example.org;\n"
     )
     press(desk, leave_out(desk, choose(desk, content)))
@@ -184,7 +185,36 @@ def test_an_erased_person_leaves_the_list_and_others_stay(desk, has_account):
     assert ("b@a.lt" in str(Upload.objects.get().outcome), page.context["faulty_rows"]) == (False, 1)
 
 
-def test_a_company_code_is_never_left_out(desk):
+def test_a_firm_that_was_not_imported_is_named_first_even_after_an_erasure(desk):
+    preview = choose(desk, "name;contact_email\nUAB Alfa;ona@a.lt, b@a.lt\nUAB Beta;\n")
+    press(desk, preview)
+    call_command("forget", "ona@a.lt")
+    for page in (preview, desk.get(PAGE)):
+        assert page.text.index("UAB Alfa") < page.text.index("1 naujas narys")
+
+
+def test_the_result_links_to_a_missing_address_until_it_is_entered(desk):
+    page = press(desk, leave_out(desk, choose(desk, "name;contact_email\nUAB Alfa;a@a.lt, b@a.lt\n")))
+    assert f"/{Member.objects.get().pk}/change/#id_contact_email" in page.text
+    Member.objects.update(contact_email="a@a.lt")
+    assert "#id_contact_email" not in desk.get(PAGE).text
+
+
+def test_an_unreadable_code_is_left_out_and_a_corrected_file_adds_nobody_twice(desk):
+    factories.member("Alfa", is_founder=True)
+    for code, stored in (("30184", ""), (CODE, CODE)):
+        press(desk, leave_out(desk, choose(desk, f"name;company_code\nUAB Alfa;121215435\nUAB Beta;{code}\n")))
+        assert dict(Member.objects.values_list("name", "company_code")) == {"Alfa": "", "Beta": stored}
+
+
+@pytest.mark.parametrize("step", [1, -1])
+def test_a_code_is_not_left_out_beside_a_row_with_a_similar_name(desk, step):
+    rows = ["UAB Ziedas;12", f"UAB Žiedas;{CODE}"][::step]
+    press(desk, leave_out(desk, choose(desk, "\n".join(["name;company_code", *rows]))))
+    assert Member.objects.get().company_code == CODE
+
+
+def test_a_code_is_not_left_out_if_a_member_has_a_similar_name_or_code(desk):
     factories.member("Alfa", company_code=CODE)
     content = "name;company_code;founded\nUAB Alfa;121215435;1999\nUAB Nauja Alfa;301844045;x\nUAB Beta;;x\n"
     page = press(desk, leave_out(desk, choose(desk, content)))
