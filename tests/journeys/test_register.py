@@ -35,7 +35,7 @@ def test_a_register_is_imported_from_the_start_page(person):
     page.get_by_role("link", name="Importuoti narius").click()
     look("choose")
     choose("Žąsis;1;\r\n", is_first=True)
-    expect(page.get_by_text("1 eilutė neimportuojama")).to_be_visible()
+    expect(page.get_by_text("1 eilutė kol kas neimportuojama")).to_be_visible()
     look("faults")
     choose("".join(f"UAB „Žąsis {number}“;{factories.company_code(number)};x\r\n" for number in range(20)))
     expect(page.get_by_text("20 naujų narių")).to_be_visible()

@@ -162,7 +162,7 @@ def test_rows_with_faults_stay_out_and_are_named_by_row_and_column_until_they_ar
         [6, "Įkūrimo metai", "Įrašykite metus nuo 1000 iki šių metų.", "Paskutinis"],
     ]
     assert page.context["upload"].outcome["errors"] == faults
-    assert "1 eilutė dar neimportuojama" in text(page)
+    assert "1 eilutė kol kas neimportuojama" in text(page)
     imported = press(desk, page)
     assert Member.objects.count() == 4
     # The invalid row is still shown, so that it can be corrected.
@@ -174,7 +174,7 @@ def test_rows_with_faults_stay_out_and_are_named_by_row_and_column_until_they_ar
 
 def test_a_file_with_nothing_but_faults_imports_nothing(desk):
     page = choose(desk, "name;company_code;contact_email\nAlfa;301844045;ona@\n")
-    assert "1 eilutė dar neimportuojama" in text(page)
+    assert "1 eilutė kol kas neimportuojama" in text(page)
     assert "„ona@“ nėra el. pašto adresas" in text(page)
     press(desk, page)
     assert Member.objects.count() == 0
