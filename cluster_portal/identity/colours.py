@@ -92,9 +92,22 @@ def lowest_contrasts(primary: str, signal: str) -> tuple[float, float]:
     `primary` is the colour of links and buttons, and `signal` marks what needs action. Only these two need validation,
     because the derived colours are adjusted until they are readable.
     """
+    return _lowest_primary_contrast(primary), contrast(TEXT_COLOUR, signal)
+
+
+def darken_until_readable(primary: str) -> str:
+    """Return the colour itself if it may be the primary colour, and otherwise its nearest darker shade that may."""
+    candidate = primary
+    lightness = lightness_of(primary)
+    while _lowest_primary_contrast(candidate) < MIN_CONTRAST:
+        lightness += DARKER
+        candidate = shade(primary, lightness=lightness)
+    return candidate
+
+
+def _lowest_primary_contrast(primary: str) -> float:
     backgrounds = (WHITE, GREY_PANEL, _light_primary_tint(primary))
-    primary_contrast = min(contrast(primary, background) for background in backgrounds)
-    return primary_contrast, contrast(TEXT_COLOUR, signal)
+    return min(contrast(primary, background) for background in backgrounds)
 
 
 @lru_cache(maxsize=32)

@@ -155,8 +155,9 @@ class IdentityAdmin(DeskAdmin):
             context["back_link"] = Link(_("First steps"), reverse("admin:index"))
         return super().render_change_form(request, context, *args, **kwargs)
 
-    def response_post_save_change(self, request: HttpRequest, obj: Identity) -> HttpResponseRedirect:
+    def response_change(self, request: HttpRequest, obj: Identity) -> HttpResponseRedirect:
         """Redirect back to the same settings page after saving, or to “First steps” if the page is one of them."""
+        messages.success(request, gettext("Saved."))
         if self.requested_settings_page(request) == FIRST_STEP:
             return redirect("admin:index")
         return redirect(request.get_full_path())

@@ -11,10 +11,12 @@ from django.utils.text import slugify
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.forms.editing import copy_data_with_value
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.slugs import numbered_slug_candidates
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.text.shortening import shorten
+from cluster_portal.identity import colours
 from cluster_portal.identity.cluster_file import Fault, File, FileRefused, load
 from cluster_portal.identity.forms import COLOUR_INPUT
 from cluster_portal.identity.models import PLAIN_PRIMARY
@@ -115,6 +117,22 @@ class SetUpForm(Prompts, forms.Form):
         if len({lt.casefold() for lt, _en in pairs}) < len(pairs):
             raise ValidationError(gettext("An interest is named twice."))
         return dict(pairs)
+
+    def clean_primary_colour(self) -> str:
+        """Refuse a colour that is too light for text, and put its nearest readable shade into the field."""
+        colour: str = self.cleaned_data["primary_colour"].lower()
+        if not colours.HEX.fullmatch(colour):
+            # The identity's own validation explains the format.
+            return colour
+        darker = colours.darken_until_readable(colour)
+        if darker != colour:
+            self.data = copy_data_with_value(self.data, "primary_colour", darker)
+            message = gettext(
+                "Text in %(colour)s is hard to read, so the field now has the nearest darker shade. Keep it, or choose"
+                " another."
+            )
+            raise ValidationError(message % {"colour": colour})
+        return colour
 
     def clean_vocabulary(self) -> bool:
         """Return the choice. The page always sends one, and a program that sends none gets the vocabulary."""

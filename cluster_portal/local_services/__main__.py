@@ -7,7 +7,7 @@ from argparse import ArgumentParser
 from pathlib import Path
 
 from cluster_portal.base.encoding import use_utf8
-from cluster_portal.local_services.environment import read_dotenv
+from cluster_portal.local_services.environment import DEFAULT_PORT, read_dotenv
 from cluster_portal.local_services.folder import LocalServiceError, default_data_dir, lock
 from cluster_portal.local_services.portal import check_data_dir_and_port, run
 from cluster_portal.local_services.postgres import socket_dir
@@ -18,7 +18,7 @@ def reset(data_dir: Path) -> None:
     """Delete the local portal's database, uploads and everything else in `data_dir`, except for the backups.
 
     Raise LocalServiceError if the data is in use, or if the folder does not look like the portal's data folder. A
-    trial is deleted only if the user confirms it.
+    user at a terminal is asked before a trial is deleted. A script is not, because it expects no question.
     """
     if not data_dir.exists():
         print(f"There is no local data in {data_dir}.")
@@ -28,7 +28,7 @@ def reset(data_dir: Path) -> None:
         raise LocalServiceError(f"{data_dir} does not hold the portal's local data: nothing was removed.")
     is_trial = holds_trial(data_dir)
     with lock(data_dir):
-        if is_trial:
+        if is_trial and sys.stdin.isatty():
             confirm_deleting_trial(data_dir)
         shutil.rmtree(socket_dir(data_dir), ignore_errors=True)
         for entry in set(data_dir.iterdir()) - {backups}:
@@ -70,7 +70,7 @@ def main(arguments: list[str]) -> None:
             raise LocalServiceError(f"There is no file {cluster}.")
         cluster = cluster.absolute()
     read_dotenv()
-    port = os.environ.get("PORT") or "8000"
+    port = os.environ.get("PORT") or DEFAULT_PORT
     data_dir = default_data_dir()
     if not port.isdecimal() or not 0 < int(port) < 65536:
         raise LocalServiceError(f"PORT must be a number from 1 to 65535, not “{port}”.")

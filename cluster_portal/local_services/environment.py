@@ -18,6 +18,7 @@ from cluster_portal.local_services.postgres import RUNTIME_ROLE, database_url
 from cluster_portal.local_services.processes import find_server_binary
 from cluster_portal.local_services.trial import holds_trial
 
+DEFAULT_PORT = "8000"
 SERVICES = {"DATABASE_URL": "database", "REDIS_URL": "broker"}
 
 

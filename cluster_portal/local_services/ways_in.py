@@ -1,6 +1,7 @@
 """What a local portal without demo accounts prints about logging in."""
 
 import io
+import os
 import shlex
 import sys
 
@@ -10,6 +11,7 @@ from django.contrib.auth import get_user_model
 from django.core.management import call_command
 
 from cluster_portal.base.folders import COMMAND, IS_INSTALLED, ROOT
+from cluster_portal.local_services.environment import DEFAULT_PORT
 from cluster_portal.local_services.folder import command_for_folder
 
 
@@ -18,6 +20,10 @@ def describe_trial() -> str:
     output = io.StringIO()
     call_command("trial_links", stdout=output)
     restart = command_for_folder(settings.DATA_DIR, f"{COMMAND} run")
+    # The links in the emails that the trial has written need the same port.
+    port = os.environ.get("PORT")
+    if port and port != DEFAULT_PORT:
+        restart = f"PORT={port} {restart}"
     return f"{output.getvalue()}{describe_first_log_in()}Next time, start it with: {restart}\n"
 
 

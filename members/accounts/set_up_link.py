@@ -6,6 +6,7 @@ an administrator. A server needs none, because its installer knows the coordinat
 
 import secrets
 
+import pghistory
 from django import forms
 from django.conf import settings
 from django.contrib import messages
@@ -49,7 +50,20 @@ class TrialSetUpForm(SetUpForm):
     )
     field_order = ["first_name", "last_name", "email"]
 
-    def create_administrator(self) -> User:
+    @transaction.atomic
+    def create_administrator_and_cluster(self) -> User | None:
+        """Create both and return the administrator. On any fault, show it, save nothing and return None."""
+        if not self.is_valid():
+            return None
+        # The account comes first, so that the history names her as the author of the cluster's first records.
+        person = self._create_administrator()
+        with pghistory.context(user=person.pk):
+            if self.create_cluster():
+                return person
+        transaction.set_rollback(True)
+        return None
+
+    def _create_administrator(self) -> User:
         """Create the account of the person who filled in the form, in the language of the page."""
         address = clean_email_address(self.cleaned_data["email"]).lower()
         person = grant_desk_access(address, as_administrator=True)
@@ -98,9 +112,10 @@ def set_up_link_view(request: HttpRequest, token: str) -> HttpResponse:
             " copy your answers there."
         )
         form.add_error(None, message)
-    if not form.create_cluster():
+    person = form.create_administrator_and_cluster()
+    if person is None:
         return render_set_up_page(request, form)
-    response = log_in_by_link(request, form.create_administrator())
+    response = log_in_by_link(request, person)
     cache.delete(LATEST)
     messages.success(request, PORTAL_IS_OPEN)
     return response

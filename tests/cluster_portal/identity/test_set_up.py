@@ -84,8 +84,6 @@ def test_the_superuser_is_led_to_the_page_and_what_it_says_opens_the_portal(desk
         ({"areas": "Pjovimas | "}, "turi būti du pavadinimai"),
         ({"areas": "Pjovimas | Sawing\npjovimas | Cutting"}, "Interesų sritis įrašyta du kartus."),
         ({"primary_colour": "green"}, "Spalva rašoma ženklu #"),
-        ({"primary_colour": "#ffff00"}, "jos kontrastas yra tik 1,0:1; turi būti bent 4,5:1"),
-        ({"primary_colour": "#3c7278"}, "jos kontrastas yra tik 4,4:1"),  # The exact ratio is 4.4996.
     ],
 )
 def test_a_mistake_is_told_at_its_field_and_all_that_was_typed_is_kept(wrong, words, desk):
@@ -122,9 +120,17 @@ def test_the_vocabulary_comes_with_a_tick_or_for_a_program_that_knows_no_tick(de
     assert Tag.objects.exists() == has_terms
 
 
+@pytest.mark.parametrize("colour", ["#e02020", "#ffff00", "#ffffff", "#3c7278"])  # The last has a ratio of 4.4996.
+def test_a_colour_that_is_too_light_is_replaced_by_a_shade_that_the_next_press_saves(desk, colour):
+    form = desk.post(ADDRESS, {**TYPED, "primary_colour": colour}).context["form"]
+    assert colour in form.errors["primary_colour"][0]
+    assert nothing_is_created()
+    assert desk.post(ADDRESS, {**TYPED, "primary_colour": form["primary_colour"].value()}).status_code == 302
+
+
 def test_mistakes_in_several_fields_are_told_at_once(desk):
     answer = desk.post(ADDRESS, {**TYPED, "name_lt": "", "areas": "Pjovimas |", "primary_colour": "#ffff00"})
-    assert {"name_lt", "areas"} <= set(answer.context["form"].errors)
+    assert {"name_lt", "areas", "primary_colour"} == set(answer.context["form"].errors)
     assert nothing_is_created()
 
 

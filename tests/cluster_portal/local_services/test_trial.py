@@ -69,14 +69,26 @@ def test_a_cluster_without_staff_gets_a_command_that_can_be_typed(settings, tmp_
     assert command.endswith("/manage.py create_coordinator you@example.org")
 
 
+class Terminal(io.StringIO):
+    def isatty(self):
+        return True
+
+
+def test_a_script_resets_a_trial_without_a_question(data_dir, monkeypatch):
+    remember_trial(data_dir)
+    monkeypatch.setattr("sys.stdin", io.StringIO())
+    reset(data_dir)
+    assert not holds_trial(data_dir)
+
+
 def test_a_reset_asks_before_it_deletes_a_trial(data_dir, monkeypatch, capsys):
     remember_trial(data_dir)
     for typed in ("", "\n", "no\n"):
-        monkeypatch.setattr("sys.stdin", io.StringIO(typed))
+        monkeypatch.setattr("sys.stdin", Terminal(typed))
         with pytest.raises(LocalServiceError, match="Nothing was removed"):
             reset(data_dir)
     assert holds_trial(data_dir)
-    monkeypatch.setattr("sys.stdin", io.StringIO("delete\n"))
+    monkeypatch.setattr("sys.stdin", Terminal("delete\n"))
     reset(data_dir)
     assert list(data_dir.iterdir()) == []
     assert capsys.readouterr().out.endswith(f": DATA_DIR={data_dir} make run NEW=1\n")

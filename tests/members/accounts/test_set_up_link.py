@@ -35,11 +35,12 @@ def test_one_form_creates_the_cluster_and_brings_its_administrator_to_the_desk(c
     person = User.objects.get()
     assert (str(person), person.email, person.language) == ("Rūta Rugienė", "ruta@example.org", language)
     assert person.is_superuser
+    assert Identity.objects.get().events.get().pgh_context.metadata["user"] == person.pk
     assert client.post(page, {**FORM, "email": "kita@example.org"}).status_code == 410
     assert User.objects.count() == 1
 
 
-@pytest.mark.parametrize("wrong", [{"email": "ruta"}, {"primary_colour": "#ffff00"}])
+@pytest.mark.parametrize("wrong", [{"email": "ruta"}, {"primary_colour": "green"}])
 def test_a_mistake_saves_nothing_and_keeps_the_link_and_the_answers(client, wrong):
     page = open_link(client)
     answer = client.post(page, {**FORM, **wrong})
