@@ -68,8 +68,7 @@ class FigureComparison:
             earlier_rows = [row for row in earlier_rows if row.values[0]]
         # These are the previous year's rows that are on record, by label.
         self.earlier = {row.label: row for row in earlier_rows}
-        rows = [row for row in summary_figure_rows(year) if row.values[0] != 0 or self._fell_to_zero(row)]
-        self.rows = [replace(row, caveat=self._caveat(row)) for row in rows]
+        self.rows = [row for row in summary_figure_rows(year) if row.values[0] != 0 or self._fell_to_zero(row)]
 
     def _fell_to_zero(self, row: ReportRow) -> bool:
         """Return whether a row's zero is worth showing, because it is certain and the previous year had more."""
@@ -77,6 +76,14 @@ class FigureComparison:
         return self.year >= self.began.year and earlier is not None and earlier.values[0] != 0
 
     def _caveat(self, row: ReportRow) -> str:
+        """Return the words that say what this year's figure and the last one's lack."""
+        caveats = [row.caveat]
+        if earlier := self.earlier.get(row.label):
+            caveats.append(earlier.caveat)
+        caveats.append(self._recorded_since(row))
+        return " ".join(filter(None, caveats))
+
+    def _recorded_since(self, row: ReportRow) -> str:
         """Return the words that say since when the figure is recorded, if this year's or the last one's is partial."""
         if row.values[0] is not None and (caveat := self.coverage.caveat(self.year, is_at_year_end=row.is_at_year_end)):
             return caveat
@@ -89,18 +96,20 @@ class FigureComparison:
         return ""
 
     def key_figures(self) -> list[KeyFigure]:
-        """Return the large numbers for the top of the report."""
+        """Return the large numbers for the top of the report. One that is known to be too low is not compared."""
         key_figures = []
         for row in self.rows:
             if not row.is_key or not row.values[0]:
                 continue
             before = ""
-            if earlier := self.earlier.get(row.label):
+            caveat = row.caveat or self.coverage.caveat(self.year, is_at_year_end=row.is_at_year_end)
+            earlier = self.earlier.get(row.label)
+            if earlier and not earlier.caveat and not row.caveat:
+                caveat = self._recorded_since(row)
                 number = f"{format_value(earlier.values[0])} {_format_out_of_total(earlier)}".strip()
                 before = _("In %(year)s: %(number)s") % {"year": self.year - 1, "number": number}
-            key_figures.append(
-                KeyFigure(row.label, format_value(row.values[0]), _format_out_of_total(row), before, row.caveat)
-            )
+            label = row.key_label or row.label
+            key_figures.append(KeyFigure(label, format_value(row.values[0]), _format_out_of_total(row), before, caveat))
         return key_figures[:KEY_FIGURES_SHOWN]
 
     def all_figures_chapter(self) -> Chapter | None:
@@ -108,15 +117,15 @@ class FigureComparison:
         if not self.rows:
             return None
         columns = [str(self.year)]
-        rows = self.rows
+        rows = [replace(row, caveat=self._caveat(row)) for row in self.rows]
         title = _("In figures")
         if any(row.label in self.earlier for row in self.rows):
             title = _("Compared with the previous year")
             columns.append(str(self.year - 1))
-            rows = [self._with_previous_year(row) for row in self.rows]
+            rows = [self._with_previous_year(row) for row in rows]
 
         notes = []
-        if int(columns[-1]) <= self.began.year:
+        if self.coverage.caveat(int(columns[-1])):
             note = _("The portal has kept full records since %(day)s. Figures for earlier times may be incomplete.")
             notes.append(note % {"day": date_format(self.began)})
         return Chapter(title, [Listing(title, _("Indicator"), columns, rows)], notes)

@@ -13,7 +13,7 @@ from cluster_portal.reports.permissions import first_recorded_day
 
 
 class Coverage:
-    """The time for which the portal has kept records. Of earlier times it knows only what was entered afterwards."""
+    """The time for which the portal has kept full records. What it knows of earlier times may be incomplete."""
 
     def __init__(self) -> None:
         """Read the day on which the records begin."""

@@ -37,8 +37,10 @@ class ReportRow:
     is_detail: bool = False
     # Whether a figure is counted on the year's last day, rather than over the whole year.
     is_at_year_end: bool = False
-    # The words beside a figure whose records cover only a part of its time. See `Coverage`.
+    # The words that say what a figure lacks. They name the year, because the next year's report repeats them.
     caveat: str = ""
+    # The label below a large number, in the grammatical form that this number needs.
+    key_label: str = ""
 
 
 @dataclass(frozen=True)

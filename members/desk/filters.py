@@ -62,14 +62,14 @@ class LackingFilter(admin.SimpleListFilter):
 
 
 class InactiveFilter(admin.SimpleListFilter):
-    """A filter for the members that have taken part in nothing for 12 months."""
+    """A filter for the members that have no activity on record in the last 12 months."""
 
     title = _("involvement")
     parameter_name = "involvement"
 
     def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, "StrOrPromise"]]:
         """Offer the one choice."""
-        return [("none", _("inactive for 12 months"))]
+        return [("none", _("no activity recorded in 12 months"))]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet) -> QuerySet:
         """Filter to the inactive members if that is chosen."""

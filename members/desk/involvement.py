@@ -55,6 +55,8 @@ class Activity:
     # Returns rows like `signs`, but only of what a member really did, which the yearly report counts. A registration
     # without coming does not count, and neither is a post about the member.
     contributions: Callable[[], QuerySet] | None = None
+    # Returns a sentence that says why a year's `contributions` are incomplete, or "" if they are not.
+    caveat: Callable[[int], str] | None = None
 
 
 # `contents.py` fills this list.
@@ -112,6 +114,11 @@ def took_part_in_year_q(year: int) -> Q:
         if activity.contributions:
             condition |= Q(pk__in=activity.contributions().filter(at__year=year).values("member"))
     return condition
+
+
+def participation_caveat(year: int) -> str:
+    """Return why more members may have taken part in the year than are on record, or ""."""
+    return " ".join(activity.caveat(year) for activity in ACTIVITIES if activity.caveat).strip()
 
 
 def without_recent_activity(members: QuerySet[Member]) -> QuerySet[Member]:

@@ -13,7 +13,7 @@ from django.db.models import Count, F, Q, QuerySet
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, ngettext
+from django.utils.translation import gettext_lazy, ngettext, npgettext
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.desk.permissions import Account
@@ -23,7 +23,7 @@ from cluster_portal.reports.coverage import Coverage
 from cluster_portal.reports.parts import BarChart, Chapter, ChapterPart, ChartPoint, Prose
 from cluster_portal.reports.permissions import years_until
 from cluster_portal.reports.tables import ReportRow, ReportTable, count_with_list_url, list_url
-from members.desk.involvement import took_part_in_year_q
+from members.desk.involvement import participation_caveat, took_part_in_year_q
 from members.models import Member, ReceivedMessage, User
 
 if TYPE_CHECKING:
@@ -86,15 +86,40 @@ def _participating_members_and_total(year: int) -> tuple[list[int], int]:
     return [pk for pk, took_part in took_part_by_pk.items() if took_part], len(took_part_by_pk)
 
 
+def uncounted_members(year: int) -> QuerySet[Member]:
+    """Return those that may have been members at the year's end, but were entered later without a joining date."""
+    day = _year_end_or_today(year)
+    if day == timezone.localdate():
+        return Member.objects.none()
+    is_member = Q(joined_on=None, status__in=[Member.Status.ACTIVE, Member.Status.SUSPENDED])
+    left_later = Q(steps__kind="end", steps__joined_on=None, steps__day__gt=day)
+    return Member.objects.unmerged().filter(is_member | left_later).exclude(pk__in=Member.objects.on(day)).distinct()
+
+
+def _undated_caveat(year: int) -> str:
+    """Return the sentence that says how many members the year's count leaves out, or "" if it has them all."""
+    count = uncounted_members(year).values("pk").count()
+    if not count:
+        return ""
+    return _("Members without a joining date (%(count)s) are not counted in %(year)s.") % {"count": count, "year": year}
+
+
 def figures(year: int) -> list[ReportRow]:
     """Return the report's rows that count the members, and those of them that took part in something."""
     active, count = _participating_members_and_total(year)
     url = f"{reverse(MEMBER_LIST)}?on={_year_end_or_today(year)}"
-    rows = [ReportRow(_("Members"), [count], url, is_key=True, is_at_year_end=True)]
+    caveat = _undated_caveat(year)
+    key_label = npgettext("below a number", "Member", "Members", count)
+    rows = [ReportRow(_("Members"), [count], url, is_key=True, is_at_year_end=True, caveat=caveat, key_label=key_label)]
     # If not one member took part, then attendance and answers were not recorded in that year.
     if active:
         label = _("Members that took part in something")
-        rows.append(ReportRow(label, [len(active)], list_url(Member, id__in=active), is_key=True, out_of=count))
+        key_label = npgettext(
+            "below “3 of 20”", "Member that took part in something", "Members that took part in something", count
+        )
+        caveat = f"{caveat} {participation_caveat(year)}".strip()
+        url = list_url(Member, id__in=active)
+        rows.append(ReportRow(label, [len(active)], url, is_key=True, out_of=count, caveat=caveat, key_label=key_label))
     return rows
 
 
@@ -111,17 +136,19 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     active, count = _participating_members_and_total(year)
     coverage = Coverage()
     if active:
-        parts.append(_describe_participation(len(active), count, coverage.caveat(year)))
+        parts.append(_describe_participation(len(active), count, coverage.caveat(year) or participation_caveat(year)))
+    earliest_year = year - 1
     if chart := _growth_chart(year, coverage):
         parts.append(chart)
-        if undated := Member.objects.on(_year_end_or_today(year)).filter(joined_on=None).values("pk").count():
-            note = _("Members whose joining date is unknown (%(count)s) count from the day they were entered.")
-            notes.append(note % {"count": undated})
+        earliest_year = int(chart.points[0].label)
+    if undated := uncounted_members(earliest_year).values("pk").count():
+        note = _("Members whose joining date is unknown (%(count)s) count from the day they were entered.")
+        notes.append(note % {"count": undated})
     named = {
         _("Joined the cluster"): [row.label for row in joined_member_rows(year)],
         _("Memberships ended"): [row.label for row in _departed_member_rows(year)],
     }
-    if count <= ALL_NAMED_UP_TO:
+    if count <= ALL_NAMED_UP_TO and not (undated and uncounted_members(year).exists()):
         named[_("All members")] = [member.name for member in Member.objects.on(_year_end_or_today(year))]
     for title, names in named.items():
         if names:
@@ -132,7 +159,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
 
 
 def _describe_participation(active: int, count: int, caveat: str) -> Prose:
-    """Say how many members took part. Records of only a part of the year give a lower limit, and no percentage."""
+    """Say how many members took part. Incomplete records give a lower limit, and no percentage."""
     if caveat:
         sentence = ngettext(
             "At least %(active)s of %(count)s member took part in something: came to an event, answered a"

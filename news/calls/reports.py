@@ -2,7 +2,7 @@
 
 from django.db.models import Prefetch, QuerySet
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, npgettext
 
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.permissions import Account
@@ -21,7 +21,13 @@ def figures(year: int) -> list[ReportRow]:
     published = [pk for pk, published_in in years.items() if published_in == year]
     return [
         ReportRow(_("Partner searches published"), [len(published)], list_url(Post, id__in=published)),
-        ReportRow(_("Joint projects"), [len(projects)], list_url(Post, id__in=projects), is_key=True),
+        ReportRow(
+            _("Joint projects"),
+            [len(projects)],
+            list_url(Post, id__in=projects),
+            is_key=True,
+            key_label=npgettext("below a number", "Joint project", "Joint projects", len(projects)),
+        ),
     ]
 
 

@@ -6,6 +6,7 @@ from datetime import date
 from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
+from django.utils.translation import npgettext
 
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.navigation import Subject
@@ -31,7 +32,8 @@ def figures(year: int) -> list[ReportRow]:
         return []
     attendance = {pk: present for pk, start_year, present in counted if start_year == year}
     held = list(attendance)
-    rows = [ReportRow(_("Events"), [len(held)], list_url(Post, id__in=held), is_key=True)]
+    key_label = npgettext("below a number", "Event", "Events", len(held))
+    rows = [ReportRow(_("Events"), [len(held)], list_url(Post, id__in=held), is_key=True, key_label=key_label)]
     participants = sum(attendance.values())
     if held and not participants:
         return rows
@@ -39,13 +41,24 @@ def figures(year: int) -> list[ReportRow]:
     # No list has the people of a head count, and it does not tell which members came.
     are_all_named = present.count() == participants
     participants_url = ""
+    caveat = head_count_caveat(year)
     if are_all_named:
+        caveat = ""
         participants_url = list_url(Registration, post__in=held, attended__exact=1)
-    rows.append(ReportRow(_("Participants in events"), [participants], participants_url, is_key=True))
+    key_label = npgettext("below a number", "Participant in events", "Participants in events", participants)
+    rows.append(
+        ReportRow(_("Participants in events"), [participants], participants_url, is_key=True, key_label=key_label)
+    )
     members = list(Member.objects.filter(pk__in=present.values("member")).values_list("pk", flat=True))
     if members or are_all_named:
-        rows.append(ReportRow(_("Members that took part in events"), [len(members)], list_url(Member, id__in=members)))
+        url = list_url(Member, id__in=members)
+        rows.append(ReportRow(_("Members that took part in events"), [len(members)], url, caveat=caveat))
     return rows
+
+
+def head_count_caveat(year: int) -> str:
+    """Return the words beside a number of members that lacks those who are only in a head count."""
+    return _("There may have been more in %(year)s: a head count names nobody.") % {"year": year}
 
 
 def chapter(year: int, reader: Account) -> Chapter | None:

@@ -3,9 +3,9 @@
 
 #let data = json(bytes(sys.inputs.data))
 #let primary = rgb(data.primary)
-#let soft = rgb("#eff3f0")
+#let soft = primary.lighten(94%)
 #let muted = rgb("#545e59")
-#let hairline = 0.5pt + rgb("#d0d7d2")
+#let hairline = 0.5pt + rgb("#d4d4d4")
 #let rule = 0.6pt + rgb("#7c8781")
 // A table with more rows than this may continue on the next page.
 #let rows-kept-together = 14

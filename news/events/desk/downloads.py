@@ -45,9 +45,9 @@ def registrations_workbook(post: Post) -> bytes:
 
 
 def _attendance_label(row: Registration, post: Post) -> str:
-    """Return "yes" if the person attended, "no" if not, or an empty string if that is not known before the start."""
+    """Return "yes" if the person attended, "no" if not, or "" before the start and if heads were counted."""
     if row.attended:
         return gettext("yes")
-    if post.has_begun:
+    if post.has_begun and not post.head_count:
         return gettext("no")
     return ""

@@ -130,7 +130,7 @@ def test_key_figures_stand_beside_the_previous_years(year, full_year):
     assert [(one.label, one.number, one.out_of, one.before) for one in report.key_figures] == [
         ("Members", "6", "", f"In {year - 1}: 6"),
         ("Members that took part in something", "3", "of 6", f"In {year - 1}: 1 of 6"),
-        ("Events", "1", "", f"In {year - 1}: 1"),
+        ("Event", "1", "", f"In {year - 1}: 1"),
         ("Participants in events", "3", "", f"In {year - 1}: 1"),
     ]
     assert report.status == f"The year is not over: these are the figures as of 15 June {year}."
@@ -184,8 +184,8 @@ def test_the_first_report_says_beside_each_figure_since_when_it_is_recorded(clie
     monkeypatch.setattr("cluster_portal.reports.coverage.first_recorded_day", lambda: date(year, 6, 1))
     caveat = f"Fully recorded since 1 June {year}"
     [came] = members(1, since=year - 3)
-    factories.member(joined_on=None)
-    event(noon(year, 4), [came], head_count=30)
+    members(1, since=year - 1)
+    event(noon(year, 4), [came, None])
     client.force_login(factories.person(is_staff=True, language="en"))
 
     page = client.get("/admin/reports/year/")
@@ -194,11 +194,11 @@ def test_the_first_report_says_beside_each_figure_since_when_it_is_recorded(clie
         *[caveat] * 3,
     ]
     assert sentences(year, "Members")[0].startswith("At least 1 of 2 members took part")
-    assert parts(year, "Members", BarChart) + parts(year, "Events", BarChart) == []
+    assert parts(year, "Events", BarChart) == []
     printed = pdf.text(client.get(f"/admin/reports/year/{year}.pdf").content)
-    assert " ".join(printed.split()).count(caveat) == page.text.count(caveat) == 10
+    assert " ".join(printed.split()).count(caveat) == page.text.count(caveat) == 12
     book = load_workbook(BytesIO(client.get(f"/admin/reports/year/{year}.xlsx").content))
-    assert ("Participants in events", 30, "not on record", caveat) in [row for sheet in book for row in sheet.values]
+    assert ("Participants in events", 2, "not on record", caveat) in [row for sheet in book for row in sheet.values]
 
 
 def test_records_are_full_only_since_the_upgrade_that_brought_events_and_a_demo_lacks_none(year):
@@ -207,8 +207,30 @@ def test_records_are_full_only_since_the_upgrade_that_brought_events_and_a_demo_
     [events] = yearly_report(year, AnonymousUser()).key_figures
     assert events.caveat == f"Fully recorded since 15 March {year}"
     factories.person(is_demo=True)
-    [events] = yearly_report(year, AnonymousUser()).key_figures
-    assert events.caveat == ""
+    report = yearly_report(year, AnonymousUser())
+    assert (report.key_figures[0].caveat, report.chapters[-1].notes) == ("", [])
+
+
+def test_a_year_that_lacks_undated_members_says_so_and_is_not_compared_at_the_top(client, year, monkeypatch):
+    monkeypatch.setattr("cluster_portal.reports.coverage.first_recorded_day", lambda: date(year, 6, 1))
+    members(1, since=year - 3)
+    undated = factories.member(joined_on=None, created_at=noon(year, 6))
+    client.force_login(factories.person(is_staff=True, language="en"))
+    caveat = f"Members without a joining date (1) are not counted in {year - 1}."
+
+    page = client.get("/admin/reports/year/")
+    assert [(one.number, one.before) for one in page.context["report"].key_figures] == [("2", "")]
+    assert caveat in page.text
+    assert f"/admin/members/member/{undated.pk}/change/" in page.text
+    assert parts(year, "Members", BarChart) == []
+    assert yearly_report(year - 1, AnonymousUser()).key_figures[0].caveat == caveat
+    assert sentences(year - 1, "Members") == []
+
+
+def test_a_head_count_makes_the_members_that_took_part_a_lower_limit(year):
+    event(noon(year, 4), members(2, since=year - 3)[:1], head_count=30)
+    assert sentences(year, "Members")[0].startswith("At least 1 of 2 members took part")
+    assert "a head count names nobody" in yearly_report(year, AnonymousUser()).key_figures[1].caveat
 
 
 def test_a_head_count_includes_those_who_are_ticked_and_a_whole_year_has_no_caveat(year):
@@ -304,7 +326,7 @@ def test_the_page_asks_the_same_however_much_there_is(
     client, coordinator, year, full_year, django_assert_num_queries, django_assert_max_num_queries
 ):
     client.force_login(coordinator)
-    with django_assert_max_num_queries(54) as few:
+    with django_assert_max_num_queries(59) as few:
         client.get("/admin/reports/year/")
     expected = len(few)
     for days, member in enumerate(members(3, since=year)):

@@ -61,7 +61,11 @@ def alfa(db):
     register(alfa, visit, "Ona", attended=True)
     register(alfa, visit, "Tomas", attended=True)
     register(alfa, visit, "Rasa")
-    register(alfa, held("Mokymai", 20), created_at=ago(30))
+    training = held("Mokymai", 20, head_count=1)
+    register(alfa, training, created_at=ago(30))
+    beta = old_member("Beta")
+    register(beta, training, attended=True)
+    register(beta, held("Forumas", 25, head_count=35), attended=True)
     register(alfa, held("Seminaras", 40), status="cancelled")
     register(alfa, held("Senas", 400), attended=True)
     held("Neivykes", 15, cancelled_at=ago(16))
@@ -88,13 +92,14 @@ def test_the_figures_count_the_last_twelve_months_and_open_their_entries(desk, a
         ("Dalyvavo renginyje", "Senas", "Ona"),
     ]
     assert found == [
-        (1, 3, events),
+        (1, 2, events),
         (1, 0, [("Atsakė į partnerių paiešką", "Stendas", "Ona")]),
         (0, 0, [("Paskelbtas įrašas:", "Lazeris", "")]),
     ]
 
 
 def test_a_member_has_no_figures_while_there_is_nothing_to_count(desk):
+    held("Forumas", 25, head_count=35)
     assert desk.get(overview(factories.member())).context["figures"] == []
 
 
