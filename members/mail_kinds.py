@@ -131,6 +131,11 @@ def _describe_role_changes(context: Context) -> str:
     return "\n".join([*lines, _describe_who_changed(context)])
 
 
+def _desk_log_in_path(context: Context) -> str:
+    """Return the log-in page that leads to the desk. Unlike the desk's own URL, it carries the email's language."""
+    return reverse("account_login", query={"next": reverse("admin:index")})
+
+
 def _describe_desk_access_expiry(context: Context) -> str:
     """Return "until <date>" if the person's access to the desk expires, or else an empty string."""
     day = context["person"].desk_until
@@ -334,7 +339,7 @@ KINDS = [
     define_email_kind(
         "members/emails/desk_invitation",
         _("To a colleague: the invitation to the coordinator’s desk"),
-        main_link_placeholder(_("link: the coordinator’s desk"), view_path_getter("admin:index")),
+        main_link_placeholder(_("link: the coordinator’s desk"), _desk_log_in_path),
         text_placeholder("person", _("who invites"), "Vardenė Pavardenė", "by"),
         Placeholder("until", _("until when; may be empty"), _("until 14 May 2027"), _describe_desk_access_expiry),
         DESK_WORK,
@@ -353,7 +358,7 @@ KINDS = [
     define_email_kind(
         "members/emails/handover",
         _("To a successor: the coordinator’s desk is handed over"),
-        main_link_placeholder(_("link: the coordinator’s desk"), view_path_getter("admin:index")),
+        main_link_placeholder(_("link: the coordinator’s desk"), _desk_log_in_path),
         BY_COLLEAGUE,
         DESK_WORK,
         reason=GAVE_ADDRESS,

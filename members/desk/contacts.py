@@ -9,6 +9,7 @@ from django.utils.translation import gettext as _
 from phonenumber_field.phonenumber import PhoneNumber
 
 from members.models import Member, Representative, User
+from members.people.entered import split_job_title
 
 
 @dataclass
@@ -108,7 +109,7 @@ def _contact_person_among(contacts: list[Contact], member: Member) -> Contact | 
         if (
             contact.name
             and not contact.has_closed_account
-            and contact.name.casefold() == member.contact_name.casefold()
+            and split_job_title(contact.name)[0].casefold() == split_job_title(member.contact_name)[0].casefold()
         ):
             return contact
     return None

@@ -86,6 +86,7 @@ def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Membe
             "duplicates": _likely_duplicates(member),
             "may_invite_contact": _may_invite_contact(member),
             "lacks_voter": _lacks_voter(member),
+            "has_unused_account": any(not role.user.last_login for role in member.representatives.all()),
             "access_remarks": describe_access_discrepancies(member),
             **_open_requests_context(member, filled),
         }

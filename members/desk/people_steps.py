@@ -15,7 +15,7 @@ from members.models import Member, Representative, User
 from members.people.change_preview import describe_change
 from members.people.changes import NOBODY, PeopleChange, contact_person_of
 from members.people.email_addresses import current_and_past_addresses
-from members.people.entered import EnteredPerson
+from members.people.entered import EnteredPerson, split_job_title
 from members.people.represented import was_removed
 
 Role = Representative.Role
@@ -220,7 +220,8 @@ class PersonHasLeft(ListedPersonStep):
             raise ValidationError({"email": message})
         self.give_roles(successor, roles)
         contact = contact_person_of(self.record)
-        is_unchanged = (successor.email, successor.name) == (contact.email, contact.name) and not successor.phone
+        has_same_name = successor.name in (contact.name, split_job_title(contact.name)[0])
+        is_unchanged = successor.email == contact.email and has_same_name and not successor.phone
         if CONTACT in roles and is_unchanged:
             # Only an account with a mistyped address goes, so the contact entry keeps its phone number.
             self.change.contact = None

@@ -353,7 +353,7 @@ class MemberInvitation(ForMember, Invitation):
         if not self.is_to_contact:
             return super().inviter
         if name := self.invited_by.get_full_name():
-            return _("On behalf of the cluster’s coordinator, %(name)s") % {"name": name}
+            return _("%(name)s from the cluster coordinator’s team") % {"name": name}
         return pgettext("who invites", "The cluster’s coordinator")
 
     @property

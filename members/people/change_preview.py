@@ -141,6 +141,11 @@ def _describe_invitations(change: PeopleChange) -> Iterator[str]:
         elif loses_sender and not describe_why_invalid(invitation):
             message = _("The invitation to %(email)s stops working, because its sender can no longer invite people.")
             yield message % {"email": invitation.email}
+    if change.contact and (passed_on := change.invitation_to_pass_on()):
+        message = _("A new invitation to be the main representative is emailed to %(email)s.")
+        yield message % {"email": change.contact.email}
+        if year := passed_on.year_of_asked_figures:
+            yield _("It also asks for the figures of %(year)s.") % {"year": year}
 
 
 def _describe_vacancies_and_emails(change: PeopleChange) -> Iterator[str]:
@@ -154,5 +159,5 @@ def _describe_vacancies_and_emails(change: PeopleChange) -> Iterator[str]:
         yield _("The founder’s representatives and all voters get an email about the change of voters.")
     if changed - {Role.VOTER}:
         yield _("Those whose roles change and the member’s main representatives get an email.")
-    if not changed:
+    if not changed and not change.invitation_to_pass_on():
         yield _("The portal sends no email about a change of the contact person.")

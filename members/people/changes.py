@@ -2,12 +2,14 @@
 
 from dataclasses import dataclass, field
 
+from cluster_portal.mail.models import BadAddress
 from members import emails
 from members.models import Member, MemberInvitation, Representative, User
 from members.people.access import AccessLoss, apply_access_loss, cleaning_up_lost_roles, redirect_members_emails
+from members.people.contact_persons import Contact, open_invitations, send_invitations
 from members.people.email_addresses import current_and_past_addresses
-from members.people.entered import EnteredPerson
-from members.people.invitations import revoke_invitation
+from members.people.entered import EnteredPerson, split_job_title
+from members.people.invitations import describe_why_invalid, find_active_user_by_email, revoke_invitation
 from members.people.named_fields import CONTACT_FIELDS
 from members.people.represented import listed_access_address
 from members.people.roles import emailing_role_changes
@@ -65,7 +67,9 @@ class PeopleChange:
     def future_names(self) -> list[str]:
         """Return the names that the accounts of those who get a role have afterwards."""
         people = [person for person, roles in self.roles.items() if roles]
-        return [person.account.get_full_name() if person.account else person.name for person in people]
+        return [
+            person.account.get_full_name() if person.account else split_job_title(person.name)[0] for person in people
+        ]
 
     def losses_without_role(self) -> list[AccessLoss]:
         """Return the losses of the replaced contact address, and of the public one that stood in for the people."""
@@ -96,11 +100,25 @@ class PeopleChange:
             if invitation.email.lower() in gone or (invitation.email.lower(), invitation.gives) in given
         ]
 
+    def invitation_to_pass_on(self) -> MemberInvitation | None:
+        """Return the replaced contact's waiting invitation as main representative, if the new one is to get it."""
+        if not (self.contact and self.contact.email) or self.future_holders(Role.OWNER):
+            return None
+        if self.member.status != Member.Status.ACTIVE or BadAddress.objects.filter(address=self.contact.email).exists():
+            return None
+        waiting = open_invitations().filter(organisation=self.member)
+        # Any invitation that stays would end as soon as the new contact person accepted.
+        if not set(waiting).issubset(self.invitations_to_revoke()):
+            return None
+        invitation = waiting.filter(role=Role.OWNER, email__iexact=self.member.contact_email).first()
+        return invitation if invitation and not describe_why_invalid(invitation) else None
+
     def save(self) -> None:
         """Make the change, and email those affected. The caller must lock the tables of members and roles."""
         # Casting a vote locks the member's row before the voter's role, so use the same order.
         Member.objects.select_for_update().get(pk=self.member.pk)
         losses = self.losses_without_role()
+        passed_on = self.invitation_to_pass_on()
         for invitation in self.invitations_to_revoke():
             revoke_invitation(invitation, self.by)
         rows = self.member.representatives.all()
@@ -115,7 +133,14 @@ class PeopleChange:
             apply_access_loss(loss)
         if self.contact:
             redirect_members_emails(self.member)
+            if passed_on:
+                self._invite_contact(self.contact, passed_on.year_of_asked_figures)
         notify_of_voter_changes()
+
+    def _invite_contact(self, contact: EnteredPerson, year: int | None) -> None:
+        recipient = emails.contact_as_recipient(contact.email, find_active_user_by_email(contact.email))
+        invited = Contact(self.member, recipient, earlier=None, has_valid_invitation=False)
+        send_invitations([invited], self.by, year=year)
 
     def _save_contact(self, contact: EnteredPerson) -> None:
         # An account's name can be longer than the field.

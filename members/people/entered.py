@@ -12,6 +12,14 @@ from members.models import Member, MemberInvitation, Representative, User
 from members.people.email_addresses import delete_unverified_address, users_with_address
 
 
+def split_job_title(text: str) -> tuple[str, str]:
+    """Split "Rūta Žukienė, direktorė" into the name and the job title. "Žukienė, Rūta" is only a name."""
+    name, _comma, title = (part.strip() for part in text.partition(","))
+    if " " in name or title[:1].islower():
+        return name, title
+    return text, ""
+
+
 @dataclass(frozen=True)
 class EnteredPerson:
     """The details that staff have entered, with the account that has the address, if there is one."""
@@ -52,10 +60,16 @@ class EnteredPerson:
         """Return the account unchanged, or create one that only the reader of the mailbox can log in to."""
         if self.account:
             return self.account
-        first_name, _space, last_name = self.name.partition(" ")
+        name, job_title = split_job_title(self.name)
+        first_name, _space, last_name = name.partition(" ")
         delete_unverified_address(self.email)
         account = User.objects.create_user(
-            self.email, first_name=first_name, last_name=last_name, phone=self.phone, language=get_language()
+            self.email,
+            first_name=first_name,
+            last_name=last_name,
+            job_title=job_title[: User._meta.get_field("job_title").max_length],
+            phone=self.phone,
+            language=get_language(),
         )
         EmailAddress.objects.create(user=account, email=account.email, primary=True)
         return account

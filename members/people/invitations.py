@@ -175,6 +175,8 @@ def describe_why_invalid(invitation: Invitation) -> str:
             _("It has been used already. If that was you, log in; otherwise ask %(person)s to invite you again.")
             % inviter
         )
+    if isinstance(invitation, MemberInvitation) and invitation.organisation.status == Member.Status.FORMER:
+        return _("This organisation is no longer a member of the cluster.")
     if not invitation.is_waiting:
         return _("It has expired. Ask %(person)s to invite you again.") % inviter
     if not _may_invite(invitation, responsible):
@@ -200,16 +202,17 @@ def _person_responsible_for(invitation: Invitation) -> User:
 
 
 def passes_to_successor_q() -> Q:
-    """Return a query condition: the sender's own role in the member has not changed since the invitation.
+    """Return a query condition: the sender never was the member's main representative, or has the same roles still.
 
     What a former coordinator sent as a main representative must lapse with that role, whoever has the desk.
     """
-    changes = apps.get_model("members.RepresentativeEvent").objects.filter(
+    history = apps.get_model("members.RepresentativeEvent").objects.filter(
         Q(member=OuterRef("organisation")) | Q(member__merged_into=OuterRef("organisation")),
         user=OuterRef("invited_by"),
-        pgh_created_at__gt=OuterRef("invited_at"),
     )
-    return ~Q(Exists(changes))
+    was_owner = Exists(history.filter(role=Representative.Role.OWNER))
+    has_changed = Exists(history.filter(pgh_created_at__gt=OuterRef("invited_at")))
+    return ~Q(was_owner, has_changed)
 
 
 def is_addressed_to(invitation: Invitation, person: User) -> bool:

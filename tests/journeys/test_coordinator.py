@@ -106,7 +106,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     before = hand.presses  # Invite the imported members' contact people.
     hand.press("link", "Pakviesti kontaktinius asmenis")
     hand.press("button", "Siųsti kvietimus")
-    hand.said("200 kvietimų siunčiama.")
+    hand.said("Siunčiama 200 kvietimų.")
     assert hand.presses == before + 2
 
     hand.begin()  # Add a member that the general meeting has admitted.

@@ -1,5 +1,6 @@
 """Tests of handing the desk over, of undoing that, and of removing a predecessor."""
 
+import re
 from datetime import timedelta
 
 import pytest
@@ -161,3 +162,21 @@ def test_the_invitations_of_an_erased_predecessor_stay_valid(superuser, work):
     remove(hand_over(superuser), superuser)
     anonymise(superuser)
     assert describe_why_invalid(open_invitations().get()) == ""
+
+
+def test_an_invitation_passes_on_although_its_sender_became_the_members_voter(superuser, work):
+    MemberInvitation.objects.update(invited_at=now() - timedelta(days=1))
+    member = MemberInvitation.objects.get().organisation
+    member.is_founder = True
+    member.save()
+    member.representatives.create(user=superuser, role="voter")
+    remove(hand_over(superuser), superuser)
+    assert describe_why_invalid(open_invitations().get()) == ""
+
+
+def test_the_successors_link_opens_the_log_in_in_the_language_of_the_email(superuser):
+    factories.person(ONA, language="en")
+    ona = hand_over(superuser)
+    (link,) = re.findall(r"/en/\S+next=\S+", OutgoingMail.objects.get(to=ONA).text)
+    assert '<html lang="en"' in Client().get(link).text
+    assert browser(ona).get(link)["Location"] == "/admin/"

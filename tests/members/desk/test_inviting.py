@@ -52,13 +52,15 @@ def let_days_pass(days):
 
 def test_the_email_is_previewed_with_her_words_and_name_and_sent_once(desk, alfa):
     typed = inputs(desk.get(PAGE)) | NAME | {"message": "Laukiu <b>visų</b> {link}"}
-    assert "Rasa Rasaitė kviečia" in markup(desk.post(PAGE, typed | {"_preview": ""}))
+    assert "Rasa Rasaitė iš klasterio koordinatoriaus komandos kviečia" in markup(
+        desk.post(PAGE, typed | {"_preview": ""})
+    )
     assert (emails(), User.objects.get().first_name) == ([], "")
     desk.post(PAGE, typed)
     assert "šiandien jau išsiųsti" in markup(desk.post(PAGE, typed))
     [mail] = emails()
     assert "Laukiu &lt;b&gt;visų&lt;/b&gt; {link}" in mail.content.html
-    assert "Rasa Rasaitė kviečia" in mail.text
+    assert "Rasa Rasaitė iš klasterio koordinatoriaus komandos kviečia" in mail.text
     assert "first_name" not in desk.get(PAGE).context["step"].fields
 
 

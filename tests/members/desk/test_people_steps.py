@@ -4,13 +4,15 @@ from urllib.parse import urlencode
 
 import pytest
 from django.urls import reverse
+from django.utils.timezone import now
 from lxml import html
 
 from cluster_portal.mail.models import OutgoingMail
 from members.desk.contacts import contacts_of
 from members.fees.mail.recipients import payer_of
 from members.models import Billing, Member, MemberInvitation, User
-from members.people.invitations import describe_why_invalid, save_and_send_invitation
+from members.people.contact_persons import invite_contacts, open_invitations
+from members.people.invitations import describe_why_invalid, make_invitation_token, save_and_send_invitation
 from members.people.represented import members_represented_by
 from news.events import registering
 from news.models import Registration
@@ -116,7 +118,7 @@ def test_a_contact_without_an_account_is_replaced_once(desk, alfa, coordinator):
         assert effect in said
     assert (alfa.contact_name, alfa.contact_email, alfa.contact_phone) == ("Jonas", JONAS, "")
     assert Registration.objects.get().status == "cancelled"
-    assert MemberInvitation.objects.get().revoked_by == coordinator
+    assert MemberInvitation.objects.get(email=ONA).revoked_by == coordinator
     assert [to.email for to in payer_of(alfa.pk).recipients] == [JONAS]
     assert not User.objects.filter(email=JONAS).exists()
     assert "no longer listed" in desk.post(url, follow=True).text
@@ -275,3 +277,44 @@ def test_an_old_workbook_warns_before_it_brings_back_a_contact(desk, successor):
     member.refresh_from_db()
     take(desk, member, "person_left", email=successor, roles=["contact"])
     assert "these members: Alfa. An old file" in import_export.choose(desk, workbook).text
+
+
+@pytest.mark.parametrize("roles", [["contact"], ["contact", "voter"]])
+def test_the_invitation_and_its_request_for_figures_pass_to_the_new_contact(desk, alfa, coordinator, roles):
+    invite_contacts(Member.objects.all(), coordinator)
+    alfa.yearly_figures.create(year=2024, asked_at=now())
+    said = take(desk, alfa, "person_left", email=JONAS, roles=roles)
+    assert f"is emailed to {JONAS}. It also asks for the figures of 2024." in said
+    assert "sends no email" not in said
+    assert open_invitations().get().email == JONAS
+    assert "2024" in OutgoingMail.objects.get(to=JONAS, kind="invitation").subject
+
+
+@pytest.mark.parametrize(
+    ("invited", "roles"), [([], ["contact"]), ([ONA], ["contact", "owner"]), ([ONA, "rasa@alfa.example"], ["contact"])]
+)
+def test_a_new_contact_gets_no_needless_or_rival_invitation(desk, alfa, coordinator, invited, roles):
+    for address in invited:
+        invite(alfa, address, coordinator)
+    assert "new invitation" not in take(desk, alfa, "person_left", email=JONAS, roles=roles)
+    assert not MemberInvitation.objects.filter(email=JONAS).exists()
+
+
+def test_a_former_members_invitation_is_shown_as_invalid_to_both_sides(desk, client, alfa, coordinator):
+    invite(alfa, ONA, coordinator)
+    Member.objects.update(status="former")
+    overview = desk.get(reverse("admin:members_member_overview", args=[alfa.pk])).text
+    assert "no longer valid" in overview
+    assert 'name="again"' not in overview
+    link = reverse("invitation", args=[make_invitation_token(MemberInvitation.objects.get())])
+    assert client.get(link, follow=True).status_code == 410
+
+
+@pytest.mark.parametrize(
+    ("typed", "name", "title"),
+    [("Rūta Žukienė, direktorė", "Rūta Žukienė", "direktorė"), ("Žukienė, Rūta", "Žukienė, Rūta", "")],
+)
+def test_a_job_title_stays_out_of_a_new_accounts_name(desk, alfa, typed, name, title):
+    take(desk, alfa, "add_person", name=typed, email=JONAS, roles=["voter"])
+    account = User.objects.get(email=JONAS)
+    assert (account.get_full_name(), account.job_title) == (name, title)
