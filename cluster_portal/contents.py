@@ -40,6 +40,7 @@ import cluster_portal.reports.desk.introduction
 import cluster_portal.reports.desk.views
 import cluster_portal.reports.permissions
 import members.accounts.adapter
+import members.accounts.mail_kinds
 import members.accounts.second_factor
 import members.addressees
 import members.checks
@@ -376,6 +377,7 @@ def register_emails() -> None:
     kinds.KINDS |= {
         kind.template: kind
         for kind in [
+            *members.accounts.mail_kinds.KINDS,
             *members.mail_kinds.KINDS,
             *members.fees.mail.mail_kinds.KINDS,
             *members.figures.mail_kinds.KINDS,

@@ -1,13 +1,10 @@
-"""The kinds of email about accounts and members, with their titles at the desk and their placeholders."""
+"""The kinds of email about members and their people, with their titles at the desk and their placeholders."""
 
 from collections.abc import Callable
 from datetime import timedelta
 from typing import Any
 
-from allauth.account import app_settings
-from django.conf import settings
 from django.urls import reverse
-from django.utils.formats import date_format
 from django.utils.functional import Promise, lazy
 from django.utils.translation import gettext_lazy as _
 
@@ -25,16 +22,13 @@ from cluster_portal.mail.placeholders import (
     view_path_getter,
 )
 from cluster_portal.mail.topics import Topics
-from members.accounts.log_ins import describe_user_agent
-from members.accounts.lost_factor import LINK_SECONDS
 from members.directory.message_form import CODE_SECONDS
 from members.models import Invitation, Mailing, Member, MemberInvitation, Representative, User, VoterEvent
 
 # An email shows at most this many characters of an old or new field value.
 MAX_VALUE_LENGTH = 600
-# The desk shows these as the example values of placeholders.
-_MOMENT = _("14 May 2027, 10:30")
-_LATER_MOMENT = _("17 May 2027, 10:30")
+# The desk shows this as the example value of placeholders.
+EXAMPLE_MOMENT = _("14 May 2027, 10:30")
 
 
 def define_email_kind(template: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
@@ -111,7 +105,7 @@ def _describe_voter_change(change: VoterEvent) -> str:
 
 def _example_of_a_new_voter() -> str:
     """Return the example value for a list of voter changes. It is called lazily, to be in the email's language."""
-    values = {"person": "Vardenė Pavardenė (vardas@example.org)", "moment": _MOMENT}
+    values = {"person": "Vardenė Pavardenė (vardas@example.org)", "moment": EXAMPLE_MOMENT}
     return _("New voter: %(person)s; may vote from %(moment)s.") % values
 
 
@@ -129,19 +123,6 @@ def _describe_role_changes(context: Context) -> str:
     if note := context.get("note"):
         lines.append(str(note))
     return "\n".join([*lines, _describe_who_changed(context)])
-
-
-def _desk_log_in_path(context: Context) -> str:
-    """Return the log-in page that leads to the desk. Unlike the desk's own URL, it carries the email's language."""
-    return reverse("account_login", query={"next": reverse("admin:index")})
-
-
-def _describe_desk_access_expiry(context: Context) -> str:
-    """Return "until <date>" if the person's access to the desk expires, or else an empty string."""
-    day = context["person"].desk_until
-    if not day:
-        return ""
-    return _("until %(day)s") % {"day": date_format(day, "DATE_FORMAT")}
 
 
 def _describe_sending_member(context: Context) -> str:
@@ -173,22 +154,8 @@ def my_organisation_path(context: Context) -> str:
     return reverse("edit-organisation", args=[member.slug])
 
 
-EMAIL = text_placeholder("email", _("the address that was typed"), "vardas@example.org", "email")
 CODE = text_placeholder("code", _("the code"), "ABC-DEF", "code", required=True)
-NEW_PASSWORD = main_link_placeholder(_("link: a new password"), context_value_getter("password_reset_url"))
 MEMBER = text_placeholder("member", _("the member’s name"), _("Example"), "member.name")
-NOTICE = (
-    main_link_placeholder(_("link: stops the change"), context_value_getter("stop_url")),
-    text_placeholder("until", _("until when it can be stopped"), _LATER_MOMENT, "stoppable_until"),
-    text_placeholder("when", _("when it was done"), _MOMENT, "timestamp"),
-    text_placeholder("ip", _("the IP address"), "192.0.2.1", "ip"),
-    Placeholder(
-        "browser",
-        _("the browser"),
-        "Firefox",
-        lambda context: describe_user_agent(context["user_agent"]) or context["user_agent"],
-    ),
-)
 # This is where to turn if somebody else has taken over the account. That page always shows a contact email address.
 CONTACTS = link_placeholder("contacts", _("link: the coordinator’s contacts"), lambda context: contact_url())
 REASON = text_placeholder("reason", _("the reason"), _("The member asked for it."), "reason", required=True)
@@ -196,8 +163,6 @@ PAGE = main_link_placeholder(_("link: the member’s page"), view_path_getter("m
 DAY = text_placeholder("day", _("from which day"), _("14 May 2027"), "day")
 REPRESENTATIVE = text_placeholder("person", _("who did it"), _("A representative"), "by")
 CHANGES = changes_placeholder(_("was:"), _("is now:"))
-DESK_WORK = text_placeholder("work", _("what the person works on"), _("everything"), "person.desk_work")
-BY_COLLEAGUE = Placeholder("by", _("who did it"), _("The coordinator"), lambda context: name_and_email(context["by"]))
 ANSWER = text_placeholder(
     "answer", _("the coordinator’s word"), _("Please give the full name."), "answer", required=True
 )
@@ -244,128 +209,6 @@ ABOUT_MEMBERSHIP = _("You received this email because it concerns your organisat
 TO_MEMBERS = _("You received this email because your organisation belongs to the cluster.")
 
 KINDS = [
-    define_email_kind(
-        "account/email/email_confirmation",
-        _("Account: confirm another address"),
-        main_link_placeholder(_("link: confirms the address"), context_value_getter("activate_url")),
-        EMAIL,
-        reason=GAVE_ADDRESS,
-        urgent=True,
-        valid_for=timedelta(days=app_settings.EMAIL_CONFIRMATION_EXPIRE_DAYS),
-    ),
-    define_email_kind(
-        "account/email/login_code",
-        _("Account: the log-in code"),
-        CODE,
-        EMAIL,
-        reason=GAVE_ADDRESS,
-        urgent=True,
-        valid_for=timedelta(seconds=settings.ACCOUNT_LOGIN_BY_CODE_TIMEOUT),
-    ),
-    define_email_kind(
-        "account/email/password_reset_key",
-        _("Account: a new password"),
-        NEW_PASSWORD,
-        EMAIL,
-        urgent=True,
-        valid_for=timedelta(seconds=settings.PASSWORD_RESET_TIMEOUT),
-    ),
-    define_email_kind(
-        "account/email/unknown_account",
-        _("Account: no account with this address"),
-        main_link_placeholder(_("link: create an account"), context_value_getter("signup_url")),
-        EMAIL,
-        reason=GAVE_ADDRESS,
-        urgent=True,
-    ),
-    define_email_kind("account/email/password_changed", _("Account: the password was changed"), *NOTICE),
-    define_email_kind("account/email/password_reset", _("Account: a new password was chosen"), *NOTICE),
-    define_email_kind("account/email/password_set", _("Account: a password was set"), *NOTICE),
-    define_email_kind(
-        "account/email/email_added",
-        _("Account: an address was added"),
-        *NOTICE,
-        text_placeholder("new_email", _("the address that was added"), "new_email@example.org", "added_email"),
-    ),
-    define_email_kind(
-        "account/email/email_changed",
-        _("Account: the address was changed"),
-        *NOTICE,
-        CONTACTS,
-        text_placeholder("old_email", _("the address before"), "old_email@example.org", "from_email"),
-        text_placeholder("new_email", _("the address now"), "new_email@example.org", "to_email"),
-    ),
-    define_email_kind(
-        "account/email/email_deleted",
-        _("Account: an address was removed"),
-        *NOTICE,
-        CONTACTS,
-        text_placeholder("old_email", _("the address that was removed"), "old_email@example.org", "deleted_email"),
-    ),
-    define_email_kind("mfa/email/totp_activated", _("Account: two-factor authentication was turned on"), *NOTICE),
-    define_email_kind("mfa/email/totp_deactivated", _("Account: two-factor authentication was turned off"), *NOTICE),
-    define_email_kind("mfa/email/webauthn_added", _("Account: a passkey was added"), *NOTICE),
-    define_email_kind("mfa/email/webauthn_removed", _("Account: a passkey was removed"), *NOTICE),
-    define_email_kind("mfa/email/recovery_codes_generated", _("Account: new recovery codes"), *NOTICE),
-    define_email_kind("mfa/email/second_factor_reset", _("Account: two-factor authentication was reset"), *NOTICE),
-    define_email_kind(
-        "members/emails/change_stopped",
-        _("Account: a change was stopped"),
-        NEW_PASSWORD,
-        urgent=True,
-        valid_for=timedelta(seconds=settings.PASSWORD_RESET_TIMEOUT),
-    ),
-    define_email_kind(
-        "members/emails/reset_second_factor",
-        _("Account: confirm that two-factor authentication is reset"),
-        main_link_placeholder(_("link: confirms it"), context_value_getter("reset_url")),
-        text_placeholder("person", _("who asked for it"), _("The coordinator"), "by"),
-        valid_for=timedelta(seconds=LINK_SECONDS),
-    ),
-    define_email_kind(
-        "members/emails/erasure_asked",
-        _("Account: the person asks for their data to be erased"),
-        main_link_placeholder(_("link: My details"), view_path_getter("my-details")),
-        text_placeholder("day", _("by when it will be done"), _("14 May 2027"), "request.due_on"),
-    ),
-    define_email_kind("members/emails/erased", _("Account: the data have been erased"), reason=GAVE_ADDRESS),
-    define_email_kind(
-        "members/emails/account_made",
-        _("Account: created by the coordinator"),
-        main_link_placeholder(_("link: a log-in code"), view_path_getter("account_request_login_code")),
-        text_placeholder("email", _("the address of the account"), "vardas@example.org", "user.email"),
-        reason=GAVE_ADDRESS,
-    ),
-    define_email_kind(
-        "members/emails/desk_invitation",
-        _("To a colleague: the invitation to the coordinator’s desk"),
-        main_link_placeholder(_("link: the coordinator’s desk"), _desk_log_in_path),
-        text_placeholder("person", _("who invites"), "Vardenė Pavardenė", "by"),
-        Placeholder("until", _("until when; may be empty"), _("until 14 May 2027"), _describe_desk_access_expiry),
-        DESK_WORK,
-        reason=GAVE_ADDRESS,
-    ),
-    define_email_kind(
-        "members/emails/colleague",
-        _("To the coordinator: somebody new works at the desk"),
-        main_link_placeholder(_("link: colleagues"), view_path_getter("admin:colleagues")),
-        Placeholder(
-            "person", _("who works there"), "Vardenė Pavardenė", lambda context: name_and_email(context["person"])
-        ),
-        BY_COLLEAGUE,
-        DESK_WORK,
-    ),
-    define_email_kind(
-        "members/emails/handover",
-        _("To a successor: the coordinator’s desk is handed over"),
-        main_link_placeholder(_("link: the coordinator’s desk"), _desk_log_in_path),
-        BY_COLLEAGUE,
-        DESK_WORK,
-        reason=GAVE_ADDRESS,
-    ),
-    define_email_kind(
-        "members/emails/desk_access_removed", _("To a colleague: access to the desk is removed"), BY_COLLEAGUE
-    ),
     define_email_kind(
         "members/emails/own_access",
         _("To administrators: a colleague gave themselves access to a member"),
@@ -457,7 +300,7 @@ KINDS = [
         _("To a founder’s new voter: the right to vote"),
         main_link_placeholder(_("link: the log-in"), view_path_getter("account_login")),
         MEMBER,
-        text_placeholder("when", _("from when the person may vote"), _MOMENT, "votes_from"),
+        text_placeholder("when", _("from when the person may vote"), EXAMPLE_MOMENT, "votes_from"),
         CONTACTS,
     ),
     define_email_kind(
@@ -465,7 +308,7 @@ KINDS = [
         _("To a founder’s new voter: the right to vote, when several founders’ voters change at once"),
         main_link_placeholder(_("link: the log-in"), view_path_getter("account_login")),
         MEMBER,
-        text_placeholder("when", _("from when the person may vote"), _MOMENT, "votes_from"),
+        text_placeholder("when", _("from when the person may vote"), EXAMPLE_MOMENT, "votes_from"),
         _voter_changes_placeholder(_describe_voter_changes_by_founder),
         CONTACTS,
     ),

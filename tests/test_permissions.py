@@ -398,6 +398,7 @@ def test_what_a_stranger_may_see_sets_no_cookie_and_may_be_stored_unless_it_is_p
     own_account = {"stop-change", "reset-second-factor", "one-time-link", "confirm-organisation"}
     private = {
         "healthz",
+        "demo-mail",
         "ballots:link",
         "ballots:link-attachment",
         "ballots:link-scan",

@@ -36,7 +36,7 @@ def test_the_demos_emails_are_told_about_in_the_language_of_the_page_that_leads_
     assert 'href="/demo/mail/"' in client.get("/").content.decode()
     page = client.get("/demo/mail/?lang=en")
     assert page["Content-Language"] == "en"
-    assert "The demo’s emails" in page.content.decode()
+    assert "The portal’s emails" in page.content.decode()
     assert f'href="?lang=en&amp;mail={mail.pk}"' in page.content.decode()
     assert 'href="/demo/mail/?lang=en"' in client.get(f"/demo/mail/?lang=en&mail={mail.pk}").content.decode()
 

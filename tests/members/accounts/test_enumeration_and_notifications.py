@@ -19,7 +19,7 @@ from applications.workflow.voting import cast_vote
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.accounts.adapter import AccountAdapter
-from members.mail_kinds import NOTICE
+from members.accounts.mail_kinds import NOTICE
 from members.models import AccountChange, Representative
 from tests.support import factories
 from tests.support.markup import markup
