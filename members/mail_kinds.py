@@ -27,8 +27,9 @@ from members.models import Invitation, Mailing, Member, MemberInvitation, Repres
 
 # An email shows at most this many characters of an old or new field value.
 MAX_VALUE_LENGTH = 600
-# The desk shows this as the example value of placeholders.
+# The desk shows these as the example values of placeholders.
 EXAMPLE_MOMENT = _("14 May 2027, 10:30")
+EXAMPLE_DEADLINE = _("17 May 2027, 10:30")
 
 
 def define_email_kind(template: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
@@ -185,7 +186,7 @@ INVITATION = (
         _("You will keep the organisation’s page up to date."),
         "invitation.abilities",
     ),
-    text_placeholder("until", _("until when it is valid"), _LATER_MOMENT, "invitation.expires_at"),
+    text_placeholder("until", _("until when it is valid"), EXAMPLE_DEADLINE, "invitation.expires_at"),
 )
 CONTACT_INVITATION = (
     *INVITATION,

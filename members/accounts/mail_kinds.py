@@ -17,9 +17,7 @@ from cluster_portal.mail.placeholders import (
 )
 from members.accounts.log_ins import describe_user_agent
 from members.accounts.lost_factor import LINK_SECONDS
-from members.mail_kinds import CODE, CONTACTS, EXAMPLE_MOMENT, define_email_kind, name_and_email
-
-_LATER_MOMENT = _("17 May 2027, 10:30")
+from members.mail_kinds import CODE, CONTACTS, EXAMPLE_DEADLINE, EXAMPLE_MOMENT, define_email_kind, name_and_email
 
 
 def _desk_log_in_path(context: Context) -> str:
@@ -39,7 +37,7 @@ EMAIL = text_placeholder("email", _("the address that was typed"), "vardas@examp
 NEW_PASSWORD = main_link_placeholder(_("link: a new password"), context_value_getter("password_reset_url"))
 NOTICE = (
     main_link_placeholder(_("link: stops the change"), context_value_getter("stop_url")),
-    text_placeholder("until", _("until when it can be stopped"), _LATER_MOMENT, "stoppable_until"),
+    text_placeholder("until", _("until when it can be stopped"), EXAMPLE_DEADLINE, "stoppable_until"),
     text_placeholder("when", _("when it was done"), EXAMPLE_MOMENT, "timestamp"),
     text_placeholder("ip", _("the IP address"), "192.0.2.1", "ip"),
     Placeholder(
