@@ -102,7 +102,8 @@ class FigureComparison:
             if not row.is_key or not row.values[0]:
                 continue
             before = ""
-            caveat = row.caveat or self.coverage.caveat(self.year, is_at_year_end=row.is_at_year_end)
+            recorded_since = self.coverage.caveat(self.year, is_at_year_end=row.is_at_year_end)
+            caveat = f"{row.caveat} {recorded_since}".strip()
             earlier = self.earlier.get(row.label)
             if earlier and not earlier.caveat and not row.caveat:
                 caveat = self._recorded_since(row)

@@ -22,7 +22,7 @@ from cluster_portal.identity.current import identity
 from cluster_portal.mail.outbox import MailPreview
 from members import emails
 from members.mail_kinds import name_and_email
-from members.models import User
+from members.models import Member, User
 from members.people.contact_persons import open_invitations
 from members.people.email_addresses import users_with_address
 from members.people.waiting_emails import unsent_emails_to
@@ -148,7 +148,7 @@ class HandOver(ColleagueStep):
             sentences.append(_("To open the desk, your successor needs two-factor authentication of their own."))
         if count := self.open_tasks().count():
             sentences.append(_("Your open tasks (%(count)s) pass to your successor.") % {"count": count})
-        if count := open_invitations().filter(invited_by=self.record).count():
+        if count := _count_valid_invitations(self.record):
             sentences.append(_("The unanswered invitations (%(count)s) stay valid.") % {"count": count})
         address = self.cleaned_data["email"] if self.is_valid() else _("(the address that you enter)")
         mails = MailPreview()
@@ -206,7 +206,7 @@ class RemoveAccess(ColleagueStep):
             sentences.append(message % {"person": person.successor})
         if count := self.open_tasks().count():
             sentences.append(_("This person’s open tasks (%(count)s) pass to you.") % {"count": count})
-        if count := open_invitations().filter(invited_by=person).count():
+        if count := _count_valid_invitations(person):
             if person.successor and works_on(person.successor, DeskArea.MEMBERS):
                 message = _("The unanswered invitations (%(count)s) stay valid.")
             else:
@@ -229,3 +229,7 @@ class RemoveAccess(ColleagueStep):
         unsent_emails_to(person.email).filter(topic="colleagues").recall()
         emails.email_desk_access_removed(person, by)
         return _("No longer works at the desk: %(person)s.") % {"person": person}
+
+
+def _count_valid_invitations(sender: User) -> int:
+    return open_invitations().filter(invited_by=sender).exclude(organisation__status=Member.Status.FORMER).count()

@@ -13,9 +13,13 @@ from members.people.email_addresses import delete_unverified_address, users_with
 
 
 def split_job_title(text: str) -> tuple[str, str]:
-    """Split "Rūta Žukienė, direktorė" into the name and the job title. "Žukienė, Rūta" is only a name."""
+    """Split "Rūta Žukienė, direktorė" into the name and the job title. "Žukienė, Rūta" is only a name.
+
+    Capitalised words after the comma may be a person's name, so such a text is not split either.
+    """
     name, _comma, title = (part.strip() for part in text.partition(","))
-    if " " in name or title[:1].islower():
+    may_be_person = " " in title and title.istitle()
+    if (" " in name and not may_be_person) or title[:1].islower():
         return name, title
     return text, ""
 

@@ -223,7 +223,8 @@ def test_a_year_that_lacks_undated_members_says_so_and_is_not_compared_at_the_to
     assert caveat in page.text
     assert f"/admin/members/member/{undated.pk}/change/" in page.text
     assert parts(year, "Members", BarChart) == []
-    assert yearly_report(year - 1, AnonymousUser()).key_figures[0].caveat == caveat
+    [last_years] = yearly_report(year - 1, AnonymousUser()).key_figures
+    assert last_years.caveat == f"{caveat} Fully recorded since 1 June {year}"
     assert sentences(year - 1, "Members") == []
 
 

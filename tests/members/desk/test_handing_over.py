@@ -11,7 +11,7 @@ from django.utils.timezone import localdate, now
 from cluster_portal.desk.models import Task
 from cluster_portal.desk.permissions import is_lead_coordinator
 from cluster_portal.mail.models import OutgoingMail
-from members.models import MemberInvitation, Representative, User
+from members.models import Member, MemberInvitation, Representative, User
 from members.people.contact_persons import open_invitations
 from members.people.invitations import describe_why_invalid, resend_invitation, save_and_send_invitation
 from members.privacy.erasure import anonymise
@@ -180,3 +180,9 @@ def test_the_successors_link_opens_the_log_in_in_the_language_of_the_email(super
     (link,) = re.findall(r"/en/\S+next=\S+", OutgoingMail.objects.get(to=ONA).text)
     assert '<html lang="en"' in Client().get(link).text
     assert browser(ona).get(link)["Location"] == "/admin/"
+
+
+@pytest.mark.parametrize(("status", "is_promised"), [("active", True), ("former", False)])
+def test_only_a_current_members_invitation_is_said_to_stay_valid(superuser, work, status, is_promised):
+    Member.objects.update(status=status)
+    assert ("(1), galios ir toliau" in browser(superuser).get(reverse("admin:hand-over")).text) == is_promised

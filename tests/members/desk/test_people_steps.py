@@ -312,7 +312,11 @@ def test_a_former_members_invitation_is_shown_as_invalid_to_both_sides(desk, cli
 
 @pytest.mark.parametrize(
     ("typed", "name", "title"),
-    [("Rūta Žukienė, direktorė", "Rūta Žukienė", "direktorė"), ("Žukienė, Rūta", "Žukienė, Rūta", "")],
+    [
+        ("Rūta Žukienė, direktorė", "Rūta Žukienė", "direktorė"),
+        ("Žukienė, Rūta", "Žukienė, Rūta", ""),
+        ("Pardavimų vadovė, Rūta Žukienė", "Pardavimų vadovė, Rūta Žukienė", ""),
+    ],
 )
 def test_a_job_title_stays_out_of_a_new_accounts_name(desk, alfa, typed, name, title):
     take(desk, alfa, "add_person", name=typed, email=JONAS, roles=["voter"])
