@@ -142,7 +142,10 @@ def _describe_invitations(change: PeopleChange) -> Iterator[str]:
             message = _("The invitation to %(email)s stops working, because its sender can no longer invite people.")
             yield message % {"email": invitation.email}
     if change.contact and (passed_on := change.invitation_to_pass_on()):
-        message = _("A new invitation to be the main representative is emailed to %(email)s.")
+        message = _(
+            "%(email)s is invited to be the main representative instead. The email has the standard text, without"
+            " any words that you added to the first one."
+        )
         yield message % {"email": change.contact.email}
         if year := passed_on.year_of_asked_figures:
             yield _("It also asks for the figures of %(year)s.") % {"year": year}

@@ -143,7 +143,7 @@ class AsksAboutFeesOnLeaving(DatedStep):
             sentences.append(_("Until that day, no notice or reminder is sent for a fee that will change."))
             sentences.append(_("On that day, the member gets an email about what it still owes."))
         elif "tells" in self.fields:
-            sentences.append(_("If you email the member, it is also told what it still owes."))
+            sentences.append(_("If you email the member, a second email asks it to pay what it still owes."))
         else:
             sentences.append(_("The member gets an email about what it still owes."))
         return " ".join(sentences)
