@@ -284,7 +284,8 @@ def test_the_invitation_and_its_request_for_figures_pass_to_the_new_contact(desk
     invite_contacts(Member.objects.all(), coordinator)
     alfa.yearly_figures.create(year=2024, asked_at=now())
     said = take(desk, alfa, "person_left", email=JONAS, roles=roles)
-    assert f"is emailed to {JONAS}. It also asks for the figures of 2024." in said
+    assert f"{JONAS} is invited to be the main representative instead." in said
+    assert "It also asks for the figures of 2024." in said
     assert "sends no email" not in said
     assert open_invitations().get().email == JONAS
     assert "2024" in OutgoingMail.objects.get(to=JONAS, kind="invitation").subject
