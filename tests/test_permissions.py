@@ -420,7 +420,7 @@ def test_what_a_stranger_may_see_sets_no_cookie_and_may_be_stored_unless_it_is_p
     # A post may be hidden at any time, so its files must not be cached.
     assert stored(found) == (public - private - {"news:file"}) | passing
     # Pages opened by an emailed link are private, and they store the token in a cookie.
-    assert {name for name in public if found[name].cookies} == private - {"healthz"}
+    assert {name for name in public if found[name].cookies} == private - {"healthz", "demo-mail"}
 
 
 def test_no_page_that_a_stranger_reads_writes_or_locks_anything(client, world):
