@@ -6,6 +6,7 @@ that founders submitted themselves are treated as final.
 """
 
 import math
+from bisect import bisect_left
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -28,6 +29,8 @@ class Majority(TextChoices):
     TWO_THIRDS = "two_thirds", _("at least two thirds in favour, not counting abstentions")
     UNANIMITY = "unanimity", _("all entitled founders in favour")
     SHARE_OF_ENTITLED = "share_of_entitled", _("a share of all entitled founders in favour")
+    MORE_THAN_HALF = "more_than_half", _("more than half of all entitled founders in favour")
+    TWO_THIRDS_TAKING_PART = "two_thirds_of_cast", _("at least two thirds of those who take part in favour")
 
 
 ALL = Fraction(1)
@@ -76,28 +79,46 @@ class Tally:
         return self.founders > 0 and self.entitled == 0
 
 
-def votes_needed(entitled: int, share: Fraction) -> int:
-    """Return how many votes make up `share` of the `entitled` founders, rounded up and at least one."""
+def votes_needed(entitled: int, share: Fraction, *, exclusive: bool = False) -> int:
+    """Return how many votes make up at least `share` of `entitled`, and at least one.
+
+    With `exclusive`, they must make up more than the share.
+    """
+    if exclusive:
+        return math.floor(entitled * share) + 1
     return max(1, math.ceil(entitled * share))
 
 
-def _decide_result(
-    entitled: int, for_: int, against: int, abstain: int, quorum: Fraction, threshold: str, share: Fraction = ALL
-) -> Result:
-    """Return whether these numbers of votes mean approval, rejection or no quorum. A tie is a rejection.
+def _has_majority(entitled: int, for_: int, against: int, abstain: int, threshold: str, share: Fraction = ALL) -> bool:
+    """Return whether these votes reach the `Majority` named by `threshold`. A tie does not.
 
-    `entitled` is the number of founders that may vote, and `quorum` is the share of them that must vote. `threshold` is
-    the required `Majority`. For SHARE_OF_ENTITLED, `share` is the share of `entitled` that must vote in favour.
+    For SHARE_OF_ENTITLED, `share` is the share of `entitled` that must vote in favour.
     """
-    if for_ + against + abstain < votes_needed(entitled, quorum):
-        return Result.INQUORATE
     passes_by_majority = {
         Majority.SIMPLE_MAJORITY: for_ > against,
         Majority.TWO_THIRDS: for_ > 0 and 3 * for_ >= 2 * (for_ + against),
+        Majority.TWO_THIRDS_TAKING_PART: for_ > 0 and 3 * for_ >= 2 * (for_ + against + abstain),
         Majority.UNANIMITY: for_ == entitled,
         Majority.SHARE_OF_ENTITLED: for_ >= votes_needed(entitled, share),
+        Majority.MORE_THAN_HALF: 2 * for_ > entitled,
     }
-    if passes_by_majority[Majority(threshold)]:
+    return passes_by_majority[Majority(threshold)]
+
+
+def fewest_votes_in_favour(entitled: int, threshold: str) -> int:
+    """Return how many must vote in favour if all the others of the `entitled` vote against."""
+    return bisect_left(
+        range(entitled + 1), True, key=lambda for_: _has_majority(entitled, for_, entitled - for_, 0, threshold)
+    )
+
+
+def _decide_result(
+    entitled: int, for_: int, against: int, abstain: int, needed: int, threshold: str, share: Fraction
+) -> Result:
+    """Return whether these numbers of votes mean approval, rejection or no quorum. A quorum is `needed` votes."""
+    if for_ + against + abstain < needed:
+        return Result.INQUORATE
+    if _has_majority(entitled, for_, against, abstain, threshold, share):
         return Result.APPROVED
     return Result.REJECTED
 
@@ -109,6 +130,7 @@ def tally_votes(
     threshold: str,
     *,
     share: Fraction = ALL,
+    quorum_is_exclusive: bool = False,
     recused: int = 0,
     recorded: Sequence[str] = (),
 ) -> Tally:
@@ -119,7 +141,7 @@ def tally_votes(
     founders, which may include "recused". These are counted but not treated as final, because a founder may object.
 
     `quorum` is the share of founders that must vote, and `threshold` is the required `Majority`. For SHARE_OF_ENTITLED,
-    `share` is the share that must vote in favour.
+    `share` is the share that must vote in favour. With `quorum_is_exclusive`, more than the `quorum` must vote.
     """
     entitled = founders - recused
     cast = Counter(choices)
@@ -136,7 +158,7 @@ def tally_votes(
                 for_=cast["for"] + extra_for,
                 against=cast["against"] + extra_against,
                 abstain=cast["abstain"],
-                quorum=quorum,
+                needed=votes_needed(entitled, quorum, exclusive=quorum_is_exclusive),
                 threshold=threshold,
                 share=share,
             )
@@ -147,12 +169,13 @@ def tally_votes(
 
     counted = cast + Counter(recorded)
     total_recused = recused + counted["recused"]
+    needed = votes_needed(founders - total_recused, quorum, exclusive=quorum_is_exclusive)
     if_closed_now = _decide_result(
         entitled=founders - total_recused,
         for_=counted["for"],
         against=counted["against"],
         abstain=counted["abstain"],
-        quorum=quorum,
+        needed=needed,
         threshold=threshold,
         share=share,
     )
@@ -162,7 +185,7 @@ def tally_votes(
         for_=counted["for"],
         against=counted["against"],
         abstain=counted["abstain"],
-        needed=votes_needed(founders - total_recused, quorum),
+        needed=needed,
         outcome=outcome,
         if_closed_now=if_closed_now,
     )

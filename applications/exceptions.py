@@ -45,9 +45,9 @@ class NotEntitled(Refused):
 class VotingClosed(Refused):
     """The vote arrived after the ballot closed."""
 
-    def __init__(self) -> None:
-        """Set the message that voting is closed and the vote was not recorded."""
-        super().__init__(_("Voting on this application is closed. Your vote was not recorded."))
+    def __init__(self, message: str = "") -> None:
+        """Set the message that voting is closed and the vote was not recorded. By default it names an application."""
+        super().__init__(message or _("Voting on this application is closed. Your vote was not recorded."))
 
 
 class LinkSpent(Refused):

@@ -2,7 +2,7 @@
 
 import logging
 from collections.abc import Iterable
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any
 
 from celery import shared_task
@@ -10,9 +10,9 @@ from django.utils import timezone
 
 from applications.exceptions import Refused
 from applications.form.reminders import send_draft_reminders
-from applications.models import Application, Status
+from applications.models import Application, Question, Status, Subject
 from applications.workflow import balloting, joining
-from applications.workflow.transitions import Verb
+from applications.workflow.transitions import S, Verb
 from cluster_portal.operations.checks.background_work import skip_in_restored_copy
 from cluster_portal.operations.checks.finding import Finding, fault_finding, ok_finding
 from cluster_portal.operations.metrics import Gauge
@@ -23,13 +23,13 @@ logger = logging.getLogger(__name__)
 @shared_task
 def close_due_ballots() -> int:
     """Close every ballot whose deadline or early closing time has passed, and return how many were closed."""
-    return run_verb_on_each(balloting.close_voting, Application.objects.with_ballot_over_at(timezone.now()))
+    return run_verb_on_each(balloting.close_voting, _subjects_with_ballot_over_at(timezone.now()))
 
 
 @shared_task
 def remind_voters() -> int:
     """Send the due reminders to founders that have not voted, and return the number of ballots concerned."""
-    return run_verb_on_each(balloting.remind_voters, Application.objects.filter(status=Status.VOTING))
+    return run_verb_on_each(balloting.remind_voters, _subjects_in_voting())
 
 
 @shared_task
@@ -38,7 +38,7 @@ def call_new_voters() -> int:
 
     Return the number of ballots for which such emails were queued.
     """
-    return run_verb_on_each(balloting.call_new_voters, Application.objects.filter(status=Status.VOTING))
+    return run_verb_on_each(balloting.call_new_voters, _subjects_in_voting())
 
 
 @shared_task
@@ -47,21 +47,30 @@ def remind_applicants() -> int:
     return run_verb_on_each(joining.remind_applicant, Application.objects.filter(status=Status.INFORMATION_REQUESTED))
 
 
-def run_verb_on_each(verb: Verb[Any, [], Application], applications: Iterable[Application]) -> int:
-    """Run a workflow verb on each application, without a user, and return how many times it succeeded.
+def _subjects_in_voting() -> list[Subject]:
+    return [*Application.objects.filter(status=Status.VOTING), *Question.objects.filter(status=Question.Status.VOTING)]
 
-    A refusal means that the action is not due. Other errors are logged, so that one broken application does not block
+
+def _subjects_with_ballot_over_at(moment: datetime) -> list[Subject]:
+    questions = Question.objects.filter(status=Question.Status.VOTING, ballot__closes_at__lte=moment)
+    return [*Application.objects.with_ballot_over_at(moment), *questions.order_by("ballot__closes_at", "pk")]
+
+
+def run_verb_on_each(verb: Verb[S, Any, [], S], subjects: Iterable[S]) -> int:
+    """Run a workflow verb on each subject, without a user, and return how many times it succeeded.
+
+    A refusal means that the action is not due. Other errors are logged, so that one broken subject does not block
     the rest.
     """
     count = 0
-    for application in applications:
+    for subject in subjects:
         try:
-            verb(application, None)
+            verb(subject, None)
             count += 1
         except Refused:
             continue
         except Exception:
-            logger.exception("application %s: %s failed", application.pk, verb.name)
+            logger.exception("%s %s: %s failed", subject._meta.model_name, subject.pk, verb.name)
     return count
 
 
@@ -77,7 +86,7 @@ BALLOT_OVERDUE_AFTER = timedelta(minutes=10)
 
 def _count_overdue_ballots() -> int:
     """Return the number of ballots that have not been closed although voting ended over `BALLOT_OVERDUE_AFTER` ago."""
-    return Application.objects.with_ballot_over_at(timezone.now() - BALLOT_OVERDUE_AFTER).count()
+    return len(_subjects_with_ballot_over_at(timezone.now() - BALLOT_OVERDUE_AFTER))
 
 
 @skip_in_restored_copy
@@ -93,5 +102,5 @@ OVERDUE = Gauge("portal_ballots_overdue", "Ballots that should have been closed.
 # A label and a counter for the work that becomes overdue while the scheduled tasks are paused.
 WHILE_QUIET = (
     "Ballots past their deadline, which close",
-    lambda: Application.objects.with_ballot_over_at(timezone.now()).count(),
+    lambda: len(_subjects_with_ballot_over_at(timezone.now())),
 )

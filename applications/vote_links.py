@@ -14,8 +14,8 @@ from django.urls import reverse
 from django.utils import timezone
 
 from applications.models import Ballot, RecusalHistory, Vote, VoteHistory
+from applications.procedures import procedure_of
 from members.models import Member, User
-from members.permissions import founder_user_votes_for
 
 
 def signer() -> signing.Signer:
@@ -81,10 +81,10 @@ class VoteLink:
     def person(self) -> User | None:
         """Return the user who was sent the link, or None if that user is no longer a voter of the founder."""
         person = User.objects.filter(pk=self.person_id, is_active=True).first()
-        if person is None:
+        ballot = Ballot.objects.select_related("application", "question").filter(pk=self.ballot_id).first()
+        if person is None or ballot is None:
             return None
-        founder = founder_user_votes_for(person)
-        if founder is None or founder.pk != self.founder_id:
+        if not procedure_of(ballot.subject).accepts_link(person, self.founder_id, self.made_at):
             return None
         return person
 

@@ -21,6 +21,9 @@ import applications.desk.start_page
 import applications.mail_kinds
 import applications.member_hooks
 import applications.privacy
+import applications.questions.access
+import applications.questions.mail_kinds
+import applications.questions.permissions
 import applications.retention
 import applications.tasks
 import cluster_portal.desk.notes
@@ -382,6 +385,7 @@ def register_emails() -> None:
             *members.fees.mail.mail_kinds.KINDS,
             *members.figures.mail_kinds.KINDS,
             *applications.mail_kinds.KINDS,
+            *applications.questions.mail_kinds.KINDS,
             *news.mail.mail_kinds.KINDS,
             *news.events.mail_kinds.KINDS,
             *news.calls.mail_kinds.KINDS,
@@ -401,10 +405,12 @@ def register_emails() -> None:
     topics.RESTRICTED["colleagues"] = lambda user: user.is_superuser or is_lead_coordinator(user)
     topics.RESTRICTED["fee"] = lambda user: works_on(user, DeskArea.FEES)
     topics.RESTRICTED["proposal"] = lambda user: works_on(user, DeskArea.NEWS)
+    topics.RESTRICTED["question"] = applications.questions.permissions.may_manage_questions
     topics.TOPICS |= {
         **members.mail_kinds.TOPICS,
         **members.fees.mail.mail_kinds.TOPICS,
         **applications.mail_kinds.TOPICS,
+        **applications.questions.mail_kinds.TOPICS,
         **news.mail.mail_kinds.TOPICS,
         **news.proposals.mail_kinds.TOPICS,
         **news.calls.mail_kinds.TOPICS,
@@ -480,6 +486,7 @@ def _register_email_recall_rules() -> None:
         "answer": news.mail.access.may_keep_email_with_answer,
         "proposal": news.mail.access.may_keep_email_about_proposal,
         "application": applications.access.may_keep_email_about_application,
+        "question": applications.questions.access.may_keep_email_about_question,
         "rule": applications.access.may_keep_email_to_voters,
     }
     waiting_emails.PASSED_ON += [

@@ -246,6 +246,7 @@ CELERY_BEAT_SCHEDULER = "cluster_portal.celery:SteadyScheduler"
 _tasks_by_interval = {
     20: ["cluster_portal.mail.tasks.deliver"],
     60: [
+        "applications.tasks.call_new_voters",
         "applications.tasks.close_due_ballots",
         "cluster_portal.operations.tasks.seal_record",
         "members.tasks.end_memberships",
@@ -253,7 +254,6 @@ _tasks_by_interval = {
         "news.tasks.mail_new_posts",
     ],
     600: [
-        "applications.tasks.call_new_voters",
         "applications.tasks.remind_applicants",
         "applications.tasks.remind_voters",
         "cluster_portal.base.tasks.forget_expired",

@@ -1,4 +1,4 @@
-"""Models for joining the cluster: the application, the founders' ballot and the minutes of the decision."""
+"""Models for the cluster's decisions: applications and questions, their ballots, and the minutes."""
 
 from typing import TYPE_CHECKING
 
@@ -12,9 +12,10 @@ from applications.models.application import (
     Status,
     private_storage,
 )
-from applications.models.ballot import Ballot, Scan
+from applications.models.ballot import Ballot, Scan, Subject
 from applications.models.colleagues import ApplicationAccessRequest, Colleague, ColleagueRole, DraftEdit
 from applications.models.minutes import Minutes
+from applications.models.question import Question, QuestionFile, RollEntry
 from applications.models.revision import Revision
 from applications.models.rule import DecisionRule
 from applications.models.vote import HistoryContext, Recusal, Vote
@@ -23,6 +24,7 @@ if TYPE_CHECKING:
     # At run time, pghistory creates these models and adds them to this module.
     from applications.models.history_types import ApplicationHistory as ApplicationHistory
     from applications.models.history_types import BallotHistory as BallotHistory
+    from applications.models.history_types import QuestionHistory as QuestionHistory
     from applications.models.history_types import RecusalHistory as RecusalHistory
     from applications.models.history_types import VoteHistory as VoteHistory
 
@@ -40,11 +42,15 @@ __all__ = [
     "DraftEdit",
     "HistoryContext",
     "Minutes",
+    "Question",
+    "QuestionFile",
     "Recusal",
     "Revision",
+    "RollEntry",
     "Scan",
     "Section",
     "Status",
+    "Subject",
     "Vote",
     "private_storage",
 ]

@@ -1,4 +1,6 @@
-"""The founders' ballot on an application, and each founder's position in it.
+"""The ballot on an application or a question, and each entitled member's position in it.
+
+Released names call such a member a founder. On a question it can be any member.
 
 Only the workflow may change these rows. Database triggers reject any other write, even from psql, and any change to the
 history tables.
@@ -17,8 +19,10 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.counting import Tally, tally_votes
 from applications.models.application import Application, is_reminder_due
+from applications.models.question import Question
 from applications.models.rule import DecisionRule
 from applications.models.vote import Recusal, Vote, workflow_only_write_trigger
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.cleaning import LongTextField
 from cluster_portal.base.uploads.kept import KeptFile
 from members.models import Member, Representative
@@ -27,6 +31,9 @@ if TYPE_CHECKING:
     from django.db.models.fields.related_descriptors import ReverseManyToOneDescriptor
 
     from applications.models.history_types import BallotHistory
+
+# This is what a ballot decides.
+Subject = Application | Question
 
 
 class FoundersVote:
@@ -83,12 +90,12 @@ TIME_TO_OBJECT_TO_RECORDED = timedelta(days=2)
 @pghistory.track(
     pghistory.InsertEvent("opened"),
     pghistory.UpdateEvent("changed"),
-    fields=["application", "closes_at", "closed_at", "outcome", "round", "reason", "reminded_at"],
+    fields=["application", "question", "closes_at", "closed_at", "outcome", "round", "reason", "reminded_at"],
     obj_field=pghistory.ObjForeignKey(related_name="history"),
     model_name="BallotHistory",
 )
 class Ballot(models.Model):
-    """The founders' vote on one application: who may vote, under which rule, until when, and the outcome."""
+    """The vote on one application or question: who may vote, under which rule, until when, and the outcome."""
 
     class Outcome(models.TextChoices):
         APPROVED = "approved", pgettext_lazy("ballot", "approved")
@@ -96,7 +103,10 @@ class Ballot(models.Model):
         INQUORATE = "inquorate", pgettext_lazy("ballot", "no quorum")
 
     application = models.OneToOneField(
-        Application, models.CASCADE, related_name="ballot", verbose_name=_("application")
+        Application, models.CASCADE, null=True, blank=True, related_name="ballot", verbose_name=_("application")
+    )
+    question = models.OneToOneField(
+        Question, models.CASCADE, null=True, blank=True, related_name="ballot", verbose_name=_("written vote")
     )
     rule = models.ForeignKey(DecisionRule, models.PROTECT, verbose_name=_("decision rule"))
     entitled = models.ManyToManyField(Member, related_name="ballots", verbose_name=_("entitled founders"))
@@ -118,6 +128,7 @@ class Ballot(models.Model):
         verbose_name = _("ballot")
         verbose_name_plural = _("ballots")
         constraints = [
+            models.CheckConstraint(condition=Q(application=None) ^ Q(question=None), name="ballot_has_one_subject"),
             models.CheckConstraint(
                 condition=Q(closed_at__isnull=True, outcome="") | Q(closed_at__isnull=False) & ~Q(outcome=""),
                 name="closed_has_outcome",
@@ -132,8 +143,13 @@ class Ballot(models.Model):
         triggers = [workflow_only_write_trigger()]
 
     def __str__(self) -> str:
-        """Return the name of the organisation whose application is voted on."""
-        return str(self.application)
+        """Return the name of the organisation whose application is voted on, or the question's title."""
+        return str(self.subject)
+
+    @property
+    def subject(self) -> Subject:
+        """Return the application or the question that is decided."""
+        return self.question or require_not_none(self.application)
 
     @property
     def outcome_in_words(self) -> str:
@@ -183,8 +199,15 @@ class Ballot(models.Model):
         votes = {vote.founder_id: vote for vote in self.votes.all()}
         recusals = {recusal.founder_id: recusal for recusal in self.recusals.all()}
         return [
-            FoundersVote(founder, votes.get(founder.pk), recusals.get(founder.pk)) for founder in self.entitled.all()
+            FoundersVote(founder, votes.get(founder.pk), recusals.get(founder.pk)) for founder in self._electorate()
         ]
+
+    def _electorate(self) -> models.QuerySet[Member]:
+        """Return the entitled members. On a question, that includes one that was later found to be a mistake."""
+        if self.question_id is None:
+            return self.entitled.all()
+        fields = ("number", "name", "legal_name", "company_code", "slug", "status", "is_founder", "merged_into")
+        return Member.with_mistakes.filter(ballots=self).only(*fields)
 
     def stand_of(self, founder: Member) -> FoundersVote:
         """Return the `FoundersVote` (vote or recusal) of this founder, which must be entitled to vote."""
@@ -206,8 +229,13 @@ class Ballot(models.Model):
 
         These are the active founders that have neither voted nor recused themselves directly.
         """
-        stands = [stand for stand in self.stands() if stand.founder.is_active_founder and not stand.recusal]
+        stands = [stand for stand in self.stands() if self._can_still_vote(stand.founder) and not stand.recusal]
         return [stand.founder for stand in stands if stand.vote is None or stand.vote.is_recorded]
+
+    def _can_still_vote(self, member: Member) -> bool:
+        if self.question_id is None:
+            return member.is_active_founder
+        return member.status == Member.Status.ACTIVE
 
     def new_voters(self) -> list[Representative]:
         """Return the voters who gained the right to vote after the last email that asked founders to vote.
@@ -234,8 +262,9 @@ class Ballot(models.Model):
         """Return whether a scheduled reminder to vote has become due and has not been sent yet.
 
         The ballot's rule sets the days for reminders. None is due once the result is clear or the deadline has passed.
+        A question has one reminder, even if it is extended.
         """
-        if self.closes_early_at:
+        if self.closes_early_at or (self.question_id and self.reminded_at):
             return False
         since = max(filter(None, [self.opened_at, self.reminded_at]))
         return now < self.closes_at and is_reminder_due(self.last_day, self.rule.reminder_days, since, now)
@@ -260,6 +289,7 @@ class Ballot(models.Model):
             quorum=self.rule.quorum,
             threshold=self.rule.threshold,
             share=self.rule.share,
+            quorum_is_exclusive=self.rule.quorum_is_exclusive,
             recused=final_states.count("recused"),
             recorded=open_to_objection,
         )

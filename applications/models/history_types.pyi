@@ -42,3 +42,10 @@ class RecusalHistory(HistoryRow):
 
     def get_interest_display(self) -> str: ...
     def get_manner_display(self) -> str: ...
+
+class QuestionHistory(HistoryRow):
+    _default_manager: ClassVar[models.Manager[Self]]
+    status: str
+    cancellation_reason: str
+
+    def get_status_display(self) -> str: ...

@@ -8,6 +8,9 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from applications.models.application import Application
+from applications.models.ballot import Subject
+from applications.models.question import Question
+from cluster_portal.base.required import require_not_none
 
 
 class MinutesQuerySet(models.QuerySet["Minutes"]):
@@ -20,13 +23,18 @@ class MinutesQuerySet(models.QuerySet["Minutes"]):
 
 
 class Minutes(models.Model):
-    """The record of the founders' decision, as a PDF in each language with a checksum to verify copies.
+    """The record of a decision, as a PDF in each language with a checksum to verify copies.
 
     Minutes are numbered without gaps within a year. An admission adds a second edition with the same number. A row is
     never changed.
     """
 
-    application = models.ForeignKey(Application, models.PROTECT, related_name="minutes", verbose_name=_("application"))
+    application = models.ForeignKey(
+        Application, models.PROTECT, null=True, blank=True, related_name="minutes", verbose_name=_("application")
+    )
+    question = models.ForeignKey(
+        Question, models.PROTECT, null=True, blank=True, related_name="minutes", verbose_name=_("written vote")
+    )
     year = models.PositiveSmallIntegerField(_("year"))
     sequence = models.PositiveIntegerField(_("number in the year"))
     edition = models.PositiveSmallIntegerField(_("edition"), default=1)
@@ -45,6 +53,8 @@ class Minutes(models.Model):
         verbose_name_plural = _("minutes")
         ordering = ["year", "sequence", "edition"]
         constraints = [
+            models.CheckConstraint(condition=Q(application=None) ^ Q(question=None), name="minutes_have_one_subject"),
+            models.UniqueConstraint(fields=["question"], name="one_set_of_minutes_a_question"),
             models.UniqueConstraint(fields=["year", "sequence", "edition"], name="minutes_number_once"),
             models.CheckConstraint(condition=Q(sequence__gte=1, edition__gte=1), name="minutes_numbered_from_one"),
         ]
@@ -53,6 +63,11 @@ class Minutes(models.Model):
     def __str__(self) -> str:
         """Return the number of the minutes, such as "2026-03"."""
         return self.number
+
+    @property
+    def subject(self) -> Subject:
+        """Return the application or the question that is decided."""
+        return self.question or require_not_none(self.application)
 
     @property
     def number(self) -> str:
@@ -71,10 +86,12 @@ class Minutes(models.Model):
 
         The row must have been loaded with `Minutes.objects.listed()`, which annotates the sizes.
         """
+        url_name = "ballots:question-minutes" if self.question_id else "ballots:minutes"
+        subject_pk = self.question_id or self.application_id
         return [
             {
                 "language": language,
-                "url": reverse("ballots:minutes", args=[self.application_id, self.file_name(language)]),
+                "url": reverse(url_name, args=[subject_pk, self.file_name(language)]),
                 "size": getattr(self, f"size_{language}"),
                 "sha256": getattr(self, f"sha256_{language}"),
             }

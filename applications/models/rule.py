@@ -34,6 +34,14 @@ def default_reminder_days() -> list[int]:
     return [7, 1]
 
 
+class AdmissionRules(models.Manager["DecisionRule"]):
+    """A manager that leaves out the rules of questions, so that none of them becomes the rule for admissions."""
+
+    def get_queryset(self) -> models.QuerySet["DecisionRule"]:
+        """Return the versions of the rule for admissions. A question's rule is reached through its ballot."""
+        return super().get_queryset().filter(is_for_question=False)
+
+
 @pghistory.track(pghistory.InsertEvent(), obj_field=pghistory.ObjForeignKey(related_name="events"))
 class DecisionRule(models.Model):
     """The rule by which founders decide: quorum, majority, voting period and reminders.
@@ -47,6 +55,7 @@ class DecisionRule(models.Model):
     quorum_denominator = models.PositiveSmallIntegerField(
         _("quorum, denominator"), default=2, validators=[MinValueValidator(1), MaxValueValidator(1000)]
     )
+    quorum_is_exclusive = models.BooleanField(_("more than this share must vote"), default=False, db_default=False)
     threshold = models.CharField(_("threshold"), max_length=20, choices=Majority, default=Majority.SIMPLE_MAJORITY)
     share_numerator = models.PositiveSmallIntegerField(_("share of all founders, numerator"), default=2)
     share_denominator = models.PositiveSmallIntegerField(
@@ -78,6 +87,9 @@ class DecisionRule(models.Model):
         help_text=_("Otherwise only the coordinator sees comments, and they are kept in the minutes."),
     )
     created_at = models.DateTimeField(_("in force since"), auto_now_add=True)
+    is_for_question = models.BooleanField(default=False, db_default=False, editable=False)
+
+    objects = AdmissionRules()
 
     class Meta:
         verbose_name = _("decision rule")
@@ -136,6 +148,10 @@ class DecisionRule(models.Model):
     def quorum(self, share: Fraction) -> None:
         """Store the share of founders that must vote as a numerator and a denominator."""
         self.quorum_numerator, self.quorum_denominator = share.as_integer_ratio()
+
+    def votes_for_quorum(self, entitled: int) -> int:
+        """Return how many of `entitled` organisations must vote for the ballot to be valid."""
+        return votes_needed(entitled, self.quorum, exclusive=self.quorum_is_exclusive)
 
     @property
     def quorum_in_words(self) -> str:

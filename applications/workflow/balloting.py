@@ -1,8 +1,10 @@
-"""Verbs that run a ballot: opening, reminding, extending, reopening and closing it."""
+"""Verbs that run a ballot: opening, reminding, extending, reopening and closing it.
+
+A verb with `BALLOT_SUBJECTS` also takes a question as its `application`, because released arguments keep their names.
+"""
 
 from datetime import date, timedelta
 
-from django.db.models import Q
 from django.utils import formats, timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -10,11 +12,13 @@ from django.utils.translation import gettext_lazy
 from applications import emails
 from applications.exceptions import Refused
 from applications.minutes import issue_ballot_minutes
-from applications.models import Application, Ballot, DecisionRule, Status
+from applications.models import Application, Ballot, DecisionRule, Status, Subject
 from applications.models.application import end_of_day
+from applications.procedures import procedure_of
 from applications.workflow.admission import already_member_message
 from applications.workflow.joining import has_no_sent_rejection
 from applications.workflow.transitions import (
+    BALLOT_SUBJECTS,
     Actor,
     HistoryLine,
     record_action_time,
@@ -32,13 +36,6 @@ STATUS_BY_OUTCOME = {
     Ballot.Outcome.INQUORATE: Status.LAPSED,
 }
 OUTCOME_STATUSES = tuple(STATUS_BY_OUTCOME.values())
-# For each outcome, the name of the email to the coordinator's staff and the name of the email to the voters.
-EMAILS_BY_OUTCOME = {
-    "approved": ("founders_approved", "result_approved"),
-    "rejected": ("founders_rejected", "result_rejected"),
-    "inquorate": ("voting_lapsed", "result_lapsed"),
-    "all_recused": ("all_recused", "result_all_recused"),
-}
 
 
 def being_counted_message(ballot: Ballot) -> str:
@@ -51,16 +48,18 @@ def being_counted_message(ballot: Ballot) -> str:
     return ""
 
 
-def update_early_closing(application: Application, ballot: Ballot) -> None:
+def update_early_closing(subject: Subject, ballot: Ballot) -> None:
     """Schedule or cancel the early closing of the ballot after a vote or recusal has changed.
 
     If no missing vote can change the outcome, the ballot closes once the rule's time to object has passed, or at once
     if the rule gives no such time. If the outcome is open again, the early closing is cancelled.
     """
+    if not procedure_of(subject).closes_early:
+        return
     now = timezone.now()
     is_decided = not ballot.tally().can_change
     if is_decided and not ballot.rule.time_to_object:
-        record_outcome(application, ballot)
+        record_outcome(subject, ballot)
         return
     # If the deadline passes in the meantime, the scheduled task closes the ballot.
     closes_early_at = None
@@ -70,11 +69,11 @@ def update_early_closing(application: Application, ballot: Ballot) -> None:
         save_fields(ballot, closes_early_at=closes_early_at)
 
 
-def record_outcome(application: Application, ballot: Ballot) -> None:
+def record_outcome(subject: Subject, ballot: Ballot) -> None:
     """Close the ballot, save its outcome, issue the minutes and notify the coordinator's staff and the voters.
 
     A ballot that has run out is closed as of its end time, however late the scheduled task runs. A ballot that ends on
-    31 December therefore belongs to that year. The caller must hold the row lock on the application.
+    31 December therefore belongs to that year. The caller must hold the row lock on the subject.
     """
     tally = ballot.tally()
     closed_at = min(timezone.now(), ballot.ends_at)
@@ -82,28 +81,11 @@ def record_outcome(application: Application, ballot: Ballot) -> None:
     result = Ballot.Outcome(tally.if_closed_now)
     save_fields(ballot, outcome=result, closed_at=closed_at, closes_early_at=None)
 
-    status = STATUS_BY_OUTCOME[result]
-    if status == Status.REJECTED:
-        # The applicant must see no change until the coordinator sends the rejection, not even a new `updated_at`.
-        save_fields(application, status=status, decided_at=closed_at)
-    elif status == Status.LAPSED:
-        set_status(application, status, decided_at=None)
-    else:
-        set_status(application, status, decided_at=closed_at)
-
-    minutes = issue_ballot_minutes(application, ballot)
-    context = {"ballot": ballot, "minutes": minutes, "tally": tally}
-    emails.cancel_unsent_emails(application, *emails.CALLS_TO_VOTE)
-    if tally.all_recused:
-        staff_email, voters_email = EMAILS_BY_OUTCOME["all_recused"]
-    else:
-        staff_email, voters_email = EMAILS_BY_OUTCOME[result]
-    for kind, email_name, recipients in (
-        ("voting_closed", staff_email, emails.staff_recipients()),
-        ("ballot_result", voters_email, emails.voter_recipients(ballot.entitled.all())),
-    ):
-        key = f"{application.topic}:{kind}:{minutes.number}"
-        emails.queue_application_email(application, email_name, recipients, context, key=key, kind=kind)
+    procedure = procedure_of(subject)
+    procedure.save_outcome(STATUS_BY_OUTCOME[result], closed_at)
+    minutes = issue_ballot_minutes(subject, ballot)
+    procedure.recall_emails(*emails.CALLS_TO_VOTE)
+    procedure.announce_outcome(minutes, tally)
 
 
 # The coordinator must wait this long between reminders, so that a double click does not email anyone twice.
@@ -149,12 +131,12 @@ def open_voting(application: Application, by: User) -> Application:
     return application
 
 
-def why_cannot_remind(application: Application) -> str:
+def why_cannot_remind(subject: Subject) -> str:
     """Return why no reminder to vote can be sent, or an empty string if one can.
 
     None can be sent once voting has ended, the result is clear, or every founder has voted or recused itself.
     """
-    ballot = application.ballot
+    ballot = subject.ballot
     message = being_counted_message(ballot) or early_closing_message(ballot)
     if message:
         return message
@@ -173,13 +155,14 @@ def early_closing_message(ballot: Ballot) -> str:
 
 @verb(
     Actor.COORDINATOR,
+    subjects=BALLOT_SUBJECTS,
     sources=(Status.VOTING,),
     targets=(Status.VOTING,),
     history_line=HistoryLine(gettext_lazy("Those who have not voted were reminded"), of_ballot=True),
     scheduled=True,
     obstacle=why_cannot_remind,
 )
-def remind_voters(application: Application, by: User | None) -> Application:
+def remind_voters(application: Subject, by: User | None) -> Subject:
     """Email a reminder to the voters of the founders that have not voted.
 
     Raise Refused if the coordinator sends one within `REMINDER_PAUSE` of the last. For the scheduled task (`by` is
@@ -192,23 +175,19 @@ def remind_voters(application: Application, by: User | None) -> Application:
     if by is not None and ballot.reminded_at and now - ballot.reminded_at < REMINDER_PAUSE:
         raise Refused(_("They were reminded a moment ago."))
     save_fields(ballot, reminded_at=now)
-    emails.email_vote_links(application, "ballot_reminder", ballot.missing)
+    procedure_of(application).email_voters("ballot_reminder", ballot.missing)
     return application
 
 
-@verb(Actor.CLOCK, sources=(Status.VOTING,), targets=(Status.VOTING,))
-def call_new_voters(application: Application, by: None) -> Application:
+@verb(Actor.CLOCK, subjects=BALLOT_SUBJECTS, sources=(Status.VOTING,), targets=(Status.VOTING,))
+def call_new_voters(application: Subject, by: None) -> Subject:
     """Email a request to vote to the voters who gained their right to vote during the ballot.
 
     A newly appointed voter has a waiting period, so the earlier emails about the ballot skipped them. Raise Refused if
     there is no such voter.
     """
-    ballot = application.ballot
-    roles = ballot.new_voters()
-    if not roles:
+    if not procedure_of(application).call_new_voters():
         raise Refused(_("No reminder is due."))
-    save_fields(ballot, called_at=timezone.now())
-    emails.email_vote_links(application, "please_vote", ballot.missing, Q(pk__in=[role.pk for role in roles]))
     return application
 
 
@@ -223,22 +202,23 @@ def all_recused_message(application: Application) -> str:
     return _("All founders have recused themselves: the decision must be taken outside the portal.")
 
 
-def why_cannot_extend(application: Application) -> str:
+def why_cannot_extend(subject: Subject) -> str:
     """Return why the ballot cannot be extended, or an empty string if it can.
 
     It cannot while its votes are being counted, while it is about to close early, or if all founders recused
     themselves.
     """
-    ballot = application.ballot
-    if application.status == Status.VOTING:
+    ballot = subject.ballot
+    if subject.status == Status.VOTING:
         message = being_counted_message(ballot) or early_closing_message(ballot)
         if message:
             return message
-    return all_recused_message(application)
+    return procedure_of(subject).why_cannot_extend()
 
 
 @verb(
     Actor.COORDINATOR,
+    subjects=BALLOT_SUBJECTS,
     sources=(Status.VOTING, Status.LAPSED),
     targets=(Status.VOTING,),
     history_line=HistoryLine(
@@ -249,7 +229,7 @@ def why_cannot_extend(application: Application) -> str:
     ),
     obstacle=why_cannot_extend,
 )
-def extend_voting(application: Application, by: User, days: int, reason: str) -> Application:
+def extend_voting(application: Subject, by: User, days: int, reason: str) -> Subject:
     """Extend voting by `days` (1 to 90), and email the `reason` and the new deadline to the voters.
 
     The days are counted from the deadline, or from today if the deadline has passed. This also reopens a ballot that
@@ -257,8 +237,8 @@ def extend_voting(application: Application, by: User, days: int, reason: str) ->
     """
     ballot = application.ballot
     reopen_ballot(application, max(ballot.last_day, timezone.localdate()), days, reason)
-    emails.cancel_unsent_emails(application, *emails.CALLS_TO_VOTE, *emails.RESULTS)
-    emails.email_vote_links(application, "voting_extended", ballot.voting)
+    procedure_of(application).recall_emails(*emails.CALLS_TO_VOTE, *emails.RESULTS)
+    procedure_of(application).email_voters("voting_extended", ballot.voting)
     return application
 
 
@@ -293,11 +273,13 @@ def reopen_voting(application: Application, by: User, days: int, reason: str) ->
     return application
 
 
-def why_cannot_close_voting(application: Application) -> str:
+def why_cannot_close_voting(subject: Subject) -> str:
     """Return why the coordinator cannot close the ballot yet, or an empty string if it can be closed."""
-    ballot = application.ballot
+    ballot = subject.ballot
     if ballot.is_over:
         return ""
+    if not procedure_of(subject).closes_early:
+        return _("A written vote stays open until its last day ends.")
     if message := early_closing_message(ballot):
         return message
     if ballot.tally(settled=True).can_change:
@@ -313,12 +295,13 @@ def why_cannot_close_voting(application: Application) -> str:
 
 @verb(
     Actor.COORDINATOR,
+    subjects=BALLOT_SUBJECTS,
     sources=(Status.VOTING,),
     targets=OUTCOME_STATUSES,
     scheduled=True,
     obstacle=why_cannot_close_voting,
 )
-def close_voting(application: Application, by: User | None) -> Application:
+def close_voting(application: Subject, by: User | None) -> Subject:
     """Close the ballot, save its outcome, issue the minutes, and email the result to the staff and the voters.
 
     The scheduled task (`by` is None) does this at the deadline or the early closing time. The coordinator may also do
@@ -331,8 +314,8 @@ def close_voting(application: Application, by: User | None) -> Application:
     return application
 
 
-def reopen_ballot(application: Application, start: date, days: int, reason: str, **values: int) -> None:
-    """Give the application's ballot a new deadline, clear its outcome, and set the application's status to voting.
+def reopen_ballot(subject: Subject, start: date, days: int, reason: str, **values: int) -> None:
+    """Give the subject's ballot a new deadline, clear its outcome, and set the subject's status to voting.
 
     The deadline is the end of the day that is `days` days after `start`. `values` are further ballot fields to save.
     Raise Refused if the reason is empty or `days` is not between 1 and 90.
@@ -340,15 +323,11 @@ def reopen_ballot(application: Application, start: date, days: int, reason: str,
     reason = require_non_blank_text(reason, _("Write the reason; the founders will read it."))
     if not 1 <= days <= 90:
         raise Refused(_("Extend by 1 to 90 days."))
-    save_fields(
-        application.ballot,
+    procedure_of(subject).restart_voting(
         closes_at=end_of_day(start + timedelta(days=days)),
         closes_early_at=None,
         closed_at=None,
         outcome="",
         reason=reason,
-        # The email about the new deadline serves as a reminder, so reminders that were due earlier are skipped.
-        reminded_at=timezone.now(),
         **values,
     )
-    set_status(application, Status.VOTING, decided_at=None)

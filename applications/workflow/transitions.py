@@ -1,6 +1,6 @@
-"""The `@verb` decorator, which turns a function into a status transition of an application.
+"""The `@verb` decorator, which turns a function into a status transition of an application or a question.
 
-Calling a verb opens a transaction, locks and reloads the application, and checks the conditions declared in `@verb`. It
+Calling a verb opens a transaction, locks and reloads its subject, and checks the conditions declared in `@verb`. It
 then runs the function on the locked row. Finally it checks that the user still has the permission. The triggers that
 protect ballots, votes and recusals (see `models/vote.py`) allow writes for the duration of the call. A refusal raises
 `Refused` and rolls everything back.
@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum
-from typing import Any, ClassVar, Concatenate, Generic, ParamSpec, TypeVar
+from typing import Any, ClassVar, Concatenate, Generic, ParamSpec, TypeVar, cast
 
 import pghistory
 from django.core.exceptions import ValidationError
@@ -21,12 +21,13 @@ from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
-from applications.exceptions import NotEntitled, Refused, VotingClosed, WrongStatus
-from applications.models import Application, Status
+from applications.exceptions import NotEntitled, Refused, WrongStatus
+from applications.models import Application, Question, Status, Subject
+from applications.procedures import procedure_of
 from cluster_portal.desk.permissions import DeskArea, keeps_rights, works_on
 from members.models import Member, User
-from members.permissions import founder_user_votes_for, lock_and_check_is_voter
 
+S = TypeVar("S", bound=Subject)
 By = TypeVar("By", bound=User | None)
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -59,26 +60,27 @@ class HistoryLine:
 
 
 @dataclass(frozen=True, eq=False)
-class Verb(Generic[By, P, R]):
+class Verb(Generic[S, By, P, R]):
     """A workflow action created by `@verb`. It is called like the function that it wraps."""
 
-    act: Callable[Concatenate[Application, By, P], R]
+    act: Callable[Concatenate[S, By, P], R]
     actor: Actor
     sources: tuple[Status, ...]
     targets: tuple[Status, ...]
+    subjects: tuple[type[Subject], ...]
     history_line: HistoryLine | None
     scheduled: bool
-    holds: Callable[[Application], bool]
-    obstacle: Callable[[Application], str]
+    holds: Callable[[S], bool]
+    obstacle: Callable[[S], str]
     do_not_call_in_templates: ClassVar[bool] = True
 
-    def __call__(self, application: Application, by: By, /, *args: P.args, **kwargs: P.kwargs) -> R:
+    def __call__(self, subject: S, by: By, /, *args: P.args, **kwargs: P.kwargs) -> R:
         """Run the workflow action as the user `by` in a transaction, and return its result.
 
-        The wrapped function gets a locked, reloaded copy of the application. Raise Refused if the user or the
-        application's state does not allow the action.
+        The wrapped function gets a locked, reloaded copy of the subject. Raise Refused if the user or the
+        subject's state does not allow the action.
         """
-        with self.locked_transaction(application, by) as locked:
+        with self.locked_transaction(subject, by) as locked:
             return self.act(locked, by, *args, **kwargs)
 
     @property
@@ -86,34 +88,36 @@ class Verb(Generic[By, P, R]):
         """Return the name of this workflow action, which is its function's name. The history stores it."""
         return self.act.__name__
 
-    def is_legal(self, application: Application) -> bool:
-        """Return whether this workflow action may start from the application's current status.
+    def is_legal(self, subject: S) -> bool:
+        """Return whether this workflow action may start from the subject's current status.
 
         The action's extra condition (the `holds` argument of `@verb`) must be met too. The user's permission and the
         action's `obstacle` are not checked.
         """
-        return application.status in self.sources and self.holds(application)
+        return isinstance(subject, self.subjects) and subject.status in self.sources and self.holds(subject)
 
-    def refusal(self, application: Application) -> Refused | None:
+    def refusal(self, subject: S) -> Refused | None:
         """Return the exception that explains why this workflow action cannot run now, or None if it can."""
-        if not self.is_legal(application):
+        if not self.is_legal(subject):
             if self.actor == Actor.VOTER:
-                return VotingClosed()
-            status = application.status
+                return procedure_of(subject).closed_error()
+            if not isinstance(subject, Application):
+                return Refused(_("The vote has ended. Nothing was changed."))
+            status = subject.status
             if self.actor == Actor.APPLICANT:
                 # The applicant must learn of a rejection from the coordinator, not from an error message.
-                status = application.public_status
+                status = subject.public_status
             return WrongStatus(str(Status(status).label))
-        message = self.obstacle(application)
+        message = self.obstacle(subject)
         if message:
             return Refused(message)
         return None
 
     @contextmanager
-    def locked_transaction(self, application: Application, by: User | None) -> Iterator[Application]:
-        """Wrap a run of this workflow action in a transaction, and yield the locked and reloaded application.
+    def locked_transaction(self, subject: S, by: User | None) -> Iterator[S]:
+        """Wrap a run of this workflow action in a transaction, and yield the locked and reloaded subject.
 
-        Raise NotEntitled, WrongStatus, VotingClosed or Refused if the user `by` or the application's state does not
+        Raise NotEntitled, WrongStatus, VotingClosed or Refused if the user `by` or the subject's state does not
         allow the action. The user's permission is checked again after the block. For a scheduled task `by` is None, and
         only the status and the `holds` condition are checked, not the action's `obstacle` function.
         """
@@ -121,21 +125,21 @@ class Verb(Generic[By, P, R]):
             raise NotEntitled(_("Only the coordinator may do this."))
         user_pk = by.pk if by else None
         with transaction.atomic(), pghistory.context(verb=self.name, user=user_pk), allow_ballot_writes():
-            locked = Application.objects.select_for_update(of=("self",)).get(pk=application.pk)
+            locked = cast(S, type(subject).objects.select_for_update(of=("self",)).get(pk=subject.pk))
             record_action_time()
-            if self.actor == Actor.APPLICANT and (by is None or locked.applicant_id != by.pk):
+            if self.actor == Actor.APPLICANT and not _is_applicant(by, locked):
                 raise NotEntitled(_("Only the applicant may do this."))
             refusal = self.refusal(locked)
             if refusal and (by or not self.is_legal(locked)):
                 raise refusal
-            founder = None
+            voted_for = []
             if by and self.actor == Actor.VOTER:
-                founder = founder_user_votes_for(by)
+                voted_for = procedure_of(locked).members_voted_for(by)
 
             yield locked
 
             # The user may have lost the permission while this transaction waited for a lock.
-            if by and not _still_has_permission(by, founder):
+            if by and not _still_has_permission(by, locked, voted_for):
                 raise NotEntitled(_("You no longer have the right to do this."))
             if locked.status not in self.targets:
                 raise RuntimeError(f"{self.name} does not declare that it leads to {locked.status}")
@@ -150,19 +154,25 @@ class Verb(Generic[By, P, R]):
         return works_on(by, DeskArea.APPLICATIONS)
 
 
-def _still_has_permission(user: User, founder: Member | None) -> bool:
-    """Return whether the user still votes for `founder`.
+def _is_applicant(user: User | None, subject: Subject) -> bool:
+    return user is not None and isinstance(subject, Application) and subject.applicant_id == user.pk
 
-    If `founder` is None, return whether the user still has the rights that they had at the start of the request.
+
+def _still_has_permission(user: User, subject: Subject, voted_for: list[Member]) -> bool:
+    """Return whether the user still votes for the members `voted_for`.
+
+    If there are none, return whether the user still has the rights that they had at the start of the request.
     """
-    if founder:
-        return lock_and_check_is_voter(user, founder)
+    if voted_for:
+        return all(procedure_of(subject).lock_and_check_votes_for(user, member) for member in voted_for)
     return keeps_rights(user)
 
 
-# All verbs by name. It is complete after start-up, because `contents.py` imports the desk's steps, and they import
-# every module that defines a verb.
-VERBS: dict[str, Verb[Any, ..., Any]] = {}
+# The verbs of a ballot act on both of these.
+BALLOT_SUBJECTS = (Application, Question)
+# The verbs of applications by name. It is complete after start-up, because `contents.py` imports the desk's steps, and
+# they import every module that defines a verb.
+VERBS: dict[str, Verb[Any, Any, ..., Any]] = {}
 
 
 def verb(
@@ -170,33 +180,36 @@ def verb(
     *,
     sources: tuple[Status, ...],
     targets: tuple[Status, ...],
+    subjects: tuple[type[Subject], ...] = (Application,),
     history_line: HistoryLine | None = None,
     scheduled: bool = False,
-    holds: Callable[[Application], bool] = lambda application: True,
-    obstacle: Callable[[Application], str] = lambda application: "",
-) -> Callable[[Callable[Concatenate[Application, By, P], R]], Verb[By, P, R]]:
+    holds: Callable[..., bool] = lambda subject: True,
+    obstacle: Callable[..., str] = lambda subject: "",
+) -> Callable[[Callable[Concatenate[S, By, P], R]], Verb[S, By, P, R]]:
     """Return a decorator that turns a function into a workflow action on an application, called a verb.
 
     Each call then locks the application and checks that the user has the role `actor`. The action may start in the
     statuses `sources` and must end in one of `targets`. `history_line` is its wording in the history. With `scheduled`,
     a Celery task may also run a coordinator's action, without a user. `holds` is a further condition that the
     application must meet. `obstacle` returns a message if something else prevents the action now, and the admin then
-    hides its button.
+    hides its button. `subjects` has the models on which the verb acts.
     """
 
-    def declare(act: Callable[Concatenate[Application, By, P], R]) -> Verb[By, P, R]:
+    def declare(act: Callable[Concatenate[S, By, P], R]) -> Verb[S, By, P, R]:
         """Wrap the function in a `Verb` and add it to `VERBS`."""
         declared = Verb(
             act=act,
             actor=actor,
             sources=sources,
             targets=targets,
+            subjects=subjects,
             history_line=history_line,
             scheduled=scheduled,
             holds=holds,
             obstacle=obstacle,
         )
-        VERBS[declared.name] = declared
+        if Application in subjects:
+            VERBS[declared.name] = declared
         return declared
 
     return declare

@@ -1,27 +1,44 @@
-"""Verbs for a founder's vote: casting, recusing, withdrawing, recording from paper, and objecting to a record."""
+"""Verbs for a founder's vote: casting, recusing, withdrawing, recording from paper, and objecting to a record.
+
+A verb with `BALLOT_SUBJECTS` also takes a question as its `application`, because released arguments keep their names.
+On a question, the "founder" is any entitled member. A person can vote for several of those, and then says for which one
+with `member`, or with the emailed link.
+"""
 
 from collections.abc import Mapping
 from datetime import date
 
 from django.core.files.base import ContentFile
-from django.db.models import Q
-from django.utils import formats, timezone
+from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from applications import emails
-from applications.exceptions import LinkSpent, NotEntitled, Refused, VotingClosed
-from applications.models import Application, Ballot, Recusal, Scan, Status, Vote
+from applications.exceptions import LinkSpent, NotEntitled, Refused
+from applications.models import Application, Ballot, Recusal, Scan, Status, Subject, Vote
+from applications.procedures import procedure_of
 from applications.vote_links import VoteLink
 from applications.workflow.balloting import OUTCOME_STATUSES, being_counted_message, update_early_closing
-from applications.workflow.transitions import Actor, require_non_blank_text, save_fields, validate_or_refuse, verb
+from applications.workflow.transitions import (
+    BALLOT_SUBJECTS,
+    Actor,
+    require_non_blank_text,
+    save_fields,
+    validate_or_refuse,
+    verb,
+)
 from cluster_portal.base.dates import day_until_now
 from members.models import Member, User
-from members.permissions import founder_user_votes_for, voter_waiting_period_end
 
 
-@verb(Actor.VOTER, sources=(Status.VOTING,), targets=(Status.VOTING, *OUTCOME_STATUSES))
+@verb(Actor.VOTER, subjects=BALLOT_SUBJECTS, sources=(Status.VOTING,), targets=(Status.VOTING, *OUTCOME_STATUSES))
 def cast_vote(
-    application: Application, by: User, choice: str, comment: str = "", *, link: VoteLink | None = None
+    application: Subject,
+    by: User,
+    choice: str,
+    comment: str = "",
+    *,
+    link: VoteLink | None = None,
+    member: Member | None = None,
 ) -> Vote:
     """Cast or change a founder's vote. `by` is the user who votes for that founder.
 
@@ -30,7 +47,7 @@ def cast_vote(
     or VotingClosed if the user cannot vote.
     """
     ballot = application.ballot
-    founder = require_founder_able_to_vote(ballot, by, link)
+    founder = require_founder_able_to_vote(ballot, by, link, member)
     if choice not in Vote.CAST:
         raise Refused(_("Choose for, against or abstain."))
     vote = write_vote(ballot, founder, by, choice, _voting_manner(link), comment=comment.strip())
@@ -104,8 +121,10 @@ def recuse(
     return recusal
 
 
-@verb(Actor.VOTER, sources=(Status.VOTING,), targets=(Status.VOTING, *OUTCOME_STATUSES))
-def take_back(application: Application, by: User, *, seen: str = "", link: VoteLink | None = None) -> None:
+@verb(Actor.VOTER, subjects=BALLOT_SUBJECTS, sources=(Status.VOTING,), targets=(Status.VOTING, *OUTCOME_STATUSES))
+def take_back(
+    application: Subject, by: User, *, seen: str = "", link: VoteLink | None = None, member: Member | None = None
+) -> None:
     """Withdraw the recusal, or else the vote, of the founder that the user `by` votes for.
 
     After a recusal is withdrawn, an earlier vote counts again. The staff are notified, and the founder's voters get a
@@ -113,7 +132,7 @@ def take_back(application: Application, by: User, *, seen: str = "", link: VoteL
     match, so a double click cannot withdraw the earlier vote as well.
     """
     ballot = application.ballot
-    founder, said = vote_or_recusal_to_withdraw(ballot, by, link)
+    founder, said = vote_or_recusal_to_withdraw(ballot, by, link, member)
     if isinstance(said, Recusal):
         said_at = said.declared_at
     else:
@@ -122,19 +141,21 @@ def take_back(application: Application, by: User, *, seen: str = "", link: VoteL
         raise Refused(
             _("Your organisation has voted or recused itself since you opened this page. Nothing was withdrawn.")
         )
-    emails.email_staff(application, "taken_back", said=said, by=by)
+    procedure_of(application).email_staff("taken_back", said=said, by=by)
     said.delete()
     update_early_closing(application, ballot)
     send_receipt(application, founder, by, link, taken_back=said)
 
 
-def vote_or_recusal_to_withdraw(ballot: Ballot, by: User, link: VoteLink | None) -> tuple[Member, Recusal | Vote]:
+def vote_or_recusal_to_withdraw(
+    ballot: Ballot, by: User, link: VoteLink | None, member: Member | None = None
+) -> tuple[Member, Recusal | Vote]:
     """Return (founder, record to withdraw) for the founder that the user `by` votes for.
 
     The record is the founder's recusal if it has one, and otherwise the vote that it cast itself. Raise Refused if
     there is neither, and NotEntitled, LinkSpent or VotingClosed if the user may not act on the ballot.
     """
-    founder = _require_entitled_founder(ballot, by, link)
+    founder = _require_entitled_founder(ballot, by, link, member)
     recusal = ballot.recusals.filter(founder=founder).first()
     vote = ballot.votes.filter(founder=founder).exclude(manner=Vote.Manner.RECORDED).first()
     if recusal:
@@ -144,19 +165,27 @@ def vote_or_recusal_to_withdraw(ballot: Ballot, by: User, link: VoteLink | None)
     raise Refused(_("There is nothing to withdraw: your organisation has neither voted nor recused itself."))
 
 
-def why_cannot_record_votes(application: Application) -> str:
+def why_cannot_record_votes(subject: Subject) -> str:
     """Return why the coordinator cannot enter votes from paper or a meeting now, or an empty string if they can."""
-    ballot = application.ballot
+    ballot = subject.ballot
     if message := being_counted_message(ballot):
         return message
     if not ballot.recordable:
+        if ballot.question_id:
+            return _("There is no member whose vote may be recorded.")
         return _("There is no founder whose vote may be recorded.")
     return ""
 
 
-@verb(Actor.COORDINATOR, sources=(Status.VOTING,), targets=(Status.VOTING,), obstacle=why_cannot_record_votes)
+@verb(
+    Actor.COORDINATOR,
+    subjects=BALLOT_SUBJECTS,
+    sources=(Status.VOTING,),
+    targets=(Status.VOTING,),
+    obstacle=why_cannot_record_votes,
+)
 def record_votes(
-    application: Application,
+    application: Subject,
     by: User,
     choices: Mapping[Member, str],
     decided_on: date,
@@ -174,6 +203,7 @@ def record_votes(
     """
     ballot = application.ballot
     validate_or_refuse(day_until_now, decided_on)
+    procedure_of(application).check_paper_date(decided_on)
     reference = require_non_blank_text(
         reference, _("Enter where the document or the minutes of the meeting can be found.")
     )
@@ -188,7 +218,7 @@ def record_votes(
     for founder, choice in choices.items():
         if founder not in recordable:
             raise Refused(_("No vote can be recorded for %(founder)s.") % {"founder": founder})
-        if choice not in Vote.Choice.values:
+        if choice not in procedure_of(application).recordable_choices:
             raise Refused(_("Choose how the founder voted."))
         same_vote = earlier_votes.filter(
             founder=founder, choice=choice, objected_at=None, decided_on=decided_on, reference=reference
@@ -213,25 +243,27 @@ def record_votes(
         # Postpone the early closing, so that these founders also have time to object.
         update_early_closing(application, ballot)
     for vote in new_votes:
-        emails.email_vote_links(application, "vote_recorded", [vote.founder], vote=vote)
+        procedure_of(application).email_voters("vote_recorded", [vote.founder], vote=vote)
     return new_votes
 
 
-@verb(Actor.VOTER, sources=(Status.VOTING,), targets=(Status.VOTING,))
-def object_to_vote(application: Application, by: User, objection: str, *, link: VoteLink | None = None) -> Vote:
+@verb(Actor.VOTER, subjects=BALLOT_SUBJECTS, sources=(Status.VOTING,), targets=(Status.VOTING,))
+def object_to_vote(
+    application: Subject, by: User, objection: str, *, link: VoteLink | None = None, member: Member | None = None
+) -> Vote:
     """Dispute the vote that the coordinator entered for a founder from paper or a meeting.
 
     `by` is the user who votes for that founder. The vote stops counting, and the coordinator's staff are notified.
     """
-    vote = vote_to_object_to(application.ballot, by, link)
+    vote = vote_to_object_to(application.ballot, by, link, member)
     objection = require_non_blank_text(objection, _("Describe what is wrong with the recorded vote."))
     save_fields(vote, objection=objection, objected_at=timezone.now())
-    emails.email_staff(application, "vote_objected", vote=vote)
+    procedure_of(application).email_staff("vote_objected", vote=vote)
     return vote
 
 
 def send_receipt(
-    application: Application, founder: Member, by: User, link: VoteLink | None, taken_back: Vote | Recusal | None = None
+    subject: Subject, founder: Member, by: User, link: VoteLink | None, taken_back: Vote | Recusal | None = None
 ) -> None:
     """Email the founder's voters a confirmation that its vote or recusal was saved or withdrawn.
 
@@ -239,58 +271,61 @@ def send_receipt(
     emailed `link`, because somebody else may have used that link. No receipt is sent if the ballot has closed, because
     the voters get the result instead.
     """
-    if application.ballot.closed_at:
+    if subject.ballot.closed_at:
         return
-    stand = application.ballot.stand_of(founder)
+    stand = subject.ballot.stand_of(founder)
     email_name = "vote_receipt"
     if taken_back and not stand.recusal and not stand.is_counted:
         email_name = "vote_withdrawn"
-    among = Q() if link else ~Q(user=by)
-    emails.email_vote_links(
-        application, email_name, [founder], among, after=timezone.now(), stand=stand, said=taken_back, by=by
+    without = None if link else by
+    procedure_of(subject).email_voters(
+        email_name, [founder], without=without, after=timezone.now(), stand=stand, said=taken_back, by=by
     )
 
 
-def _require_entitled_founder(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
+def _require_entitled_founder(ballot: Ballot, by: User, link: VoteLink | None, member: Member | None = None) -> Member:
     """Return the founder that the user `by` votes for, after checking that the user may act on the ballot now.
 
     Raise NotEntitled if the user does not vote for a founder on this ballot, or is a new voter who must still wait.
     Raise LinkSpent if the emailed `link` is used up or somebody else's, and VotingClosed if voting has ended.
     """
-    founder = None
-    if by.is_active:
-        founder = founder_user_votes_for(by)
-    if founder is None or not ballot.entitled.filter(pk=founder.pk).exists():
-        raise NotEntitled(_("Only a founder’s voter may vote on this application."))
-    if until := voter_waiting_period_end(by):
-        moment = formats.date_format(timezone.localtime(until), "DATETIME_FORMAT")
-        raise NotEntitled(_("You may vote from %(moment)s.") % {"moment": moment})
+    procedure = procedure_of(ballot.subject)
+    member_pk = None
+    if member:
+        member_pk = member.pk
+    elif link:
+        member_pk = link.founder_id
+    founder = procedure.require_voting_member(by, member_pk)
     if link and (link.person_id != by.pk or link.founder_id != founder.pk or link.is_spent(ballot)):
         raise LinkSpent
+    if link and not procedure.accepts_link(by, founder.pk, link.made_at):
+        raise LinkSpent
     if ballot.is_over:
-        raise VotingClosed
+        raise procedure.closed_error()
     return founder
 
 
-def require_founder_able_to_vote(ballot: Ballot, by: User, link: VoteLink | None) -> Member:
+def require_founder_able_to_vote(
+    ballot: Ballot, by: User, link: VoteLink | None, member: Member | None = None
+) -> Member:
     """Return the founder that the user `by` votes for, after checking that the user may cast its vote now.
 
     Raise NotEntitled if the user may not vote on this ballot or the founder has recused itself. Raise LinkSpent if the
     emailed `link` is not valid any more, and VotingClosed if voting has ended.
     """
-    founder = _require_entitled_founder(ballot, by, link)
+    founder = _require_entitled_founder(ballot, by, link, member)
     if ballot.recusals.filter(founder=founder).exists():
         raise NotEntitled(_("Your organisation has recused itself from this decision."))
     return founder
 
 
-def vote_to_object_to(ballot: Ballot, by: User, link: VoteLink | None) -> Vote:
+def vote_to_object_to(ballot: Ballot, by: User, link: VoteLink | None, member: Member | None = None) -> Vote:
     """Return the vote that the coordinator entered for a founder, so that its voter `by` can object to it.
 
     Raise Refused if there is none or the founder has already objected. Raise NotEntitled, LinkSpent or VotingClosed if
     the user may not vote now.
     """
-    founder = require_founder_able_to_vote(ballot, by, link)
+    founder = require_founder_able_to_vote(ballot, by, link, member)
     vote = ballot.votes.filter(founder=founder, manner=Vote.Manner.RECORDED, objected_at=None).first()
     if vote is None:
         raise Refused(_("There is no recorded vote to object to."))

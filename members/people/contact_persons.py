@@ -184,18 +184,22 @@ def send_invitations(contacts: Iterable[Contact], by: User, *, message: str = ""
     if not (works_on(by, DeskArea.MEMBERS) and keeps_rights(by)):
         raise PermissionDenied
     for contact in contacts:
-        invitation = _build_invitation(contact, by)
-        if contact.earlier:
-            invitation.pk = contact.earlier.pk
-        else:
-            # A mailbox has only one unanswered invitation, and any that it has now can no longer be accepted.
-            dead = contact.member.memberinvitations.filter(
-                mailbox=invitation.mailbox, accepted_at=None, revoked_at=None
-            )
-            dead.update(revoked_at=invitation.invited_at, revoked_by=by)
-        invitation.save()
+        invitation = save_invitation(contact, by)
         token = make_invitation_token(invitation)
         email_contact_invitation(invitation, contact.recipient, token, message=message, year=year)
+
+
+def save_invitation(contact: Contact, by: User) -> MemberInvitation:
+    """Save or renew the contact person's invitation without an email. The conditions of `send_invitations` apply."""
+    invitation = _build_invitation(contact, by)
+    if contact.earlier:
+        invitation.pk = contact.earlier.pk
+    else:
+        # A mailbox has only one unanswered invitation, and any that it has now can no longer be accepted.
+        dead = contact.member.memberinvitations.filter(mailbox=invitation.mailbox, accepted_at=None, revoked_at=None)
+        dead.update(revoked_at=invitation.invited_at, revoked_by=by)
+    invitation.save()
+    return invitation
 
 
 def describe_invitation_terms(by: User) -> str:

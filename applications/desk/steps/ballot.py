@@ -15,6 +15,7 @@ from applications.desk.steps.base import ApplicationStep, textarea_field
 from applications.desk.waiting_voters import describe_waiting_voters, vote_link_recipients
 from applications.models import Ballot, DecisionRule, Status
 from applications.workflow import balloting
+from applications.workflow.transitions import Verb
 from cluster_portal.desk.permissions import Account, DeskArea, works_on
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import deduplicate_recipients
@@ -105,7 +106,7 @@ class RemindVoters(StepForVoters):
 class ExtendVoting(ApplicationStep):
     """Give the founders more days to vote, also after a ballot has lapsed."""
 
-    verb = balloting.extend_voting
+    verb: ClassVar[Verb] = balloting.extend_voting
     usual_in: ClassVar[tuple[Status, ...]] = (Status.LAPSED,)
     title = _("Extend the vote")
     button = _("Extend the founders’ vote")

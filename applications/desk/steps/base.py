@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 class ApplicationStep(Step[Application]):
     """A confirmation form that runs a workflow verb. The form's `cleaned_data` are the verb's keyword arguments."""
 
-    verb: ClassVar[Verb[Any, ..., Any]]
+    verb: ClassVar[Verb[Any, Any, ..., Any]]
     # Titles that replace `title` when the application has a certain status.
     title_in: "ClassVar[Mapping[str, StrOrPromise]]" = {}
     # Whether the overview lists the step under "More".

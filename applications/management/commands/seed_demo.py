@@ -343,7 +343,7 @@ def _verbs_to_reach_stage(stage: str, applicant: User, coordinator: User, voters
     return [(joining.submit, applicant), *steps[stage]]
 
 
-def _run_workflow_verb(application: Application, verb: Verb[Any, ..., Any], by: User | None, *args: Any) -> None:
+def _run_workflow_verb(application: Application, verb: Verb[Any, Any, ..., Any], by: User | None, *args: Any) -> None:
     """Run the workflow action `verb` on a demo application as the user `by`, without waiting for real time to pass.
 
     The application's queued emails are first marked as sent. Before a ballot is closed, its end is moved to now.

@@ -1,0 +1,135 @@
+"""A proposed decision other than an admission, on which the founders or all members vote in writing."""
+
+from typing import TYPE_CHECKING
+from uuid import uuid4
+
+import pghistory
+import pgtrigger
+from django.conf import settings
+from django.db import models
+from django.db.models import Q
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
+
+from applications.models.vote import workflow_only_write_trigger
+from cluster_portal.base.text.cleaning import AddressField, LineField, LongTextField
+from cluster_portal.base.uploads.kept import KeptFile
+from members.models import Member
+
+if TYPE_CHECKING:
+    from django.db.models.fields.related_descriptors import ReverseManyToOneDescriptor
+
+    from applications.models.history_types import QuestionHistory
+
+
+@pghistory.track(
+    pghistory.InsertEvent("opened"),
+    pghistory.UpdateEvent("status"),
+    exclude=["token"],
+    obj_field=pghistory.ObjForeignKey(related_name="history"),
+    model_name="QuestionHistory",
+)
+class Question(models.Model):
+    """The subject of a written vote. It has no draft: the row is made when its ballot opens, and its text is final."""
+
+    class Electorate(models.TextChoices):
+        FOUNDERS = "founders", pgettext_lazy("who votes", "the founders")
+        MEMBERS = "members", pgettext_lazy("who votes", "all active members")
+
+    class Status(models.TextChoices):
+        """The values are those of an application's statuses, because both kinds of subject share the ballot's verbs."""
+
+        VOTING = "voting", pgettext_lazy("question", "voting")
+        APPROVED = "approved", pgettext_lazy("question", "passed")
+        REJECTED = "rejected", pgettext_lazy("question", "not passed")
+        LAPSED = "lapsed", pgettext_lazy("question", "no quorum")
+        CANCELLED = "closed", pgettext_lazy("question", "cancelled")
+
+    title = LineField(pgettext_lazy("question", "title"), max_length=150)
+    text = LongTextField(_("proposed decision"), max_length=5000)
+    electorate = models.CharField(_("who votes"), max_length=8, choices=Electorate)
+    status = models.CharField(_("status"), max_length=8, choices=Status, default=Status.VOTING)
+    cancellation_reason = LongTextField(_("why it was cancelled"), max_length=2000, blank=True)
+    repeats = models.ForeignKey(
+        "self", models.PROTECT, null=True, blank=True, related_name="repetitions", verbose_name=_("earlier vote")
+    )
+    is_example = models.BooleanField(_("example"), default=False)
+    # The form carries this value, so that sending it twice opens one vote.
+    token = models.UUIDField(default=uuid4, unique=True, editable=False)
+    history: "ReverseManyToOneDescriptor[QuestionHistory]"  # pghistory adds this relation.
+
+    class Meta:
+        verbose_name = _("written vote")
+        verbose_name_plural = _("written votes")
+        ordering = ["-pk"]
+        constraints = [
+            models.CheckConstraint(
+                condition=Q(status="closed") ^ Q(cancellation_reason=""), name="cancelled_question_has_reason"
+            )
+        ]
+        triggers = [
+            workflow_only_write_trigger(),
+            pgtrigger.ReadOnly(name="fixed_at_opening", fields=["title", "text", "electorate", "repeats"]),
+        ]
+
+    def __str__(self) -> str:
+        """Return the question's title."""
+        return self.title
+
+    def get_absolute_url(self) -> str:
+        """Return the URL path of the page on which members read the question, its files and its minutes."""
+        return reverse("ballots:question", args=[self.pk])
+
+    @property
+    def topic(self) -> str:
+        """The topic of the emails about this question."""
+        return f"question:{self.pk}"
+
+    @property
+    def is_open(self) -> bool:
+        """Whether votes are still accepted."""
+        return self.status == self.Status.VOTING and not self.ballot.is_over
+
+    @property
+    def documents(self) -> "models.QuerySet[QuestionFile]":
+        """The files that are voted on. A question that is asked again shares those of the first vote."""
+        if self.repeats:
+            return self.repeats.documents
+        return self.files.all()
+
+
+class QuestionFile(KeptFile):
+    """A file that is part of a proposed decision. The minutes identify it by its checksum."""
+
+    question = models.ForeignKey(Question, models.CASCADE, related_name="files", verbose_name=_("written vote"))
+    sha256 = models.CharField(max_length=64)
+
+    class Meta:
+        ordering = ["pk"]
+        triggers = [workflow_only_write_trigger()]
+
+
+class RollEntry(models.Model):
+    """A person whom an open written vote knows as acting for a member. `questions/roll.py` explains the roll.
+
+    An entry without a user is the member's contact person at the opening. The entries are deleted when the vote ends.
+    """
+
+    question = models.ForeignKey(Question, models.CASCADE, related_name="roll", verbose_name=_("written vote"))
+    member = models.ForeignKey(Member, models.CASCADE, related_name="+", verbose_name=_("member"))
+    user = models.ForeignKey(settings.AUTH_USER_MODEL, models.CASCADE, null=True, related_name="+")
+    # This is no foreign key, because the minutes also name those whose role was deleted again.
+    role_pk = models.BigIntegerField(null=True)
+    address = AddressField(_("email address"))
+    votes_from = models.DateTimeField(_("may vote from"), null=True)
+    # This is set for a main representative who has to wait.
+    announced_at = models.DateTimeField(null=True)
+    is_called = models.BooleanField(default=False)
+
+    class Meta:
+        ordering = ["pk"]
+
+    def __str__(self) -> str:
+        """Return the person's email address."""
+        return self.address

@@ -1,0 +1,88 @@
+"""Finds out who gave a representative their role.
+
+The answer comes from the history of roles, so it covers every page and command that can give one.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from allauth.account.models import EmailAddress
+from django.apps import apps
+from django.urls import reverse
+
+from cluster_portal.base.text.cleaning import canonical_email_address
+from members.models import MemberAccessRequest, MemberInvitation, Representative, User
+
+
+@dataclass(frozen=True)
+class Appointment:
+    """How a person got a role. `by_pk` is the user who decided it, and is None if that is not recorded."""
+
+    by_pk: int | None
+    at_desk: bool = False
+    # This is the address to which the invitation went, if the person accepted one.
+    invited_address: str = ""
+
+
+def find_appointments(roles: Sequence[Representative]) -> dict[int, Appointment]:
+    """Return the appointment of each role by its primary key, in a fixed number of queries."""
+    recorded = _read_history(roles)
+    agreed = _read_invitations_and_requests(roles)
+    appointments = {}
+    for role in roles:
+        appointment = recorded.get(role.pk, Appointment(by_pk=None))
+        # When a person accepts an invitation, the history names that person, and not the one who invited them.
+        if appointment.by_pk in (None, role.user_id) and not appointment.at_desk:
+            appointment = agreed.get((role.member_id, role.user_id, role.role), appointment)
+        appointments[role.pk] = appointment
+    return appointments
+
+
+def _read_history(roles: Sequence[Representative]) -> dict[int, Appointment]:
+    """Return who last set the member, the person or the kind of each role."""
+    events = apps.get_model("members.RepresentativeEvent").objects.filter(pgh_obj__in=[role.pk for role in roles])
+    rows = events.order_by("pgh_id").values_list("pgh_obj", "pgh_context__metadata", "member", "user", "role")
+    desk_url = reverse("admin:index")
+    previous_values: dict[int, list[object]] = {}
+    appointments = {}
+    for role_pk, metadata, *values in rows:
+        if previous_values.get(role_pk) != values:
+            context = metadata or {}
+            appointments[role_pk] = Appointment(context.get("user"), context.get("url", "").startswith(desk_url))
+        previous_values[role_pk] = values
+    return appointments
+
+
+def _read_invitations_and_requests(roles: Sequence[Representative]) -> dict[tuple[int, int | None, str], Appointment]:
+    """Return the latest accepted invitation or granted request for each (member, person, kind of role)."""
+    member_pks = {role.member_id for role in roles}
+    found: list[tuple[datetime, tuple[int, int | None, str], Appointment]] = []
+    for invitation in MemberInvitation.objects.filter(organisation__in=member_pks):
+        if invitation.accepted_at:
+            key = (invitation.organisation_id, invitation.accepted_by_id, invitation.gives)
+            appointment = Appointment(invitation.invited_by_id, invited_address=invitation.email.lower())
+            found.append((invitation.accepted_at, key, appointment))
+    for request in MemberAccessRequest.objects.filter(organisation__in=member_pks):
+        if request.answered_at:
+            key = (request.organisation_id, request.person_id, request.gives)
+            found.append((request.answered_at, key, Appointment(request.answered_by_id)))
+    return {key: appointment for _moment, key, appointment in sorted(found, key=lambda row: row[0])}
+
+
+def find_self_appointed(roles: Sequence[Representative], appointments: dict[int, Appointment]) -> set[int]:
+    """Return the primary keys of the roles that one of the staff gave to their own account or mailbox."""
+    staff_addresses = [
+        *User.objects.filter(is_staff=True).values_list("email", flat=True),
+        *EmailAddress.objects.filter(user__is_staff=True, verified=True).values_list("email", flat=True),
+    ]
+    staff_mailboxes = {canonical_email_address(address) for address in staff_addresses}
+    found = set()
+    for role in roles:
+        appointment = appointments[role.pk]
+        chose_own_account = appointment.by_pk == role.user_id and (appointment.at_desk or role.user.is_staff)
+        # An address such as "name+1@" makes a second account whose emails one of the staff reads.
+        is_alias = not role.user.is_staff and canonical_email_address(role.user.email) in staff_mailboxes
+        if chose_own_account or is_alias:
+            found.add(role.pk)
+    return found

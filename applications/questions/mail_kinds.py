@@ -1,0 +1,191 @@
+"""The kinds of email about written votes, with their titles at the desk and their placeholders."""
+
+from django.urls import reverse
+from django.utils.functional import Promise
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from applications.mail_kinds import (
+    DONE_BY,
+    GIVEN_REASON,
+    OUTCOME,
+    RECORDED,
+    date_placeholder,
+)
+from applications.models import Question
+from applications.questions.emails import TEMPLATE_PREFIX
+from applications.questions.wording import describe_outcome, describe_what_it_takes
+from cluster_portal.base.dates import short_date
+from cluster_portal.mail.kinds import GAVE_ADDRESS, HAS_ACCOUNT, Context, EmailKind, Placeholder
+from cluster_portal.mail.placeholders import link_placeholder, text_placeholder, view_path_getter
+from cluster_portal.mail.topics import Topics
+from members.mail_kinds import name_and_email
+
+
+def _describe_rule(context: Context) -> str:
+    ballot = context["ballot"]
+    return " ".join(describe_what_it_takes(ballot.rule, ballot.entitled.count()))
+
+
+def _describe_files(context: Context) -> str:
+    names = [file.name for file in context["question"].documents]
+    if not names:
+        return ""
+    return gettext("Files on the question’s page: %(names)s.") % {"names": ", ".join(names)}
+
+
+def _describe_repetition(context: Context) -> str:
+    if context["question"].repeats_id is None:
+        return ""
+    return gettext("The question is asked again because too few took part. Votes from the earlier vote do not count.")
+
+
+def _describe_occasion(context: Context) -> str:
+    if context["occasion"] == "ballot_reminder":
+        return gettext("This is a reminder: your organisation has not voted yet.")
+    if context["occasion"] == "voting_extended":
+        return gettext("The vote has been extended. The reason: %(reason)s") % {"reason": context["ballot"].reason}
+    return ""
+
+
+def _describe_own_vote(context: Context) -> str:
+    stand = context["stand"]
+    if not stand.is_counted:
+        return gettext("No vote of “%(member)s” was counted.") % {"member": stand.founder}
+    values = {"member": stand.founder, "choice": stand.vote.get_choice_display(), "person": stand.vote.voter}
+    if stand.is_recorded:
+        return gettext("The vote of “%(member)s”: %(choice)s. %(person)s recorded it from paper.") % values
+    return gettext("The vote of “%(member)s”: %(choice)s. %(person)s cast it.") % values
+
+
+def _describe_new_right(context: Context) -> str:
+    right = context["right"]
+    if right.is_self_appointed:
+        return gettext("This person is one of the coordinator’s staff, and cannot cast your organisation’s vote.")
+    moment = short_date(right.entry.votes_from)
+    return gettext("From %(moment)s, this person can cast your organisation’s vote.") % {"moment": moment}
+
+
+def _vote_path(context: Context) -> str:
+    if context.get("is_contact"):
+        return ""
+    return str(context["vote_link"].path)
+
+
+def _page_path(context: Context) -> str:
+    if context.get("is_contact"):
+        return ""
+    return reverse("ballots:question", args=[context["question"].pk])
+
+
+TITLE = text_placeholder("title", _("the question’s title"), _("Next year’s budget"), "question.title")
+MEMBER = text_placeholder("member", _("the member whose vote it is"), _("Example"), "founder.name")
+TEXT = text_placeholder("text", _("proposed decision"), _("To approve the budget."), "question.text", required=True)
+DEADLINE = date_placeholder("deadline", _("the last day of the vote"), "ballot.closes_at")
+QUESTION = (
+    TITLE,
+    MEMBER,
+    TEXT,
+    DEADLINE,
+    Placeholder("files", _("a sentence that names the files; may be empty"), "", _describe_files),
+    Placeholder("repeated", _("a sentence if the question is asked again; may be empty"), "", _describe_repetition),
+    Placeholder("rule", _("the rule in words"), _("More for than against"), _describe_rule, required=True),
+)
+VOTE = link_placeholder(
+    "vote", _("link: the recipient’s own ballot paper, without a password"), _vote_path, required=True
+)
+PAGE = link_placeholder("page", _("link: the question’s page"), _page_path)
+DESK = link_placeholder(
+    "desk", _("link: the question at the coordinator’s desk"), view_path_getter("admin:question", "question.pk")
+)
+RESULT = (
+    TITLE,
+    Placeholder(
+        "result",
+        _("whether the decision passed"),
+        _("The decision passed"),
+        lambda context: describe_outcome(context["question"]),
+    ),
+    *OUTCOME,
+)
+OWN_BALLOT_PAPER = (TITLE, MEMBER, DEADLINE, VOTE)
+
+
+def _reason_placeholder(lookup: str) -> Placeholder:
+    return text_placeholder("reason", GIVEN_REASON, _("Several members asked for it."), lookup, required=True)
+
+
+def _define(
+    name: str, title: str | Promise, *placeholders: Placeholder, reason: str | Promise = HAS_ACCOUNT
+) -> EmailKind:
+    return EmailKind(TEMPLATE_PREFIX + name, title, placeholders, reason=reason)
+
+
+KINDS = [
+    _define("please_vote", _("Written vote: please vote"), *QUESTION, VOTE),
+    _define(
+        "invitation",
+        _("Written vote: an invitation to a contact person"),
+        *QUESTION,
+        Placeholder("occasion", _("why the email is sent again; may be empty"), "", _describe_occasion),
+        date_placeholder("until", _("when the invitation expires"), "invitation.expires_at"),
+        link_placeholder("link", _("link: the invitation"), view_path_getter("invitation", "token"), required=True),
+        reason=GAVE_ADDRESS,
+    ),
+    _define("ballot_reminder", _("Written vote: a reminder"), *QUESTION, VOTE),
+    _define(
+        "voting_extended", _("Written vote: there is more time"), *QUESTION, _reason_placeholder("ballot.reason"), VOTE
+    ),
+    _define(
+        "vote_receipt",
+        _("Written vote: the receipt"),
+        *OWN_BALLOT_PAPER,
+        DONE_BY,
+        text_placeholder("choice", _("the vote"), _("for"), "stand.vote.get_choice_display", required=True),
+    ),
+    _define("vote_withdrawn", _("Written vote: a vote is withdrawn"), *OWN_BALLOT_PAPER, DONE_BY),
+    _define("vote_recorded", _("Written vote: a paper vote is recorded"), *OWN_BALLOT_PAPER, *RECORDED),
+    _define("paper_vote_removed", _("Written vote: a paper vote is removed"), *OWN_BALLOT_PAPER),
+    _define(
+        "new_representative",
+        _("Written vote: a member has a new main representative"),
+        MEMBER,
+        Placeholder(
+            "person",
+            _("the new main representative"),
+            _("Vardenis Pavardenis (vardas@example.org)"),
+            lambda context: name_and_email(context["right"].role.user),
+            required=True,
+        ),
+        Placeholder("right", _("from when that person may vote, in a sentence"), "", _describe_new_right),
+        reason=GAVE_ADDRESS,
+    ),
+    _define(
+        "ballot_result",
+        _("Written vote: the result"),
+        *RESULT,
+        MEMBER,
+        TEXT,
+        Placeholder(
+            "own_vote", _("the member’s own vote and who cast it"), _("for"), _describe_own_vote, required=True
+        ),
+        PAGE,
+    ),
+    _define(
+        "voting_cancelled",
+        _("Written vote: cancelled"),
+        TITLE,
+        MEMBER,
+        _reason_placeholder("question.cancellation_reason"),
+    ),
+    _define("voting_closed", _("To the coordinator: the result of a written vote"), *RESULT, DESK),
+    _define(
+        "vote_objected",
+        _("To the coordinator: a member objects to a paper vote"),
+        TITLE,
+        text_placeholder("member", _("who objects"), _("Example"), "vote.founder.name"),
+        text_placeholder("objection", _("its comment"), _("We voted against."), "vote.objection", required=True),
+        DESK,
+    ),
+]
+TOPICS: Topics = {"question": (_("Written vote"), Question)}

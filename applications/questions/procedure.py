@@ -1,0 +1,141 @@
+"""The procedure of a written vote. `applications/procedures.py` explains its methods."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from datetime import date, datetime
+
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from applications.counting import Tally
+from applications.exceptions import NotEntitled, Refused, VotingClosed
+from applications.models import Minutes, Question, Status, Vote
+from applications.procedures import Procedure
+from applications.questions import emails
+from applications.questions.roll import rights_of, voting_rights, voting_roles
+from applications.workflow.transitions import save_fields
+from cluster_portal.base.database import lock_for_share
+from cluster_portal.base.dates import short_date
+from cluster_portal.desk.permissions import keeps_rights
+from members.models import Member, User
+
+
+@dataclass
+class QuestionProcedure(Procedure):
+    """The people on the roll vote until the deadline. Nobody recuses themselves, because the electorate is fixed."""
+
+    question: Question
+
+    closes_early = False
+    recordable_choices = Vote.CAST
+
+    def members_voted_for(self, user: User) -> list[Member]:
+        """Return those of the user's members that are entitled."""
+        return list(self.question.ballot.entitled.filter(pk__in=voting_roles().filter(user=user).values("member")))
+
+    def lock_and_check_votes_for(self, user: User, member: Member) -> bool:
+        """Lock the member and then the role, in the order in which a change of its people does."""
+        return (
+            keeps_rights(user)
+            and lock_for_share(Member.objects.public().filter(pk=member.pk))
+            and lock_for_share(voting_roles().filter(user=user, member=member))
+        )
+
+    def require_voting_member(self, user: User, member_pk: int | None) -> Member:
+        """Ask the roll, and never guess for which of several members the user means to vote."""
+        rights = [right for right in rights_of(user, self.question) if member_pk in (None, right.role.member_id)]
+        if not rights:
+            raise NotEntitled(
+                _("A founder votes through its voters, and another member through its main representatives.")
+            )
+        if len(rights) > 1:
+            raise NotEntitled(_("You act for several organisations. Choose the one for which you vote."))
+        if obstacle := rights[0].obstacle:
+            raise NotEntitled(obstacle)
+        return rights[0].role.member
+
+    def accepts_link(self, user: User, member_pk: int, made_at: datetime) -> bool:
+        """Refuse a link from before the person's waiting period, because it may have gone to a wrong address."""
+        if self.question.status != Question.Status.VOTING:
+            # The roll is gone, and the link only shows the result.
+            return any(member.pk == member_pk for member in self.members_voted_for(user))
+        for right in rights_of(user, self.question):
+            if right.role.member_id == member_pk:
+                return right.entry.announced_at is None or right.entry.announced_at < made_at
+        return False
+
+    def closed_error(self) -> VotingClosed:
+        """Return the exception that speaks of a question."""
+        return VotingClosed(_("Voting on this question is closed. Your vote was not recorded."))
+
+    def check_paper_date(self, decided_on: date) -> None:
+        """Refuse a paper from before the opening, when there was no final text to vote on."""
+        first_day = timezone.localdate(self.question.ballot.opened_at)
+        if decided_on < first_day:
+            raise Refused(
+                _("The paper cannot be older than the vote, which opened on %(day)s.") % {"day": short_date(first_day)}
+            )
+
+    def why_cannot_extend(self) -> str:
+        """Refuse once there are minutes, because the members have been told the result."""
+        if self.question.status != Question.Status.VOTING:
+            return _("The vote has ended. You can ask the question again instead.")
+        return ""
+
+    def restart_voting(self, **values: object) -> None:
+        """Save only the ballot, because a question that is extended is still open."""
+        save_fields(self.question.ballot, **values)
+
+    def save_outcome(self, status: Status, closed_at: datetime) -> None:
+        """Save the question's status. A decision changes nothing else."""
+        save_fields(self.question, status=Question.Status(status.value))
+
+    def announce_outcome(self, minutes: Minutes, tally: Tally) -> None:
+        """Tell each member the result and its own vote, and forget the roll."""
+        question = self.question
+        emails.recall_emails(question, *emails.ABOUT_OPEN_VOTE)
+        emails.email_members(question, "ballot_result", question.ballot.stands(), minutes=minutes, tally=tally)
+        emails.email_staff(question, "voting_closed", minutes=minutes, tally=tally)
+        question.roll.all().delete()
+
+    def call_new_voters(self) -> bool:
+        """Put new people on the roll, announce those who must wait, and ask those to vote who now may."""
+        question = self.question
+        if not question.is_open:
+            return False
+        rights = voting_rights(question, question.ballot.entitled.all())
+        newcomers = [right for right in rights if right.entry.pk is None]
+        for right in newcomers:
+            right.entry.save()
+            if right.entry.announced_at:
+                emails.email_new_representative(question, right)
+        uncalled = [right for right in rights if right.may_vote and not right.entry.is_called]
+        if uncalled:
+            # Those who find a paper vote in their member's name are called too, so that they can check it.
+            has_voted = {stand.founder.pk for stand in question.ballot.stands() if stand.has_voted_or_recused}
+            emails.email_rights(
+                question, "please_vote", [one for one in uncalled if one.role.member_id not in has_voted]
+            )
+            question.roll.filter(pk__in=[right.entry.pk for right in uncalled]).update(is_called=True)
+        return bool(newcomers or uncalled)
+
+    def email_voters(
+        self,
+        mail: str,
+        members: Iterable[Member],
+        *,
+        without: User | None = None,
+        after: datetime | None = None,
+        **about: object,
+    ) -> None:
+        """Email the people on the roll, once for each of their members."""
+        emails.email_vote_links(self.question, mail, members, without=without, after=after, about=about)
+
+    def email_staff(self, mail: str, **about: object) -> None:
+        """Email the staff, except about a withdrawn vote, which asks nothing of them."""
+        if mail != "taken_back":
+            emails.email_staff(self.question, mail, **about)
+
+    def recall_emails(self, *mails: str) -> None:
+        """Recall the question's emails. A member must still hear of a paper vote, whatever the deadline is now."""
+        emails.recall_emails(self.question, *(mail for mail in mails if mail != "vote_recorded"))

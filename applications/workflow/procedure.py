@@ -1,0 +1,136 @@
+"""The procedure of the founders' ballot on an application. `applications/procedures.py` explains its methods."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from datetime import date, datetime
+
+from django.db.models import Q
+from django.utils import formats, timezone
+from django.utils.translation import gettext as _
+
+from applications import emails
+from applications.counting import Tally
+from applications.exceptions import NotEntitled, VotingClosed
+from applications.models import Application, Minutes, Status, Vote
+from applications.procedures import Procedure
+from applications.workflow.balloting import all_recused_message
+from applications.workflow.transitions import save_fields, set_status
+from members.models import Member, User
+from members.permissions import founder_user_votes_for, lock_and_check_is_voter, voter_waiting_period_end
+
+# For each outcome, the name of the email to the coordinator's staff and the name of the email to the voters.
+EMAILS_BY_OUTCOME = {
+    "approved": ("founders_approved", "result_approved"),
+    "rejected": ("founders_rejected", "result_rejected"),
+    "inquorate": ("voting_lapsed", "result_lapsed"),
+    "all_recused": ("all_recused", "result_all_recused"),
+}
+
+
+@dataclass
+class AdmissionProcedure(Procedure):
+    """The founders vote through their voters, and a person votes for one founder."""
+
+    application: Application
+
+    closes_early = True
+    recordable_choices = tuple(Vote.Choice.values)
+
+    def members_voted_for(self, user: User) -> list[Member]:
+        """Return the one founder for which the user votes, if any."""
+        founder = founder_user_votes_for(user)
+        return [founder] if founder else []
+
+    def lock_and_check_votes_for(self, user: User, member: Member) -> bool:
+        """Lock the founder and the role of its voter."""
+        return lock_and_check_is_voter(user, member)
+
+    def require_voting_member(self, user: User, member_pk: int | None) -> Member:
+        """Return the user's founder, unless it is not on the ballot or the user is a new voter who must still wait."""
+        founder = None
+        if user.is_active:
+            founder = founder_user_votes_for(user)
+        if founder is None or not self.application.ballot.entitled.filter(pk=founder.pk).exists():
+            raise NotEntitled(_("Only a founder’s voter may vote on this application."))
+        if until := voter_waiting_period_end(user):
+            moment = formats.date_format(timezone.localtime(until), "DATETIME_FORMAT")
+            raise NotEntitled(_("You may vote from %(moment)s.") % {"moment": moment})
+        return founder
+
+    def accepts_link(self, user: User, member_pk: int, made_at: datetime) -> bool:
+        """Accept the link for as long as the user votes for its founder."""
+        return any(founder.pk == member_pk for founder in self.members_voted_for(user))
+
+    def closed_error(self) -> VotingClosed:
+        """Return the exception that speaks of an application."""
+        return VotingClosed()
+
+    def check_paper_date(self, decided_on: date) -> None:
+        """Accept any day, because the founders may have met before the ballot was opened."""
+
+    def why_cannot_extend(self) -> str:
+        """Refuse if all founders have recused themselves."""
+        return all_recused_message(self.application)
+
+    def restart_voting(self, **values: object) -> None:
+        """Also take back the application's outcome, if it had one."""
+        # The email about the new deadline serves as a reminder, so reminders that were due earlier are skipped.
+        save_fields(self.application.ballot, reminded_at=timezone.now(), **values)
+        set_status(self.application, Status.VOTING, decided_at=None)
+
+    def save_outcome(self, status: Status, closed_at: datetime) -> None:
+        """Save the application's status and the time of the decision."""
+        if status == Status.REJECTED:
+            # The applicant must see no change until the coordinator sends the rejection, not even a new `updated_at`.
+            save_fields(self.application, status=status, decided_at=closed_at)
+        elif status == Status.LAPSED:
+            set_status(self.application, status, decided_at=None)
+        else:
+            set_status(self.application, status, decided_at=closed_at)
+
+    def announce_outcome(self, minutes: Minutes, tally: Tally) -> None:
+        """Email the staff and the voters. The applicant hears from the coordinator."""
+        application = self.application
+        ballot = application.ballot
+        context = {"ballot": ballot, "minutes": minutes, "tally": tally}
+        if tally.all_recused:
+            staff_email, voters_email = EMAILS_BY_OUTCOME["all_recused"]
+        else:
+            staff_email, voters_email = EMAILS_BY_OUTCOME[ballot.outcome]
+        for kind, email_name, recipients in (
+            ("voting_closed", staff_email, emails.staff_recipients()),
+            ("ballot_result", voters_email, emails.voter_recipients(ballot.entitled.all())),
+        ):
+            key = f"{application.topic}:{kind}:{minutes.number}"
+            emails.queue_application_email(application, email_name, recipients, context, key=key, kind=kind)
+
+    def call_new_voters(self) -> bool:
+        """Ask the voters whose waiting period has ended to vote."""
+        ballot = self.application.ballot
+        roles = ballot.new_voters()
+        if not roles:
+            return False
+        save_fields(ballot, called_at=timezone.now())
+        emails.email_vote_links(self.application, "please_vote", ballot.missing, Q(pk__in=[role.pk for role in roles]))
+        return True
+
+    def email_voters(
+        self,
+        mail: str,
+        members: Iterable[Member],
+        *,
+        without: User | None = None,
+        after: datetime | None = None,
+        **about: object,
+    ) -> None:
+        """Email the founders' voters."""
+        among = ~Q(user=without) if without else Q()
+        emails.email_vote_links(self.application, mail, members, among, after=after, **about)
+
+    def email_staff(self, mail: str, **about: object) -> None:
+        """Email the staff who work on applications."""
+        emails.email_staff(self.application, mail, **about)
+
+    def recall_emails(self, *mails: str) -> None:
+        """Recall the application's emails."""
+        emails.cancel_unsent_emails(self.application, *mails)

@@ -1,0 +1,56 @@
+"""Makes written votes and the members that vote on them."""
+
+from datetime import timedelta
+
+from django.core.files.base import ContentFile
+from django.db import transaction
+from django.utils import timezone
+
+from applications.models import Ballot, Question
+from applications.questions.workflow import open_question
+from applications.workflow import balloting
+from applications.workflow.transitions import allow_ballot_writes
+from cluster_portal.base.uploads.attachments import CheckedFile
+from tests.support import factories
+
+
+def member_with_owner(name=None, owner=None, **fields):
+    """Create an active member whose main representative is its attribute `owner`."""
+    member = factories.member(name, **fields)
+    member.owner = owner or factories.person()
+    member.representatives.create(user=member.owner, role="owner")
+    return member
+
+
+def pdf(name="Biudžetas.pdf"):
+    return CheckedFile(name, "application/pdf", ContentFile(b"%PDF-1.4\n%%EOF"))
+
+
+def in_days(days):
+    return timezone.localdate() + timedelta(days=days)
+
+
+def opened(coordinator, **fields):
+    """Put a budget to all members for two weeks."""
+    defaults = {
+        "title": "Kitų metų biudžetas",
+        "text": "Patvirtinti kitų metų biudžetą.",
+        "electorate": "members",
+        "majority": "simple_majority",
+        "last_day": in_days(14),
+    }
+    return open_question(coordinator, **{**defaults, **fields})
+
+
+def reach_deadline(question):
+    """Move the deadline to the present moment, after any action that is in progress."""
+    with transaction.atomic(), allow_ballot_writes():
+        Question.objects.select_for_update().get(pk=question.pk)
+        Ballot.objects.filter(question=question, closed_at=None).update(closes_at=timezone.now())
+
+
+def closed(question):
+    """Let the vote run out and be counted, and return the reloaded question."""
+    reach_deadline(question)
+    balloting.close_voting(question, None)
+    return Question.objects.get(pk=question.pk)
