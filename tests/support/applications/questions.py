@@ -23,7 +23,7 @@ def member_with_owner(name=None, owner=None, **fields):
 
 
 def pdf(name="Biudžetas.pdf"):
-    return CheckedFile(name, "application/pdf", ContentFile(b"%PDF-1.4\n%%EOF"))
+    return CheckedFile(name, "application/pdf", ContentFile(b"%PDF-1.4\n%%EOF"), [])
 
 
 def in_days(days):
