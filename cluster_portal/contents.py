@@ -22,6 +22,8 @@ import applications.mail_kinds
 import applications.member_hooks
 import applications.privacy
 import applications.questions.access
+import applications.questions.desk.admin
+import applications.questions.desk.urls
 import applications.questions.mail_kinds
 import applications.questions.permissions
 import applications.retention
@@ -291,6 +293,7 @@ def register_desk_urls() -> None:
     """
     site.PAGES += [
         members.desk.colleagues.staff_page_urls,
+        applications.questions.desk.urls.urls,
         members.fees.desk.urls.urls,
         members.figures.desk.views.urls,
         cluster_portal.operations.desk.retention.urls,

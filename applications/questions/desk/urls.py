@@ -1,0 +1,28 @@
+"""The URLs of written votes at the desk, which are all below `/admin/questions/`."""
+
+from collections.abc import Callable
+from functools import partial
+
+from django.http import HttpResponseBase
+from django.urls import URLPattern, path
+
+from applications.models import Question
+from applications.questions.desk import listing, overview
+from cluster_portal.desk.admin import desk_admin_for
+from cluster_portal.desk.site import CoordinatorSite
+
+# Each page has its path, its URL name and its view. A view gets the admin of questions before the request.
+PAGES: list[tuple[str, str, Callable[..., HttpResponseBase]]] = [
+    ("", "questions", listing.list_questions),
+    ("<int:pk>/", "question", overview.show_overview),
+]
+
+
+def urls(site: CoordinatorSite) -> list[URLPattern]:
+    """Return the URL patterns of all pages about written votes, for the staff who work on applications."""
+    question_admin = desk_admin_for(Question)
+    patterns = []
+    for route, name, view in PAGES:
+        protected = site.admin_view(partial(view, question_admin), part_of=question_admin)
+        patterns.append(path(f"questions/{route}", protected, name=name))
+    return patterns
