@@ -1,4 +1,4 @@
-"""URLs of the applicant's pages (`urlpatterns`) and of the founders' ballot pages (`ballot_urls`)."""
+"""URLs of the applicant's pages (`urlpatterns`) and of the voters' pages (`ballot_urls`)."""
 
 from django.urls import path
 from django.utils.translation import pgettext_lazy
@@ -6,6 +6,7 @@ from django.utils.translation import pgettext_lazy
 from applications.ballot import views as ballot_views
 from applications.form import attachments, colleagues, status_views, views
 from applications.models import ApplicationAccessRequest
+from applications.questions import views as question_views
 from members.people.invitation_views import access_request_view
 
 app_name = "applications"
@@ -52,6 +53,17 @@ ballot_urls = [
     path(pgettext_lazy("url", "<int:pk>/recuse/"), ballot_views.recuse_by_log_in, name="recuse"),
     path(pgettext_lazy("url", "<int:pk>/object/"), ballot_views.object_by_log_in, name="object"),
     path(pgettext_lazy("url", "<int:pk>/take-back/"), ballot_views.take_back_by_log_in, name="take-back"),
+    path(pgettext_lazy("url", "questions/<int:pk>/"), question_views.question_page, name="question"),
+    path(
+        pgettext_lazy("url", "questions/<int:pk>/minutes/<str:file_name>"),
+        question_views.download_question_minutes,
+        name="question-minutes",
+    ),
+    path(
+        pgettext_lazy("url", "questions/<int:pk>/files/<int:file_pk>/"),
+        question_views.serve_question_file,
+        name="question-file",
+    ),
     path(pgettext_lazy("url", "link/<str:token>/"), ballot_views.ballot_by_link, name="link"),
     path(pgettext_lazy("url", "link/<str:token>/recuse/"), ballot_views.recuse_by_link, name="link-recuse"),
     path(pgettext_lazy("url", "link/<str:token>/object/"), ballot_views.object_by_link, name="link-object"),

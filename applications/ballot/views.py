@@ -1,6 +1,6 @@
 """Views for founders' voters: the list of ballots, the ballot page with its actions, and downloads."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from typing import Any
 
@@ -30,6 +30,7 @@ from applications.permissions import may_see_minutes, may_see_scan
 from applications.workflow import voting
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.unsent import preserves_unsent_input
+from cluster_portal.base.required import require_not_none
 from cluster_portal.base.uploads.kept import attachment_response
 from cluster_portal.desk.entry_checks import staff_entry_checks_required
 from members.accounts.second_factor import should_prompt_voter_to_set_up
@@ -274,26 +275,32 @@ take_back_by_link = authenticate_by_vote_link(_withdraw_vote_or_recusal_view)
 @require_safe
 @staff_entry_checks_required
 def download_minutes(request: HttpRequest, pk: int, file_name: str) -> HttpResponseBase:
-    """Serve the minutes of application `pk` as a PDF, by a file name such as "2026-03.lt.pdf".
+    """Serve the minutes of application `pk` as a PDF, by a file name such as "2026-03.lt.pdf"."""
+    editions = Minutes.objects.listed().filter(application=pk).select_related("application__ballot")
+    record, language = find_minutes_or_404(editions, file_name)
+    if not may_see_minutes(request.user, require_not_none(record.application)):
+        raise Http404
+    return minutes_response(request, record, language)
 
-    If the stored PDF fails its checksum, respond with an error page and status 503.
-    """
-    files = {}
-    for edition in Minutes.objects.listed().filter(application=pk).select_related("application__ballot"):
+
+def find_minutes_or_404(editions: Iterable[Minutes], file_name: str) -> tuple[Minutes, str]:
+    """Return the edition and the language of the PDF that has this file name."""
+    for edition in editions:
         for language in LANGUAGES:
-            files[edition.file_name(language)] = (edition, language)
-    if file_name not in files:
-        raise Http404
-    record, language = files[file_name]
-    if not may_see_minutes(request.user, record.application):
-        raise Http404
+            if edition.file_name(language) == file_name:
+                return edition, language
+    raise Http404
+
+
+def minutes_response(request: HttpRequest, record: Minutes, language: str) -> HttpResponseBase:
+    """Respond with the stored PDF, or with an error page and status 503 if it fails its checksum."""
     pdf = stored_pdf_if_intact(record, language)
     if pdf is None:
         return render(request, "applications/ballot/minutes_damaged.html", {"minutes": record}, status=503)
     with translation.override(language):
         name = pgettext("file name", "minutes")
     response: HttpResponseBase = HttpResponse(pdf, content_type="application/pdf")
-    response["Content-Disposition"] = f'inline; filename="{name}-{file_name}"'
+    response["Content-Disposition"] = f'inline; filename="{name}-{record.file_name(language)}"'
     # The site's Content Security Policy (`object-src 'none'`) would block the PDF viewer of some browsers.
     response = csp_exempt()(lambda _request: response)(request)
     response["X-Content-Type-Options"] = "nosniff"
