@@ -7,7 +7,7 @@
   const TIMEOUT = 10_000;
 
   // Show the server's state, which includes the ticks that were made on other phones.
-  const show = ({ present, counts, figures }) => {
+  const show = ({ present, counts, figures, turnout }) => {
     for (const tick of ticks) {
       const isPresent = present.includes(Number(tick.value));
       tick.setAttribute("aria-pressed", isPresent);
@@ -20,6 +20,7 @@
       figure.querySelector(".number").firstChild.data = `${number} `;
       figure.querySelector("progress")?.setAttribute("value", number);
     }
+    document.getElementById("turnout")?.replaceChildren(turnout);
     if (counts.present) document.getElementById("all-present")?.remove();
   };
 

@@ -1,4 +1,4 @@
-// The sign-in sheet of an event. All text comes as data from news/events/desk/views.py and is never parsed as markup.
+// The sign-in sheet of an event. All text comes as data from news/events/desk/downloads.py and is never read as markup.
 
 #let data = json(bytes(sys.inputs.data))
 #let primary = rgb(data.primary)

@@ -119,6 +119,9 @@ def door(coordinator):
 
 @pytest.mark.parametrize("scripts", [True, False])
 def test_at_the_door_a_name_is_found_and_ticked_and_a_walk_in_is_added(person, coordinator, door, scripts):
+    Post.objects.update(admits_guests=False)
+    Registration.objects.update(member=factories.member("Alfa"))
+    factories.member("Beta")
     phone = person(coordinator.email, width=390, java_script_enabled=scripts)
     hand = Hand(phone)
     phone.goto(door)
@@ -128,13 +131,16 @@ def test_at_the_door_a_name_is_found_and_ticked_and_a_walk_in_is_added(person, c
     phone.locator(".tick", has_text="Žydrė").click()
     expect(phone.get_by_role("button", name="Žydrė", pressed=True)).to_be_focused()
     expect(phone.locator(".figures")).to_contain_text("Atvyko 1 / 20")
+    expect(phone.get_by_role("region").get_by_text("Dalyvauja 1 narys iš 2.", exact=True)).to_be_in_viewport()
     expect(phone.locator(".tick:visible")).to_have_count(2)
 
     hand.press("link", "Įrašyti atvykusį")
     expect(phone.get_by_label("Vardas ir pavardė")).to_be_focused()
     phone.keyboard.type("Agnė Liepaitė")
+    phone.locator("[name=member]").select_option(label="Beta")
     hand.press("button", "Įrašyti į sąrašą")
     hand.said("Agnė Liepaitė: atvyko be registracijos.")
+    expect(phone.locator("#turnout")).to_have_text("Dalyvauja 2 nariai iš 2.")
     expect(phone.get_by_role("button", name="Agnė", pressed=True)).to_be_in_viewport(ratio=1)
 
 

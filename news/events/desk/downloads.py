@@ -1,11 +1,11 @@
-"""An event's participants as a sign-in sheet and as a workbook."""
+"""An event's participants as sign-in sheets and as a workbook."""
 
 from django.utils import timezone
 from django.utils.translation import gettext
 
 from cluster_portal.reports.documents import render_branded_pdf
 from members.import_export.downloads import build_workbook, column_title
-from news.events.desk import door
+from news.events.desk import door, meeting
 from news.models import Post, Registration
 
 # The sign-in sheet has this many empty lines for people who come without registering.
@@ -15,12 +15,28 @@ BLANK_LINES = 5
 def sign_in_sheet_pdf(post: Post) -> bytes:
     """Return the sign-in sheet as a PDF. Funders ask for the participants' signatures."""
     people = [[str(row), row.comes_from] for row in door.sorted_by_name(post.registrations.participants())]
+    columns = [gettext("First and last name"), gettext("Organisation")]
+    return _render_sheet(post, columns, people + [["", ""]] * BLANK_LINES)
+
+
+def members_sheet_pdf(post: Post) -> bytes:
+    """Return a sign-in sheet with a line for each member that the door counts, whether it has registered or not.
+
+    It has no spare lines, so that its last number is the number of members.
+    """
+    names = meeting.label_members(meeting.counted_member_pks(post)).values()
+    columns = [gettext("Member"), gettext("Representative’s first and last name")]
+    return _render_sheet(post, columns, [[name, ""] for name in names])
+
+
+def _render_sheet(post: Post, columns: list[str], rows: list[list[str]]) -> bytes:
+    """Return a PDF that has these two columns between each line's number and the room for a signature."""
     texts = {
         "title": gettext("List of participants"),
         "event": post.title,
         "facts": [post.when, post.where],
-        "columns": [gettext("No."), gettext("First and last name"), gettext("Organisation"), gettext("Signature")],
-        "rows": people + [["", ""]] * BLANK_LINES,
+        "columns": [gettext("No."), *columns, gettext("Signature")],
+        "rows": rows,
         "signed": gettext("Organiser’s name and signature"),
     }
     return render_branded_pdf("attendance.typ", texts)

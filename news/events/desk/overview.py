@@ -11,7 +11,7 @@ from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.navigation import Subject
 from news.desk.actions import Action, invite_action
 from news.desk.mailings import mailings_to_respondents
-from news.events.desk import door
+from news.events.desk import door, meeting
 from news.events.desk.head_count import EnterHeadCount
 from news.events.desk.steps import AddAttendee
 from news.events.status_labels import StatusLabel, event_state_label
@@ -51,6 +51,7 @@ def overview_context(request: HttpRequest, post: Post) -> dict[str, object]:
         values["counting"] = _head_count_action(post)
     return values | {
         "figures": headline_figures(post, counts),
+        "turnout": meeting.count_members(post),
         "selection": selection,
         "participants": participants,
         "waiting": waiting,

@@ -1,7 +1,7 @@
 """The coordinator's steps for an event and its participants."""
 
 from collections.abc import Iterable
-from typing import Any
+from typing import Any, cast
 
 from django import forms
 from django.conf import settings
@@ -20,6 +20,7 @@ from cluster_portal.mail.outbox import (
 )
 from members.models import Member, User
 from news.events import emails, registering
+from news.events.desk import meeting
 from news.models import Post, Registration
 from news.models.registration import NAME_LENGTH, RegistrationQuerySet
 from news.respondents import Respondent
@@ -90,6 +91,18 @@ class AddAttendee(EventStep):
         super().__init__(*args, **kwargs)
         if self.record.has_begun or not (self.record.takes_attendance and self.record.address):
             del self.fields["is_here"]
+        if self.record.takes_attendance and not self.record.admits_guests:
+            self._offer_counted_members()
+
+    def _offer_counted_members(self) -> None:
+        """Offer also the members that have left since the event, and say how a person counts for a member."""
+        field = cast(forms.ModelChoiceField, self.fields["member"])
+        member_pks = meeting.counted_member_pks(self.record).union(Member.objects.public().values_list("pk", flat=True))
+        field.queryset = Member.objects.filter(pk__in=member_pks)
+        field.widget.choices = [("", field.empty_label), *meeting.label_members(member_pks).items()]
+        field.help_text = gettext(
+            "If the person also acts for a second member, add them again for it, without an email address."
+        )
 
     def preview(self) -> Preview:
         """Say whether the added person will get a place, wait or be marked as present, and whether they are emailed."""

@@ -18,8 +18,8 @@ from cluster_portal.desk.navigation import Subject
 from cluster_portal.reports.desk.views import FILES
 from news.desk.overview import post_overview
 from news.events import registering
-from news.events.desk import door, overview
-from news.events.desk.downloads import registrations_workbook, sign_in_sheet_pdf
+from news.events.desk import door, meeting, overview
+from news.events.desk.downloads import members_sheet_pdf, registrations_workbook, sign_in_sheet_pdf
 from news.events.desk.steps import AddAttendee
 from news.models import Post
 
@@ -42,13 +42,20 @@ def _get_event_or_404(post_admin: DeskAdmin, request: HttpRequest, pk: int) -> P
 
 
 def download_participants(post_admin: DeskAdmin, request: HttpRequest, pk: int, kind: str) -> HttpResponse:
-    """Download the participants as a sign-in sheet if `kind` is "pdf", and otherwise as a workbook."""
+    """Download the participants as a sign-in sheet if `kind` is "pdf", and otherwise as a workbook.
+
+    With `?list=members`, the sheet lists the members instead of the registered people.
+    """
     post = _get_event_or_404(post_admin, request, pk)
-    name = pgettext("file name", "participants") + f"-{timezone.localdate(post.starts_at)}-{post.slug}.{kind}"
-    if kind == "pdf":
+    prefix = pgettext("file name", "participants")
+    if kind == "pdf" and request.GET.get("list") == "members":
+        prefix = pgettext("file name", "members")
+        content = members_sheet_pdf(post)
+    elif kind == "pdf":
         content = sign_in_sheet_pdf(post)
     else:
         content = registrations_workbook(post)
+    name = f"{prefix}-{timezone.localdate(post.starts_at)}-{post.slug}.{kind}"
     disposition = content_disposition_header(as_attachment=True, filename=name)
     return HttpResponse(content, content_type=FILES[kind], headers={"Content-Disposition": disposition})
 
@@ -104,8 +111,12 @@ def save_attendance_view(post_admin: DeskAdmin, request: HttpRequest, pk: int) -
 
     counts = door.count_attendance(post)
     message = gettext("Saved. Present: %(count)d.") % {"count": counts.present}
+    members_present = ""
+    if turnout := meeting.count_members(post):
+        members_present = turnout.sentence
+        message = f"{message} {members_present}".strip()
     if wants_json:
-        return JsonResponse({"message": message, **_attendance_json_data(post, counts)})
+        return JsonResponse({"message": message, "turnout": members_present, **_attendance_json_data(post, counts)})
     messages.success(request, message)
     named = present | absent
     if len(named) == 1:

@@ -1,0 +1,99 @@
+"""The members at an event without guests: which of them count, and how many have come.
+
+People read a quorum off these numbers, so later changes of membership must not alter those of a past event.
+"""
+
+from collections import Counter
+from collections.abc import Collection
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+
+from django.db.models import Q
+from django.utils import timezone
+from django.utils.translation import gettext, ngettext
+
+from members.models import Member, MembershipStep
+from news.models import Post
+
+
+@dataclass(frozen=True)
+class MemberTurnout:
+    """The primary keys of the members that count at an event, and the number of those that have come."""
+
+    member_pks: set[int]
+    present: int
+    is_over: bool
+
+    @property
+    def sentence(self) -> str:
+        """Return the count in words, or "" after an event at which no member was ticked, where 0 would be a guess."""
+        if not self.member_pks or (self.is_over and not self.present):
+            return ""
+        if self.is_over:
+            message = ngettext(
+                "%(count)d of %(total)d members was present.",
+                "%(count)d of %(total)d members were present.",
+                self.present,
+            )
+        else:
+            message = ngettext(
+                "%(count)d of %(total)d members is here.", "%(count)d of %(total)d members are here.", self.present
+            )
+        return message % {"count": self.present, "total": len(self.member_pks)}
+
+
+def count_members(post: Post) -> MemberTurnout | None:
+    """Count the members with somebody marked as present. Return None if guests may come or nobody can be marked."""
+    if post.admits_guests or not post.takes_attendance:
+        return None
+    member_pks = counted_member_pks(post)
+    arrived = post.registrations.listed().filter(attended=True).values_list("member", flat=True)
+    return MemberTurnout(member_pks, len(member_pks.intersection(arrived)), post.is_over)
+
+
+def counted_member_pks(post: Post) -> set[int]:
+    """Return the primary keys of the active members, or of those that were active when the event ended."""
+    if post.ends_at and post.is_over:
+        return _member_pks_active_at(post.ends_at)
+    return set(Member.objects.public().values_list("pk", flat=True))
+
+
+def _member_pks_active_at(moment: datetime) -> set[int]:
+    """Return the primary keys of the members that were active at a past moment.
+
+    The register has only days. A change of that very day counts if it had been entered by then, so a meeting's own
+    admissions and exclusions, which are entered afterwards, leave its count alone.
+    """
+    day = timezone.localdate(moment)
+    steps = MembershipStep.objects.filter(kind__in=MembershipStep.OF_STATUS)
+    later_that_day = steps.filter(day=day, made_at__gt=moment)
+    later = later_that_day | steps.filter(day__gt=day)
+
+    is_entered_later = Q(pk__in=later_that_day.values("member")) | Q(created_at__gt=moment)
+    members = Member.objects.on(day).exclude(is_entered_later)
+    members |= Member.objects.on(day - timedelta(days=1)).filter(is_entered_later)
+
+    changed_since = set(later.values_list("member", flat=True))
+    last_kinds = dict(steps.exclude(pk__in=later).order_by("day", "pk").values_list("member", "kind"))
+    active = set()
+    for pk, status in members.values_list("pk", "status"):
+        if pk in changed_since:
+            was_active = last_kinds.get(pk) != MembershipStep.Kind.SUSPEND
+        else:
+            was_active = status == Member.Status.ACTIVE
+        if was_active:
+            active.add(pk)
+    return active
+
+
+def label_members(member_pks: Collection[int]) -> dict[int, str]:
+    """Return these members' names by primary key, in alphabetical order. Equal names get a code or a number."""
+    members = Member.objects.filter(pk__in=member_pks).only("name", "company_code", "number")
+    uses = Counter(member.name.casefold() for member in members)
+    labels = {}
+    for member in members:
+        labels[member.pk] = member.name
+        if uses[member.name.casefold()] > 1:
+            code = member.company_code or gettext("member no. %(number)d") % {"number": member.number}
+            labels[member.pk] += f" ({code})"
+    return labels
