@@ -3,27 +3,30 @@
 The content is collected once, when the ballot closes, and stored as JSON beside the PDFs. It has ISO timestamps, codes
 and names, but no translated text. `minutes_text.py` turns the content into text, including content stored by
 older versions. `templates/applications/minutes.typ` lays that text out.
+
+Both modules have what all minutes share, and ask the subject's `Procedure` for the rest.
 """
 
 import hashlib
 import logging
-from datetime import date
+from datetime import date, datetime
 from heapq import merge
 from operator import itemgetter
 from pathlib import Path
-from typing import Any
 
 from django.conf import settings
 from django.utils import timezone
 
 from applications.minutes_text import build_minutes_text
-from applications.models import Application, Ballot, Minutes
+from applications.models import Application, Ballot, Minutes, Subject
 from applications.models.ballot import FoundersVote
+from applications.models.minutes import MinutesData
+from applications.procedures import procedure_of
 from applications.workflow.transitions import VERBS
 from cluster_portal.base.numbering import lock_and_get_next_number
 from cluster_portal.base.required import require_not_none
 from cluster_portal.reports.documents import compile_typst_pdf
-from members.models import Municipality, VoterEvent
+from members.models import Member, User, VoterEvent
 from members.people.voters import AT_ONCE
 
 logger = logging.getLogger(__name__)
@@ -31,7 +34,7 @@ LANGUAGES = [code for code, _name in settings.LANGUAGES]
 LAYOUT = Path(settings.BASE_DIR, "templates", "applications", "minutes.typ")
 
 
-def issue_ballot_minutes(application: Application, ballot: Ballot) -> Minutes:
+def issue_ballot_minutes(subject: Subject, ballot: Ballot) -> Minutes:
     """Create and return the minutes of the ballot that has just closed.
 
     Call this in the transaction that closes the ballot. The minutes are numbered within the year of the closing, in
@@ -40,12 +43,13 @@ def issue_ballot_minutes(application: Application, ballot: Ballot) -> Minutes:
     closed_at = require_not_none(ballot.closed_at)
     year = timezone.localtime(closed_at, timezone.get_default_timezone()).year
     minutes = Minutes(
-        application=application,
+        application=ballot.application,
+        question=ballot.question,
         year=year,
         sequence=lock_and_get_next_number(Minutes, "sequence", year=year),
         round=ballot.round,
         issued_at=closed_at,
-        content=_build_minutes_content(application, ballot),
+        content=_build_minutes_content(subject, ballot),
     )
     return save_with_pdfs(minutes)
 
@@ -99,34 +103,28 @@ def stored_pdf_if_intact(minutes: Minutes, language: str) -> bytes | None:
     return None
 
 
-def _build_minutes_content(application: Application, ballot: Ballot) -> dict[str, Any]:
-    """Return the facts for a closed ballot's minutes as JSON data: the applicant, rule, timeline, votes and totals."""
+def _build_minutes_content(subject: Subject, ballot: Ballot) -> MinutesData:
+    """Return the facts for a closed ballot's minutes as JSON data: the subject, rule, timeline, votes and totals."""
     # Reload the ballot, so that no stale prefetched data gets into the minutes.
-    ballot = Ballot.objects.select_related("rule").get(pk=ballot.pk)
+    ballot = Ballot.objects.select_related("rule").prefetch_related("votes__voter").get(pk=ballot.pk)
     tally = ballot.tally()
-    return {
-        "applicant": {
-            **_serialise_attributes(application, "name", "legal_name", "company_code"),
-            "municipality": _serialise_municipality(application.municipality),
-        },
-        **_serialise_attributes(application, "is_example", "submitted_at"),
+    content = {
+        "is_example": subject.is_example,
         "rule": {"version": ballot.rule_id, **ballot.rule.as_data()},
-        **_serialise_attributes(ballot, "round", "opened_at", "closes_at", "closed_at", "outcome"),
+        **serialise_attributes(ballot, "round", "opened_at", "closes_at", "closed_at", "outcome"),
         "course": _ballot_timeline(ballot),
         "founders": [_serialise_founders_vote(stand) for stand in ballot.stands()],
         "count": {
-            **_serialise_attributes(
+            **serialise_attributes(
                 tally, "founders", "recused", "entitled", "needed", "voted", "against", "abstain", "missing"
             ),
             "for": tally.for_,
         },
-        "supersedes": [
-            _serialise_attributes(earlier, "number", "issued_at") for earlier in application.minutes.filter(edition=1)
-        ],
     }
+    return procedure_of(subject).complete_minutes_content(content)
 
 
-def _serialise_attributes(record: object, *names: str) -> dict[str, Any]:
+def serialise_attributes(record: object, *names: str) -> MinutesData:
     """Return the named attributes of `record` as JSON values, with dates and times in ISO 8601."""
     values = {}
     for name in names:
@@ -137,20 +135,13 @@ def _serialise_attributes(record: object, *names: str) -> dict[str, Any]:
     return values
 
 
-def _serialise_municipality(municipality: Municipality | None) -> dict[str, str] | None:
-    """Return the municipality's code and its current name in each language, or None without a municipality."""
-    if municipality is None:
-        return None
-    return {"code": municipality.code, **{code: getattr(municipality, f"name_{code}") for code in LANGUAGES}}
-
-
-def _ballot_timeline(ballot: Ballot) -> list[dict[str, Any]]:
+def _ballot_timeline(ballot: Ballot) -> list[MinutesData]:
     """Return the events between the ballot's opening and its final closing, oldest first, for the minutes.
 
     These are earlier closings, new deadlines and changes of voters. Each is a dictionary with its kind in "event", its
     time in "at", and its details. Other history rows, such as reminders, are skipped.
     """
-    events: list[dict[str, Any]] = []
+    events: list[MinutesData] = []
     for row in ballot.history.select_related("pgh_context").order_by("pgh_id"):
         verb = None
         if row.pgh_context:
@@ -172,36 +163,43 @@ def _ballot_timeline(ballot: Ballot) -> list[dict[str, Any]]:
     return list(merge(events[:-1], _voter_changes_during_ballot(ballot), key=itemgetter("at")))
 
 
-def _voter_changes_during_ballot(ballot: Ballot) -> list[dict[str, Any]]:
+def _voter_changes_during_ballot(ballot: Ballot) -> list[MinutesData]:
     """Return the appointments and removals of the founders' voters while the ballot was open, for the minutes.
 
-    Each is a dictionary with the keys "event", "at", "founder" and "person". Voters that were created when the portal
-    was set up do not count as appointed.
+    Voters that were created when the portal was set up do not count as appointed.
     """
     changes = VoterEvent.objects.filter(
         member__in=ballot.entitled.all(), pgh_created_at__range=(ballot.opened_at, ballot.closed_at)
     ).exclude(pgh_label="appointed", votes_from=AT_ONCE)
     return [
-        {
-            "event": f"voter_{change.pgh_label}",
-            "at": change.pgh_created_at.isoformat(),
-            "founder": change.member.name,
-            "person": str(change.user),
-        }
+        serialise_event(f"voter_{change.pgh_label}", change.pgh_created_at, change.member, change.user)
         for change in changes.select_related("member", "user").order_by("pgh_id")
     ]
 
 
-def _serialise_founders_vote(stand: FoundersVote) -> dict[str, Any]:
+def serialise_event(kind: str, at: datetime, member: Member, person: User) -> MinutesData:
+    """Return an event of the timeline that concerns a member and a person. Their numbers tell equal names apart."""
+    return {
+        "event": kind,
+        "at": at.isoformat(),
+        "founder": member.name,
+        "member_number": member.number,
+        "person": str(person),
+        "account": person.pk,
+    }
+
+
+def _serialise_founders_vote(stand: FoundersVote) -> MinutesData:
     """Return one founder's vote and recusal as JSON data. A vote that does not count is included too."""
-    entry = _serialise_attributes(stand.founder, "number", "name", "legal_name")
+    entry = serialise_attributes(stand.founder, "number", "name", "legal_name", "status")
     entry["vote"] = None
     entry["recusal"] = None
     if stand.earlier:
         vote_fields = ("choice", "comment", "manner", "cast_at", "decided_on", "reference", "objected_at", "objection")
-        entry["vote"] = _serialise_attributes(stand.earlier, *vote_fields)
+        entry["vote"] = serialise_attributes(stand.earlier, *vote_fields)
         entry["vote"]["by"] = str(stand.earlier.voter)
+        entry["vote"]["account"] = stand.earlier.voter_id
     if stand.recusal:
-        entry["recusal"] = _serialise_attributes(stand.recusal, "interest", "word", "manner", "declared_at")
+        entry["recusal"] = serialise_attributes(stand.recusal, "interest", "word", "manner", "declared_at")
         entry["recusal"]["by"] = str(stand.recusal.declared_by)
     return entry

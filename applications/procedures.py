@@ -12,6 +12,7 @@ from django.utils.module_loading import import_string
 from applications.counting import Tally
 from applications.exceptions import VotingClosed
 from applications.models import Application, Minutes, Question, Status, Subject
+from applications.models.minutes import MinutesData
 from members.models import Member, User
 
 # These are import paths, because both classes use modules that import this one.
@@ -67,6 +68,14 @@ class Procedure(ABC):
     @abstractmethod
     def save_outcome(self, status: Status, closed_at: datetime) -> None:
         """Give the subject the status that follows from the ballot's outcome."""
+
+    @abstractmethod
+    def complete_minutes_content(self, content: MinutesData) -> MinutesData:
+        """Return the `content` that all minutes store, with the facts about this subject added."""
+
+    @abstractmethod
+    def word_minutes(self, minutes: Minutes) -> MinutesData:
+        """Return the heading, the decision and the sections in the active language, from the stored content alone."""
 
     @abstractmethod
     def announce_outcome(self, minutes: Minutes, tally: Tally) -> None:

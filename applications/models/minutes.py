@@ -1,5 +1,7 @@
 """The stored minutes of a ballot."""
 
+from typing import Any
+
 import pgtrigger
 from django.db import models
 from django.db.models import Q
@@ -11,6 +13,9 @@ from applications.models.application import Application
 from applications.models.ballot import Subject
 from applications.models.question import Question
 from cluster_portal.base.required import require_not_none
+
+# This is a part of the minutes as JSON. Its keys depend on the subject, and on the release that stored it.
+MinutesData = dict[str, Any]
 
 
 class MinutesQuerySet(models.QuerySet["Minutes"]):

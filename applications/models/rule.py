@@ -189,6 +189,11 @@ class DecisionRule(models.Model):
         """Return the rule's fields as a dictionary, in the form that the minutes store."""
         return model_to_dict(self, exclude=["id"])
 
+    @classmethod
+    def from_data(cls, data: Mapping[str, object]) -> "DecisionRule":
+        """Return an unsaved rule from what the minutes store. A field that their release lacked has its default."""
+        return cls(**{field.name: data[field.name] for field in cls._meta.fields if field.name in data})
+
     def in_words(self, entitled: int) -> list[str]:
         """Describe the rule in translated sentences, for a ballot with `entitled` founders."""
         return describe_rule(self.as_data(), entitled)

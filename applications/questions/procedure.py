@@ -10,8 +10,11 @@ from django.utils.translation import gettext as _
 from applications.counting import Tally
 from applications.exceptions import NotEntitled, Refused, VotingClosed
 from applications.models import Minutes, Question, Status, Vote
+from applications.models.minutes import MinutesData
 from applications.procedures import Procedure
 from applications.questions import emails
+from applications.questions.minutes import complete_content
+from applications.questions.minutes_text import word_content
 from applications.questions.roll import rights_of, voting_rights, voting_roles
 from applications.workflow.transitions import save_fields
 from cluster_portal.base.database import lock_for_share
@@ -89,6 +92,14 @@ class QuestionProcedure(Procedure):
     def save_outcome(self, status: Status, closed_at: datetime) -> None:
         """Save the question's status. A decision changes nothing else."""
         save_fields(self.question, status=Question.Status(status.value))
+
+    def complete_minutes_content(self, content: MinutesData) -> MinutesData:
+        """Add the text, the files and the changes of the roll, which must not be deleted yet."""
+        return complete_content(self.question, content)
+
+    def word_minutes(self, minutes: Minutes) -> MinutesData:
+        """Word the result of a written vote."""
+        return word_content(minutes)
 
     def announce_outcome(self, minutes: Minutes, tally: Tally) -> None:
         """Tell each member the result and its own vote, and forget the roll."""

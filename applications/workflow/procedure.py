@@ -12,8 +12,10 @@ from applications import emails
 from applications.counting import Tally
 from applications.exceptions import NotEntitled, VotingClosed
 from applications.models import Application, Minutes, Status, Vote
+from applications.models.minutes import MinutesData
 from applications.procedures import Procedure
 from applications.workflow.balloting import all_recused_message
+from applications.workflow.minutes import complete_content, word_content
 from applications.workflow.transitions import save_fields, set_status
 from members.models import Member, User
 from members.permissions import founder_user_votes_for, lock_and_check_is_voter, voter_waiting_period_end
@@ -87,6 +89,14 @@ class AdmissionProcedure(Procedure):
             set_status(self.application, status, decided_at=None)
         else:
             set_status(self.application, status, decided_at=closed_at)
+
+    def complete_minutes_content(self, content: MinutesData) -> MinutesData:
+        """Add the applicant, and the minutes that these supersede."""
+        return complete_content(self.application, content)
+
+    def word_minutes(self, minutes: Minutes) -> MinutesData:
+        """Word the founders' decision on an admission."""
+        return word_content(minutes)
 
     def announce_outcome(self, minutes: Minutes, tally: Tally) -> None:
         """Email the staff and the voters. The applicant hears from the coordinator."""

@@ -2,13 +2,14 @@
 // All text comes as data from applications/minutes_text.py and is never parsed as markup.
 //
 // A section has a heading and any of: `facts` (pairs of label and text), `labels` with `figures` (one row of numbers),
-// `columns` with `votes` (founder: names, vote, lines), `sentences`.
+// `columns` with `votes` (for each member: names, vote, lines), `text` (with its line breaks), `files` (each with
+// `name` and `sha256`), `sentences`.
 
 #let data = json(bytes(sys.inputs.data))
 #let primary = rgb(data.primary)
-#let soft = rgb("#eff3f0")
-#let muted = rgb("#545e59")
-#let hairline = 0.5pt + rgb("#aeb8b2")
+#let soft = rgb("#f2f2f2")
+#let muted = rgb("#5b5b5b")
+#let hairline = 0.5pt + rgb("#b5b5b5")
 
 #let emblem(size) = image(bytes(data.mark), format: "svg", height: size, width: size * data.mark_ratio, fit: "contain")
 // The portal's ornament is a hairline with one notch, under the middle of the logo.
@@ -24,7 +25,7 @@
 #let lines(text) = text.split("\n").join(linebreak())
 
 #set document(title: data.title, author: data.cluster)
-#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 10.5pt, lang: data.language, fill: rgb("#1c211f"), number-type: "lining")
+#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 10.5pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
 #set par(leading: 0.62em, spacing: 0.8em, justify: false)
 #set page(
   paper: "a4",
@@ -96,17 +97,44 @@
   ..rows.map(((names, vote, details)) => (
     {
       block(below: 0.62em, text(weight: 600, fitted(names.first())))
-      if names.last() != "" { block(above: 0.62em, text(size: 9pt, fill: muted, fitted(names.last()))) }
+      for name in names.slice(1).filter(name => name != "") {
+        block(spacing: 0.62em, text(size: 9pt, fill: muted, fitted(name)))
+      }
     },
     text(weight: 600, vote),
     block(breakable: details.map(str.len).sum(default: 0) > 900, details.map(lines).join(linebreak())),
   )).flatten(),
 )
+// A checksum fits on one line. Without the invisible breaks of a long word, it can be copied and compared.
+#let file(name: "", sha256: "") = block(breakable: false, below: 1em, {
+  name
+  linebreak()
+  text(size: 9pt, fill: muted, ligatures: false, "SHA-256: " + sha256.replace(sym.zws, ""))
+})
+#let signature(role, captions) = block(above: 13mm, grid(
+  columns: (40mm, 1fr, 1.5fr, 24mm),
+  column-gutter: 5mm,
+  row-gutter: 2pt,
+  grid.cell(colspan: 4, role),
+  [],
+  ..captions.map(caption => block(
+    width: 100%, stroke: (top: 0.5pt), inset: (top: 4pt), align(center, text(size: 9pt, fill: muted, caption)),
+  )),
+))
 
-#for section in data.sections {
+#let show-section(section) = {
   heading(level: 2, section.heading)
+  if "text" in section { par(lines(section.text)) }
+  if "files" in section { for one in section.files { file(..one) } }
   if "facts" in section { facts(section.facts) }
   if "figures" in section { figures(section.labels, section.figures) }
   if "votes" in section { votes(section.columns, section.votes) }
   if "sentences" in section { par(section.sentences.join(" ")) }
 }
+
+#for section in data.sections.slice(0, -1) { show-section(section) }
+// The signatures stay with the closing remarks, so that nobody signs an empty page.
+#block(breakable: false, above: 2em, {
+  show-section(data.sections.last())
+  for role in data.signatures.roles { signature(role, data.signatures.captions) }
+})

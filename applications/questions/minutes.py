@@ -1,0 +1,57 @@
+"""The content that only the minutes on a question have. `minutes_text.py` in this package words it."""
+
+from operator import itemgetter
+
+from django.apps import apps
+
+from applications.minutes import serialise_attributes, serialise_event
+from applications.models import Ballot, Question, Vote
+from applications.models.minutes import MinutesData
+from cluster_portal.base.required import require_not_none
+
+
+def complete_content(question: Question, content: MinutesData) -> MinutesData:
+    """Return the content of any ballot's minutes, with the question and the events of a written vote added."""
+    repeats = None
+    if question.repeats:
+        repeats = serialise_attributes(question.repeats.minutes.get(), "number", "issued_at")
+    course = [*content["course"], *_changes_of_roll(question), *_discarded_paper_votes(question.ballot)]
+    return {
+        **content,
+        "question": serialise_attributes(question, "title", "text", "electorate", "status"),
+        "files": [serialise_attributes(file, "name", "sha256") for file in question.documents],
+        "repeats": repeats,
+        "course": sorted(course, key=itemgetter("at")),
+    }
+
+
+def _changes_of_roll(question: Question) -> list[MinutesData]:
+    """Return an event for each person who had to wait, because their role or their account's address was new."""
+    events = []
+    known_roles = set()
+    for entry in question.roll.exclude(user=None).select_related("member", "user"):
+        role = (entry.member_id, entry.role_pk, entry.user_id)
+        if entry.announced_at:
+            kind = "address_changed" if role in known_roles else "representative_appointed"
+            events.append(serialise_event(kind, entry.announced_at, entry.member, require_not_none(entry.user)))
+        known_roles.add(role)
+    return events
+
+
+def _discarded_paper_votes(ballot: Ballot) -> list[MinutesData]:
+    """Return an event for each paper vote that was removed, or was objected to and then replaced.
+
+    The table of votes shows neither, because it has only each member's last vote.
+    """
+    reported_objections = set(ballot.votes.values_list("founder", "objected_at"))
+    history = apps.get_model("applications.VoteHistory").objects.filter(ballot=ballot, manner=Vote.Manner.RECORDED)
+    events = []
+    for row in history.exclude(pgh_label="cast").select_related("founder", "voter").order_by("pgh_id"):
+        if row.pgh_label == "set_aside":
+            event = serialise_event("paper_vote_removed", row.pgh_created_at, row.founder, row.voter)
+        elif row.objected_at and (row.founder_id, row.objected_at) not in reported_objections:
+            event = serialise_event("paper_vote_objected", row.objected_at, row.founder, row.voter)
+        else:
+            continue
+        events.append(event | serialise_attributes(row, "choice", "objection"))
+    return events

@@ -1,0 +1,128 @@
+"""The text of the minutes on a question. All of it comes from their stored content."""
+
+from django.utils.text import capfirst
+from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
+
+from applications.minutes_text import (
+    closing_section,
+    describe_event,
+    describe_vote,
+    describe_votes_and_quorum,
+    format_iso_date,
+    prefix_with_label,
+    timeline_section,
+    totals_section,
+    vote_or_recusal_label,
+)
+from applications.models import DecisionRule, Minutes, Question, Vote
+from applications.models.minutes import MinutesData
+from applications.questions.wording import describe_outcome, describe_what_it_takes
+from members.models import Member
+
+
+def word_content(minutes: Minutes) -> MinutesData:
+    """Return the heading, the decision and the sections of the minutes in the active language."""
+    content = minutes.content
+    numbers = content["count"]
+    question = Question(**content["question"])
+    rule = DecisionRule.from_data(content["rule"])
+    return {
+        "title": _("Minutes of the written vote no. %(number)s") % {"number": minutes.number},
+        "subject": question.title,
+        "example": _("Example: no real vote, no real decision") if content["is_example"] else "",
+        "edition": "",
+        "decision": {
+            "heading": pgettext("minutes", "Result"),
+            "sentence": f"{describe_outcome(question)}.",
+            "grounds": describe_votes_and_quorum(numbers, needs_quorum=bool(rule.quorum)),
+        },
+        "sections": [
+            {"heading": capfirst(_("proposed decision")), "text": question.text},
+            *_files_section(content["files"]),
+            {"heading": _("How the vote was held"), "facts": _convening_rows(question, content)},
+            {"heading": _("Decision rule"), "sentences": describe_what_it_takes(rule, numbers["entitled"])},
+            # The totals come before the votes, which can fill many pages.
+            totals_section(numbers, {}, _describe_turnout(rule, numbers)),
+            timeline_section(content, _describe_event),
+            {
+                "heading": pgettext("minutes", "Votes"),
+                "columns": [_("Member"), pgettext("minutes", "Vote"), _("When and how")],
+                "votes": [_vote_row(member) for member in content["founders"]],
+            },
+            closing_section(),
+        ],
+    }
+
+
+def _files_section(files: list[MinutesData]) -> list[MinutesData]:
+    """Return the section that identifies the files as a one-item list, which is empty without files."""
+    if not files:
+        return []
+    return [{"heading": _("Files of the proposed decision"), "files": files}]
+
+
+def _convening_rows(question: Question, content: MinutesData) -> list[list[str]]:
+    """Return who was asked, how and when, as [label, value] rows."""
+    electorate = _("%(electorate)s at the opening of the vote (%(entitled)d), with one vote each") % {
+        "electorate": capfirst(question.get_electorate_display()),
+        "entitled": content["count"]["entitled"],
+    }
+    rows = [
+        [_("Manner of voting"), _("An open vote in writing, through the cluster’s portal")],
+        [_("Entitled to vote"), electorate],
+        [_("Date of the invitation"), format_iso_date(content["opened_at"])],
+    ]
+    if earlier := content["repeats"]:
+        sentence = _(
+            "The earlier vote failed because too few took part (minutes no. %(number)s of %(day)s). This vote repeats"
+            " it with the same text and majority, and needs no quorum."
+        )
+        cited = {"number": earlier["number"], "day": format_iso_date(earlier["issued_at"])}
+        rows.append([_("Repeated vote"), sentence % cited])
+    return rows
+
+
+def _describe_turnout(rule: DecisionRule, numbers: dict[str, int]) -> str:
+    if rule.quorum:
+        return _("%(voted)d of %(entitled)d took part; the quorum was %(needed)d.") % numbers
+    return _("%(voted)d of %(entitled)d took part; no quorum was needed.") % numbers
+
+
+def _describe_event(event: MinutesData) -> str:
+    """Describe one event of the timeline, with the numbers of the member and the person that it concerns."""
+    sentences = {
+        "voter_appointed": _("%(person)s was appointed to vote for %(member)s."),
+        "voter_removed": _("%(person)s no longer votes for %(member)s."),
+        "representative_appointed": _("%(person)s was appointed main representative of %(member)s."),
+        "address_changed": _("The email address of %(person)s, who votes for %(member)s, was changed."),
+        "paper_vote_removed": _("The coordinator removed the paper vote of %(member)s."),
+        "paper_vote_objected": _("%(member)s objected to the paper vote in its name, which was later replaced."),
+    }
+    if event["event"] not in sentences:
+        return describe_event(event)
+    person = _name_person(event["person"], event["account"])
+    member = _("%(name)s (member no. %(number)d)") % {"name": event["founder"], "number": event["member_number"]}
+    lines = [sentences[event["event"]] % {"person": person, "member": member}]
+    if "choice" in event:
+        lines.append(prefix_with_label(_("Recorded vote"), Vote.Choice(event["choice"]).label))
+        lines.append(prefix_with_label(_("Recorded by"), person))
+    if event.get("objection"):
+        lines.append(prefix_with_label(capfirst(_("objection")), event["objection"]))
+    return "\n".join(lines)
+
+
+def _name_person(name: str, account: int) -> str:
+    """Add the account's number to a name. It tells namesakes apart without showing members their addresses."""
+    return _("%(name)s (account no. %(number)d)") % {"name": name, "number": account}
+
+
+def _vote_row(member: MinutesData) -> list[list[str] | str]:
+    """Return a member's names, its vote, and lines on how the vote was cast."""
+    names = [member["name"], member["legal_name"], _("Member no. %(number)d") % member]
+    lines = []
+    if vote := member["vote"]:
+        lines = describe_vote(vote, _name_person(vote["by"], vote["account"]), _("The member objected on %(moment)s"))
+    if member["status"] != Member.Status.ACTIVE:
+        lines.append(_("No longer an active member when voting closed; it stays in the count."))
+    return [names, vote_or_recusal_label(member), lines]
