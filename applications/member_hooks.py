@@ -36,15 +36,15 @@ def describe_admission_decision(member: Member) -> str | SafeString:
 def why_cannot_merge(kept: Member, other: Member) -> str:
     """Return why applications or ballots prevent merging the member `other` into `kept`, or an empty string.
 
-    They do if the two have different open applications, or if `other` has been a founder on a ballot.
+    They do if the two have different open applications, or if `other` was a founder on an admission's ballot.
     """
     open_of_kept = set(Application.objects.open().with_code_of(kept))
     open_of_other = set(Application.objects.open().with_code_of(other))
     if open_of_kept and open_of_other and open_of_kept != open_of_other:
         return _("Both organisations have an application under way: end one of the two first.")
-    if not Ballot.objects.filter(entitled=other):
+    if not Ballot.objects.filter(question=None, entitled=other):
         return ""
-    if Ballot.objects.filter(entitled=kept):
+    if Ballot.objects.filter(question=None, entitled=kept):
         return _("Both are founders with recorded votes, so they cannot be merged. End the membership of one instead.")
     return _("“%(name)s” has votes on record: let it be the one that stays.") % {"name": other}
 
@@ -56,6 +56,6 @@ def why_cannot_mark_as_mistake(member: Member) -> str:
     """
     if Application.objects.filter(member=member, status=Status.ADMITTED).exists():
         return _("It was admitted by its application, so it is no mistake. If it has left, end its membership instead.")
-    if Ballot.objects.filter(entitled=member).exists():
+    if Ballot.objects.filter(question=None, entitled=member).exists():
         return _("It was a founder during a vote, so it is no mistake. If it has left, end its membership instead.")
     return ""

@@ -6,7 +6,7 @@ from django.db.models.functions import Cast
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.models import Application, RecusalHistory, Revision, Status, VoteHistory
+from applications.models import Application, Question, RecusalHistory, Revision, Status, VoteHistory
 from members.models import User
 from members.privacy.erasure import ErasureHook
 from members.privacy.table_types import (
@@ -23,10 +23,12 @@ EFFECT = _(
 )
 
 
-def _lock_applications_of_user(user: User) -> None:
-    """Lock the applications that have the user as applicant or contact person, until the transaction ends."""
+def _lock_applications_and_questions(user: User) -> None:
+    """Lock the applications that have the user as applicant or contact person, and the open questions."""
     theirs = Application.objects.filter(Q(applicant=user) | IS_CONTACT(user))
     list(theirs.select_for_update().order_by("pk").values_list("pk"))
+    # An open written vote could otherwise put the user on its roll, or email them, during the erasure.
+    list(Question.objects.filter(status=Question.Status.VOTING).select_for_update().order_by("pk").values_list("pk"))
 
 
 def _why_cannot_erase_user(user: User) -> str:
@@ -46,7 +48,10 @@ def _minutes_naming_user_filter(user: User) -> Q:
     """Return a filter for the minutes of ballots in which the user cast or recorded a vote or declared a recusal."""
     votes = VoteHistory.objects.filter(voter=user)
     recusals = RecusalHistory.objects.filter(declared_by=user)
-    return Q(application__ballot__in=votes.values("ballot")) | Q(application__ballot__in=recusals.values("ballot"))
+    on_application = Q(application__ballot__in=votes.values("ballot")) | Q(
+        application__ballot__in=recusals.values("ballot")
+    )
+    return on_application | Q(question__ballot__in=votes.values("ballot"))
 
 
 # Each of these takes a user and returns a filter for the rows whose contact email address is that user's.
@@ -127,7 +132,7 @@ TABLES = [
         model="applications.Vote",
         title=_("Votes that you cast or recorded"),
         fields="cast_at ballot__application__name founder__name choice comment manner objected_at objection",
-        of="voter",
+        of=lambda user: Q(voter=user, ballot__question=None),
         stays=DECIDED,
     ),
     PersonalDataTable(
@@ -135,7 +140,7 @@ TABLES = [
         model="applications.VoteHistory",
         title=_("History of these votes"),
         fields="pgh_created_at ballot__application__name founder__name choice comment manner objection",
-        of="voter",
+        of=lambda user: Q(voter=user, ballot__question=None),
         stays=DECIDED,
     ),
     PersonalDataTable(
@@ -212,4 +217,4 @@ OF_MEMBER = DownloadTable(
     of="member",
     worked_out=AS_TOLD,
 )
-HOOKS = [ErasureHook(_lock_applications_of_user, _why_cannot_erase_user, EFFECT)]
+HOOKS = [ErasureHook(_lock_applications_and_questions, _why_cannot_erase_user, EFFECT)]

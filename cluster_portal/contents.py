@@ -25,7 +25,9 @@ import applications.questions.access
 import applications.questions.desk.admin
 import applications.questions.desk.urls
 import applications.questions.mail_kinds
+import applications.questions.member_hooks
 import applications.questions.permissions
+import applications.questions.privacy
 import applications.retention
 import applications.tasks
 import cluster_portal.desk.notes
@@ -126,7 +128,7 @@ import news.proposals.mail_kinds
 import news.proposals.merging
 import news.proposals.privacy
 import news.scheduled_changes
-from applications.models import Application, DecisionRule
+from applications.models import Application, DecisionRule, Vote
 from cluster_portal.desk import entry_checks, navigation, rows, site, start_page
 from cluster_portal.desk.log import trails
 from cluster_portal.desk.navigation import Page
@@ -341,11 +343,14 @@ def register_member_hooks() -> None:
     members.desk.involvement.ACTIVITIES += news.desk.involvement.ACTIVITIES
     members.desk.renaming.TITLED += news.desk.start_page.SEARCHED
     members.desk.merging.OBSTACLES += [applications.member_hooks.why_cannot_merge]
+    members.desk.merging.OBSTACLES += [applications.questions.member_hooks.why_cannot_merge]
+    members.desk.merging.UNMOVED_MODELS += [Vote]
     members.desk.merging.PREPARATIONS += [news.calls.merging.keep_one_answer, news.calls.merging.keep_one_partnership]
     members.desk.merging.PREPARATIONS += [members.figures.merging.merge_figures_of_shared_years]
     members.desk.merging.PREPARATIONS += [members.figures.merging.move_published_answers]
     members.desk.merging.PREPARATIONS += [news.proposals.merging.discard_if_merged_into_former]
     members.desk.mistakes.OBSTACLES += [applications.member_hooks.why_cannot_mark_as_mistake]
+    members.desk.mistakes.OBSTACLES += [applications.questions.member_hooks.why_cannot_mark_as_mistake]
     members.desk.mistakes.EFFECTS += [news.desk.mistakes.describe_detaching_member]
     members.desk.mistakes.DETACHERS += [news.desk.mistakes.detach_mistaken_member]
     members.organisation.views.AFTER_STAYING += [members.fees.access.update_notices_for_departure]
@@ -504,17 +509,20 @@ def register_personal_data() -> None:
     members.privacy.tables.TABLES += [
         *members.fees.privacy.TABLES,
         *applications.privacy.TABLES,
+        *applications.questions.privacy.TABLES,
         *news.privacy.TABLES,
         *news.proposals.privacy.TABLES,
     ]
     members.privacy.member_tables.OF_MEMBER += [
         *members.fees.privacy.OF_MEMBER,
         applications.privacy.OF_MEMBER,
+        applications.questions.privacy.OF_MEMBER,
         *news.privacy.OF_MEMBER,
         *news.proposals.privacy.OF_MEMBER,
     ]
     members.privacy.tables.WITHOUT_PERSONAL_DATA |= {
         **applications.privacy.WITHOUT_PERSONAL_DATA,
+        **applications.questions.privacy.WITHOUT_PERSONAL_DATA,
         **news.privacy.WITHOUT_PERSONAL_DATA,
     }
     rules = [
@@ -526,6 +534,7 @@ def register_personal_data() -> None:
     ]
     retention.RULES |= {rule.name: rule for rule in rules}
     retention.FORGET_ADDRESS += [
+        applications.questions.privacy.erase_address,
         news.privacy.erase_responses_of_address,
         members.fees.privacy.erase_billing_email,
         members.privacy.import_results.erase_address,

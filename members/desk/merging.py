@@ -81,6 +81,8 @@ SIMILAR_NAME_THRESHOLD = 0.3  # Names with a higher trigram similarity are sugge
 OBSTACLES: list[Callable[[Member, Member], str]] = []
 # A preparation runs before related rows are moved. It resolves rows of which a member may only have one.
 PREPARATIONS: list[Callable[[Member, Member], None]] = []
+# The rows of these models are a record of what `other` did under its own name, so they are not moved.
+UNMOVED_MODELS: list[type[models.Model]] = []
 
 
 def describe_merge_obstacles(kept: Member, other: Member) -> list[str]:
@@ -116,11 +118,11 @@ def with_similar_name(others: models.QuerySet[Member], member: Member) -> models
 
 
 def relations_to_move() -> list[ForeignObjectRel]:
-    """Return the foreign keys of all apps that point to `Member`, except those of history tables."""
+    """Return the foreign keys of all apps that point to `Member`, except those of histories and votes."""
     return [
         relation
         for relation in Member._meta.related_objects
-        if relation.one_to_many and not issubclass(relation.related_model, Event)
+        if relation.one_to_many and not issubclass(relation.related_model, (Event, *UNMOVED_MODELS))
     ]
 
 

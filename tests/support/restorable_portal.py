@@ -23,6 +23,7 @@ from cluster_portal.operations import seals
 from cluster_portal.operations.backup.files import referenced_file_paths, upload_storages
 from members.vocabulary.loading import load_vocabulary
 from tests.support import factories
+from tests.support.applications import questions
 from tests.support.applications.guarded_tables import create_records
 from tests.support.fees import factories as fees
 from tests.support.storages import storages_in
@@ -77,11 +78,14 @@ class Portal:
 
 
 def fill(portal: Portal) -> None:
-    """Create an open ballot, minutes, seals, the vocabulary, a logo, an attachment and a paid fee, and back them up."""
+    """Create ballots of both kinds, minutes, seals, the vocabulary, a logo, files and a paid fee, and back them up."""
     load_vocabulary()
     application = create_records().application
     factories.member("Su ženklu", offers=["varpų tekinimas"]).logo.save("logo.png", ContentFile(b"logo" * 1000))
     Attachment(application=application, name="a.pdf", size=1).file.save("a.pdf", ContentFile(b"pdf" * 1000))
+    coordinator = factories.person(is_staff=True)
+    questions.closed(questions.opened(coordinator))
+    questions.opened(coordinator, files=[questions.pdf()])
     fees.fee_settings()
     fee = fees.fee()
     fees.notice(fee)

@@ -1,4 +1,4 @@
-"""Creates the demo data: accounts, example members, their news, fees and figures, and applications.
+"""Creates the demo data: accounts, example members, their news, fees and figures, applications and questions.
 
 The members, news, events, calls and pages come from `seed_demo.toml`. The applications go through the real workflow.
 The data is created only once, so running the command again keeps what users have changed.
@@ -20,6 +20,7 @@ from django.db import transaction
 from django.utils import timezone
 
 from applications.models import Application, Ballot
+from applications.questions.demo import create_example_questions
 from applications.vote_links import VoteLink
 from applications.workflow import balloting, closing, joining, voting
 from applications.workflow.transitions import Verb, allow_ballot_writes
@@ -124,6 +125,7 @@ def _create_demo_data(file: File) -> None:
         application = _create_demo_application(applicant, name, code)
         for step in _verbs_to_reach_stage(stage, applicant, coordinator, voters):
             _run_workflow_verb(application, *step)
+    create_example_questions(coordinator, still_to_vote=[owner, voters[0]])
 
 
 def _describe_demo_accounts() -> str:

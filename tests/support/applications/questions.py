@@ -1,5 +1,6 @@
 """Makes written votes and the members that vote on them."""
 
+import re
 from datetime import timedelta
 
 from django.core.files.base import ContentFile
@@ -8,9 +9,11 @@ from django.utils import timezone
 
 from applications.models import Ballot, Question
 from applications.questions.workflow import open_question
+from applications.vote_links import VoteLink
 from applications.workflow import balloting
 from applications.workflow.transitions import allow_ballot_writes
 from cluster_portal.base.uploads.attachments import CheckedFile
+from cluster_portal.mail.models import OutgoingMail
 from tests.support import factories
 
 
@@ -54,3 +57,17 @@ def closed(question):
     reach_deadline(question)
     balloting.close_voting(question, None)
     return Question.objects.get(pk=question.pk)
+
+
+def emails(question, kind):
+    """Return the question's emails of one kind that have not been recalled."""
+    return OutgoingMail.objects.filter(topic=question.topic, kind=kind).exclude(status="discarded").order_by("pk")
+
+
+def recipients(question, kind):
+    return sorted(emails(question, kind).values_list("to", flat=True))
+
+
+def link_in(email):
+    """Return the vote link in an email."""
+    return VoteLink.from_token(re.search(r"/(?:nuoroda|link)/([^/\s]+)/", email.content.text)[1])

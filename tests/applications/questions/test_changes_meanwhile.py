@@ -1,0 +1,113 @@
+"""Tests of members and people who leave, are merged or are erased during and after a written vote."""
+
+import pytest
+from django.core.management import call_command
+from django.urls import reverse
+
+from applications.exceptions import NotEntitled
+from applications.models import Minutes
+from applications.questions.permissions import may_read_question
+from applications.workflow import voting
+from members.desk.merging import describe_merge_obstacles, merge_members
+from members.desk.mistakes import EnteredByMistake
+from members.models import Member
+from members.people.changes import PeopleChange
+from members.people.entered import EnteredPerson
+from members.privacy.erasure import anonymise
+from tests.support import factories
+from tests.support.applications.questions import (
+    closed,
+    emails,
+    in_days,
+    link_in,
+    member_with_owner,
+    opened,
+    recipients,
+)
+from tests.support.members.privacy import downloaded, named_in
+
+pytestmark = pytest.mark.django_db
+
+
+def remove(member, person, by):
+    PeopleChange(member, by, roles={EnteredPerson(person.email): set()}).save()
+
+
+@pytest.mark.parametrize("status", ["suspended", "former"])
+def test_a_member_that_goes_still_counts_and_its_vote_stands(coordinator, status):
+    leaver, silent, stayer = (member_with_owner() for _each in range(3))
+    question = opened(coordinator)
+    for member in (leaver, stayer):
+        voting.cast_vote(question, member.owner, "for")
+    Member.objects.exclude(pk=stayer.pk).update(status=status, left_on=in_days(0) if status == "former" else None)
+    with pytest.raises(NotEntitled):
+        voting.cast_vote(question, silent.owner, "against")
+    assert question.ballot.recordable == []
+    tally = closed(question).ballot.tally()
+    assert (tally.for_, tally.entitled) == (2, 3)
+    assert recipients(question, "ballot_result") == [stayer.owner.email]
+
+
+def test_a_removed_person_loses_the_link_and_the_email_of_that_member_only(coordinator):
+    alfa = member_with_owner("Alfa")
+    beta = member_with_owner("Beta", alfa.owner)
+    question = opened(coordinator)
+    for_alfa, for_beta = map(link_in, emails(question, "please_vote"))
+    remove(alfa, alfa.owner, coordinator)
+    assert (for_alfa.person(), for_beta.person()) == (None, beta.owner)
+    assert link_in(emails(question, "please_vote").get()) == for_beta
+
+
+def test_two_members_are_merged_once_the_vote_is_over_and_both_votes_stay(coordinator):
+    kept, other = member_with_owner("Alfa"), member_with_owner("Alfa")
+    question = opened(coordinator)
+    voting.cast_vote(question, kept.owner, "for")
+    voting.cast_vote(question, other.owner, "against")
+    assert describe_merge_obstacles(kept, other)
+    before = closed(question).ballot.tally()
+    assert not describe_merge_obstacles(kept, other)
+    merge_members(kept, other, {}, coordinator)
+    assert question.ballot.tally() == before
+
+    newer = member_with_owner()
+    assert not may_read_question(newer.owner, question)
+    merge_members(newer, kept, {}, coordinator)
+    assert may_read_question(newer.owner, question)
+
+
+def test_a_mistaken_record_that_did_not_vote_is_removed_afterwards_and_stays_in_the_count(coordinator, desk):
+    real, mistaken = member_with_owner(), factories.member()
+    question = opened(coordinator)
+    voting.cast_vote(question, real.owner, "for")
+    assert EnteredByMistake.obstacle(mistaken)
+    closed(question)
+    assert EnteredByMistake.obstacle(real)
+    desk.post(reverse("admin:members_member_mistake", args=[mistaken.pk]), {"reason": "Ne narys"})
+    assert not Member.objects.contains(mistaken)
+    assert question.ballot.tally().entitled == 2
+
+
+def test_a_person_downloads_their_vote_and_it_stands_after_their_erasure(coordinator, client):
+    person = factories.person("zygimante@example.org", last_name="Retapavardė")
+    member = member_with_owner("Alfa", person, contact_email=person.email)
+    member.representatives.create(user=factories.person(), role="owner")
+    question = opened(coordinator)
+    voting.cast_vote(question, person, "against", "Per brangu")
+    client.force_login(person)
+    data = downloaded(client)
+    [vote] = data["written_votes"]
+    assert (vote["written_vote"], vote["comment"]) == (question.title, "Per brangu")
+    assert len(data["written_vote_rolls"]) == 2
+
+    anonymise(person, coordinator)
+    assert not named_in("zygimante@example.org")
+    assert closed(question).ballot.tally().against == 1
+    assert "Retapavardė" not in str(Minutes.objects.get().content)
+
+
+def test_a_forgotten_contact_is_taken_off_the_roll(coordinator):
+    factories.member(contact_email="info@alfa.example")
+    question = opened(coordinator)
+    assert question.roll.exists()
+    call_command("forget", "info@alfa.example")
+    assert not question.roll.exists()
