@@ -7,6 +7,8 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 
 from django.conf import settings
+from django.db.models import F
+from django.utils import timezone
 
 from applications.emails import recipient_for_user, staff_recipients
 from applications.models import Question
@@ -18,7 +20,7 @@ from cluster_portal.mail.kinds import GAVE_ADDRESS
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import Recipient, queue_notification
 from members.emails import invitation_outbox_key
-from members.models import Member, User
+from members.models import Member, MemberInvitation, User
 from members.people.contact_persons import classify_contacts
 from members.people.invitations import make_invitation_token
 from members.people.represented import listed_access_address, listed_access_addresses, was_removed
@@ -120,6 +122,15 @@ def email_new_representative(question: Question, right: VotingRight) -> None:
 def _email_invited_contacts(question: Question, mail: str, members: list[Member]) -> None:
     """Send the question with their invitation to the contact persons who must accept it before they can vote."""
     concerned = Member.objects.filter(pk__in=[member.pk for member in members], is_founder=False)
+    # A vote can last longer than an invitation, so each call renews those that were sent for it.
+    MemberInvitation.objects.filter(
+        organisation__in=concerned.public().lacking("owner"),
+        email__iexact=F("organisation__contact_email"),
+        is_to_contact=True,
+        invited_at__gte=question.ballot.opened_at,
+        accepted_at=None,
+        revoked_at=None,
+    ).update(invited_at=timezone.now())
     with caching_identity():
         for contact in classify_contacts(concerned).invitable:
             invitation = contact.earlier

@@ -20,8 +20,8 @@ def describe_what_it_takes(rule: DecisionRule, entitled: int) -> list[str]:
         quorum = _("No quorum is needed: the vote is valid if any of the %(entitled)d takes part.")
     majorities: dict[str, str] = {
         Majority.SIMPLE_MAJORITY: _(
-            "The decision passes with more votes for than against, and fails on a tie. If all vote and none abstains,"
-            " it needs %(of_all)d."
+            "The decision passes with more votes in favour than against, and fails on a tie. If all vote and none"
+            " abstains, it needs %(of_all)d."
         ),
         Majority.TWO_THIRDS_TAKING_PART: _(
             "The decision passes if at least two thirds of those who take part vote for it. If all take part, it needs"

@@ -232,6 +232,7 @@ def _build_invitation(contact: Contact, by: User) -> MemberInvitation:
         mailbox=canonical_email_address(contact.recipient.email),
         role=MemberRole.OWNER,
         invited_by=by,
+        invited_at=timezone.now(),
         is_to_contact=True,
     )
 

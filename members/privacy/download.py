@@ -89,6 +89,9 @@ EVENTS = {
     "insert": pgettext_lazy("history", "added"),
     "appointed": pgettext_lazy("history", "added"),
     "update": pgettext_lazy("history", "changed"),
+    "cast": pgettext_lazy("history", "added"),
+    "changed": pgettext_lazy("history", "changed"),
+    "set_aside": pgettext_lazy("history", "removed"),
     "delete": pgettext_lazy("history", "removed"),
     "removed": pgettext_lazy("history", "removed"),
 }

@@ -16,7 +16,8 @@ from django.utils import translation
 from lxml import html
 
 from applications.minutes_text import build_minutes_text
-from applications.models import Minutes
+from applications.models import DecisionRule, Minutes
+from applications.workflow import voting
 from cluster_portal.base.requests.emailed_links import NOT_VALID
 from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator
 from cluster_portal.mail.models import Content, OutgoingMail
@@ -26,6 +27,7 @@ from cluster_portal.operations.backup.database import postgres_major
 from cluster_portal.operations.backup.files import upload_storages
 from cluster_portal.operations.checks import CHECKS, OF_DATABASE, background_work, run_health_checks
 from cluster_portal.operations.checks.finding import State
+from cluster_portal.operations.seals import broken_seal_times
 from members.accounts.second_factor import SecondFactorAdapter
 from members.fees.statements.matching import match_entries
 from members.models import Member, Tag, User
@@ -34,6 +36,7 @@ from news.calls import emails as call_emails
 from news.events.emails import emails_to_participants
 from news.mail.emails import emails_announcing_post
 from news.models import Post
+from tests.support.applications import questions
 from tests.support.fees import factories as fees
 from tests.support.fees.camt_files import read
 from tests.support.restorable_portal import restorable
@@ -202,6 +205,19 @@ def _check_that_fees_can_be_charged() -> None:
     assert notice.number in desk.get(f"/admin/log/?of=members.member:{fee.member_id}").text
 
 
+def _check_that_a_question_can_be_decided() -> None:
+    """Check that an earlier member's representative votes, and that the rule for admissions stays."""
+    rule = DecisionRule.current()
+    question = questions.opened(User.objects.get(email="coordinator@example.org"))
+    member = Member.objects.get(slug="pavyzdine-gamykla")
+    voting.cast_vote(question, User.objects.get(email="member@example.org"), "for", member=member)
+    [minutes] = questions.closed(question).minutes.listed()
+    assert minutes.content["count"]["for"] == 1
+    assert _client_of("member").get(minutes.files[0]["url"]).getvalue().startswith(b"%PDF")
+    assert DecisionRule.current() == rule
+    assert broken_seal_times() == []
+
+
 def _check_what_came_with_1_1_0(version: str) -> None:
     """Check the waiting list's order, that members-only files stay private, and the emails of events and calls."""
     event = Post.objects.get(slug="suvirinimo-mokymai")
@@ -277,6 +293,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
                 _check_that_fees_can_be_charged()
             else:
                 _check_what_came_with_1_2_0()
+            _check_that_a_question_can_be_decided()
             second_factors = Authenticator.objects.filter(type=Authenticator.Type.TOTP)
             assert [SecondFactorAdapter().decrypt(app.data["secret"]) for app in second_factors] != []
             checks = {*CHECKS, *OF_DATABASE} - {background_work.backup}  # The last backup is as old as the archive.

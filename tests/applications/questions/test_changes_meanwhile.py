@@ -5,7 +5,6 @@ from django.core.management import call_command
 from django.urls import reverse
 
 from applications.exceptions import NotEntitled
-from applications.models import Minutes
 from applications.questions.permissions import may_read_question
 from applications.workflow import voting
 from members.desk.merging import describe_merge_obstacles, merge_members
@@ -18,19 +17,18 @@ from tests.support import factories
 from tests.support.applications.questions import (
     closed,
     emails,
-    in_days,
     link_in,
     member_with_owner,
     opened,
     recipients,
 )
-from tests.support.members.privacy import downloaded, named_in
+from tests.support.members.privacy import ADDRESS, NAME, downloaded, named_in
 
 pytestmark = pytest.mark.django_db
 
 
 def remove(member, person, by):
-    PeopleChange(member, by, roles={EnteredPerson(person.email): set()}).save()
+    PeopleChange(member, by, roles={EnteredPerson(person.email, account=person): set()}).save()
 
 
 @pytest.mark.parametrize("status", ["suspended", "former"])
@@ -39,7 +37,7 @@ def test_a_member_that_goes_still_counts_and_its_vote_stands(coordinator, status
     question = opened(coordinator)
     for member in (leaver, stayer):
         voting.cast_vote(question, member.owner, "for")
-    Member.objects.exclude(pk=stayer.pk).update(status=status, left_on=in_days(0) if status == "former" else None)
+    Member.objects.exclude(pk=stayer.pk).update(status=status)
     with pytest.raises(NotEntitled):
         voting.cast_vote(question, silent.owner, "against")
     assert question.ballot.recordable == []
@@ -88,21 +86,22 @@ def test_a_mistaken_record_that_did_not_vote_is_removed_afterwards_and_stays_in_
 
 
 def test_a_person_downloads_their_vote_and_it_stands_after_their_erasure(coordinator, client):
-    person = factories.person("zygimante@example.org", last_name="Retapavardė")
+    person = factories.person(ADDRESS, last_name=NAME)
     member = member_with_owner("Alfa", person, contact_email=person.email)
     member.representatives.create(user=factories.person(), role="owner")
     question = opened(coordinator)
     voting.cast_vote(question, person, "against", "Per brangu")
     client.force_login(person)
-    data = downloaded(client)
+    data = downloaded(client)[0]["person"]
     [vote] = data["written_votes"]
     assert (vote["written_vote"], vote["comment"]) == (question.title, "Per brangu")
     assert len(data["written_vote_rolls"]) == 2
 
     anonymise(person, coordinator)
-    assert not named_in("zygimante@example.org")
+    # The colleague's emails say who has voted and who has gone.
+    assert named_in() == {"mail_content"}
     assert closed(question).ballot.tally().against == 1
-    assert "Retapavardė" not in str(Minutes.objects.get().content)
+    assert named_in() == {"mail_content"}
 
 
 def test_a_forgotten_contact_is_taken_off_the_roll(coordinator):

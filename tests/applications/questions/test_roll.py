@@ -38,8 +38,9 @@ def alfa():
 
 def appoint(member, address, by, role="owner", **change):
     """Give a role as the desk's pages do."""
+    person = EnteredPerson(address, account=User.objects.filter(email=address).first())
     with pghistory.context(user=by.pk, url=reverse("admin:members_member_changelist")):
-        PeopleChange(member, by, roles={EnteredPerson(address): {role}}, **change).save()
+        PeopleChange(member, by, roles={person: {role}}, **change).save()
     return User.objects.get(email=address)
 
 
