@@ -2,7 +2,6 @@
 
 import json
 from collections.abc import Sequence
-from fractions import Fraction
 from typing import Any, cast
 
 from django import forms
@@ -18,7 +17,7 @@ from django.views.decorators.http import require_POST
 
 from applications import emails
 from applications.models import Application, DecisionRule, Status
-from applications.models.rule import MAJORITIES, QUORUMS
+from applications.models.rule import FIFTY_ONE_PERCENT, MAJORITIES, QUORUMS
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm, hash_field_values
 from cluster_portal.base.history import recent_revisions
@@ -57,7 +56,7 @@ class DecisionRuleForm(EditForm):
     field_order = ("approves_by", "quorum")
 
     approves_by = forms.ChoiceField(label=_("An application is approved by"), widget=forms.RadioSelect)
-    quorum = forms.ChoiceField(label=_("At least so many must vote"), widget=forms.RadioSelect)
+    quorum = forms.ChoiceField(label=_("How many must vote (the quorum)"), widget=forms.RadioSelect)
 
     class Meta:
         model = DecisionRule
@@ -75,11 +74,16 @@ class DecisionRuleForm(EditForm):
         """Prefill the current rule's majority and quorum, and offer them even if they are not standard choices."""
         super().__init__(*args, **kwargs)
         rule = self.instance
-        present = {"approves_by": rule.approves_by, "quorum": str(rule.quorum)}
+        present = {"approves_by": rule.approves_by, "quorum": rule.quorum_choice}
         self.choices = {
             "approves_by": {**MAJORITIES, rule.approves_by: rule.majority},
-            "quorum": {**QUORUMS, str(rule.quorum): rule.quorum_in_words},
+            "quorum": {**QUORUMS, rule.quorum_choice: rule.quorum_in_words},
         }
+        # A page of an earlier release can still send this choice, which keeps its meaning.
+        if self.data.get("approves_by") == str(FIFTY_ONE_PERCENT):
+            earlier = DecisionRule()
+            earlier.approves_by = str(FIFTY_ONE_PERCENT)
+            self.choices["approves_by"][earlier.approves_by] = earlier.majority
         for name, choices in self.choices.items():
             cast(forms.ChoiceField, self.fields[name]).choices = choices.items()
         self.stored |= present
@@ -96,8 +100,9 @@ class DecisionRuleForm(EditForm):
         cleaned = super().clean()
         if "approves_by" in cleaned:
             self.instance.approves_by = cleaned["approves_by"]
-        if "quorum" in cleaned:
-            self.instance.quorum = Fraction(cleaned["quorum"])
+        # For an untouched stale page, `cleaned` has the rule's bare share, which cannot say "more than".
+        if "quorum" in cleaned and "quorum" in self.changed_data:
+            self.instance.quorum_choice = cleaned["quorum"]
         return cleaned
 
     def last_editor(self) -> AbstractBaseUser | None:

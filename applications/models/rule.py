@@ -17,16 +17,21 @@ from django.utils.text import get_text_list
 from django.utils.translation import gettext, ngettext, npgettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.counting import Majority, votes_needed
+from applications.counting import Majority, fewest_votes_in_favour, votes_needed
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
 
 
-# A rule stores "more than half" as this share, which gives the right number of votes for up to fifty founders.
-MORE_THAN_HALF = Fraction(51, 100)
-# The quorums offered for a new rule. An existing rule may have any other share.
-QUORUMS = {"1/2": _("half of the founders"), "2/3": _("two thirds of the founders"), "1": _("all founders")}
+# Up to version 1.2.0 the form stored "more than half" as this share. The two agree for up to fifty founders.
+FIFTY_ONE_PERCENT = Fraction(51, 100)
+# The quorums offered for a new rule, by `DecisionRule.quorum_choice`. An existing rule may have any other share.
+QUORUMS = {
+    "1/2": _("half of the founders"),
+    ">1/2": _("more than half of the founders"),
+    "2/3": _("two thirds of the founders"),
+    "1": _("all founders"),
+}
 
 
 def default_reminder_days() -> list[int]:
@@ -120,8 +125,10 @@ class DecisionRule(models.Model):
     @property
     def majority(self) -> str:
         """Return a short translated description of the majority needed for approval."""
-        other = gettext("at least %(share)s of all entitled founders in favour") % {"share": self.share}
-        return str(MAJORITIES.get(self.approves_by, other))
+        if self.threshold != Majority.SHARE_OF_ENTITLED:
+            return str(MAJORITIES[self.threshold])
+        share = gettext("51 per cent") if self.share == FIFTY_ONE_PERCENT else self.share
+        return gettext("at least %(share)s of all entitled founders in favour") % {"share": share}
 
     @property
     def approves_by(self) -> str:
@@ -149,6 +156,17 @@ class DecisionRule(models.Model):
         """Store the share of founders that must vote as a numerator and a denominator."""
         self.quorum_numerator, self.quorum_denominator = share.as_integer_ratio()
 
+    @property
+    def quorum_choice(self) -> str:
+        """Return the quorum as a form value: "1/2" for at least half, or ">1/2" for more than half."""
+        return f">{self.quorum}" if self.quorum_is_exclusive else str(self.quorum)
+
+    @quorum_choice.setter
+    def quorum_choice(self, choice: str) -> None:
+        """Set the quorum from a form value."""
+        self.quorum = Fraction(choice.removeprefix(">"))
+        self.quorum_is_exclusive = choice.startswith(">")
+
     def votes_for_quorum(self, entitled: int) -> int:
         """Return how many of `entitled` organisations must vote for the ballot to be valid."""
         return votes_needed(entitled, self.quorum, exclusive=self.quorum_is_exclusive)
@@ -156,8 +174,8 @@ class DecisionRule(models.Model):
     @property
     def quorum_in_words(self) -> str:
         """Return a short translated description of the quorum, such as "half of the founders"."""
-        other = gettext("%(share)s of the founders") % {"share": self.quorum}
-        return str(QUORUMS.get(str(self.quorum), other))
+        other = gettext("%(share)s of the founders") % {"share": self.quorum_choice}
+        return str(QUORUMS.get(self.quorum_choice, other))
 
     @property
     def share(self) -> Fraction:
@@ -196,35 +214,39 @@ class DecisionRule(models.Model):
 
     def in_words(self, entitled: int) -> list[str]:
         """Describe the rule in translated sentences, for a ballot with `entitled` founders."""
-        return describe_rule(self.as_data(), entitled)
+        return _describe_rule(self, entitled)
 
 
 # The majorities offered for a new rule. The keys are values of `DecisionRule.approves_by`.
 MAJORITIES: "dict[str, StrOrPromise]" = {
     Majority.SIMPLE_MAJORITY.value: Majority.SIMPLE_MAJORITY.label,
     Majority.TWO_THIRDS.value: Majority.TWO_THIRDS.label,
-    str(MORE_THAN_HALF): _("more than half of all entitled founders in favour"),
+    Majority.TWO_THIRDS_TAKING_PART.value: _(
+        "at least two thirds of those who take part in favour, counting abstentions"
+    ),
+    Majority.MORE_THAN_HALF.value: Majority.MORE_THAN_HALF.label,
     Majority.UNANIMITY.value: Majority.UNANIMITY.label,
 }
 
 
-def describe_rule(rule: Mapping[str, Any], entitled: int) -> list[str]:
-    """Describe a rule in translated sentences, for a ballot with `entitled` founders.
-
-    `rule` is a dictionary from `DecisionRule.as_data`.
-    """
+def _describe_rule(rule: DecisionRule, entitled: int) -> list[str]:
     quorum = ngettext(
         "At least %(needed)d of %(entitled)d founder must vote.",
         "At least %(needed)d of %(entitled)d founders must vote.",
         entitled,
     )
-    needed = votes_needed(entitled, Fraction(rule["quorum_numerator"], rule["quorum_denominator"]))
-    sentences = [
-        quorum % {"needed": needed, "entitled": entitled},
-        _describe_threshold(rule["threshold"], Fraction(rule["share_numerator"], rule["share_denominator"]), entitled),
-        describe_voting_period(rule["voting_days"]),
+    sentences = [quorum % {"needed": rule.votes_for_quorum(entitled), "entitled": entitled}]
+    if rule.quorum_is_exclusive:
+        # Of an odd number, half and more than half are the same. They differ as soon as a founder recuses itself.
+        sentences.append(
+            gettext("The quorum is %(quorum)s, leaving out any that recuse themselves.")
+            % {"quorum": rule.quorum_in_words}
+        )
+    sentences += [
+        _describe_threshold(rule.threshold, rule.share, entitled),
+        describe_voting_period(rule.voting_days),
     ]
-    if hours := rule["objection_hours"]:
+    if hours := rule.objection_hours:
         time_to_object = ngettext(
             "Before such an early end founders have %(hours)d hour from the last vote to change or withdraw their own.",
             "Before such an early end founders have %(hours)d hours from the last vote to change or withdraw their"
@@ -232,7 +254,7 @@ def describe_rule(rule: Mapping[str, Any], entitled: int) -> list[str]:
             hours,
         )
         sentences.append(time_to_object % {"hours": hours})
-    if days := rule["reminder_days"]:
+    if days := rule.reminder_days:
         # In Lithuanian the sentence has the numbers in the dative.
         left = [
             npgettext("before the end", "%(days)d day", "%(days)d days", number) % {"days": number}
@@ -240,7 +262,7 @@ def describe_rule(rule: Mapping[str, Any], entitled: int) -> list[str]:
         ]
         sentence = gettext("Those who have not voted are reminded %(days)s before the end.")
         sentences.append(sentence % {"days": get_text_list(left, gettext("and"))})
-    if rule["comments_shown"]:
+    if rule.comments_shown:
         sentences.append(gettext("Founders read one another’s comments once they have voted."))
     else:
         sentences.append(gettext("Only the coordinator reads the comments; they are recorded in the minutes."))
@@ -250,8 +272,8 @@ def describe_rule(rule: Mapping[str, Any], entitled: int) -> list[str]:
 def _describe_threshold(kind: str, share: Fraction, entitled: int) -> str:
     """Return a sentence that states the majority needed for approval. `kind` is a `Majority` value.
 
-    `share` and `entitled` are used only for SHARE_OF_ENTITLED, where that share of the `entitled` founders must vote in
-    favour, however many of them take part.
+    `share` is used only for SHARE_OF_ENTITLED, where that share of the `entitled` founders must vote in favour,
+    however many of them take part.
     """
     if kind == Majority.SIMPLE_MAJORITY:
         return gettext(
@@ -261,10 +283,17 @@ def _describe_threshold(kind: str, share: Fraction, entitled: int) -> str:
         return gettext(
             "An application is approved when at least two thirds of the votes, not counting abstentions, are in favour."
         )
+    if kind == Majority.TWO_THIRDS_TAKING_PART:
+        return gettext(
+            "An application is approved when at least two thirds of those who take part vote in favour; an abstention"
+            " counts as taking part."
+        )
     if kind == Majority.UNANIMITY:
         return gettext("An application is approved when every entitled founder votes in favour.")
     share_text = f"{share.numerator}/{share.denominator}"
-    if share == MORE_THAN_HALF:
+    needed = votes_needed(entitled, share)
+    if kind == Majority.MORE_THAN_HALF or (share == FIFTY_ONE_PERCENT and entitled <= 50):
+        needed = fewest_votes_in_favour(entitled, Majority.MORE_THAN_HALF)
         share_text = gettext("more than half")
     sentence = ngettext(
         "An application is approved when at least %(needed)d of the %(entitled)d entitled founder votes in favour"
@@ -273,7 +302,7 @@ def _describe_threshold(kind: str, share: Fraction, entitled: int) -> str:
         " (%(share)s of all).",
         entitled,
     )
-    return sentence % {"needed": votes_needed(entitled, share), "entitled": entitled, "share": share_text}
+    return sentence % {"needed": needed, "entitled": entitled, "share": share_text}
 
 
 def describe_voting_period(days: int) -> str:

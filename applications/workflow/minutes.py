@@ -17,9 +17,8 @@ from applications.minutes_text import (
     totals_section,
     vote_or_recusal_label,
 )
-from applications.models import Application, Ballot, Minutes, Recusal, Vote
+from applications.models import Application, Ballot, DecisionRule, Minutes, Recusal, Vote
 from applications.models.minutes import MinutesData
-from applications.models.rule import describe_rule
 from members.models import Municipality
 
 
@@ -49,6 +48,7 @@ def word_content(minutes: Minutes) -> MinutesData:
     """Return the heading, the decision and the sections of the minutes in the active language."""
     content = minutes.content
     numbers = content["count"]
+    rule = DecisionRule.from_data(content["rule"])
     edition_note = ""
     if minutes.edition > 1:
         edition = {"edition": minutes.edition, "day": format_iso_date(minutes.issued_at.isoformat())}
@@ -66,7 +66,7 @@ def word_content(minutes: Minutes) -> MinutesData:
         },
         "sections": [
             {"heading": _("Considered"), "facts": _applicant_rows(content["applicant"], content["submitted_at"])},
-            {"heading": _("Decision rule"), "sentences": describe_rule(content["rule"], numbers["founders"])},
+            {"heading": _("Decision rule"), "sentences": rule.in_words(numbers["founders"])},
             timeline_section(content, describe_event),
             {"heading": _("Founders’ votes"), **_votes_table(content["founders"])},
             totals_section(numbers, recusal_columns, _describe_quorum(numbers)),

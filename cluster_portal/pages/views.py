@@ -10,7 +10,6 @@ from django.shortcuts import render
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
-from applications.counting import votes_needed
 from applications.models import DecisionRule
 from cluster_portal.base.text.cleaning import punycode_email_address
 from cluster_portal.identity.current import identity
@@ -50,8 +49,8 @@ def decision_rule_context(entitled: int) -> dict:
     They are `rule` (the voting rule), `entitled` (the number of founders who may vote) and `needed` (how many of them
     make a quorum).
     """
-    rule = DecisionRule.objects.first() or DecisionRule()
-    return {"rule": rule, "entitled": entitled, "needed": votes_needed(entitled, rule.quorum)}
+    rule = DecisionRule.current()
+    return {"rule": rule, "entitled": entitled, "needed": rule.votes_for_quorum(entitled)}
 
 
 @login_not_required

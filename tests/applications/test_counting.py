@@ -10,23 +10,25 @@ from hypothesis import strategies as st
 
 from applications import counting
 from applications.counting import Majority, Result
+from applications.models.rule import MAJORITIES
 from tests.support.applications import reference_count
 
 HALF = Fraction(1, 2)
-MAJORITY, TWO_THIRDS, UNANIMITY, SHARE = Majority
+MAJORITY, TWO_THIRDS, UNANIMITY, SHARE, MORE_THAN_HALF, TWO_THIRDS_TAKING_PART = Majority
 # A fraction means that share of all entitled founders.
 THRESHOLDS = (MAJORITY, TWO_THIRDS, UNANIMITY, HALF, Fraction(2, 3), Fraction(1))
 
 
-def counted(positions: dict[str, int], quorum: Fraction, threshold: str | Fraction) -> counting.Tally:
+def counted(positions: dict[str, int], quorum: Fraction | str, threshold: str | Fraction) -> counting.Tally:
     """Return the portal's tally for the given number of founders in each position."""
     positions = Counter(positions)
     threshold, share = (SHARE, threshold) if isinstance(threshold, Fraction) else (threshold, counting.ALL)
     return counting.tally_votes(
         positions.total(),
         [choice for choice in reference_count.CAST for _founder in range(positions[choice])],
-        quorum,
+        quorum if isinstance(quorum, Fraction) else HALF,
         threshold,
+        quorum_is_exclusive=quorum == MORE_THAN_HALF,
         share=share,
         recused=positions["recused"],
         recorded=[
@@ -35,7 +37,7 @@ def counted(positions: dict[str, int], quorum: Fraction, threshold: str | Fracti
     )
 
 
-def agrees(positions: dict[str, int], quorum: Fraction, threshold: str | Fraction) -> None:
+def agrees(positions: dict[str, int], quorum: Fraction | str, threshold: str | Fraction) -> None:
     """Assert that the portal's tally and the brute-force count agree for these positions."""
     found = counted(positions, quorum, threshold)
     assert found.outcome == reference_count.outcome(positions, quorum, threshold), (positions, quorum, threshold)
@@ -152,6 +154,15 @@ def test_every_ballot_of_up_to_five_founders(founders):
                 agrees(Counter(positions), quorum, threshold)
 
 
+@pytest.mark.slow
+@pytest.mark.parametrize("quorum", [HALF, MORE_THAN_HALF, Fraction(2, 3), Fraction(1)], ids=str)
+def test_under_every_offered_rule_a_ballot_of_up_to_seven_ends_early_exactly_when_it_is_decided(quorum):
+    for founders in range(8):
+        for positions in combinations_with_replacement(reference_count.WAYS_ON, founders):
+            for threshold in MAJORITIES:
+                agrees(Counter(positions), quorum, threshold)
+
+
 @pytest.mark.parametrize("founders", range(6))
 def test_all_entitled_in_favour_are_a_share_of_one(founders):
     for positions in combinations_with_replacement(reference_count.POSITIONS, founders):
@@ -172,7 +183,9 @@ def test_an_early_end_waits_for_those_who_have_voted():
 
 ballots = st.lists(st.sampled_from(reference_count.POSITIONS), max_size=7)
 quorums = st.fractions(0, 1, max_denominator=8)
-thresholds = st.one_of(st.sampled_from([MAJORITY, TWO_THIRDS, UNANIMITY]), st.fractions("1/8", 1, max_denominator=8))
+thresholds = st.one_of(
+    st.sampled_from([kind for kind in Majority if kind != SHARE]), st.fractions("1/8", 1, max_denominator=8)
+)
 
 
 @pytest.mark.slow

@@ -17,6 +17,7 @@ from django.urls import reverse
 from django.utils import timezone, translation
 from hypothesis import HealthCheck, given, settings, strategies
 from PIL import Image
+from pypdf import PdfReader
 
 from applications.minutes import LANGUAGES, LAYOUT, render_minutes_pdf, stored_pdf_if_intact
 from applications.minutes_text import build_minutes_text, format_iso_date, format_iso_datetime
@@ -332,6 +333,13 @@ def test_the_pdf_is_archivable_accessible_and_in_its_language(decided):
         assert b"<pdfaid:part>2</pdfaid:part><pdfaid:conformance>A</pdfaid:conformance>" in pdf
         assert b"<pdfuaid:part>1</pdfuaid:part>" in pdf
         assert f"/Lang({language})".encode() in pdf
+
+
+def test_the_last_page_has_the_closing_remarks_and_both_lines_for_signatures(decided):
+    last_page = PdfReader(io.BytesIO(decided.minutes.get().pdf_en)).pages[-1].extract_text()
+    for words in ("About these minutes", "Chair", "Writer of the minutes"):
+        assert words in last_page
+    assert last_page.count("(signature)") == 2
 
 
 def test_the_same_content_gives_the_same_bytes(decided):

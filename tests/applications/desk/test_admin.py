@@ -287,6 +287,26 @@ def test_a_new_rule_is_read_in_plain_words_before_it_holds(desk, founders):
     }
 
 
+def test_the_rule_of_an_association_is_adopted_and_told_to_founders_and_visitors(desk, founders):
+    factories.founder("Šeštasis")
+    address = reverse("admin:applications_decisionrule_add")
+    typed = {**filled_in(desk.get(address), "voting_days"), "quorum": ">1/2", "approves_by": "two_thirds_of_cast"}
+    desk.post(address, filled_in(desk.post(address, typed), "agreed"))
+    for text in (OutgoingMail.objects.filter(topic="rule")[0].text, markup(desk.get("/kaip-prisijungti/"))):
+        assert "bent 4 iš 6 steigėjų" in text
+        assert "bent du trečdaliai dalyvaujančiųjų" in text
+    typed = {**filled_in(desk.get(address), "voting_days"), "quorum": "1/2"}
+    desk.post(address, filled_in(desk.post(address, typed), "agreed"))
+    assert DecisionRule.current().votes_for_quorum(6) == 3
+
+
+def test_an_untouched_stale_page_keeps_a_quorum_of_more_than_half(desk):
+    address = reverse("admin:applications_decisionrule_add")
+    opened = filled_in(desk.get(address), "voting_days")
+    newer = DecisionRule.objects.create(quorum_is_exclusive=True)
+    assert desk.post(address, opened).context["words"] == newer.in_words(5)
+
+
 def test_a_rule_of_other_shares_can_be_kept_and_is_told_to_who_has_not_seen_it(desk, founders):
     address = reverse("admin:applications_decisionrule_add")
     opened = filled_in(desk.get(address), "voting_days")

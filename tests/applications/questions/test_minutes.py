@@ -1,14 +1,22 @@
 """Tests of what the minutes on a question state."""
 
 import hashlib
+import io
 import re
 
 import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
+from pypdf import PdfReader
 
+from applications.minutes import _build_minutes_content
 from applications.minutes_text import build_minutes_text
-from applications.workflow import voting
-from tests.support.applications.questions import closed, opened, pdf
+from applications.questions.workflow import ask_again, remove_paper_vote
+from applications.workflow import balloting, voting
+from members.models import Member, User
+from tests.support import factories
+from tests.support.applications.questions import closed, in_days, member_with_owner, opened, pdf
 
 pytestmark = pytest.mark.django_db
 
@@ -31,10 +39,82 @@ def test_the_minutes_state_what_was_decided_by_whom_and_by_which_rule(coordinato
     assert (words["subject"], words["Proposed decision"]["text"]) == (question.title, "1. Pritarti.\n\n2. #panic()")
     assert words["example"].startswith("Example")
     assert words["decision"]["sentence"] == "The decision passed."
-    (file,) = words["Files of the proposed decision"]["files"]
-    assert file["name"] == "Biudžetas.pdf"
-    assert file["sha256"].replace("\N{ZERO WIDTH SPACE}", "") == hashlib.sha256(pdf().content.read()).hexdigest()
+    first_page = PdfReader(io.BytesIO(question.minutes.get().pdf_en)).pages[0].extract_text()
+    assert f"Biudžetas.pdf\nSHA-256: {hashlib.sha256(pdf().content.read()).hexdigest()}" in first_page
     assert dict(words["How the vote was held"]["facts"])["Entitled to vote"].startswith("All active members")
     assert words["Decision rule"]["sentences"][0].startswith("At least 3 of 5 must take part")
     assert words["Count"]["figures"] == ["5", "2", "1", "1", "1"]
     assert re.findall("founder|applica|recus", str(words).lower()) == []
+
+
+def test_a_repeated_vote_cites_the_first_and_both_are_numbered_with_admissions(applicant, coordinator, founders):
+    admission = factories.approved(applicant, coordinator, founders).minutes.get()
+    first = opened(coordinator, files=[pdf()])
+    assert read_minutes(first)["decision"]["sentence"] == "The decision did not pass, because too few took part."
+    second = ask_again(first, coordinator, in_days(7))
+    voting.cast_vote(second, founders[0].voter, "against")
+    words = read_minutes(second)
+    assert second.minutes.get().sequence == admission.sequence + 2
+    assert first.minutes.get().number in dict(words["How the vote was held"]["facts"])["Repeated vote"]
+    assert words["decision"]["sentence"] == "The decision did not pass."
+    assert "quorum" not in words["decision"]["grounds"]
+    assert words["Count"]["sentences"] == ["1 of 5 took part; no quorum was needed."]
+    assert len(words["Files of the proposed decision"]["files"]) == 1
+
+
+def test_equal_names_are_told_apart_and_a_member_that_has_left_is_marked(coordinator):
+    stays, leaves = (member_with_owner("Alfa", factories.person(first_name="Ona", last_name="Ūla")) for _ in range(2))
+    question = opened(coordinator)
+    for member in (stays, leaves):
+        voting.cast_vote(question, member.owner, "for")
+    Member.objects.filter(pk=leaves.pk).update(status="suspended")
+    rows = {names[-1]: lines[1:] for names, _vote, lines in read_minutes(question)["Votes"]["votes"]}
+    assert rows[f"Member no. {stays.number}"] == [f"Cast by: Ona Ūla (account no. {stays.owner.pk})"]
+    assert rows[f"Member no. {leaves.number}"] == [
+        f"Cast by: Ona Ūla (account no. {leaves.owner.pk})",
+        "No longer an active member when voting closed; it stays in the count.",
+    ]
+
+
+def test_the_course_has_everything_by_which_the_desk_could_sway_the_vote(coordinator, founders):
+    alfa, beta, gama = map(member_with_owner, ["Alfa", "Beta", "Gama"])
+    question = opened(coordinator)
+    balloting.extend_voting(question, coordinator, 3, "Šventės.")
+    record(question, coordinator, {alfa: "for", beta: "for", gama: "for"})
+    remove_paper_vote(question, coordinator, alfa)
+    voting.object_to_vote(question, beta.owner, "Nebalsavome.")
+    record(question, coordinator, {beta: "for"})
+    voting.object_to_vote(question, gama.owner, "Ne mūsų raštas.")
+    role = alfa.representatives.create(user=factories.person(), role="owner")
+    User.objects.filter(pk=gama.owner.pk).update(email="kitas@example.org")
+    balloting.call_new_voters(question, None)
+    role.delete()
+    words = read_minutes(question)
+    course = [text for _time, text in words["Course of the ballot"]["facts"][1:-1]]
+    expected = [
+        "Reason: Šventės.",
+        "removed the paper vote of Alfa",
+        "Objection: Nebalsavome.",
+        "was appointed main representative of Alfa",
+        "The email address of",
+    ]
+    for part, text in zip(expected, course, strict=True):
+        assert part in text
+    ((vote, lines),) = [row[1:] for row in words["Votes"]["votes"] if row[0][0] == "Gama"]
+    assert vote == "Not counted"
+    assert re.fullmatch(r"The member objected on .+: Ne mūsų raštas\.", lines[-1])
+
+
+def test_more_votes_need_no_more_queries(coordinator, founders):
+    counts = []
+    for voters in (founders[:1], founders):
+        question = opened(coordinator)
+        record(question, coordinator, dict.fromkeys(voters, "for"))
+        for founder in voters:
+            remove_paper_vote(question, coordinator, founder)
+            voting.cast_vote(question, founder.voter, "for")
+        question = closed(question)
+        with CaptureQueriesContext(connection) as queries:
+            _build_minutes_content(question, question.ballot)
+        counts.append(len(queries))
+    assert counts[0] == counts[1]

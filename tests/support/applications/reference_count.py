@@ -17,7 +17,15 @@ POSITIONS = (*CAST, "recused", *OPEN_POSITIONS)
 WAYS_ON = (*CAST, "recused", "missing")  # A founder that objects to a recorded vote is "missing" again.
 
 
-def verdict(positions: dict[str, int], quorum: Fraction, threshold: str | Fraction) -> str:
+def has_quorum(voted: int, entitled: int, quorum: Fraction | str) -> bool:
+    """Return whether enough have voted. A quorum is the least share that must vote, or "more_than_half"."""
+    if isinstance(quorum, Fraction):
+        return voted > 0 and Fraction(voted, entitled) >= quorum
+    assert quorum == "more_than_half"
+    return voted > entitled - voted
+
+
+def verdict(positions: dict[str, int], quorum: Fraction | str, threshold: str | Fraction) -> str:
     """Return the result of closing a ballot with the given number of founders in each position.
 
     A threshold that is a fraction means that share of all entitled founders.
@@ -26,7 +34,7 @@ def verdict(positions: dict[str, int], quorum: Fraction, threshold: str | Fracti
     for_, against, abstain = (positions[choice] + positions[f"recorded {choice}"] for choice in CAST)
     voted = for_ + against + abstain
     entitled = positions.total() - positions["recused"] - positions["recorded recused"]
-    if voted == 0 or Fraction(voted, entitled) < quorum:
+    if not has_quorum(voted, entitled, quorum):
         return "inquorate"
     if isinstance(threshold, Fraction):
         approved = Fraction(for_, entitled) >= threshold
@@ -34,6 +42,10 @@ def verdict(positions: dict[str, int], quorum: Fraction, threshold: str | Fracti
         approved = for_ > against
     elif threshold == "two_thirds":
         approved = for_ > 0 and Fraction(for_, for_ + against) >= Fraction(2, 3)
+    elif threshold == "two_thirds_of_cast":
+        approved = Fraction(for_, voted) >= Fraction(2, 3)
+    elif threshold == "more_than_half":
+        approved = for_ > against + abstain + positions["missing"]
     else:
         assert threshold == "unanimity"
         approved = for_ == entitled
@@ -46,7 +58,7 @@ def completions(open_founders: int) -> frozenset[frozenset[tuple[str, int]]]:
     return frozenset(frozenset(Counter(way).items()) for way in product(WAYS_ON, repeat=open_founders))
 
 
-def outcome(positions: dict[str, int], quorum: Fraction, threshold: str | Fraction) -> str:
+def outcome(positions: dict[str, int], quorum: Fraction | str, threshold: str | Fraction) -> str:
     """Return the outcome that all completions of the ballot share, or "open" if they differ.
 
     Votes that founders cast themselves are fixed. Founders with no vote or a recorded vote may end in any position.
@@ -57,7 +69,7 @@ def outcome(positions: dict[str, int], quorum: Fraction, threshold: str | Fracti
 
 @cache
 def outcome_to_come(
-    settled: frozenset[tuple[str, int]], open_founders: int, quorum: Fraction, threshold: str | Fraction
+    settled: frozenset[tuple[str, int]], open_founders: int, quorum: Fraction | str, threshold: str | Fraction
 ) -> str:
     """Compute `outcome` from the fixed positions and the number of founders that are still open."""
     ways = completions(open_founders)
@@ -66,7 +78,7 @@ def outcome_to_come(
     return first if all(other == first for other in found) else "open"
 
 
-def turned(positions: dict[str, int], quorum: Fraction, threshold: str | Fraction) -> bool:
+def turned(positions: dict[str, int], quorum: Fraction | str, threshold: str | Fraction) -> bool:
     """Return whether one founder could change or reopen a decided outcome by changing its vote or recusal."""
     decided = outcome(positions, quorum, threshold)
     return decided != "open" and any(
