@@ -3,6 +3,7 @@
 from django.contrib.auth.models import AnonymousUser
 
 from applications.models import Application, Ballot, Colleague, Scan, Status
+from applications.questions.permissions import active_members_of
 from applications.workflow import joining
 from cluster_portal.desk.permissions import DeskArea, works_on
 from members.models import User
@@ -77,11 +78,14 @@ def may_see_scan(user: User | AnonymousUser, scan: Scan) -> bool:
     """Return whether the user may open the scanned document from which votes were recorded.
 
     The coordinator always may. The scan shows other founders' votes, so an entitled voter may open it only after that
-    voter's founder has a vote or the ballot has closed.
+    voter's founder has a vote or the ballot has closed. On a question, it is a member's own signed paper, which only
+    that member's representatives may open.
     """
     ballot = scan.ballot
     if may_manage_applications(user):
         return True
+    if ballot.question_id:
+        return user.is_authenticated and scan.votes.filter(founder__in=active_members_of(user)).exists()
     if not is_entitled_to_vote(user, ballot):
         return False
     return ballot.closed_at is not None or ballot.votes.filter(founder=founder_user_votes_for(user)).exists()

@@ -4,6 +4,7 @@ from django.urls import path
 from django.utils.translation import pgettext_lazy
 
 from applications.ballot import views as ballot_views
+from applications.ballot.listing import ballot_list
 from applications.form import attachments, colleagues, status_views, views
 from applications.models import ApplicationAccessRequest
 from applications.questions import views as question_views
@@ -46,7 +47,7 @@ urlpatterns = [
 ]
 
 ballot_urls = [
-    path("", ballot_views.ballot_list, name="list"),
+    path("", ballot_list, name="list"),
     path("<int:pk>/", ballot_views.ballot_by_log_in, name="detail"),
     path(pgettext_lazy("url", "<int:pk>/minutes/<str:file_name>"), ballot_views.download_minutes, name="minutes"),
     path(pgettext_lazy("url", "scans/<int:scan_pk>/"), ballot_views.serve_vote_scan, name="scan"),
@@ -54,6 +55,19 @@ ballot_urls = [
     path(pgettext_lazy("url", "<int:pk>/object/"), ballot_views.object_by_log_in, name="object"),
     path(pgettext_lazy("url", "<int:pk>/take-back/"), ballot_views.take_back_by_log_in, name="take-back"),
     path(pgettext_lazy("url", "questions/<int:pk>/"), question_views.question_page, name="question"),
+    path(
+        pgettext_lazy("url", "questions/<int:pk>/<int:member_pk>/"), question_views.vote_by_log_in, name="question-vote"
+    ),
+    path(
+        pgettext_lazy("url", "questions/<int:pk>/<int:member_pk>/object/"),
+        question_views.object_by_log_in,
+        name="question-object",
+    ),
+    path(
+        pgettext_lazy("url", "questions/<int:pk>/<int:member_pk>/take-back/"),
+        question_views.take_back_by_log_in,
+        name="question-take-back",
+    ),
     path(
         pgettext_lazy("url", "questions/<int:pk>/minutes/<str:file_name>"),
         question_views.download_question_minutes,

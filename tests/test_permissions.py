@@ -43,6 +43,7 @@ from news.mail.confirmations import SALT
 from news.models import Post, Proposal
 from news.respondents import Respondent
 from tests.support import factories
+from tests.support.applications import questions
 from tests.support.desk_pages import HOUSEKEEPING
 from tests.support.fees import factories as fee_factories
 from tests.support.forms import filled_in
@@ -212,6 +213,7 @@ def create_records() -> World:
     )
     scan = factories.scanned_vote(on_ballot, person["former coordinator"], founders[0])
     decided = factories.approved(factories.person(), person["coordinator"], founders)
+    about_questions = create_questions(person, member, scan)
 
     # Add a founder that joined after the ballots opened, and take the former users' roles away.
     create_voter(factories.member("Vėlesnis", is_founder=True), person["later voter"])
@@ -296,6 +298,7 @@ def create_records() -> World:
         **{f"ballots:{name}": [token] for name in ("link", "link-recuse", "link-object", "link-take-back")},
         "ballots:link-attachment": [token, attachments[1][1]],
         "ballots:link-scan": [token, scan.pk],
+        **about_questions,
         "ballots:scan": [scan.pk],
         "ballots:link, of a former voter": [old_token],
         "ballots:minutes": [decided.pk, decided.minutes.get().file_name("lt")],
@@ -313,6 +316,33 @@ def create_records() -> World:
         **{f"applications:{name}": [draft.pk] for name in ("detail", "review", "attachments", "withdraw", "answer")},
     }
     return World({"stranger": None, **person}, arguments, draft)
+
+
+def create_questions(person, member, other_scan) -> dict[str, list[Any]]:
+    """Create a decided question for the founders and an open one for all members, and return their URL arguments."""
+    coordinator = person["coordinator"]
+    decided = questions.closed(questions.opened(coordinator, electorate="founders", files=[questions.pdf()]))
+    question = questions.opened(coordinator, files=[questions.pdf()])
+    scan = factories.scanned_vote(question, coordinator, member)
+    token, old_token = (
+        VoteLink.make(question.ballot, member, person[name]).token for name in ("owner", "former owner")
+    )
+    return {
+        "ballots:question": [question.pk],
+        "ballots:question-file": [question.pk, question.files.get().pk],
+        "ballots:question, for founders": [decided.pk],
+        "ballots:question-file, for founders": [decided.pk, decided.files.get().pk],
+        "ballots:question-minutes, for founders": [decided.pk, decided.minutes.get().file_name("lt")],
+        **{f"ballots:question-{name}": [question.pk, member.pk] for name in ("vote", "object", "take-back")},
+        "ballots:scan, of a question": [scan.pk],
+        "ballots:link, of a question": [token],
+        "ballots:link-attachment, of a question": [token, question.files.get().pk],
+        "ballots:link-scan, of a question": [token, scan.pk],
+        "ballots:link-attachment, of another question": [token, decided.files.get().pk],
+        "ballots:link-scan, of another ballot": [token, other_scan.pk],
+        "ballots:link-recuse, of a question": [token],
+        "ballots:link, of a former owner": [old_token],
+    }
 
 
 class Answer(NamedTuple):
@@ -402,6 +432,9 @@ def test_what_a_stranger_may_see_sets_no_cookie_and_may_be_stored_unless_it_is_p
         "ballots:link",
         "ballots:link-attachment",
         "ballots:link-scan",
+        "ballots:link, of a question",
+        "ballots:link-attachment, of a question",
+        "ballots:link-scan, of a question",
         "mail-leave",
         "news:confirm",
         "events:link",
@@ -480,7 +513,7 @@ def test_a_coordinator_sees_only_what_they_work_on(client, world):
     seen = {path for path, answer in found.items() if answer.status_code == 200}
     lists = {path for path in seen if path.count("/") == 4 and path.split("/")[2] not in ("desk", "password_change")}
     assert lists == {"/admin/news/post/", "/admin/news/registration/"}
-    areas = ("members", "applications", "mail", "identity", "reports")
+    areas = ("members", "applications", "questions", "mail", "identity", "reports")
     # These paths redirect for everybody: Django's app indexes, its legacy record URLs, and the desk's `REDIRECTS`.
     leads_on = re.compile(rf"/admin/(\w+/(\w+/\d+/)?|{'|'.join(site.REDIRECTS)})")
     foreign = [path for path in paths if path.split("/")[2] in areas and not leads_on.fullmatch(path)]
@@ -518,7 +551,7 @@ def test_the_fees_are_for_those_who_work_on_them_and_open_nothing_else(client, w
     # The sample statement exists only with the demo's fees.
     sample = reverse("admin:fees-sample-statement")
     assert [path for path in about_fees if client.get(path, follow=True).status_code != 200] == [sample]
-    areas = ("members", "applications", "news", "mail", "identity", "reports", "figures", "retention")
+    areas = ("members", "applications", "questions", "news", "mail", "identity", "reports", "figures", "retention")
     foreign = [path for path in paths - about_fees if path.split("/")[2] in areas]
     assert [path for path in foreign if client.get(path).status_code not in (302, 403, 405)] == []
 

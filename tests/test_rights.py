@@ -16,6 +16,7 @@ from members.models import Member, MemberInvitation, Representative, Tag, User
 from members.people.invitations import make_invitation_token
 from news.models import Proposal
 from tests.support import factories
+from tests.support.applications import questions
 from tests.support.forms import filled_in
 from tests.support.news.proposals.factories import proposal
 from tests.support.processes import after
@@ -146,6 +147,29 @@ class VotingByLink(Voting):
         super().__init__()
         self.client = Client()
         self.address = VoteLink.make(self.application.ballot, self.founders[0], self.voter).path
+
+
+class VotingOnAQuestion(Story):
+    """A main representative votes while their role is taken away."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.owner = factories.person()
+        role = Representative.objects.create(member=self.member, user=self.owner, role=Representative.Role.OWNER)
+        self.question = questions.opened(self.coordinator)
+        self.client = browser(self.owner)
+        self.address = reverse("ballots:question-vote", args=[self.question.pk, self.member.pk])
+        self.data = {"choice": "for"}
+        self.lock = locked(self.question)
+        self.revoke = role.delete
+
+
+class VotingOnAQuestionByLink(VotingOnAQuestion):
+    def __init__(self) -> None:
+        super().__init__()
+        self.client = Client()
+        self.address = VoteLink.make(self.question.ballot, self.member, self.owner).path
+        self.revoke = close(self.owner)
 
 
 class FillingIn(Story):
@@ -341,6 +365,8 @@ STORIES = [
     VotingAfterRemoval,
     VotingForASuspendedFounder,
     VotingByLink,
+    VotingOnAQuestion,
+    VotingOnAQuestionByLink,
     FillingIn,
     HandingIn,
     AtTheDesk,

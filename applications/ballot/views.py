@@ -1,12 +1,9 @@
-"""Views for founders' voters: the list of ballots, the ballot page with its actions, and downloads."""
+"""The ballot page with its actions and downloads. All actions but the recusal also serve a question."""
 
-from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
-from typing import Any
+from collections.abc import Iterable
 
 from csp.decorators import csp_exempt
 from django.contrib import messages
-from django.db.models import Exists, OuterRef
 from django.forms import Form
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
@@ -15,50 +12,29 @@ from django.utils.translation import gettext, pgettext
 from django.views.decorators.http import require_safe
 
 from applications.ballot.authentication import (
-    BallotPaper,
     authenticate_by_log_in,
     authenticate_by_vote_link,
-    posted_free_text,
-    voter_required,
 )
 from applications.ballot.forms import BallotForm, ObjectionForm, RecusalForm
+from applications.ballot.paper import BallotPaper
 from applications.exceptions import Refused
 from applications.minutes import LANGUAGES, stored_pdf_if_intact
-from applications.models import Application, Attachment, Minutes, Scan, Status, Vote
+from applications.models import Application, Attachment, Minutes, Question, Scan, Status, Vote
 from applications.models.revision import answered_questions
 from applications.permissions import may_see_minutes, may_see_scan
+from applications.questions.page import render_question_page
+from applications.questions.refusals import describe_repeated_press, refuse_ended_link
 from applications.workflow import voting
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.uploads.kept import attachment_response
 from cluster_portal.desk.entry_checks import staff_entry_checks_required
-from members.accounts.second_factor import should_prompt_voter_to_set_up
-from members.models import Member
 from members.permissions import voter_waiting_period_end
 
 
-@voter_required
-def ballot_list(request: HttpRequest, founder: Member) -> HttpResponse:
-    """List the founder's ballots in three groups: waiting for its vote, voted on but still open, and finished."""
-    has_minutes = Exists(Minutes.objects.filter(application=OuterRef("pk")))
-    ours = Application.objects.filter(ballot__entitled=founder).with_ballot().annotate(has_minutes=has_minutes)
-    under_way = ours.filter(status=Status.VOTING).order_by("ballot__closes_at", "pk")
-    past = ours.exclude(status=Status.VOTING).order_by("-ballot__closed_at", "-updated_at", "-pk")
-    votes = [(application, application.ballot.stand_of(founder)) for application in under_way]
-    context = {
-        "founder": founder,
-        "asks_second_factor": should_prompt_voter_to_set_up(request),
-        "waits_until": voter_waiting_period_end(request.user),
-        "waiting": [(application, mine) for application, mine in votes if not mine.has_voted_or_recused],
-        "under_way": [(application, mine) for application, mine in votes if mine.has_voted_or_recused],
-        "past": [(application, application.ballot.stand_of(founder)) for application in past],
-    }
-    return render(request, "applications/ballot/list.html", context)
-
-
-def _ballot_detail(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
-    """Show the application with the voting form, and cast the vote on POST.
+def vote_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
+    """Show the subject with the voting form, and cast the vote on POST.
 
     If the user's session had expired when the form was sent, the typed data is restored after logging in.
     """
@@ -74,7 +50,8 @@ def _ballot_detail(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase
             )
         return _render_ballot_page(request, paper)
     form = BallotForm(request.POST, earlier=paper.own_vote, person=paper.person)
-    with _show_refusals_as_errors(request):
+    paper.forms["form"] = form
+    try:
         paper.check_may_act(voting.require_founder_able_to_vote)
         if form.is_valid():
             choice = form.cleaned_data["choice"]
@@ -83,12 +60,13 @@ def _ballot_detail(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase
             # Sending the same vote again must not restart the other founders' time to object.
             if earlier is None or earlier.choice != choice or earlier.comment != comment:
                 paper.count_against_rate_limit()
-                voting.cast_vote(paper.application, paper.person, choice, comment, link=paper.link)
+                voting.cast_vote(paper.subject, paper.person, choice, comment, link=paper.link, member=paper.founder)
             messages.success(request, _vote_success_message(choice))
-            if paper.link:
+            if paper.link or isinstance(paper.subject, Question):
                 return paper.redirect_to_ballot(request)
             return redirect("ballots:list")
-    paper.forms["form"] = form
+    except Refused as refusal:
+        return _answer_refusal(request, paper, refusal)
     return _render_ballot_page(request, paper, status=422)
 
 
@@ -110,12 +88,15 @@ def _recusal_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
     The first POST shows a confirmation page, and the second one saves the recusal. A GET redirects to the ballot page,
     or shows the form again if the user had to log in after sending it.
     """
+    if not isinstance(paper.subject, Application):
+        raise Http404
     if request.method != "POST":
         return _render_restored_form(request, paper, "recusal_form", RecusalForm)
     # On a POST, this deletes any copy of the form that was stored while the user was logged out.
     unsent.recover_unsent_input(request)
     form = RecusalForm(request.POST)
-    with _show_refusals_as_errors(request):
+    paper.forms["recusal_form"] = form
+    try:
         paper.check_may_act(voting.require_founder_able_to_vote)
         if form.is_valid():
             data = form.cleaned_data
@@ -124,24 +105,28 @@ def _recusal_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
                     request, "applications/ballot/recuse.html", {"paper": paper, "form": form, "vote": paper.own_vote}
                 )
             paper.count_against_rate_limit()
-            voting.recuse(paper.application, paper.person, data["interest"], data["word"], link=paper.link)
+            voting.recuse(paper.subject, paper.person, data["interest"], data["word"], link=paper.link)
             messages.success(request, gettext("Your organisation has recused itself from this decision."))
             return paper.redirect_to_ballot(request)
-    paper.forms["recusal_form"] = form
+    except Refused as refusal:
+        return _answer_refusal(request, paper, refusal)
     return _render_ballot_page(request, paper, status=422)
 
 
-def _withdraw_vote_or_recusal_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
+def withdraw_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
     """Withdraw the founder's recusal or vote on POST. Other requests are redirected to the ballot page."""
     if request.method != "POST":
         return redirect(paper.url())
-    with _show_refusals_as_errors(request):
+    try:
         paper.check_may_act(voting.vote_or_recusal_to_withdraw)
         paper.count_against_rate_limit()
-        voting.take_back(paper.application, paper.person, seen=request.POST.get("seen", ""), link=paper.link)
+        voting.take_back(
+            paper.subject, paper.person, seen=request.POST.get("seen", ""), link=paper.link, member=paper.founder
+        )
         messages.success(request, gettext("It has been withdrawn. You can vote until the ballot closes."))
         return paper.redirect_to_ballot(request)
-    return _render_ballot_page(request, paper, status=422)
+    except Refused as refusal:
+        return _answer_refusal(request, paper, refusal)
 
 
 def object_to_vote(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
@@ -154,23 +139,32 @@ def object_to_vote(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase
     # On a POST, this deletes any copy of the form that was stored while the user was logged out.
     unsent.recover_unsent_input(request)
     form = ObjectionForm(request.POST)
-    with _show_refusals_as_errors(request):
+    paper.forms["objection_form"] = form
+    try:
         paper.check_may_act(voting.vote_to_object_to)
         if form.is_valid():
-            voting.object_to_vote(paper.application, paper.person, form.cleaned_data["objection"], link=paper.link)
+            voting.object_to_vote(
+                paper.subject, paper.person, form.cleaned_data["objection"], link=paper.link, member=paper.founder
+            )
             messages.success(request, gettext("The coordinator is being notified. The recorded vote no longer counts."))
             return paper.redirect_to_ballot(request)
-    paper.forms["objection_form"] = form
+    except Refused as refusal:
+        return _answer_refusal(request, paper, refusal)
     return _render_ballot_page(request, paper, status=422)
 
 
-@contextmanager
-def _show_refusals_as_errors(request: HttpRequest) -> Iterator[None]:
-    """Catch `Refused` in the block and show its message as an error. Execution continues after the block."""
-    try:
-        yield
-    except Refused as refusal:
-        messages.error(request, refusal.message)
+def _answer_refusal(request: HttpRequest, paper: BallotPaper, refusal: Refused) -> HttpResponseBase:
+    """Show the ballot page with the reason for the refusal. On a question, a second press of a button is no error."""
+    if isinstance(paper.subject, Question):
+        # The vote may have ended, or the first press may have used the link, while this request waited for the lock.
+        paper.subject = Question.objects.select_related("ballot__rule").get(pk=paper.subject.pk)
+        if paper.link and (response := refuse_ended_link(request, paper, paper.link)):
+            return response
+        if confirmation := describe_repeated_press(request, paper):
+            messages.success(request, confirmation)
+            return redirect(paper.url())
+    messages.error(request, refusal.message)
+    return _render_ballot_page(request, paper, status=422)
 
 
 def _render_restored_form(request: HttpRequest, paper: BallotPaper, name: str, form: type[Form]) -> HttpResponse:
@@ -191,45 +185,32 @@ def _render_restored_form(request: HttpRequest, paper: BallotPaper, name: str, f
 
 def _render_ballot_page(request: HttpRequest, paper: BallotPaper, status: int = 200) -> HttpResponse:
     """Render the ballot page. Other founders' votes appear only after this founder has voted or voting has ended."""
+    if isinstance(paper.subject, Question):
+        return render_question_page(request, paper.subject, paper, status=status)
     application = get_object_or_404(
-        Application.objects.with_ballot().select_related("municipality"), pk=paper.application.pk
+        Application.objects.with_ballot().select_related("municipality"), pk=paper.subject.pk
     )
-    paper.application = application
+    paper.subject = application
     ballot = application.ballot
     stands = ballot.stands()
     mine = ballot.stand_of(paper.founder)
-    vote = mine.vote
-    has_voted = vote is not None and not vote.is_recorded
-    may_object = vote is not None and vote.is_recorded and not vote.objected_at
     waits = voter_waiting_period_end(paper.person)
     has_forms = paper.is_open and not waits and not mine.recusal
-    # If the form that the user sent is not on the page any more, its text is shown separately so that it is not lost.
-    form_is_gone = not has_forms or ("objection_form" in paper.forms and not may_object)
-    context: dict[str, Any] = {
-        "paper": paper,
+    context: dict[str, object] = {
         "application": application,
         "ballot": ballot,
-        "founder": paper.founder,
-        "mine": mine,
-        "has_voted": has_voted,
-        "form": BallotForm(earlier=vote if has_voted else None),
         "recusal_form": RecusalForm(),
-        "objection_form": ObjectionForm(),
         "is_open": paper.is_open,
         "waits_until": waits,
-        "may_object": may_object,
-        "typed": "",
         "tally": ballot.tally(),
         "rule_words": ballot.rule.in_words(len(stands)),
         "shown": None,
         "comments_shown": ballot.rule.comments_shown,
         "clarifications": [],
         "minutes": None,
-        **paper.forms,
+        **paper.build_context(request, mine, has_forms=has_forms),
     }
-    if form_is_gone:
-        context["typed"] = posted_free_text(request)
-    if has_voted or not paper.is_open:
+    if context["has_voted"] or not paper.is_open:
         context["shown"] = stands
     if application.status != Status.WITHDRAWN:
         context["clarifications"] = answered_questions(application)
@@ -240,8 +221,10 @@ def _render_ballot_page(request: HttpRequest, paper: BallotPaper, status: int = 
 
 @authenticate_by_vote_link
 def serve_attachment_by_link(request: HttpRequest, paper: BallotPaper, attachment_pk: int) -> HttpResponseBase:
-    """Serve an attachment of the application to a voter who came by an emailed link."""
-    return attachment_response(request, get_object_or_404(Attachment, pk=attachment_pk, application=paper.application))
+    """Serve a file of the application or the question to a voter who came by an emailed link."""
+    if isinstance(paper.subject, Question):
+        return attachment_response(request, get_object_or_404(paper.subject.documents, pk=attachment_pk))
+    return attachment_response(request, get_object_or_404(Attachment, pk=attachment_pk, application=paper.subject))
 
 
 @staff_entry_checks_required
@@ -256,20 +239,20 @@ def serve_vote_scan(request: HttpRequest, scan_pk: int) -> HttpResponseBase:
 @authenticate_by_vote_link
 def serve_vote_scan_by_link(request: HttpRequest, paper: BallotPaper, scan_pk: int) -> HttpResponseBase:
     """Serve the scanned document of the founder's recorded vote to a voter who came by an emailed link."""
-    votes = Vote.objects.filter(founder=paper.founder, ballot=paper.application.ballot)
+    votes = Vote.objects.filter(founder=paper.founder, ballot=paper.subject.ballot)
     return attachment_response(request, get_object_or_404(Scan, pk=scan_pk, votes__in=votes))
 
 
 # Each action has two URLs: one for logged-in voters and one for emailed links.
-ballot_by_log_in = preserves_unsent_input(authenticate_by_log_in(_ballot_detail))
+ballot_by_log_in = preserves_unsent_input(authenticate_by_log_in(vote_view))
 recuse_by_log_in = preserves_unsent_input(authenticate_by_log_in(_recusal_view))
 object_by_log_in = preserves_unsent_input(authenticate_by_log_in(object_to_vote))
-take_back_by_log_in = authenticate_by_log_in(_withdraw_vote_or_recusal_view)
+take_back_by_log_in = authenticate_by_log_in(withdraw_view)
 
-ballot_by_link = preserves_unsent_input(authenticate_by_vote_link(_ballot_detail))
+ballot_by_link = preserves_unsent_input(authenticate_by_vote_link(vote_view))
 recuse_by_link = preserves_unsent_input(authenticate_by_vote_link(_recusal_view))
 object_by_link = preserves_unsent_input(authenticate_by_vote_link(object_to_vote))
-take_back_by_link = authenticate_by_vote_link(_withdraw_vote_or_recusal_view)
+take_back_by_link = authenticate_by_vote_link(withdraw_view)
 
 
 @require_safe

@@ -13,12 +13,17 @@ def may_manage_questions(user: Account) -> bool:
     return works_on(user, DeskArea.APPLICATIONS)
 
 
+def active_members_of(user: User) -> QuerySet[Member]:
+    """Return the active members in which the user has any role now, in directory order."""
+    roles = Representative.objects.filter(user=user, user__is_active=True)
+    return Member.objects.filter(status=Member.Status.ACTIVE, pk__in=roles.values("member"))
+
+
 def questions_of_representative(user: User | AnonymousUser) -> QuerySet[Question]:
     """Return the questions put to an active member in which the user has any role now, or to its merged duplicate."""
     if not user.is_authenticated:
         return Question.objects.none()
-    roles = Representative.objects.filter(user=user, user__is_active=True, member__status=Member.Status.ACTIVE)
-    members = roles.values("member")
+    members = active_members_of(user)
     entitlements = Ballot.entitled.through.objects.filter(Q(member__in=members) | Q(member__merged_into__in=members))
     return Question.objects.filter(ballot__in=entitlements.values("ballot"))
 

@@ -295,7 +295,7 @@ class ForMember(Access):
     @property
     def abilities(self) -> str:
         """Return a sentence that explains to the invited person what the role allows."""
-        return {
+        abilities = {
             MemberRole.EDITOR.value: _("You will keep the organisation’s page up to date."),
             MemberRole.OWNER.value: _(
                 "You will keep the organisation’s page up to date and decide who else acts for it."
@@ -305,9 +305,14 @@ class ForMember(Access):
                 " organisation’s page up to date and decide who else acts for it."
             ),
             MemberRole.VOTER.value: _(
-                "You will vote on the organisation’s behalf when the founders decide on new members."
+                "You will vote on the organisation’s behalf when the founders decide on new members, and in written"
+                " votes."
             ),
         }[self.role]
+        if self.role in (MemberRole.OWNER, MemberRole.SUCCESSOR) and not self.organisation.is_founder:
+            voting = _("You will also cast its vote in written votes.")
+            return f"{abilities} {voting}"
+        return abilities
 
     @property
     def people_page(self) -> tuple[str, str]:

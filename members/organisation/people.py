@@ -34,7 +34,8 @@ class MemberInvitationForm(InvitationForm):
         model = MemberInvitation
         help_texts = {
             "role": gettext_lazy(
-                "An editor keeps the organisation’s page up to date. A main representative also says who acts for it."
+                "An editor keeps the organisation’s page up to date. A main representative also says who acts for it"
+                " and, unless it is a founder, casts its vote in written votes."
             )
         }
 

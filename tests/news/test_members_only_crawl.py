@@ -1,7 +1,7 @@
 """Every kind of visitor crawls the portal, and must find exactly the secrets that are meant for them.
 
-The secrets are in members-only posts, documents, contacts, registrations, answers and proposals. Those who may know a
-secret must find it, which proves that the crawler would notice a leak.
+The secrets are in members-only posts, documents, contacts, registrations, answers, proposals and written votes. Those
+who may know a secret must find it, which proves that the crawler would notice a leak.
 """
 
 import logging
@@ -15,6 +15,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.html import strip_tags
 
+from cluster_portal.base.uploads.attachments import CheckedFile
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative, User
@@ -23,6 +24,7 @@ from news.models import CallAnswer, Document, Picture, Post, Proposal, Registrat
 from news.proposals.emails import notify_author_of_return
 from news.respondents import Respondent
 from tests.support import factories
+from tests.support.applications import questions
 from tests.support.news.access import represent
 from tests.support.news.answers import link, logged_in
 from tests.support.news.crawler import KEYS, crawl, read
@@ -58,7 +60,10 @@ PROPOSALS = {
 ANSWER = {"answer text", "answer name", "answer email"}
 PARTICIPANT = {"participant name"}
 UNLISTED = {"unlisted name", "unlisted job", "unlisted email", "unlisted phone"}
-SECRETS = FOR_MEMBERS | PROPOSALS | ANSWER | PARTICIPANT | UNLISTED
+QUESTION_PARTS = ("title", "text", "file name", "file content", "minutes")
+QUESTION = {f"members question {part}" for part in QUESTION_PARTS}
+FOUNDERS_QUESTION = {f"founders question {part}" for part in QUESTION_PARTS}
+SECRETS = FOR_MEMBERS | QUESTION | FOUNDERS_QUESTION | PROPOSALS | ANSWER | PARTICIPANT | UNLISTED
 
 # What each visitor finds. The names are also the local parts of their email addresses.
 FINDS = {
@@ -69,10 +74,12 @@ FINDS = {
     "removed": set(),
     "removed-but-still-contact": set(),
     "contact-without-role": FOR_MEMBERS,
-    "colleague-of-author": FOR_MEMBERS,
-    "author": FOR_MEMBERS | PROPOSALS | ANSWER,
-    "colleague-of-answerer": FOR_MEMBERS | ANSWER | PARTICIPANT,
-    "staff-without-news": FOR_MEMBERS | UNLISTED | {"answer name", "answer email"},
+    "of-later-member": FOR_MEMBERS,
+    "editor-of-founder": FOR_MEMBERS | QUESTION | FOUNDERS_QUESTION,
+    "colleague-of-author": FOR_MEMBERS | QUESTION,
+    "author": FOR_MEMBERS | QUESTION | PROPOSALS | ANSWER,
+    "colleague-of-answerer": FOR_MEMBERS | QUESTION | ANSWER | PARTICIPANT,
+    "staff-without-news": FOR_MEMBERS | QUESTION | FOUNDERS_QUESTION | UNLISTED | {"answer name", "answer email"},
 }
 PHONES = {"listed": "+370 698 11111", "unlisted": "+370 698 22222"}
 
@@ -109,6 +116,24 @@ def answered_call(member, author, answerer, slug, **fields):
     assert Client().post(link(call, answerer.email.partition("@")[0]), answer).status_code == 302
 
 
+def secret_question(staff, electorate):
+    name = f"{electorate} question"
+    content = ContentFile(f"%PDF-1.4 {word(f'{name} file content')} %%EOF".encode())
+    file = CheckedFile(f"{word(f'{name} file name')}.pdf", "application/pdf", content, [])
+    texts = {"title": word(f"{name} title"), "text": word(f"{name} text")}
+    return questions.opened(staff, electorate=electorate, files=[file], **texts)
+
+
+def question_paths(question, members):
+    """Return the paths of the question's page, file and minutes, and of these members' ballot papers."""
+    return [
+        question.get_absolute_url(),
+        reverse("ballots:question-file", args=[question.pk, question.files.get().pk]),
+        *(minutes.files[0]["url"] for minutes in question.minutes.listed()),
+        *(reverse("ballots:question-vote", args=[question.pk, member.pk]) for member in members),
+    ]
+
+
 def create_portal():
     """Create the visitors and the secrets. Those who lose their access have proposals and answers of their own."""
     alfa = factories.member("Alfa", pk=KEYS[0], contact_email="removed-but-still-contact@example.org")
@@ -120,7 +145,7 @@ def create_portal():
     factories.submitted(factories.person("applicant@example.org"))
     factories.person("contact-without-role@example.org")
     other_areas = [area for area in DeskArea.values if area != DeskArea.NEWS]
-    factories.person("staff-without-news@example.org", is_staff=True, desk_areas=other_areas)
+    staff = factories.person("staff-without-news@example.org", is_staff=True, desk_areas=other_areas)
     represent(alfa, "colleague-of-author", "owner")
     represent(beta, "colleague-of-answerer", "owner")
     represent(beta, "removed")
@@ -145,6 +170,11 @@ def create_portal():
     content = ContentFile(f"%PDF-1.4 {word('document content')} %%EOF".encode())
     Document(pk=KEYS[0], post=minutes).keep(f"{word('document name')}.pdf", "application/pdf", content)
 
+    represent(factories.founder("Steigėjas"), "editor-of-founder")
+    decided = [questions.closed(secret_question(staff, electorate)) for electorate in ("members", "founders")]
+    under_way = secret_question(staff, "members")
+    represent(factories.member("Vėlesnis"), "of-later-member", "owner")
+
     # Access ends without the usual clean-up, so that the pages themselves must refuse.
     Representative.objects.filter(user__email__startswith="removed").delete()
     Member.objects.filter(pk=suspended.pk).update(status=Member.Status.SUSPENDED)
@@ -156,6 +186,10 @@ def create_portal():
         traces[f"{name} phone"] = [number.encode(), number.replace(" ", "").encode()]
     paths = [reverse("admin:mail_outgoingmail_change", args=[mail.pk]) for mail in OutgoingMail.objects.all()]
     paths += [f"/admin/members/member/{member.pk}/" for member in (alfa, beta, gama, suspended)]
+    for question in (*decided, under_way):
+        paths += question_paths(question, [beta, suspended])
+    for question in decided:
+        traces[f"{question.electorate} question minutes"] = [bytes(question.minutes.get().pdf_lt)]
     for state in ("waiting", "returned"):
         traces[f"{state} picture"] = []
         for shown in Picture.objects.filter(alt_lt=word(f"{state} picture description")):

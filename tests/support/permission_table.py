@@ -54,6 +54,9 @@ LINK = {**dict.fromkeys(PEOPLE, 403), "stranger": 200, "voter": 200}
 LINK_ACTION = {**LINK, "stranger": 302, "voter": 302}
 OWNERS_LINK = {**dict.fromkeys(PEOPLE, 403), "stranger": 200, "owner": 200}  # This works like a voter's link.
 REPRESENTATIVES = ("owner", "editor", "other owner", "other editor", "founder’s owner", *VOTERS)
+NOT_BY_OWNERS_LINK = {**OWNERS_LINK, "stranger": 404, "owner": 404}
+FOUNDERS_PEOPLE = ("voter", "second voter", "founder’s owner")
+QUESTIONS_READERS = ("owner", "editor", "other owner", "other editor", *FOUNDERS_PEOPLE, *STAFF)
 MEMBERS_PEOPLE = (*REPRESENTATIVES, "contact person")
 # Other members' people, and the author's colleagues, are redirected to their own list.
 OWN_PROPOSAL = {**only(*MEMBERS_PEOPLE, answer=302), "editor": 200}
@@ -188,7 +191,23 @@ TABLE = {
     "applications:copy-pdf": only("other applicant", others=404),
     "applications:attachment": OWN,
     "applications:attachment, on the ballot": only("other applicant", "voter", "second voter", *STAFF, others=404),
-    "ballots:list": only(*VOTERS),
+    "ballots:list": only(*QUESTIONS_READERS, *VOTERS),
+    "ballots:question": only(*QUESTIONS_READERS, others=404),
+    "ballots:question-file": only(*QUESTIONS_READERS, others=404),
+    "ballots:question, for founders": only(*FOUNDERS_PEOPLE, *STAFF, others=404),
+    "ballots:question-file, for founders": only(*FOUNDERS_PEOPLE, *STAFF, others=404),
+    "ballots:question-minutes, for founders": only(*FOUNDERS_PEOPLE, *STAFF, others=404),
+    "ballots:question-vote": only("owner", "editor", others=404),  # Only the owner's POST changes anything.
+    "ballots:question-object": only("owner", "editor", answer=302, others=404),
+    "ballots:question-take-back": only("owner", "editor", answer=302, others=404),
+    "ballots:scan, of a question": only("owner", "editor", *STAFF, others=404),
+    "ballots:link, of a question": OWNERS_LINK,
+    "ballots:link-attachment, of a question": OWNERS_LINK,
+    "ballots:link-scan, of a question": OWNERS_LINK,
+    "ballots:link-attachment, of another question": NOT_BY_OWNERS_LINK,
+    "ballots:link-scan, of another ballot": NOT_BY_OWNERS_LINK,
+    "ballots:link-recuse, of a question": NOT_BY_OWNERS_LINK,
+    "ballots:link, of a former owner": dict.fromkeys(PEOPLE, 410),
     "ballots:detail": ENTITLED,
     "ballots:recuse": ACTION,
     "ballots:object": ACTION,

@@ -13,7 +13,9 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
 from applications.ballot.waiting import applications_awaiting_vote
-from applications.models import Ballot
+from applications.models import Ballot, Question
+from applications.questions.own_votes import awaited_votes, first_question_of, own_stands
+from applications.questions.permissions import questions_of_representative
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import ZERO, euros
 from cluster_portal.base.text.shortening import shorten
@@ -43,6 +45,7 @@ def to_do_items_for(user: User) -> list[WaitingItem]:
     """Return everything that waits for the user. Items with a deadline come first."""
     return [
         *_pending_ballot_items(user),
+        *_written_vote_items(user),
         *unpaid_fee_items(user),
         *_access_request_items(user),
         *_returned_proposal_items(user),
@@ -104,8 +107,27 @@ def _pending_ballot_items(user: User) -> list[WaitingItem]:
     ]
 
 
+def _written_vote_items(user: User) -> list[WaitingItem]:
+    """Return one item for each question and member that has yet to vote. A newcomer is told from when they may."""
+    first = first_question_of(user)
+    if first is None or first.status != Question.Status.VOTING:
+        return []
+    under_way = questions_of_representative(user).filter(status=Question.Status.VOTING).select_related("ballot")
+    return [
+        WaitingItem(
+            icon="vote",
+            title=_("Vote on a question: %(title)s") % {"title": vote.question},
+            detail=vote.obstacle or _describe_ballot_deadline(vote.question.ballot),
+            url=vote.url,
+            action=vote.action,
+            member=vote.member,
+        )
+        for vote in awaited_votes(user, own_stands(user, list(under_way)))
+    ]
+
+
 def _describe_ballot_deadline(ballot: Ballot) -> str:
-    """Return the line that says until when founders can vote, with the time of day if the ballot ends early."""
+    """Return the line that says until when members can vote, with the time of day if the ballot ends early."""
     if ballot.ends_early:
         return _("Vote by %(day)s") % {"day": date_format(timezone.localtime(ballot.ends_at), "DATETIME_FORMAT")}
     return _("Vote by %(day)s") % {"day": date_format(ballot.last_day)}

@@ -12,6 +12,7 @@ from cluster_portal.page_cache import generation
 from members.models import Member, Representative
 from news.models import Post
 from tests.support import factories
+from tests.support.applications import questions
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("keeping")]
 
@@ -121,6 +122,7 @@ def test_parts_read_only_tables_that_are_watched(alfa, coordinator):
     factories.call()
     Identity.objects.update(totals_year=2025)
     member = editor_of(alfa)
+    question = questions.opened(coordinator)
     paths = [
         "/",
         "/nariai/",
@@ -130,6 +132,8 @@ def test_parts_read_only_tables_that_are_watched(alfa, coordinator):
         "/nariams/",
         "/renginiai/",
         "/naujienos/a/",
+        "/balsavimai/",
+        question.get_absolute_url(),
     ]
     visits = [(member, path) for path in paths] + [(logged_in(coordinator), "/admin/")]
     saved: Counter[str] = Counter()

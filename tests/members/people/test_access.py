@@ -9,6 +9,7 @@ from django.db.models import EmailField
 from django.urls import reverse
 from django.utils import timezone
 
+from applications.vote_links import VoteLink
 from applications.workflow.admission import admit
 from cluster_portal.mail.models import Content, OutgoingMail, Subscription
 from cluster_portal.mail.outbox import Recipient, resendable
@@ -31,6 +32,7 @@ from members.privacy.erasure import anonymise
 from news.mail.audiences import all_members_audience
 from news.mail.emails import queue_invitations, send_post
 from tests.support import factories
+from tests.support.applications import questions
 from tests.support.desk_pages import waits
 from tests.support.fees import factories as fees
 from tests.support.members.access import account, browser_of, edit_member, edit_person, represent, save
@@ -193,6 +195,16 @@ def test_replacing_the_contact_points_out_that_their_address_stays_the_billing_e
     Billing.objects.create(member=alfa, email="old@example.org")
     desk = edit_member(alfa, {"contact_name": "Rūta", "contact_email": "new@example.org"})
     assert "adresas mokėjimo pranešimams nesikeičia" in desk.get(reverse("admin:index")).text
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_she_loses_her_call_to_a_written_vote_and_its_link(alfa, coordinator, client, way):
+    question = questions.opened(coordinator)
+    link = VoteLink.make(question.ballot, alfa, account("ona"))
+    assert "ona" in waiting(topic=question.topic)
+    WAYS[way](alfa)
+    assert "ona" not in waiting(topic=question.topic)
+    assert client.post(link.path, {"choice": "for"}).status_code == 410
 
 
 def queue(topic: str, kind: str, to: str = "ona") -> None:

@@ -1,0 +1,71 @@
+"""Renders a question's page, for those who are logged in and for the holder of an emailed link."""
+
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import render
+
+from applications.ballot.paper import BallotPaper
+from applications.models import Question
+from applications.models.ballot import FoundersVote
+from applications.questions.permissions import active_members_of, may_manage_questions, may_read_question
+from applications.questions.roll import voting_rights
+from applications.questions.wording import describe_outcome, describe_what_it_takes
+
+
+def render_question_page(
+    request: HttpRequest, question: Question, paper: BallotPaper | None, *, status: int = 200
+) -> HttpResponse:
+    """Render the question with one member's ballot paper, or without any for a reader who acts for no entitled member.
+
+    The others' votes appear once that member has voted or the time is over. A cancelled vote shows none.
+    """
+    ballot = question.ballot
+    stands = ballot.stands()
+    context: dict[str, object] = {
+        "question": question,
+        "ballot": ballot,
+        "is_open": question.is_open,
+        "outcome": describe_outcome(question),
+        "rule_words": describe_what_it_takes(ballot.rule, len(stands)),
+    }
+    if paper:
+        context |= _paper_context(request, question, paper, stands)
+    if paper is None or paper.link is None:
+        context |= _logged_in_context(request, question)
+    if question.status != Question.Status.CANCELLED and (context.get("has_voted") or not question.is_open):
+        context["tally"] = ballot.tally()
+        context["with_vote"] = [stand for stand in stands if stand.vote]
+        context["without_vote"] = [stand.founder.name for stand in stands if not stand.vote]
+    return render(request, "applications/questions/detail.html", context, status=status)
+
+
+def _paper_context(
+    request: HttpRequest, question: Question, paper: BallotPaper, stands: list[FoundersVote]
+) -> dict[str, object]:
+    """Return the member's stand, who casts its vote, and the stands of the person's other members."""
+    rights = []
+    if question.is_open:
+        rights = voting_rights(question, [paper.founder])
+    right = next((one for one in rights if one.role.user == paper.person), None)
+    mine = next(stand for stand in stands if stand.founder == paper.founder)
+    context = paper.build_context(request, mine, has_forms=right is not None and right.may_vote)
+    context["right"] = right
+    context["voters"] = [str(one.role.user) for one in rights if not one.is_self_appointed]
+    if paper.link is None:
+        other_pks = set(active_members_of(paper.person).exclude(pk=paper.founder.pk).values_list("pk", flat=True))
+        context["other_stands"] = [stand for stand in stands if stand.founder.pk in other_pks]
+    return context
+
+
+def _logged_in_context(request: HttpRequest, question: Question) -> dict[str, object]:
+    """Return what leads to pages that an emailed link does not open."""
+    context: dict[str, object] = {
+        "minutes": question.minutes.listed(),
+        "may_manage": may_manage_questions(request.user),
+    }
+    if question.repeats and may_read_question(request.user, question.repeats):
+        context["earlier"] = question.repeats
+    if question.status == Question.Status.LAPSED:
+        repetition = question.repetitions.exclude(status=Question.Status.CANCELLED).first()
+        if repetition and may_read_question(request.user, repetition):
+            context["repetition"] = repetition
+    return context
