@@ -42,8 +42,10 @@ def _applications_context(request: HttpRequest, founder: Member) -> dict[str, ob
     """Return the founder's ballots in three groups: waiting for its vote, voted on but still open, and finished."""
     has_minutes = Exists(Minutes.objects.filter(application=OuterRef("pk")))
     ours = Application.objects.filter(ballot__entitled=founder).with_ballot().annotate(has_minutes=has_minutes)
-    under_way = ours.filter(status=Status.VOTING).order_by("ballot__closes_at", "pk")
-    past = ours.exclude(status=Status.VOTING).order_by("-ballot__closed_at", "-updated_at", "-pk")
+    applications = ours.order_by("-ballot__closed_at", "-updated_at", "-pk")
+    under_way = [application for application in applications if application.status == Status.VOTING]
+    under_way.sort(key=lambda application: (application.ballot.closes_at, application.pk))
+    past = [application for application in applications if application.status != Status.VOTING]
     votes = [(application, application.ballot.stand_of(founder)) for application in under_way]
     return {
         "founder": founder,

@@ -55,8 +55,8 @@ def describe_repeated_press(request: HttpRequest, paper: BallotPaper) -> str:
     choice = request.POST.get("choice")
     words = posted_free_text(request).split()
     if vote is None:
-        withdrawn = VoteHistory.objects.filter(ballot=ballot.pk, founder=paper.founder.pk, pgh_label="taken_back")
-        if not choice and not words and request.POST.get("seen") in [one.cast_at.isoformat() for one in withdrawn]:
+        earlier = VoteHistory.objects.filter(ballot=ballot.pk, founder=paper.founder.pk)
+        if not choice and not words and request.POST.get("seen") in [one.cast_at.isoformat() for one in earlier]:
             return _("The vote has been withdrawn.")
     elif vote.is_recorded:
         if vote.objected_at and not choice and vote.objection.split() == words:

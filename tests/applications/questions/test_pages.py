@@ -82,8 +82,9 @@ def test_the_link_shows_the_whole_question_and_casts_changes_and_withdraws_a_vot
     seen = {"seen": Vote.objects.get().cast_at.isoformat()}
     assert client.post(path + "atsaukti/", seen).status_code == 302
     assert votes() == {}
-    again = client.post(path + "atsaukti/", seen)
-    assert (again.status_code, again.context["why"]) == (200, "Balsas atšauktas.")
+    again = client.post(path + "atsaukti/", seen, follow=True)
+    assert again.status_code == 200
+    assert "Balsas atšauktas." in again.text
 
 
 def test_a_used_link_confirms_a_second_press_and_nothing_else(client, question, alfa, monkeypatch):
