@@ -23,6 +23,8 @@ import applications.member_hooks
 import applications.privacy
 import applications.questions.access
 import applications.questions.desk.admin
+import applications.questions.desk.log
+import applications.questions.desk.start_page
 import applications.questions.desk.urls
 import applications.questions.mail_kinds
 import applications.questions.member_hooks
@@ -174,6 +176,7 @@ def register_start_page() -> None:
     """Register each app's items for the admin's start page: to-dos, set-up checklist, dates, figures and forms."""
     start_page.WAITING += [
         *applications.desk.start_page.WAITING,
+        *applications.questions.desk.start_page.WAITING,
         *cluster_portal.operations.desk.start_page.WAITING,
         *cluster_portal.mail.start_page.WAITING,
         *news.proposals.desk.start_page.WAITING,
@@ -200,6 +203,7 @@ def register_start_page() -> None:
     cluster_portal.identity.start_page.FEE_IS_STATED += [lambda: Exists(FeeClass.objects.all())]
     start_page.DATES += [
         *applications.desk.start_page.DATES,
+        *applications.questions.desk.start_page.DATES,
         *news.events.desk.start_page.DATES,
         *news.calls.desk.start_page.DATES,
         *news.desk.start_page.DATES,
@@ -221,13 +225,21 @@ def register_start_page() -> None:
         *news.calls.desk.start_page.NEW,
         *news.pages.start_page.NEW,
         *members.desk.start_page.NEW,
+        *applications.questions.desk.start_page.NEW,
     ]
 
 
 def register_desk_navigation() -> None:
     """Register the entries of the admin's menu, and the help template for each section of the menu."""
     navigation.MENU |= {
-        "applications": [Application],
+        "applications": [
+            Application,
+            Page(
+                _("Written votes"),
+                "admin:questions",
+                lambda request: applications.questions.permissions.may_manage_questions(request.user),
+            ),
+        ],
         "members": [Member, Page(_("Fees"), "admin:fees", members.fees.permissions.may_open_fees), User],
         "events": [
             Page(_("Events"), "admin:news_post_events", news.permissions.may_manage_posts),
@@ -318,6 +330,7 @@ def register_desk_search_and_log() -> None:
     """Register the records that the admin's search looks in, and the change histories that its log page shows."""
     rows.SEARCHED += [
         *applications.desk.start_page.SEARCHED,
+        *applications.questions.desk.start_page.SEARCHED,
         *news.desk.start_page.SEARCHED,
         *members.desk.start_page.SEARCHED,
         *members.fees.desk.start_page.SEARCHED,
@@ -326,6 +339,7 @@ def register_desk_search_and_log() -> None:
     ]
     trails.TRAILS += [
         *applications.desk.log.TRAILS,
+        *applications.questions.desk.log.TRAILS,
         trails.history_table_trail(Post),
         *members.desk.log.TRAILS,
         *members.figures.desk.log.TRAILS,

@@ -40,11 +40,13 @@ if TYPE_CHECKING:
 
 # A sentence that says what happened, and the text that the user entered with the action, such as a reason.
 Description = tuple[str, str]
+# Rows of a history table, the function that describes one of them, and their icon in the timeline.
+HistoryTable = tuple[QuerySet, Callable[..., Description | None], str]
 
 
 @dataclass(frozen=True)
 class HistoryEntry:
-    """One line of an application's history.
+    """One line of the history of an application or a question.
 
     `who` is None for a scheduled task. `what` describes the action, and `text` is what the user wrote with it.
     """
@@ -61,8 +63,7 @@ def history_entries(application: Application, *, with_votes: bool = True) -> lis
 
     Each founder's votes and recusals are included unless `with_votes` is false.
     """
-    # Each history table has a function that describes its rows, and an icon for the timeline.
-    tables: list[tuple[QuerySet, Callable[[Any], Description | None], str]] = [
+    tables: list[HistoryTable] = [
         (application.history.exclude(status=Status.DRAFT), describe_application_row, "file-text"),
         (BallotHistory.objects.filter(application=application), describe_ballot_row, "clock"),
     ]
@@ -71,7 +72,11 @@ def history_entries(application: Application, *, with_votes: bool = True) -> lis
         recusals = RecusalHistory.objects.filter(ballot__application=application)
         tables.append((votes.select_related("founder"), describe_vote_row, "vote"))
         tables.append((recusals.select_related("founder"), describe_recusal_row, "user-minus"))
+    return read_history_tables(tables)
 
+
+def read_history_tables(tables: list[HistoryTable]) -> list[HistoryEntry]:
+    """Return an entry for each row that has a description, oldest first."""
     described_rows = []
     for rows, describe, icon in tables:
         for row in rows.select_related("pgh_context").order_by("pgh_id"):
@@ -174,7 +179,7 @@ def describe_recusal_row(row: RecusalHistory) -> Description:
     return _("%(founder)s recused itself: %(interest)s (%(manner)s)") % recusal, row.word
 
 
-def _adapt_for_audit_log(describe: Callable[[Any], Description | None]) -> Callable[[Any, Any], Words | None]:
+def adapt_for_audit_log(describe: Callable[[Any], Description | None]) -> Callable[[Any, Any], Words | None]:
     """Wrap a function that describes one history row so that the admin's audit log can call it.
 
     The audit log also passes the previous row, and expects (sentence, list of field changes) or None.
@@ -205,12 +210,17 @@ TRAILS = [
     Trail(
         ApplicationHistory,
         {Application: "pgh_obj"},
-        _adapt_for_audit_log(describe_application_row),
+        adapt_for_audit_log(describe_application_row),
         only=~Q(status=Status.DRAFT),
     ),
-    Trail(BallotHistory, {Application: "application"}, _adapt_for_audit_log(describe_ballot_row)),
-    Trail(VoteHistory, {Application: "ballot__application"}, _adapt_for_audit_log(describe_vote_row)),
-    Trail(RecusalHistory, {Application: "ballot__application"}, _adapt_for_audit_log(describe_recusal_row)),
-    history_table_trail(DecisionRule, of_versions=True),
+    Trail(BallotHistory, {Application: "application"}, adapt_for_audit_log(describe_ballot_row), only=Q(question=None)),
+    Trail(
+        VoteHistory,
+        {Application: "ballot__application"},
+        adapt_for_audit_log(describe_vote_row),
+        only=Q(ballot__question=None),
+    ),
+    Trail(RecusalHistory, {Application: "ballot__application"}, adapt_for_audit_log(describe_recusal_row)),
+    history_table_trail(DecisionRule, of_versions=True, only=Q(is_for_question=False)),
     *_colleague_audit_trails(),
 ]

@@ -6,6 +6,7 @@ from django.template.loader import render_to_string
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
+from applications.counting import Tally
 from applications.desk import applicant_checks, log
 from applications.desk.steps import grouped_step_links
 from applications.desk.waiting_voters import describe_waiting_voters
@@ -34,8 +35,6 @@ STATUS_SHAPES: dict[str, str] = {
 
 def overview_context(request: HttpRequest, application: Application) -> dict[str, object]:
     """Return the template context of the overview. The caller should prefetch the ballot with `with_ballot`."""
-    mails = OutgoingMail.objects.filter(topic=application.topic)
-    counts = mails.order_by().values_list("status").annotate(count=Count("pk")).order_by("-count", "status")
     return {
         "application": application,
         "badge": status_badge(application),
@@ -46,7 +45,16 @@ def overview_context(request: HttpRequest, application: Application) -> dict[str
         "alike": applicant_checks.find_similar_records(application),
         "code_checks": applicant_checks.describe_check_digits(application),
         "clarifications": answered_questions(application),
-        "timeline": Timeline(request, application, _timeline_entries(application)),
+        "timeline": Timeline(request, application, timeline_entries(log.history_entries(application))),
+        **emails_card_context(application.topic),
+    }
+
+
+def emails_card_context(topic: str) -> dict[str, object]:
+    """Return the template context of the card that lists and counts the emails of this topic."""
+    mails = OutgoingMail.objects.filter(topic=topic)
+    counts = mails.order_by().values_list("status").annotate(count=Count("pk")).order_by("-count", "status")
+    return {
         "mails": mails,
         "mail_total": sum(count for _status, count in counts),
         "mail_counts": [(OutgoingMail.Status(status).label, count) for status, count in counts],
@@ -72,6 +80,11 @@ def vote_count_figures(application: Application) -> list[Figure]:
     tally = application.ballot.tally()
     if tally.all_recused:
         return []
+    return tally_figures(tally)
+
+
+def tally_figures(tally: Tally) -> list[Figure]:
+    """Return the turnout with the quorum, and the number of votes for each choice."""
     quorum = _("Quorum: %(needed)d") % {"needed": tally.needed}
     return [
         Figure(_("Have voted"), tally.voted, total=tally.entitled, line=quorum),
@@ -108,9 +121,9 @@ def _contacts(application: Application) -> list[Contact]:
     return [contact_person, applicant]
 
 
-def _timeline_entries(application: Application) -> list[Entry]:
-    """Return the application's history as entries of the timeline."""
+def timeline_entries(history: list[log.HistoryEntry]) -> list[Entry]:
+    """Return the lines of a history as entries of the timeline."""
     return [
         Entry(at=event.at, icon=event.icon, what=event.what, who=str(event.who or ""), text=message(event.text))
-        for event in log.history_entries(application)
+        for event in history
     ]

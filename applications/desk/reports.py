@@ -41,9 +41,9 @@ def _application_count_figure(title: "StrOrPromise", field: str) -> Counted:
 def _founder_turnout_rows(year: int) -> list[ReportRow]:
     """Return a row per founder with how often it voted, recused itself and did not vote in the year's ballots.
 
-    A ballot belongs to the year in which it closed.
+    A ballot belongs to the year in which it closed. Only the ballots on applications count.
     """
-    ballots = Ballot.objects.filter(closed_at__year=year)
+    ballots = Ballot.objects.filter(closed_at__year=year, question=None)
     voted: Counter[int] = Counter()
     recused: Counter[int] = Counter()
     did_not_vote: Counter[int] = Counter()

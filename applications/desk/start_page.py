@@ -65,8 +65,8 @@ def _describe_approval(row: Row) -> str:
     return join_with_dots(gettext("Founders approved it, %(in_favour)d of %(entitled)d") % row.details, row.age)
 
 
-def _describe_ballot(row: Row) -> str:
-    """Name the applicant, and say how many founders have voted."""
+def describe_ballot(row: Row) -> str:
+    """Name the applicant or the question, and say how many have voted."""
     return join_with_dots(row.label, gettext("%(voted)d of %(entitled)d voted") % row.details)
 
 
@@ -191,7 +191,7 @@ DATES = [
         page=PAGE,
         moment=BALLOT_ENDS_AT,
         row_title=_("Voting ends"),
-        describe=_describe_ballot,
+        describe=describe_ballot,
         details={"voted": VOTED, "entitled": ENTITLED},
     ),
     Source(

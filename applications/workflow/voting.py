@@ -210,7 +210,11 @@ def record_votes(
     recordable = ballot.recordable
     earlier_votes = Vote.objects.filter(ballot=ballot)
     # Without a new upload, reuse the scan of votes that were recorded from the same document.
-    document = ballot.scans.filter(votes__decided_on=decided_on, votes__reference=reference).first()
+    from_same_document = earlier_votes.filter(decided_on=decided_on, reference=reference)
+    if ballot.question_id:
+        # Each member sends a paper of its own, even if two have the same date and reference.
+        from_same_document = from_same_document.filter(founder__in=list(choices))
+    document = ballot.scans.filter(votes__in=from_same_document).first()
     if scan:
         document = Scan(ballot=ballot)
         document.keep(*scan)

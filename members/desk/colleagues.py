@@ -56,6 +56,7 @@ class DeskColleagueForm(Prompts, forms.Form):
         choices=DeskArea.choices,
         initial=DeskArea.values,
         widget=forms.CheckboxSelectMultiple,
+        help_text=gettext_lazy("“Applications” also covers written votes."),
     )
 
     def __init__(self, by: User, data: QueryDict | None = None) -> None:

@@ -12,28 +12,18 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import emails
 from applications.desk.steps.base import ApplicationStep, date_picker_field
-from applications.models import Vote
+from applications.models import Application, Vote
 from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, FoundersVote
 from applications.workflow import voting
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.uploads.attachments import CheckedFileField, format_size_limit, validate_attachments
-from cluster_portal.desk.steps import Preview
+from cluster_portal.desk.steps import Preview, RecordT, Step
 from cluster_portal.mail.models import BadAddress
 from members.models import Member
 
 
-class RecordVotes(ApplicationStep):
-    """Record the votes from a meeting or a paper document, in one table with a row for each founder.
-
-    A vote or recusal that a founder submitted itself cannot be overwritten.
-    """
-
-    verb = voting.record_votes
-    title = _("Record votes cast at a meeting or on paper")
-    button = _("Record the votes")
-    done = _("The votes are recorded; the founders are being notified.")
-    template = "admin/applications/application/record_votes.html"
-    watches_votes = True
+class StepFromPaper(Step[RecordT]):
+    """A step that asks for the date, the reference and the scan of the document from which votes are recorded."""
 
     prompts = {
         "decided_on": _("Enter the date of the document or meeting."),
@@ -45,6 +35,28 @@ class RecordVotes(ApplicationStep):
         label=_("Document reference"), help_text=_("For example, “Minutes of the meeting no. 7”."), max_length=200
     )
     scan = CheckedFileField(label=_("Scanned document (optional)"), required=False)
+
+    @classmethod
+    def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:
+        """Check the uploaded scan of the voting document, and return the checked files for binding the form.
+
+        Checking is slow, so it happens before the ballot's subject is locked.
+        """
+        return validate_attachments(files)
+
+
+class RecordVotes(StepFromPaper[Application], ApplicationStep):
+    """Record the votes from a meeting or a paper document, in one table with a row for each founder.
+
+    A vote or recusal that a founder submitted itself cannot be overwritten.
+    """
+
+    verb = voting.record_votes
+    title = _("Record votes cast at a meeting or on paper")
+    button = _("Record the votes")
+    done = _("The votes are recorded; the founders are being notified.")
+    template = "admin/applications/application/record_votes.html"
+    watches_votes = True
 
     # A date before the ballot's opening that the user was asked to confirm. The page sends it back in a hidden input.
     early = ""
@@ -76,14 +88,6 @@ class RecordVotes(ApplicationStep):
                 required=False,
                 widget=forms.RadioSelect,
             )
-
-    @classmethod
-    def read(cls, files: MultiValueDict[str, UploadedFile]) -> Mapping[str, object]:
-        """Check the uploaded scan of the voting document, and return the checked files for binding the form.
-
-        Checking is slow, so it happens before the application is locked.
-        """
-        return validate_attachments(files)
 
     @property
     def lines(self) -> Iterator[tuple[FoundersVote, forms.BoundField | None, str]]:

@@ -17,6 +17,7 @@ class QuestionAdmin(AdminWithOverview[Question]):
 
     section = "applications"
     list_title = _("Written votes")
+    change_title = _("Written vote")
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Question]:
         """Return the questions with their ballots and rules."""

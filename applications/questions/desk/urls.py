@@ -7,7 +7,7 @@ from django.http import HttpResponseBase
 from django.urls import URLPattern, path
 
 from applications.models import Question
-from applications.questions.desk import listing, overview
+from applications.questions.desk import listing, opening, overview, paper_votes, steps
 from cluster_portal.desk.admin import desk_admin_for
 from cluster_portal.desk.site import CoordinatorSite
 
@@ -15,7 +15,16 @@ from cluster_portal.desk.site import CoordinatorSite
 PAGES: list[tuple[str, str, Callable[..., HttpResponseBase]]] = [
     ("", "questions", listing.list_questions),
     ("<int:pk>/", "question", overview.show_overview),
+    ("new/", "question-new", opening.write_and_open),
+    ("<int:pk>/ask-again/", "question-ask-again", opening.ask_question_again),
 ]
+# A step's URL name is "question-" and its key.
+STEPS: dict[str, type[steps.QuestionStep]] = {
+    "record": paper_votes.RecordPaperVote,
+    "remove-vote": paper_votes.RemovePaperVote,
+    "extend": steps.ExtendQuestion,
+    "cancel": steps.CancelQuestion,
+}
 
 
 def urls(site: CoordinatorSite) -> list[URLPattern]:
@@ -25,4 +34,7 @@ def urls(site: CoordinatorSite) -> list[URLPattern]:
     for route, name, view in PAGES:
         protected = site.admin_view(partial(view, question_admin), part_of=question_admin)
         patterns.append(path(f"questions/{route}", protected, name=name))
+    for name, step in STEPS.items():
+        step_view = site.admin_view(partial(question_admin.step_view, step=step))
+        patterns.append(path(f"questions/<int:pk>/{name}/", step_view, name=f"question-{name}"))
     return patterns

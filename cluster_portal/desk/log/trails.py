@@ -106,7 +106,9 @@ class Trail:
         if not hasattr(self.table, "pgh_obj"):
             return Value(None, BigIntegerField())
         earlier = self.table._base_manager.filter(pk__lt=OuterRef("pk"))
-        if not self.of_versions:
+        if self.of_versions:
+            earlier = earlier.filter(self.only)
+        else:
             earlier = earlier.filter(pgh_obj=OuterRef("pgh_obj"))
         return Subquery(earlier.order_by("-pk").values("pk")[:1])
 

@@ -1,0 +1,141 @@
+"""The form in which the coordinator writes a question."""
+
+from datetime import date, timedelta
+from hashlib import sha256
+from uuid import uuid4
+
+from django import forms
+from django.conf import settings
+from django.core.files.uploadedfile import UploadedFile
+from django.http import QueryDict
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.datastructures import MultiValueDict
+from django.utils.html import format_html
+from django.utils.text import capfirst
+from django.utils.translation import gettext, pgettext_lazy
+from django.utils.translation import gettext_lazy as _
+
+from applications.desk.steps.base import date_picker_field, textarea_field
+from applications.models import Question
+from applications.questions.rules import NamedRule
+from applications.questions.workflow import validate_last_day
+from cluster_portal.base.forms.editing import copy_data_with_value
+from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.text.cleaning import clean_line, clean_text
+from cluster_portal.base.uploads.attachments import CheckedFile, format_size_limit
+from cluster_portal.base.uploads.documents import DocumentsField
+
+CHOOSE_LAST_DAY = _("Choose the last day of voting.")
+RULE_HINTS = {
+    NamedRule.SIMPLE: _("Usual for a budget or a fee. Abstentions count for neither side."),
+    NamedRule.TWO_THIRDS: _("Usual for changing the statutes. Abstaining has the effect of voting against."),
+    NamedRule.MORE_THAN_HALF: _("Abstaining or not voting has the effect of voting against."),
+    NamedRule.UNANIMITY: _("Usual under a joint-activity agreement. One missing vote stops the decision."),
+}
+
+
+def suggest_last_day() -> date:
+    """Return the day two weeks from today."""
+    return timezone.localdate() + timedelta(weeks=2)
+
+
+def last_day_field() -> forms.DateField:
+    """Return the field for the last day of a vote that opens today."""
+    return date_picker_field(label=_("Last day"), initial=suggest_last_day, validators=[validate_last_day])
+
+
+def _list_rules_with_hints() -> list[tuple[str, str]]:
+    markup = '{} <span class="meta rule-hint">{}</span>'
+    return [(rule.value, format_html(markup, rule.label, RULE_HINTS[rule])) for rule in NamedRule]
+
+
+class QuestionForm(Prompts, forms.Form):
+    """A question that is not stored yet. The cleaned data are the keyword arguments of `open_question`."""
+
+    prompts = {
+        "title": _("Give the question a short title."),
+        "text": _("Write the proposed decision."),
+        "last_day": CHOOSE_LAST_DAY,
+    }
+
+    token = forms.UUIDField(widget=forms.HiddenInput, initial=uuid4)
+    title = forms.CharField(label=capfirst(pgettext_lazy("question", "title")), max_length=150)
+    text = textarea_field(
+        capfirst(_("proposed decision")),
+        _("Write it as it should stand in the minutes, for example, “To approve the attached budget.”"),
+    )
+    files = DocumentsField(label=_("Attach files"), required=False)  # type: ignore[assignment]
+    electorate = forms.ChoiceField(
+        label=capfirst(_("who votes")),
+        choices=[(one.value, capfirst(one.label)) for one in reversed(Question.Electorate)],
+        initial=Question.Electorate.MEMBERS,
+        widget=forms.RadioSelect,
+    )
+    last_day = last_day_field()
+    majority = forms.ChoiceField(
+        label=_("What it takes to pass"),
+        help_text=_("Under every rule, more than half must take part. Choose the one that your statutes ask for."),
+        choices=_list_rules_with_hints,
+        initial=NamedRule.SIMPLE,
+        widget=forms.RadioSelect,
+    )
+
+    def __init__(self, data: QueryDict | None, files: MultiValueDict[str, UploadedFile] | None) -> None:
+        """State the limits of the files."""
+        super().__init__(data, files)
+        self.fields["files"].help_text = gettext(
+            "PDF, documents, workbooks or slides: at most %(count)d, up to %(size)s each."
+        ) % {"count": settings.ATTACHMENTS_MAX, "size": format_size_limit()}
+        # `upload_size.js` reads these attributes to refuse an upload that is too large before it is sent.
+        too_large = gettext(
+            "At most %(max)d MB can be sent at a time. Choose fewer files, and add the rest after the preview."
+        )
+        self.fields["files"].widget.attrs |= {
+            "data-bytes-max": settings.PICTURE_MAX_BYTES,
+            "data-too-much": too_large % {"max": settings.PICTURE_MAX_BYTES // 1024**2},
+        }
+
+    def clean_title(self) -> str:
+        """Return the title as it will be stored, so that the preview is exact."""
+        return str(self.fields["title"].clean(clean_line(self.cleaned_data["title"])))
+
+    def clean_text(self) -> str:
+        """Return the text as it will be stored, so that the preview is exact."""
+        return str(self.fields["text"].clean(clean_text(self.cleaned_data["text"])))
+
+    def clean_files(self) -> list[CheckedFile]:
+        """Refuse too many files."""
+        files: list[CheckedFile] = self.cleaned_data["files"]
+        if len(files) > settings.ATTACHMENTS_MAX:
+            message = gettext("Too many files: the limit is %(count)d.")
+            raise forms.ValidationError(message % {"count": settings.ATTACHMENTS_MAX})
+        return files
+
+    def keep_files(self) -> list[dict[str, str]]:
+        """Store the accepted files for the next request, and return the name and the token of each."""
+        return list(self["files"].subwidgets[0].data["kept"])
+
+    def matches(self, question: Question) -> bool:
+        """Return whether this valid form asks for exactly the vote that the question has."""
+        stored = {
+            "token": question.token,
+            "title": question.title,
+            "text": question.text,
+            "files": [(file.name, file.sha256) for file in question.documents],
+            "electorate": question.electorate,
+            "last_day": question.ballot.last_day,
+            "majority": question.ballot.rule.threshold,
+        }
+        files = [(one.name, sha256(b"".join(one.content.chunks())).hexdigest()) for one in self.cleaned_data["files"]]
+        return stored == {**self.cleaned_data, "files": files}
+
+    def refuse_as_used(self, opened: Question) -> None:
+        """Say that this form has opened a vote already, and give it a new token, with which it can open another."""
+        message = gettext(
+            "This form has opened a vote already, and that vote was not changed. If you go on, you open a second one."
+            " See the first one:"
+        )
+        url = reverse("admin:question", args=[opened.pk])
+        self.add_error(None, format_html('{} <a href="{}">{}</a>', message, url, opened))
+        self.data = copy_data_with_value(self.data, "token", str(uuid4()))

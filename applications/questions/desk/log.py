@@ -1,0 +1,46 @@
+"""A question's history, for its overview and for the desk's log."""
+
+from django.db.models import Q
+from django.utils.translation import gettext as _
+
+from applications.desk.log import (
+    Description,
+    HistoryEntry,
+    adapt_for_audit_log,
+    describe_ballot_row,
+    describe_vote_row,
+    read_history_tables,
+)
+from applications.models import BallotHistory, Question, QuestionHistory, VoteHistory
+from applications.questions.wording import describe_outcome
+from cluster_portal.desk.log.trails import Trail
+
+
+def history_entries(question: Question, most_votes: int) -> list[HistoryEntry]:
+    """Return what has happened to the question, oldest first. Of the changes of votes, only the newest are read."""
+    newest = VoteHistory.objects.filter(ballot=question.ballot).order_by("-pgh_id")[:most_votes]
+    return read_history_tables(
+        [
+            (question.history.all(), _describe_question_row, "file-text"),
+            (question.ballot.history.all(), describe_ballot_row, "clock"),
+            (VoteHistory.objects.filter(pk__in=newest).select_related("founder"), describe_vote_row, "vote"),
+        ]
+    )
+
+
+def _describe_question_row(row: QuestionHistory) -> Description:
+    if row.status == Question.Status.VOTING:
+        return _("The written vote was opened"), ""
+    return describe_outcome(Question(status=row.status)), row.cancellation_reason
+
+
+TRAILS = [
+    Trail(QuestionHistory, {Question: "pgh_obj"}, adapt_for_audit_log(_describe_question_row)),
+    Trail(BallotHistory, {Question: "question"}, adapt_for_audit_log(describe_ballot_row), only=Q(application=None)),
+    Trail(
+        VoteHistory,
+        {Question: "ballot__question"},
+        adapt_for_audit_log(describe_vote_row),
+        only=Q(ballot__question__isnull=False),
+    ),
+]

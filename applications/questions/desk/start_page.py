@@ -1,0 +1,130 @@
+"""What written votes add to the desk's start page and search."""
+
+from datetime import timedelta
+
+from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery, Value
+from django.utils import timezone
+from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
+
+from applications.desk.start_page import describe_ballot
+from applications.models import Question, Vote
+from applications.questions.desk.listing import TURNOUT
+from applications.questions.wording import describe_outcome
+from cluster_portal.base.dates import day_in_words
+from cluster_portal.country.lt.search import normalised_text_expression
+from cluster_portal.desk.permissions import Account, DeskArea
+from cluster_portal.desk.rows import Row, Source, Urgency, join_with_dots
+from cluster_portal.desk.start_page import NewEntry
+
+PAGE = "admin:question"
+# The portal cannot know when minutes are signed or a question is given up, so such a to-do item ends by itself.
+TO_DO_FOR = timedelta(days=30)
+OBJECTIONS = Vote.objects.filter(ballot=OuterRef("ballot"), objected_at__isnull=False)
+
+
+def _open_questions() -> QuerySet[Question]:
+    return Question.objects.filter(status=Question.Status.VOTING)
+
+
+def _recently_closed() -> QuerySet[Question]:
+    return Question.objects.filter(ballot__closed_at__gt=timezone.now() - TO_DO_FOR)
+
+
+def _not_asked_again(person: Account) -> QuerySet[Question]:
+    repetitions = Question.objects.filter(repeats=OuterRef("pk")).exclude(status=Question.Status.CANCELLED)
+    return _recently_closed().filter(~Exists(repetitions), status=Question.Status.LAPSED)
+
+
+def _describe_result(row: Row) -> str:
+    return join_with_dots(describe_outcome(Question(status=row.details["status"])), row.age)
+
+
+def _search_questions(term: str) -> QuerySet[Question]:
+    questions = Question.objects.annotate(words=normalised_text_expression("title", "text"))
+    return questions.filter(Q(words__contains=normalised_text_expression(Value(term))))
+
+
+WAITING = [
+    Source(
+        name="questions-inquorate",
+        title=_("Decide whether to repeat the written votes"),
+        records=_not_asked_again,
+        only_if=_recently_closed,
+        page=PAGE,
+        area=DeskArea.APPLICATIONS,
+        label="title",
+        moment="ballot__closed_at",
+        row_title=_("Decide whether to ask again: %(name)s"),
+        hint=_("No quorum"),
+        icon="vote",
+        urgency=Urgency.DECISION,
+        button=pgettext_lazy("to do", "Decide"),
+    ),
+    Source(
+        name="questions-objected",
+        title=_("Check the disputed paper votes"),
+        records=lambda person: _open_questions().filter(Exists(OBJECTIONS)),
+        page=PAGE,
+        area=DeskArea.APPLICATIONS,
+        label="title",
+        moment=Subquery(OBJECTIONS.order_by("-objected_at").values("objected_at")[:1]),
+        row_title=_("Check a disputed paper vote: %(name)s"),
+        hint=_("The member objected, so the vote does not count"),
+        icon="vote",
+    ),
+    Source(
+        name="questions-decided",
+        title=_("Have the minutes of the written votes signed"),
+        records=lambda person: _recently_closed().exclude(status=Question.Status.LAPSED),
+        only_if=_recently_closed,
+        page=PAGE,
+        area=DeskArea.APPLICATIONS,
+        label="title",
+        moment="ballot__closed_at",
+        row_title=_("Have the minutes signed: %(name)s"),
+        describe=_describe_result,
+        details={"status": "status"},
+        icon="file-text",
+    ),
+]
+
+DATES = [
+    Source(
+        name="questions-votes",
+        title=_("Voting ends"),
+        records=lambda person: _open_questions(),
+        page=PAGE,
+        area=DeskArea.APPLICATIONS,
+        label="title",
+        moment="ballot__closes_at",
+        row_title=_("Voting ends"),
+        describe=describe_ballot,
+        details=TURNOUT,
+    )
+]
+
+NEW = [
+    NewEntry(
+        title=pgettext_lazy("something new", "Written vote"),
+        hint=_("A decision with minutes"),
+        icon="vote",
+        page="admin:question-new",
+        area=DeskArea.APPLICATIONS,
+    )
+]
+
+SEARCHED = [
+    Source(
+        name="questions",
+        title=_("Written votes"),
+        records=_search_questions,
+        page=PAGE,
+        area=DeskArea.APPLICATIONS,
+        label="title",
+        moment="ballot__opened_at",
+        describe=lambda row: join_with_dots(Question.Status(row.details["status"]).label, day_in_words(row.day)),
+        details={"status": "status"},
+        icon="vote",
+    )
+]

@@ -1,0 +1,112 @@
+"""The base of the steps on an open written vote, and those that extend or cancel it."""
+
+from datetime import date, timedelta
+from typing import ClassVar
+
+from django import forms
+from django.urls import reverse
+from django.utils.formats import date_format
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from applications.desk.steps.base import date_picker_field, textarea_field
+from applications.models import Question
+from applications.questions import workflow
+from applications.questions.desk.forms import CHOOSE_LAST_DAY
+from applications.workflow import balloting
+from applications.workflow.transitions import Verb
+from cluster_portal.base.dates import short_date
+from cluster_portal.desk.steps import Preview, Step
+from members.models import User
+
+WRITE_THE_REASON = _("Write the reason; those who vote will read it.")
+
+
+def _reason_field() -> forms.CharField:
+    return textarea_field(_("Reason"), _("Those who vote read exactly these words."), max_length=2000, rows=4)
+
+
+class QuestionStep(Step[Question]):
+    """A step that runs a verb on a question."""
+
+    verb: ClassVar[Verb]
+
+    @classmethod
+    def obstacle(cls, record: Question) -> str:
+        """Return why the verb would refuse, or an empty string."""
+        if refusal := cls.verb.refusal(record):
+            return refusal.message
+        return ""
+
+    def back_url(self) -> str:
+        """Lead to the question's overview."""
+        return reverse("admin:question", args=[self.record.pk])
+
+
+class ExtendQuestion(QuestionStep):
+    """Move the last day. The form asks for the day itself, so that sending it twice cannot add the time twice."""
+
+    verb = balloting.extend_voting
+    title = _("Extend the vote")
+    stale = _("The vote has been extended since you opened this page. Check whether it needs still more time.")
+    prompts = {"last_day": CHOOSE_LAST_DAY, "reason": WRITE_THE_REASON}
+
+    last_day = date_picker_field(label=_("New last day"))
+    reason = _reason_field()
+
+    def state(self) -> str:
+        """Return the present last day."""
+        return self.record.ballot.last_day.isoformat()
+
+    def clean_last_day(self) -> date:
+        """Accept only a later day that the workflow allows."""
+        day: date = self.cleaned_data["last_day"]
+        first = self.record.ballot.last_day + timedelta(days=1)
+        last = self.record.ballot.last_day + timedelta(days=workflow.MOST_VOTING_DAYS)
+        if not first <= day <= last:
+            message = gettext("Choose a day from %(first)s to %(last)s.")
+            raise forms.ValidationError(message % {"first": short_date(first), "last": short_date(last)})
+        return day
+
+    def preview(self) -> Preview:
+        """Name the present last day, and say who is told."""
+        day = date_format(self.record.ballot.last_day, "DATE_FORMAT")
+        return Preview(
+            [
+                gettext("The last day is now %(day)s.") % {"day": day},
+                gettext("Those who vote get an email with the new day and your reason."),
+                gettext("Votes already cast stay and may be changed."),
+            ]
+        )
+
+    def take(self, by: User) -> str:
+        """Extend the vote to the chosen day."""
+        added = self.cleaned_data["last_day"] - self.record.ballot.last_day
+        self.verb(self.record, by, added.days, self.cleaned_data["reason"])
+        return gettext("The vote was extended; those who vote are being notified.")
+
+
+class CancelQuestion(QuestionStep):
+    """End a vote without a decision."""
+
+    verb = workflow.cancel_question
+    title = _("Cancel the vote")
+    is_final = True
+    prompts = {"reason": WRITE_THE_REASON}
+
+    reason = _reason_field()
+
+    def preview(self) -> Preview:
+        """Say what is lost, and who is told."""
+        return Preview(
+            [
+                gettext("The vote ends without a decision or minutes. This cannot be undone."),
+                gettext("Votes that will not count: %(count)d.") % {"count": self.record.ballot.tally().voted},
+                gettext("Those who vote get an email with your reason."),
+            ]
+        )
+
+    def take(self, by: User) -> str:
+        """Cancel the vote."""
+        self.verb(self.record, by, self.cleaned_data["reason"])
+        return gettext("The vote was cancelled; those who vote are being notified.")
