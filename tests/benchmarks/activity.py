@@ -3,16 +3,20 @@
 from datetime import timedelta
 from decimal import Decimal
 
-from django.db import connection
+from django.db import connection, transaction
 from django.test import Client, override_settings
 from django.utils import timezone
 
+from applications.models import Question, Vote
+from applications.questions.roll import voting_roles
+from applications.workflow.transitions import allow_ballot_writes
 from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.models import Identity, SecondFactor
 from members.models import Fee, Member, Representative, User, YearlyFigures
 from members.people.voters import create_voter
 from news.models import CallAnswer, Registration
 from tests.support import factories
+from tests.support.applications import questions
 from tests.support.fees import factories as fees
 
 # There are this many coming events, and as many open partner searches.
@@ -30,6 +34,7 @@ def create_activity(ballots: int) -> User:
     owners = _create_people()
     for number in range(ballots):
         factories.voting(factories.person(f"applicant{number}@example.org"), coordinator)
+    cast_most_votes(questions.opened(coordinator, files=[questions.pdf()]), coordinator)
     create_fees()
     _pay_some_fees()
     _create_yearly_figures(owners)
@@ -53,6 +58,27 @@ def create_fees() -> None:
     fees.fee_settings()
     for number, member in enumerate(Member.objects.all()):
         fees.notice(fees.fee(member), due_in=-10 if number % 2 else 10)
+
+
+def create_missing_voters() -> None:
+    """Give a person who votes on questions to each member that has none."""
+    for member in Member.objects.public().exclude(pk__in=voting_roles().values("member")):
+        user = User.objects.create(email=f"voter{member.pk}@example.org")
+        member.representatives.create(user=user, role="voter" if member.is_founder else "owner")
+
+
+def cast_most_votes(question: Question, coordinator: User) -> None:
+    """Store the votes of nine members in ten. Those of members for which nobody votes come on paper."""
+    voters = dict(voting_roles().values_list("member", "user"))
+    on_paper = {"voter": coordinator, "manner": "recorded", "decided_on": timezone.localdate(), "reference": "Raštas"}
+    votes = []
+    for number, member in enumerate(question.ballot.entitled.all()):
+        if number % 10:
+            source = {"voter_id": voters[member.pk]} if member.pk in voters else on_paper
+            choice = "for" if number % 4 else "against"
+            votes.append(Vote(ballot=question.ballot, founder=member, choice=choice, cast_at=timezone.now(), **source))
+    with transaction.atomic(), allow_ballot_writes():
+        Vote.objects.bulk_create(votes)
 
 
 def _create_people() -> list[Representative]:

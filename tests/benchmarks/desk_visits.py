@@ -39,7 +39,7 @@ def main(sizes: list[str]) -> None:
 
 def pages(coordinator) -> list[tuple[str, str]]:
     """Return the name and URL of the start page, the search, every page in the navigation and each kind of overview."""
-    from applications.models import Application
+    from applications.models import Application, Question
     from members.models import Member
     from news.models import Post
     from tests.support.desk_pages import listed_pages
@@ -56,6 +56,7 @@ def pages(coordinator) -> list[tuple[str, str]]:
         *((path, path) for path in listed),
         ("a member", reverse("admin:members_member_overview", args=[member.pk])),
         ("an application", reverse("admin:applications_application_overview", args=[application.pk])),
+        ("a written vote", reverse("admin:question", args=[Question.objects.get().pk])),
     ]
     for name, slug in posts.items():
         found.append((name, reverse("admin:news_post_overview", args=[Post.objects.get(slug=slug).pk])))

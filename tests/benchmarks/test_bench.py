@@ -32,6 +32,7 @@ from tests.benchmarks import (
     mail_work,
     prepare,
     queries,
+    questions,
     soak,
     statement,
 )
@@ -73,7 +74,7 @@ def test_a_quick_run_writes_every_figure_and_leaves_nothing_behind(tmp_path, sho
 @pytest.fixture
 def portal(transactional_db, monkeypatch, settings):
     """Make the suites use the test database, with a few extra members, and send emails immediately."""
-    for module in (prepare, desk_visits, logged_in, queries, statement):
+    for module in (prepare, desk_visits, logged_in, queries, questions, statement):
         for name in ("copy", "use"):
             monkeypatch.setattr(module, name, lambda *databases: None, raising=False)
     monkeypatch.setattr(django, "setup", lambda: None)
@@ -94,6 +95,7 @@ def portal(transactional_db, monkeypatch, settings):
         (mail_work.main, ["deliver", 2]),
         (mail_work.main, ["reference", 2]),
         (desk_visits.main, [["10:1"]]),
+        (questions.main, [1, [10]]),
         (statement.main, [10, 1, [10]]),
         (backups.create_records, [6, 11, 1]),
         (queries.main, [[*dict(directory.PAGES).values(), *exports.FILES, *exports.PAGES], ["one"]]),
