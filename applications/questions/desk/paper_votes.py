@@ -30,7 +30,7 @@ def _label_stand(stand: FoundersVote) -> str:
     if stand.vote is None:
         return label
     if stand.vote.objected_at:
-        return f"{label} – {gettext('disputed')}"
+        return gettext("%(member)s – disputed") % {"member": label}
     return f"{label} – {stand.vote.get_choice_display()}"
 
 

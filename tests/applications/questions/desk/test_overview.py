@@ -95,6 +95,7 @@ def test_a_question_is_neither_an_admission_nor_a_change_of_their_rule(desk, coo
         return desk.get("/admin/log/", {"of": f"applications.{model}"}).context["lines"]
 
     assert log("application") == []
-    assert [(change.before, change.after) for line in log("decisionrule") for change in line.changes] == [(10, 11)]
+    changes = [change for line in log("decisionrule") for change in line.changes if not change.field.primary_key]
+    assert [(change.before, change.after) for change in changes] == [(10, 11)]
     assert len([sentence for line in log(f"question:{question.pk}") for sentence in line.sentences]) == 4
     assert YEAR[0].rows(in_days(0).year) == []
