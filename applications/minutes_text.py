@@ -115,12 +115,19 @@ def vote_or_recusal_label(founder: MinutesData) -> str:
     return capfirst(str(Vote.Choice(vote["choice"]).label))
 
 
-def describe_vote(vote: MinutesData, person: str, objection_label: str) -> list[str]:
-    """Return lines that say when and how `person` cast or recorded a vote. `objection_label` takes a `moment`."""
-    lines = [f"{format_iso_datetime(vote['cast_at'])} – {Vote.Manner(vote['manner']).label}"]
-    if vote["manner"] == Vote.Manner.RECORDED:
+def describe_vote(
+    vote: MinutesData, person: str, *, paper_label: str, source_line: str, objection_label: str
+) -> list[str]:
+    """Return lines that say when and how `person` cast or recorded a vote.
+
+    The other arguments word a recorded vote. `source_line` takes a day and a reference, and `objection_label` a moment.
+    """
+    is_recorded = vote["manner"] == Vote.Manner.RECORDED
+    manner = paper_label if is_recorded else Vote.Manner(vote["manner"]).label
+    lines = [f"{format_iso_datetime(vote['cast_at'])} – {manner}"]
+    if is_recorded:
         source = {"day": format_iso_date(vote["decided_on"]), "reference": vote["reference"]}
-        lines.append(_("Document or meeting of %(day)s: %(reference)s") % source)
+        lines.append(source_line % source)
         lines.append(prefix_with_label(_("Recorded by"), person))
     else:
         lines.append(prefix_with_label(_("Cast by"), person))

@@ -41,7 +41,7 @@ def word_content(minutes: Minutes) -> MinutesData:
             {"heading": capfirst(_("proposed decision")), "text": question.text},
             *_files_section(content["files"]),
             {"heading": _("How the vote was held"), "facts": _convening_rows(question, content)},
-            {"heading": _("Decision rule"), "sentences": describe_what_it_takes(rule, numbers["entitled"])},
+            {"heading": _("Quorum and majority"), "sentences": describe_what_it_takes(rule, numbers["entitled"])},
             # The totals come before the votes, which can fill many pages.
             totals_section(numbers, {}, _describe_turnout(rule, numbers)),
             timeline_section(content, _describe_event),
@@ -113,7 +113,7 @@ def _describe_event(event: MinutesData) -> str:
 
 
 def _name_person(name: str, account: int) -> str:
-    """Add the account's number to a name. It tells namesakes apart without showing members their addresses."""
+    """Add the account's number to a name. It tells namesakes apart."""
     return _("%(name)s (account no. %(number)d)") % {"name": name, "number": account}
 
 
@@ -122,7 +122,13 @@ def _vote_row(member: MinutesData) -> list[list[str] | str]:
     names = [member["name"], member["legal_name"], _("Member no. %(number)d") % member]
     lines = []
     if vote := member["vote"]:
-        lines = describe_vote(vote, _name_person(vote["by"], vote["account"]), _("The member objected on %(moment)s"))
+        lines = describe_vote(
+            vote,
+            _name_person(vote["by"], vote["account"]),
+            paper_label=pgettext("manner of voting", "on paper"),
+            source_line=_("Document of %(day)s: %(reference)s"),
+            objection_label=_("The member objected on %(moment)s"),
+        )
     if member["status"] != Member.Status.ACTIVE:
         lines.append(_("No longer an active member when voting closed; it stays in the count."))
     return [names, vote_or_recusal_label(member), lines]

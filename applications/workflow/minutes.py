@@ -133,7 +133,13 @@ def _describe_how_founder_voted(founder: MinutesData) -> list[str]:
         return lines
     if not vote:
         return []
-    return describe_vote(vote, vote["by"], _("The founder objected on %(moment)s"))
+    return describe_vote(
+        vote,
+        vote["by"],
+        paper_label=str(Vote.Manner.RECORDED.label),
+        source_line=_("Document or meeting of %(day)s: %(reference)s"),
+        objection_label=_("The founder objected on %(moment)s"),
+    )
 
 
 def _describe_quorum(numbers: dict[str, int]) -> str:

@@ -89,6 +89,7 @@
   ..numbers.map(number => text(size: 12pt, number)),
 )
 // A row stays on one page, unless it is so long that this would leave much of a page empty.
+#let is-long(text) = text.len() > 900 or text.matches("\n").len() > 15
 #let votes(columns, rows) = table(
   columns: (1fr, 33mm, 1.6fr),
   stroke: (_, y) => (bottom: hairline),
@@ -102,8 +103,8 @@
       }
     },
     text(weight: 600, vote),
-    block(breakable: details.map(str.len).sum(default: 0) > 900, details.map(lines).join(linebreak())),
-  )).flatten(),
+    details.map(lines).join(linebreak()),
+  ).map(table.cell.with(breakable: is-long(details.sum(default: ""))))).flatten(),
 )
 // A checksum fits on one line. Without the invisible breaks of a long word, it can be copied and compared.
 #let file(name: "", sha256: "") = block(breakable: false, below: 1em, {

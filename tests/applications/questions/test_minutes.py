@@ -42,9 +42,11 @@ def test_the_minutes_state_what_was_decided_by_whom_and_by_which_rule(coordinato
     first_page = PdfReader(io.BytesIO(question.minutes.get().pdf_en)).pages[0].extract_text()
     assert f"Biudžetas.pdf\nSHA-256: {hashlib.sha256(pdf().content.read()).hexdigest()}" in first_page
     assert dict(words["How the vote was held"]["facts"])["Entitled to vote"].startswith("All active members")
-    assert words["Decision rule"]["sentences"][0].startswith("At least 3 of 5 must take part")
+    assert words["Quorum and majority"]["sentences"][0].startswith("At least 3 of 5 must take part")
     assert words["Count"]["figures"] == ["5", "2", "1", "1", "1"]
     assert re.findall("founder|applica|recus", str(words).lower()) == []
+    lithuanian = str(build_minutes_text(question.minutes.get(), "lt")).lower()
+    assert re.findall("steigėj|prašym|nusišal|priėmim", lithuanian) == []
 
 
 def test_a_repeated_vote_cites_the_first_and_both_are_numbered_with_admissions(applicant, coordinator, founders):
