@@ -98,6 +98,8 @@ def example(argument: re.Match[str]) -> str:
     _empty, _admin, app, model, *_rest = argument.string.split("/")
     if app == "fees":
         app, model = "members", FEE_RECORDS.get(model, "fee")
+    if app == "questions":
+        app, model = "applications", "question"
     if app == "colleagues":
         app, model = "members", "user"
     if "/post/proposal/" in argument.string:

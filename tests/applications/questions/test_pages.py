@@ -76,6 +76,8 @@ def test_the_link_shows_the_whole_question_and_casts_changes_and_withdraws_a_vot
     for words in (question.title, "&lt;b&gt;viską", "Biudžetas.pdf", "2 iš 2", "nėra slaptas", "sprendžiamas raštu"):
         assert words in page
     assert 'id="recuse"' not in page
+    page = client.post(path, {"comment": "Pamiršau"}).text
+    assert page.index("error-summary") < page.index("Patvirtinti") < page.index("Pamiršau")
     for choice in ("for", "against"):
         path = client.post(path, {"choice": choice}).url
         assert votes() == {"Alfa": choice}
