@@ -51,7 +51,9 @@ def _minutes_naming_user_filter(user: User) -> Q:
     on_application = Q(application__ballot__in=votes.values("ballot")) | Q(
         application__ballot__in=recusals.values("ballot")
     )
-    return on_application | Q(question__ballot__in=votes.values("ballot"))
+    # The course of a ballot also names people who were appointed during it and never voted.
+    in_course = Q(content__course__contains=[{"account": user.pk}])
+    return on_application | Q(question__ballot__in=votes.values("ballot")) | in_course
 
 
 # Each of these takes a user and returns a filter for the rows whose contact email address is that user's.

@@ -7,7 +7,7 @@ from typing import ClassVar, Self
 from django.db import models
 
 from cluster_portal.base.history_types import HistoryRow
-from members.models import Member
+from members.models import Member, User
 
 class ApplicationHistory(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
@@ -25,6 +25,8 @@ class BallotHistory(HistoryRow):
 class VoteHistory(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
     founder: Member
+    founder_id: int
+    voter: User
     comment: str
     manner: str
     decided_on: date | None

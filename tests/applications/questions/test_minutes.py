@@ -12,6 +12,7 @@ from pypdf import PdfReader
 
 from applications.minutes import _build_minutes_content
 from applications.minutes_text import build_minutes_text
+from applications.privacy import _minutes_naming_user_filter
 from applications.questions.workflow import ask_again, remove_paper_vote
 from applications.workflow import balloting, voting
 from members.models import Member, User
@@ -102,6 +103,7 @@ def test_the_course_has_everything_by_which_the_desk_could_sway_the_vote(coordin
     ]
     for part, text in zip(expected, course, strict=True):
         assert part in text
+    assert question.minutes.filter(_minutes_naming_user_filter(role.user)).exists()
     ((vote, lines),) = [row[1:] for row in words["Votes"]["votes"] if row[0][0] == "Gama"]
     assert vote == "Not counted"
     assert re.fullmatch(r"The member objected on .+: Ne mūsų raštas\.", lines[-1])
