@@ -27,9 +27,11 @@ class TablePage(Generic[RowT]):
     numbers: Sequence[str] = ()
 
 
-def page_of_rows(request: HttpRequest, rows: Sequence[RowT], key: Callable[[RowT], int]) -> TablePage[RowT]:
+def page_of_rows(
+    request: HttpRequest, rows: Sequence[RowT], key: Callable[[RowT], int], size: int | None = None
+) -> TablePage[RowT]:
     """Return the page that the query parameter `p` names, or else the one with the row whose `key` is in `row`."""
-    paginator = Paginator(rows, ROWS_ON_PAGE, orphans=ORPHANS)
+    paginator = Paginator(rows, size or ROWS_ON_PAGE, orphans=ORPHANS)
     if paginator.num_pages == 1:
         return TablePage(rows)
     if request.GET.get("p") == ALL:
@@ -37,6 +39,6 @@ def page_of_rows(request: HttpRequest, rows: Sequence[RowT], key: Callable[[RowT
     keys = [str(key(row)) for row in rows]
     number_of_row = 1
     if request.GET.get("row") in keys:
-        number_of_row = keys.index(request.GET["row"]) // ROWS_ON_PAGE + 1
+        number_of_row = keys.index(request.GET["row"]) // paginator.per_page + 1
     page = paginator.get_page(request.GET.get("p", number_of_row))
     return TablePage(list(page), str(page.number), [str(number) for number in paginator.page_range])

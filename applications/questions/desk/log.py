@@ -16,14 +16,17 @@ from applications.questions.wording import describe_outcome
 from cluster_portal.desk.log.trails import Trail
 
 
-def history_entries(question: Question, most_votes: int) -> list[HistoryEntry]:
-    """Return what has happened to the question, oldest first. Of the changes of votes, only the newest are read."""
-    newest = VoteHistory.objects.filter(ballot=question.ballot).order_by("-pgh_id")[:most_votes]
+def history_entries(question: Question) -> list[HistoryEntry]:
+    """Return what has happened to the question, oldest first.
+
+    Only removed and disputed votes are included, because the others would bury the rest. The log has them all.
+    """
+    votes = VoteHistory.objects.filter(Q(pgh_label="set_aside") | Q(objected_at__isnull=False), ballot=question.ballot)
     return read_history_tables(
         [
             (question.history.all(), _describe_question_row, "file-text"),
             (question.ballot.history.all(), describe_ballot_row, "clock"),
-            (VoteHistory.objects.filter(pk__in=newest).select_related("founder"), describe_vote_row, "vote"),
+            (votes.prefetch_related("founder"), describe_vote_row, "vote"),
         ]
     )
 

@@ -1,10 +1,7 @@
 """A written vote's overview at the desk."""
 
-from collections import Counter
 from dataclasses import replace
-from operator import attrgetter
 
-from django.db.models import prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 from django.utils.translation import get_language
 from django.utils.translation import gettext as _
@@ -12,30 +9,24 @@ from django.utils.translation import gettext as _
 from applications.counting import Result, Tally
 from applications.desk.overview import emails_card_context, tally_figures, timeline_entries
 from applications.models import Minutes, Question
-from applications.models.ballot import FoundersVote
 from applications.questions.desk.log import history_entries
 from applications.questions.desk.reach import present_reach_context
+from applications.questions.desk.votes_card import load_member_rows, tally_rows, votes_card_context
 from applications.questions.wording import describe_outcome, describe_what_it_takes
 from applications.questions.workflow import why_cannot_ask_again
 from cluster_portal.desk.admin import DeskAdmin
-from cluster_portal.desk.paging import page_of_rows
-from cluster_portal.desk.timeline import FilterLink, Timeline, requested_entry_count
-
-# The number of entries comes from the URL, and the database refuses a huge limit.
-TIMELINE_VOTES_MAX = 10_000
+from cluster_portal.desk.timeline import Timeline
 
 
 def show_overview(desk: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
     """Show the question, its state and its votes. Whom email reaches is costly, and is worked out only if asked."""
     question: Question = desk.get_editable_or_404(request, pk)
     ballot = question.ballot
-    prefetch_related_objects([ballot], "votes", "recusals")
-    tally = ballot.tally(settled=True)
+    rows = load_member_rows(ballot)
+    tally = tally_rows(ballot, rows)
     figures = tally_figures(tally)
     if not ballot.rule.quorum:
         figures[0] = replace(figures[0], line="")
-    # One entry more than is shown tells the timeline that there are earlier ones.
-    history = history_entries(question, min(requested_entry_count(request) + 1, TIMELINE_VOTES_MAX))
     context = {
         "question": question,
         "ballot": ballot,
@@ -43,8 +34,8 @@ def show_overview(desk: DeskAdmin, request: HttpRequest, pk: int) -> HttpRespons
         "forecast": _describe_forecast(tally),
         "figures": figures,
         "what_it_takes": describe_what_it_takes(ballot.rule, tally.entitled),
-        "timeline": Timeline(request, question, timeline_entries(history)),
-        **_votes_context(request, ballot.stands()),
+        "timeline": Timeline(request, question, timeline_entries(history_entries(question))),
+        **votes_card_context(request, ballot, rows),
         **emails_card_context(question.topic),
     }
     if ballot.closed_at:
@@ -71,32 +62,4 @@ def _result_context(question: Question) -> dict[str, object]:
         "minutes_url": urls.get(get_language()),
         "repetitions": question.repetitions.all(),
         "can_ask_again": not why_cannot_ask_again(question),
-    }
-
-
-def _votes_context(request: HttpRequest, stands: list[FoundersVote]) -> dict[str, object]:
-    """Return one page of the group of members that the query parameter `votes` names, and links to the other groups."""
-    disputed = [stand for stand in stands if stand.state == "objected"]
-    groups = {
-        "": (_("All"), stands),
-        "missing": (_("Have not voted"), [stand for stand in stands if not stand.is_counted]),
-        "comments": (_("With comments"), [stand for stand in stands if stand.vote and stand.vote.comment]),
-        "disputed": (_("Disputed"), disputed),
-    }
-    chosen = request.GET.get("votes", "")
-    if chosen not in groups:
-        chosen = ""
-    page = page_of_rows(request, groups[chosen][1], attrgetter("founder.pk"))
-    prefetch_related_objects([stand.vote for stand in page.rows if stand.vote], "voter")
-    name_counts = Counter(stand.founder.name for stand in stands)
-    return {
-        "page": page,
-        "vote_filters": [
-            FilterLink(f"{title} ({len(group)})", f"?votes={name}#tally", name == chosen)
-            for name, (title, group) in groups.items()
-            if group or name == chosen
-        ],
-        "shared_names": {name for name, count in name_counts.items() if count > 1},
-        "disputed_count": len(disputed),
-        "has_paper_votes": any(stand.is_recorded for stand in stands),
     }

@@ -7,6 +7,7 @@ from django.urls import reverse
 from applications.desk.reports import YEAR
 from applications.models import DecisionRule
 from applications.questions.desk.urls import STEPS
+from applications.questions.desk.votes_card import load_member_rows, tally_rows
 from applications.workflow.balloting import extend_voting
 from applications.workflow.voting import cast_vote, object_to_vote, record_votes
 from cluster_portal.desk.permissions import DeskArea
@@ -27,8 +28,9 @@ def test_comments_objections_and_missing_votes_can_be_listed(desk, coordinator, 
     object_to_vote(question, beta.owner, "Nesiuntėme")
 
     for name, expected in {"comments": [alfa], "disputed": [beta], "missing": [beta, gama], "?": members}.items():
-        page = overview(desk, question, votes=name, entries=10**30)
-        assert [stand.founder for stand in page.context["page"].rows] == expected
+        page = overview(desk, question, votes=name)
+        assert [row.pk for row in page.context["page"].rows] == [member.pk for member in expected]
+    assert tally_rows(question.ballot, load_member_rows(question.ballot)) == question.ballot.tally(settled=True)
     assert "&lt;i&gt;Pritariame" in page.text
     assert waits(desk)["questions-objected"] == [question.title]
     assert [line for _title, line in shown(desk.get("/admin/").context["dates"])] == [f"{question} · balsavo 1 iš 3"]
@@ -89,7 +91,6 @@ def test_a_question_is_neither_an_admission_nor_a_change_of_their_rule(desk, coo
     DecisionRule.objects.create(voting_days=11)
     cast_vote(question, members[0].owner, "for")
     extend_voting(question, coordinator, 1, "Šventės")
-    question = closed(question)
 
     def log(model):
         return desk.get("/admin/log/", {"of": f"applications.{model}"}).context["lines"]
@@ -97,5 +98,6 @@ def test_a_question_is_neither_an_admission_nor_a_change_of_their_rule(desk, coo
     assert log("application") == []
     changes = [change for line in log("decisionrule") for change in line.changes if not change.field.primary_key]
     assert [(change.before, change.after) for change in changes] == [(10, 11)]
-    assert len([sentence for line in log(f"question:{question.pk}") for sentence in line.sentences]) == 4
+    assert len([sentence for line in log(f"question:{question.pk}") for sentence in line.sentences]) == 3
+    closed(question)
     assert YEAR[0].rows(in_days(0).year) == []

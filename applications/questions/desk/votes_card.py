@@ -1,0 +1,92 @@
+"""The card of the members' votes on a question's overview.
+
+`Ballot.stands` loads every member and vote, which is too slow here for a large cluster. The card therefore counts from
+a few columns, and loads whole votes only for the page that it shows.
+"""
+
+from collections import Counter
+from operator import attrgetter
+from typing import NamedTuple
+
+from django.db.models import FilteredRelation, Q
+from django.http import HttpRequest
+from django.utils.translation import gettext as _
+
+from applications.counting import Tally, tally_votes
+from applications.models import Ballot, Vote
+from cluster_portal.desk.paging import page_of_rows
+from cluster_portal.desk.timeline import FilterLink
+from members.models import Member
+
+MEMBERS_ON_PAGE = 20
+
+
+class MemberRow(NamedTuple):
+    """An entitled member, and the outline of its vote if it has one."""
+
+    pk: int
+    name: str
+    number: int
+    status: str
+    choice: str | None
+    manner: str | None
+    comment: str | None
+    is_disputed: bool
+
+    @property
+    def counted_choice(self) -> str | None:
+        """The choice, unless the member has objected to it."""
+        if self.is_disputed:
+            return None
+        return self.choice
+
+
+def load_member_rows(ballot: Ballot) -> list[MemberRow]:
+    """Return a row for each entitled member, in directory order."""
+    members = Member.with_mistakes.filter(ballots=ballot).annotate(
+        vote=FilteredRelation("votes", condition=Q(votes__ballot=ballot)),
+        is_disputed=Q(vote__objected_at__isnull=False),
+    )
+    columns = ("pk", "name", "number", "status", "vote__choice", "vote__manner", "vote__comment", "is_disputed")
+    return [MemberRow(*values) for values in members.values_list(*columns)]
+
+
+def tally_rows(ballot: Ballot, rows: list[MemberRow]) -> Tally:
+    """Count the votes as closing the ballot would."""
+    return tally_votes(
+        founders=len(rows),
+        choices=[row.counted_choice for row in rows if row.counted_choice],
+        quorum=ballot.rule.quorum,
+        threshold=ballot.rule.threshold,
+        quorum_is_exclusive=ballot.rule.quorum_is_exclusive,
+    )
+
+
+def votes_card_context(request: HttpRequest, ballot: Ballot, rows: list[MemberRow]) -> dict[str, object]:
+    """Return one page of the group of members that the query parameter `votes` names, and links to the other groups."""
+    disputed = [row for row in rows if row.is_disputed]
+    groups = {
+        "": (_("All"), rows),
+        "missing": (_("Have not voted"), [row for row in rows if not row.counted_choice]),
+        "comments": (_("With comments"), [row for row in rows if row.comment]),
+        "disputed": (_("Disputed"), disputed),
+    }
+    chosen = request.GET.get("votes", "")
+    if chosen not in groups:
+        chosen = ""
+    page = page_of_rows(request, groups[chosen][1], attrgetter("pk"), MEMBERS_ON_PAGE)
+    votes = ballot.votes.filter(founder__in=[row.pk for row in page.rows]).select_related("voter")
+    votes_by_member = {vote.founder_id: vote for vote in votes}
+    name_counts = Counter(row.name for row in rows)
+    return {
+        "page": page,
+        "members_with_votes": [(row, votes_by_member.get(row.pk)) for row in page.rows],
+        "vote_filters": [
+            FilterLink(f"{title} ({len(group)})", f"?votes={name}#tally", name == chosen)
+            for name, (title, group) in groups.items()
+            if group or name == chosen
+        ],
+        "shared_names": {name for name, count in name_counts.items() if count > 1},
+        "disputed_count": len(disputed),
+        "has_paper_votes": any(row.counted_choice and row.manner == Vote.Manner.RECORDED for row in rows),
+    }
