@@ -23,8 +23,8 @@ def create_example_questions(coordinator: User, still_to_vote: Collection[User])
     """Create the two questions. The people in `still_to_vote` find the open one waiting for them."""
     decided = _open_example(
         coordinator,
-        "Bendras stendas parodoje (pavyzdys)",
-        "Pritarti, kad klasteris dalyvautų pramonės parodoje su bendru stendu, ir skirti tam iki 3 000 €.",
+        "Metų veiklos planas (pavyzdys)",
+        "Patvirtinti metų veiklos planą: keturi narių susitikimai, dveji mokymai ir viena užsienio paroda.",
     )
     for right, choice in zip(voting_rights(decided, decided.ballot.entitled.all()), cycle(CHOICES)):
         voting.cast_vote(decided, right.role.user, choice, member=right.role.member)
