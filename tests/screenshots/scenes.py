@@ -50,6 +50,9 @@ def scenes(page: Page, language: str) -> Iterator[tuple[str, int]]:
     coordinator.follow("Applications", "Žaliosios dangos (pavyzdys)", "Admit to the cluster")
     yield "admission", 768
 
+    coordinator.follow("Applications", "Written votes", "Kitų metų biudžetas (pavyzdys)")
+    yield "question", 860
+
     coordinator.follow("Members", "Pavyzdinė gamykla (pavyzdys)")
     yield "member", 895
 

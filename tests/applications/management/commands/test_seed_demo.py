@@ -12,7 +12,7 @@ from django.urls import reverse
 from lxml import html
 
 from applications.management.commands import seed_demo
-from applications.models import Application, Status
+from applications.models import Application, Question, Status
 from cluster_portal.base.uploads.photos import SMALL_BYTES, dimensions_from_name, small_copy_name
 from cluster_portal.identity.models import Identity
 from cluster_portal.local_services.folder import log_ins_file
@@ -39,6 +39,17 @@ def demo(module_rows):
 @pytest.fixture(autouse=True)
 def of_a_demo(settings):
     settings.DEMO = True
+
+
+def test_the_demo_has_an_open_and_a_decided_question():
+    under_way, decided = Question.objects.all()
+    assert under_way.is_open
+    assert not under_way.ballot.votes.filter(voter__email="member@example.org").exists()
+    assert decided.status == Question.Status.APPROVED
+    assert decided.minutes.get().content["is_example"]
+    for question in (under_way, decided):
+        assert question.is_example
+        assert question.title.endswith("(pavyzdys)")
 
 
 def test_the_demo_has_an_example_at_each_stage():
