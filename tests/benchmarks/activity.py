@@ -61,11 +61,11 @@ def create_fees() -> None:
 
 
 def create_missing_voters() -> None:
-    """Give a person who votes on questions to each member that has none, and end all waiting periods."""
+    """Give a person who votes on questions to each member that has none."""
     for member in Member.objects.public().exclude(pk__in=voting_roles().values("member")):
         user = User.objects.create(email=f"voter{member.pk}@example.org")
-        member.representatives.create(user=user, role="voter" if member.is_founder else "owner")
-    Representative.objects.exclude(votes_from=None).update(votes_from=timezone.now() - timedelta(days=1))
+        role = "voter" if member.is_founder else "owner"
+        member.representatives.create(user=user, role=role, votes_from=timezone.now())
 
 
 def cast_most_votes(question: Question, coordinator: User) -> None:

@@ -31,7 +31,7 @@ RULE_HINTS = {
     NamedRule.SIMPLE: _("Usual for a budget or a fee. Abstentions count for neither side."),
     NamedRule.TWO_THIRDS: _("Usual for changing the statutes. Abstaining has the effect of voting against."),
     NamedRule.MORE_THAN_HALF: _("Abstaining or not voting has the effect of voting against."),
-    NamedRule.UNANIMITY: _("Usual under a joint-activity agreement. One missing vote stops the decision."),
+    NamedRule.UNANIMITY: _("Usual under a joint-activity agreement. It fails if anybody does not vote."),
 }
 
 
@@ -63,7 +63,7 @@ class QuestionForm(Prompts, forms.Form):
     title = forms.CharField(label=capfirst(pgettext_lazy("question", "title")), max_length=150)
     text = textarea_field(
         capfirst(_("proposed decision")),
-        _("Write it as it should stand in the minutes, for example, “To approve the attached budget.”"),
+        _("Write it as the minutes should record it, for example, “To approve the attached budget.”"),
     )
     files = DocumentsField(label=_("Attach files"), required=False)  # type: ignore[assignment]
     electorate = forms.ChoiceField(

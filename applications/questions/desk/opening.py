@@ -151,7 +151,7 @@ class AskAgain(OpeningStep):
         """Describe the new ballot, and what it keeps of the first."""
         return Preview(
             [
-                gettext("A new vote opens with the same text, files and majority. Everybody votes anew."),
+                gettext("A new vote opens with the same text, files and majority. Everybody votes again."),
                 gettext("Its minutes say that it was repeated without a quorum. Check that your statutes allow this."),
                 *self.describe_ballot(self.record.ballot.rule.threshold, has_quorum=False),
             ]
