@@ -62,7 +62,7 @@ def describe_repeated_press(request: HttpRequest, paper: BallotPaper) -> str:
         if vote.objected_at and not choice and vote.objection.split() == words:
             return _("The coordinator is being notified. The recorded vote no longer counts.")
     elif vote.cast_at > since and (vote.voter, vote.choice, vote.comment.split()) == (paper.person, choice, words):
-        return _("Your vote is recorded. Thank you.")
+        return _("You have voted. Thank you.")
     return ""
 
 

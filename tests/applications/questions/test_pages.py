@@ -93,7 +93,7 @@ def test_a_used_link_confirms_a_second_press_and_nothing_else(client, question, 
     path = open_link(client, question, alfa)
     client.post(path, VOTE)
     again = client.post(path, VOTE)
-    assert (again.status_code, again.context["why"]) == (200, "Jūsų balsas įrašytas. Ačiū.")
+    assert (again.status_code, again.context["why"]) == (200, "Jūs balsavote. Ačiū.")
     assert NOT_RECORDED not in again.text
     assert CHOICES not in again.text
     assert NOT_RECORDED in client.post(path, {"choice": "against"}).text
@@ -111,7 +111,7 @@ def test_a_second_press_that_waited_for_the_first_is_confirmed(question, alfa):
         lambda: Client().post(link.path, {"choice": "for"}),
         lambda: None,
     )
-    assert "Jūsų balsas įrašytas" in again.text
+    assert "Jūs balsavote" in again.text
 
 
 def test_an_objection_to_a_paper_vote_may_be_sent_twice(client, question, alfa, coordinator):
