@@ -24,6 +24,7 @@ class BallotHistory(HistoryRow):
 
 class VoteHistory(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
+    cast_at: datetime
     founder: Member
     founder_id: int
     voter: User
