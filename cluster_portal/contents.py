@@ -67,6 +67,7 @@ import members.desk.people
 import members.desk.renaming
 import members.desk.reports
 import members.desk.start_page
+import members.desk.steps.founders
 import members.desk.tags
 import members.directory.member_page
 import members.fees.access
@@ -367,6 +368,7 @@ def register_member_hooks() -> None:
     members.desk.mistakes.OBSTACLES += [applications.questions.member_hooks.why_cannot_mark_as_mistake]
     members.desk.mistakes.EFFECTS += [news.desk.mistakes.describe_detaching_member]
     members.desk.mistakes.DETACHERS += [news.desk.mistakes.detach_mistaken_member]
+    members.desk.steps.founders.OBSTACLES += [applications.questions.member_hooks.why_cannot_change_founder_status]
     members.organisation.views.AFTER_STAYING += [members.fees.access.update_notices_for_departure]
 
 

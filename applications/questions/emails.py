@@ -20,15 +20,16 @@ from cluster_portal.mail.kinds import GAVE_ADDRESS
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import Recipient, queue_notification
 from members.emails import invitation_outbox_key
-from members.models import Member, MemberInvitation, User
-from members.people.contact_persons import classify_contacts
+from members.models import Member, MemberInvitation, Representative, User
+from members.models.member import MemberQuerySet
+from members.people.contact_persons import Contact, classify_contacts
 from members.people.invitations import make_invitation_token
 from members.people.represented import listed_access_address, listed_access_addresses, was_removed
 
 TEMPLATE_PREFIX = "applications/emails/question_"
 # These emails have the whole question. An invited contact person gets the invitation in their place.
 CALLS = ("please_vote", "ballot_reminder", "voting_extended")
-# These report what the desk did in a member's name. They also go to its contact person.
+# These report what the desk did in a member's name. They also go to its witnesses (`_witnesses_besides`).
 ABOUT_PAPER_VOTE = ("vote_recorded", "paper_vote_removed")
 # These are out of date once the vote has ended.
 ABOUT_OPEN_VOTE = (*CALLS, *ABOUT_PAPER_VOTE, "vote_receipt", "vote_withdrawn")
@@ -64,12 +65,12 @@ def email_vote_links(
     email_rights(question, mail, [right for right in rights if right.role.user != without], after=after, about=about)
     if mail in CALLS:
         question.roll.filter(pk__in=[right.entry.pk for right in rights if right.entry.pk]).update(is_called=True)
-        _email_invited_contacts(question, mail, members)
+        _renew_invitations(question, members)
+        _email_invitations(question, mail, _invited_contacts(members))
     if mail in ABOUT_PAPER_VOTE:
-        contacts = _contacts_besides(rights, members)
+        witnesses = _witnesses_besides(rights, members)
         for member in members:
-            if member.pk in contacts:
-                _queue_for_member(question, mail, member, [contacts[member.pk]], about or {})
+            _queue_for_member(question, mail, member, witnesses[member.pk], about or {})
 
 
 def email_rights(
@@ -93,17 +94,12 @@ def email_members(question: Question, mail: str, stands: list[FoundersVote], **a
     """Tell the active members how the vote has ended, each with its own stand, through its people and its contact."""
     members = [stand.founder for stand in stands]
     rights = voting_rights(question, members)
-    recipients: dict[int, list[Recipient]] = {}
+    recipients = _witnesses_besides(rights, members)
     for right in rights:
-        recipients.setdefault(right.role.member_id, []).append(recipient_for_user(right.role.user))
-    for member_pk, contact in _contacts_besides(rights, members).items():
-        recipients.setdefault(member_pk, []).append(contact)
+        recipients[right.role.member_id].append(recipient_for_user(right.role.user))
     with caching_identity():
         for stand in stands:
-            if stand.founder.pk in recipients:
-                _queue_for_member(
-                    question, mail, stand.founder, recipients[stand.founder.pk], {**about, "stand": stand}
-                )
+            _queue_for_member(question, mail, stand.founder, recipients[stand.founder.pk], {**about, "stand": stand})
 
 
 def email_new_representative(question: Question, right: VotingRight) -> None:
@@ -119,46 +115,75 @@ def email_new_representative(question: Question, right: VotingRight) -> None:
     _queue_for_member(question, "new_representative", member, list(recipients.values()), {"right": right})
 
 
-def _email_invited_contacts(question: Question, mail: str, members: list[Member]) -> None:
-    """Send the question with their invitation to the contact persons who must accept it before they can vote."""
-    concerned = Member.objects.filter(pk__in=[member.pk for member in members], is_founder=False)
-    # A vote can last longer than an invitation, so each call renews those that were sent for it.
+def call_new_contacts(question: Question) -> bool:
+    """Send the question to the invited contact persons who lack it, and return whether there were any."""
+    calls = OutgoingMail.objects.filter(topic=question.topic, kind__in=CALLS, recalled=False)
+    called_series = set(calls.values_list("series", flat=True))
+    uncalled = {
+        invitation: contact
+        for invitation, contact in _invited_contacts(question.ballot.missing).items()
+        if invitation_outbox_key(invitation) not in called_series
+    }
+    _email_invitations(question, "please_vote", uncalled)
+    return bool(uncalled)
+
+
+def _without_founders(members: list[Member]) -> MemberQuerySet:
+    return Member.objects.public().filter(pk__in=[member.pk for member in members], is_founder=False)
+
+
+def _renew_invitations(question: Question, members: list[Member]) -> None:
+    """Renew the invitations that were sent for this vote, because it can last longer than they do."""
     MemberInvitation.objects.filter(
-        organisation__in=concerned.public().lacking("owner"),
+        organisation__in=_without_founders(members).lacking("owner"),
         email__iexact=F("organisation__contact_email"),
         is_to_contact=True,
         invited_at__gte=question.ballot.opened_at,
         accepted_at=None,
         revoked_at=None,
     ).update(invited_at=timezone.now())
+
+
+def _invited_contacts(members: list[Member]) -> dict[MemberInvitation, Contact]:
+    """Return the contact persons who must accept an invitation before they can vote, by that invitation."""
+    contacts = classify_contacts(_without_founders(members)).invitable
+    return {contact.earlier: contact for contact in contacts if contact.earlier and contact.has_valid_invitation}
+
+
+def _email_invitations(question: Question, mail: str, contacts: dict[MemberInvitation, Contact]) -> None:
+    """Send the question to each contact person, with their invitation in place of a link to vote."""
+    at_opening = set(question.roll.filter(user=None).values_list("member", "address"))
     with caching_identity():
-        for contact in classify_contacts(concerned).invitable:
-            invitation = contact.earlier
-            if invitation is None or not contact.has_valid_invitation:
-                continue
+        for invitation, contact in contacts.items():
             about = {
                 "founder": contact.member,
                 "invitation": invitation,
                 "token": make_invitation_token(invitation),
                 "occasion": mail,
+                "must_wait": (contact.member.pk, invitation.email.lower()) not in at_opening,
             }
             # Revoking an invitation recalls the emails of its series.
             series = invitation_outbox_key(invitation)
             _queue(question, mail, [contact.recipient], about, series=series, text="invitation", confidential=True)
 
 
-def _contacts_besides(rights: list[VotingRight], members: list[Member]) -> dict[int, Recipient]:
-    """Return the contact person of each active member, by its primary key, unless they have one of these rights.
+def _witnesses_besides(rights: list[VotingRight], members: list[Member]) -> dict[int, list[Recipient]]:
+    """Return who would notice a false vote in each member's name, by its primary key, except holders of these rights.
 
-    The contact person is the one who notices if a stranger votes in the member's name. A founder's voters were
-    announced when they were appointed, so a founder that has one needs no such witness.
+    That is the contact person and, if nobody may vote for the member, its representatives. A founder's voters were
+    announced when they were appointed, so a founder that has one needs no witness.
     """
-    with_voter = [right.role.member_id for right in rights if right.role.member.is_founder and right.may_vote]
-    concerned = Member.objects.public().filter(pk__in=[member.pk for member in members]).exclude(pk__in=with_voter)
-    addresses = listed_access_addresses(concerned)
-    recipients = _contact_recipients(addresses.values())
-    told = {(right.role.member_id, right.role.user.email) for right in rights}
-    return {pk: recipients[address.lower()] for pk, address in addresses.items() if (pk, address.lower()) not in told}
+    active = Member.objects.public().filter(pk__in=[member.pk for member in members])
+    can_vote = {right.role.member_id for right in rights if right.may_vote}
+    contacts = listed_access_addresses(active.exclude(pk__in=can_vote, is_founder=True))
+    roles = Representative.objects.filter(member__in=active.exclude(pk__in=can_vote), user__is_staff=False)
+    found = {(pk, address.lower()) for pk, address in [*contacts.items(), *roles.values_list("member", "user__email")]}
+    found -= {(right.role.member_id, right.role.user.email) for right in rights}
+    recipients = _contact_recipients(address for _pk, address in found)
+    witnesses: dict[int, list[Recipient]] = {member.pk: [] for member in members}
+    for pk, address in sorted(found):
+        witnesses[pk].append(recipients[address])
+    return witnesses
 
 
 def _contact_recipients(addresses: Iterable[str]) -> dict[str, Recipient]:

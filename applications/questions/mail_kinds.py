@@ -48,6 +48,15 @@ def _describe_occasion(context: Context) -> str:
     return ""
 
 
+def _describe_wait(context: Context) -> str:
+    if not context["must_wait"]:
+        return ""
+    return gettext(
+        "Your address was entered after the vote opened, so you can vote only 24 hours after you accept. If that is too"
+        " late, vote on paper."
+    )
+
+
 def _describe_own_vote(context: Context) -> str:
     stand = context["stand"]
     if not stand.is_counted:
@@ -128,6 +137,7 @@ KINDS = [
         _("Written vote: an invitation to a contact person"),
         *QUESTION,
         Placeholder("occasion", _("why the email is sent again; may be empty"), "", _describe_occasion),
+        Placeholder("wait", _("a sentence if the person must wait to vote; may be empty"), "", _describe_wait),
         date_placeholder("until", _("when the invitation expires"), "invitation.expires_at"),
         link_placeholder("link", _("link: the invitation"), view_path_getter("invitation", "token"), required=True),
         reason=GAVE_ADDRESS,

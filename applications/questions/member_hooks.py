@@ -1,4 +1,4 @@
-"""What written votes mean for merging a member, and for removing one as a mistake."""
+"""What written votes mean for merging a member, removing it as a mistake, and changing its founder status."""
 
 from django.utils.translation import gettext as _
 
@@ -19,6 +19,11 @@ def why_cannot_mark_as_mistake(member: Member) -> str:
     """Return why the member cannot be removed as a mistake, or an empty string."""
     if member.votes.filter(ballot__question__minutes__isnull=False, objected_at=None).exists():
         return _("Its vote is in the minutes, so it is no mistake. If it has left, end its membership instead.")
+    return _describe_open_vote(member)
+
+
+def why_cannot_change_founder_status(member: Member) -> str:
+    """Return why the status must stay for now, or an empty string. It decides which of the member's people vote."""
     return _describe_open_vote(member)
 
 

@@ -8,6 +8,11 @@ from applications.minutes import serialise_attributes, serialise_event
 from applications.models import Ballot, Question, Vote
 from applications.models.minutes import MinutesData
 from cluster_portal.base.required import require_not_none
+from members.models import MembershipStep
+
+Kind = MembershipStep.Kind
+DEPARTURES = (Kind.SUSPEND, Kind.END, Kind.VOID_END)
+RETURNS = (Kind.RETURN, Kind.READMIT, Kind.VOID_READMIT)
 
 
 def complete_content(question: Question, content: MinutesData) -> MinutesData:
@@ -15,7 +20,12 @@ def complete_content(question: Question, content: MinutesData) -> MinutesData:
     repeats = None
     if question.repeats:
         repeats = serialise_attributes(question.repeats.minutes.get(), "number", "issued_at")
-    course = [*content["course"], *_changes_of_roll(question), *_discarded_paper_votes(question.ballot)]
+    course = [
+        *content["course"],
+        *_changes_of_roll(question),
+        *_changes_of_status(question.ballot),
+        *_discarded_paper_votes(question.ballot),
+    ]
     return {
         **content,
         "question": serialise_attributes(question, "title", "text", "electorate", "status"),
@@ -36,6 +46,22 @@ def _changes_of_roll(question: Question) -> list[MinutesData]:
             events.append(serialise_event(kind, entry.announced_at, entry.member, require_not_none(entry.user)))
         known_roles.add(role)
     return events
+
+
+def _changes_of_status(ballot: Ballot) -> list[MinutesData]:
+    """Return an event each time a member lost or regained its vote. Staff can suspend a member without telling it."""
+    steps = MembershipStep.objects.filter(
+        member__ballots=ballot, kind__in=DEPARTURES + RETURNS, made_at__range=(ballot.opened_at, ballot.closed_at)
+    )
+    return [
+        {
+            "event": "member_active" if step.kind in RETURNS else "member_inactive",
+            "at": step.made_at.isoformat(),
+            "founder": step.member.name,
+            "member_number": step.member.number,
+        }
+        for step in steps.select_related("member").order_by("pk")
+    ]
 
 
 def _discarded_paper_votes(ballot: Ballot) -> list[MinutesData]:

@@ -96,12 +96,14 @@ def _describe_event(event: MinutesData) -> str:
         "voter_removed": _("%(person)s no longer votes for %(member)s."),
         "representative_appointed": _("%(person)s was appointed main representative of %(member)s."),
         "address_changed": _("The email address of %(person)s, who votes for %(member)s, was changed."),
+        "member_inactive": _("%(member)s is no longer an active member, and cannot vote."),
+        "member_active": _("%(member)s is an active member again."),
         "paper_vote_removed": _("The coordinator removed the paper vote of %(member)s."),
         "paper_vote_objected": _("%(member)s objected to the paper vote in its name, which was later replaced."),
     }
     if event["event"] not in sentences:
         return describe_event(event)
-    person = _name_person(event["person"], event["account"])
+    person = _name_person(event["person"], event["account"]) if "person" in event else ""
     member = _("%(name)s (member no. %(number)d)") % {"name": event["founder"], "number": event["member_number"]}
     lines = [sentences[event["event"]] % {"person": person, "member": member}]
     if "choice" in event:

@@ -6,7 +6,20 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.models import RollEntry
 from applications.privacy import DECIDED
+from members.models import User
 from members.privacy.table_types import DownloadTable, PersonalDataTable, make_user_email_filter
+
+
+def _entries_of(user: User) -> Q:
+    return Q(user=user) | make_user_email_filter("address")(user)
+
+
+def _erase_from_rolls(user: User) -> None:
+    """Erase the user's addresses. An account's entries stay, so that the minutes still report its appointment."""
+    entries = RollEntry.objects.filter(_entries_of(user))
+    entries.filter(user=None).delete()
+    entries.update(address="")
+
 
 VOTE_FIELDS = "written_vote member choice comment manner objection"
 NAMES = {
@@ -28,7 +41,8 @@ TABLES = [
         model="applications.RollEntry",
         title=_("Members for which an open written vote has your address"),
         fields="member__name address votes_from",
-        of=lambda user: Q(user=user) | make_user_email_filter("address")(user),
+        of=_entries_of,
+        erase=_erase_from_rolls,
     ),
 ]
 WITHOUT_PERSONAL_DATA = {"applications.QuestionFile": "It is part of a decision, and belongs to no one person."}

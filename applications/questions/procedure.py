@@ -128,7 +128,11 @@ class QuestionProcedure(Procedure):
                 question, "please_vote", [one for one in uncalled if one.role.member_id not in has_voted]
             )
             question.roll.filter(pk__in=[right.entry.pk for right in uncalled]).update(is_called=True)
-        return bool(newcomers or uncalled)
+        has_called_contacts = emails.call_new_contacts(question)
+        # A suspension recalls the member's waiting emails, so its people are asked again if it returns.
+        inactive = question.roll.filter(is_called=True).exclude(member__status=Member.Status.ACTIVE)
+        reset_count = inactive.update(is_called=False)
+        return bool(newcomers or uncalled or has_called_contacts or reset_count)
 
     def email_voters(
         self,

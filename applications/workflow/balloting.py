@@ -320,7 +320,7 @@ def reopen_ballot(subject: Subject, start: date, days: int, reason: str, **value
     The deadline is the end of the day that is `days` days after `start`. `values` are further ballot fields to save.
     Raise Refused if the reason is empty or `days` is not between 1 and 90.
     """
-    reason = require_non_blank_text(reason, _("Write the reason; the founders will read it."))
+    reason = require_non_blank_text(reason, _("Write the reason; those who vote will read it."))
     if not 1 <= days <= 90:
         raise Refused(_("Extend by 1 to 90 days."))
     procedure_of(subject).restart_voting(

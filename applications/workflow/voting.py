@@ -138,6 +138,8 @@ def take_back(
     else:
         said_at = said.cast_at
     if seen not in ("", said_at.isoformat()):
+        if ballot.question_id:
+            raise Refused(_("Your organisation’s vote has changed since you opened this page. Nothing was withdrawn."))
         raise Refused(
             _("Your organisation has voted or recused itself since you opened this page. Nothing was withdrawn.")
         )
@@ -162,6 +164,8 @@ def vote_or_recusal_to_withdraw(
         return founder, recusal
     if vote:
         return founder, vote
+    if ballot.question_id:
+        raise Refused(_("There is nothing to withdraw: your organisation has not voted in the portal."))
     raise Refused(_("There is nothing to withdraw: your organisation has neither voted nor recused itself."))
 
 

@@ -1,5 +1,6 @@
 """The steps that change who the founders are, and which of them is the coordinator."""
 
+from collections.abc import Callable
 from datetime import date
 
 from django.utils.translation import gettext as _
@@ -11,9 +12,19 @@ from members.people import access
 
 Kind = MembershipStep.Kind
 Status = Member.Status
+# Each hook returns why a member's founder status cannot change for now, or an empty string. `contents.py` adds them.
+OBSTACLES: list[Callable[[Member], str]] = []
 
 
-class MakeFounder(MemberStep):
+class FounderStatusStep(MemberStep):
+    """The base of the steps that give or end the founder status."""
+
+    def obstacles(self) -> list[str]:
+        """Also ask the hooks. Their reasons pass, so the member's page still offers the step."""
+        return super().obstacles() or [reason for hook in OBSTACLES if (reason := hook(self.record))]
+
+
+class MakeFounder(FounderStatusStep):
     """The step that makes an active member a founder."""
 
     kind = Kind.FOUND
@@ -53,7 +64,7 @@ class MakeFounder(MemberStep):
         member.save()
 
 
-class RevokeFounderStatus(MemberStep):
+class RevokeFounderStatus(FounderStatusStep):
     """The step that turns a founder into an ordinary member and removes its voters."""
 
     kind = Kind.END_FOUNDING

@@ -4,11 +4,13 @@ import pytest
 from django.core.management import call_command
 from django.urls import reverse
 
+from applications import tasks
 from applications.exceptions import NotEntitled
 from applications.questions.permissions import may_read_question
 from applications.workflow import voting
 from members.desk.merging import describe_merge_obstacles, merge_members
 from members.desk.mistakes import EnteredByMistake
+from members.desk.steps import apply_step_by_kind
 from members.models import Member
 from members.people.changes import PeopleChange
 from members.people.entered import EnteredPerson
@@ -110,3 +112,35 @@ def test_a_forgotten_contact_is_taken_off_the_roll(coordinator):
     assert question.roll.exists()
     call_command("forget", "info@alfa.example")
     assert not question.roll.exists()
+
+
+@pytest.mark.parametrize(("step", "is_founder"), [("found", False), ("end-founding", True)])
+def test_the_founder_status_stays_until_the_vote_is_over(coordinator, desk, step, is_founder):
+    member = member_with_owner(is_founder=is_founder)
+    question = opened(coordinator)
+    url = reverse("admin:members_member_step", args=[member.pk, step])
+    desk.post(url)
+    assert Member.objects.founders().contains(member) == is_founder
+    closed(question)
+    desk.post(url)
+    assert Member.objects.founders().contains(member) != is_founder
+
+
+def test_members_that_return_from_a_suspension_are_asked_again(coordinator):
+    members = [member_with_owner(), factories.member(contact_email="info@alfa.example")]
+    question = opened(coordinator)
+    asked = recipients(question, "please_vote")
+    for step, expected in (("suspend", []), ("return", asked)):
+        for member in members:
+            apply_step_by_kind(member, step, coordinator, reason="Skola")
+        assert [tasks.call_new_voters(), tasks.call_new_voters()] == [1, 0]
+        assert recipients(question, "please_vote") == expected
+
+
+def test_a_contact_who_is_invited_later_gets_the_question_and_hears_of_the_wait(coordinator):
+    member = factories.member(contact_email="klaida@alfa.example")
+    question = opened(coordinator)
+    assert "24 valand" not in emails(question, "please_vote").get().content.text
+    PeopleChange(member, coordinator, contact=EnteredPerson("info@alfa.example")).save()
+    assert [tasks.call_new_voters(), tasks.call_new_voters()] == [1, 0]
+    assert "24 valand" in emails(question, "please_vote").get(to="info@alfa.example").content.text

@@ -15,7 +15,9 @@ from applications.minutes_text import build_minutes_text
 from applications.privacy import _minutes_naming_user_filter
 from applications.questions.workflow import ask_again, remove_paper_vote
 from applications.workflow import balloting, voting
+from members.desk.steps import apply_step_by_kind
 from members.models import Member, User
+from members.privacy.erasure import anonymise
 from tests.support import factories
 from tests.support.applications.questions import closed, in_days, member_with_owner, opened, pdf
 
@@ -122,3 +124,25 @@ def test_more_votes_need_no_more_queries(coordinator, founders):
             _build_minutes_content(question, question.ballot)
         counts.append(len(queries))
     assert counts[0] == counts[1]
+
+
+def test_a_suspension_that_was_lifted_during_the_vote_is_in_the_minutes_without_its_reason(coordinator):
+    member = member_with_owner("Alfa")
+    question = opened(coordinator)
+    for step in ("suspend", "return"):
+        apply_step_by_kind(member, step, coordinator, reason="Skola")
+    assert [line for _moment, line in read_minutes(question)["Course of the ballot"]["facts"][1:-1]] == [
+        f"Alfa (member no. {member.number}) is no longer an active member, and cannot vote.",
+        f"Alfa (member no. {member.number}) is an active member again.",
+    ]
+
+
+def test_erasing_a_person_does_not_take_their_appointment_out_of_the_minutes(coordinator):
+    member = member_with_owner()
+    question = opened(coordinator)
+    person = member.representatives.create(user=factories.person("ona@example.org"), role="owner").user
+    balloting.call_new_voters(question, None)
+    anonymise(person, coordinator)
+    words = str(read_minutes(question))
+    assert f"(account no. {person.pk}) was appointed" in words
+    assert "ona@" not in words

@@ -257,3 +257,22 @@ def test_the_reach_foretells_who_is_emailed(coordinator, alfa):
     question = opened(coordinator)
     assert set(recipients(question, "please_vote")) - {bouncing.owner.email} == {alfa.owner.email, "gama@example.org"}
     assert question.ballot.tally().entitled == 5
+
+
+def test_where_nobody_may_vote_the_other_representatives_hear_of_a_paper_vote_and_the_result(coordinator):
+    founder = member_with_owner(is_founder=True)
+    question = opened(coordinator)
+    record(question, coordinator, founder)
+    assert recipients(question, "vote_recorded") == [founder.owner.email]
+    assert recipients(closed(question), "ballot_result") == [founder.owner.email]
+
+
+def test_refusals_speak_of_neither_recusals_nor_founders(coordinator, alfa):
+    question = opened(coordinator)
+    with pytest.raises(Refused, match="nebalsavo"):
+        voting.take_back(question, alfa.owner)
+    voting.cast_vote(question, alfa.owner, "for")
+    with pytest.raises(Refused, match="balsas pasikeitė"):
+        voting.take_back(question, alfa.owner, seen="earlier")
+    with pytest.raises(Refused, match="balsuojantieji"):
+        balloting.extend_voting(question, coordinator, 1, " ")
