@@ -207,7 +207,7 @@ DATES = [
 
 
 def _summarise_open_ballots() -> Figure | None:
-    """Count the votes under way, and say when the first of them ends."""
+    """Count the open votes on applications, and say when the first of them ends."""
     ballots = Application.objects.filter(status=Status.VOTING).aggregate(count=Count("pk"), first=Min(BALLOT_ENDS_AT))
     if not ballots["count"]:
         return None
@@ -216,7 +216,7 @@ def _summarise_open_ballots() -> Figure | None:
     if ballots["count"] == 1:
         line = gettext("Closes on %(day)s")
     return Figure(
-        label=gettext("Open ballots"),
+        label=gettext("Votes on applications"),
         number=ballots["count"],
         url=reverse("admin:applications_application_changelist", query={"status": Status.VOTING}),
         line=line % {"day": day},

@@ -48,6 +48,8 @@ class FoundersVote:
         A recusal sets the vote aside, so `self.vote` is then None. `self.earlier` always has the given vote.
         """
         self.founder = founder
+        # A page can replace this with a name that tells the member from a namesake.
+        self.label = founder.name
         self.recusal = recusal
         self.earlier = vote
         self.vote = None if recusal else vote

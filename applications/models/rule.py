@@ -222,7 +222,7 @@ MAJORITIES: "dict[str, StrOrPromise]" = {
     Majority.SIMPLE_MAJORITY.value: Majority.SIMPLE_MAJORITY.label,
     Majority.TWO_THIRDS.value: Majority.TWO_THIRDS.label,
     Majority.TWO_THIRDS_TAKING_PART.value: _(
-        "at least two thirds of those who take part in favour, counting abstentions"
+        "at least two thirds of those who take part in favour (abstaining is taking part)"
     ),
     Majority.MORE_THAN_HALF.value: Majority.MORE_THAN_HALF.label,
     Majority.UNANIMITY.value: Majority.UNANIMITY.label,

@@ -9,6 +9,7 @@ from applications.models.ballot import FoundersVote
 from applications.questions.permissions import active_members_of, may_manage_questions, may_read_question
 from applications.questions.roll import voting_rights
 from applications.questions.wording import describe_outcome, describe_what_it_takes
+from members.namesakes import distinct_names
 
 
 def render_question_page(
@@ -20,6 +21,9 @@ def render_question_page(
     """
     ballot = question.ballot
     stands = ballot.stands()
+    names = distinct_names([stand.founder for stand in stands])
+    for stand in stands:
+        stand.label = names[stand.founder.pk]
     context: dict[str, object] = {
         "question": question,
         "ballot": ballot,
@@ -34,7 +38,7 @@ def render_question_page(
     if question.status != Question.Status.CANCELLED and (context.get("has_voted") or not question.is_open):
         context["tally"] = ballot.tally()
         context["with_vote"] = [stand for stand in stands if stand.vote]
-        context["without_vote"] = [stand.founder.name for stand in stands if not stand.vote]
+        context["without_vote"] = [stand.label for stand in stands if not stand.vote]
     return render(request, "applications/questions/detail.html", context, status=status)
 
 

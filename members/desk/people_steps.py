@@ -51,6 +51,9 @@ class PeopleStep(Step[Member]):
             labels = {CONTACT: labels[CONTACT]}
         elif not record.is_founder:
             del labels[Role.VOTER]
+            labels[Role.OWNER] = _(
+                "Main representative: edits the member’s page, decides who acts for it, and votes in written votes"
+            )
         cast(forms.MultipleChoiceField, self.fields["roles"]).choices = list(labels.items())
 
     @classmethod

@@ -69,8 +69,23 @@ def _describe_roles(change: PeopleChange, person: EnteredPerson, roles: set[str]
         yield _("%(person)s is no longer: %(lost)s.") % values
     if person.account and present - roles:
         yield from _describe_lost_roles(change, person.account, present - roles, keeps_access=bool(roles))
-    if Role.VOTER in roles - present:
+    yield from _describe_right_to_vote(change, person, roles - present)
+
+
+def _describe_right_to_vote(change: PeopleChange, person: EnteredPerson, gained: set[str]) -> Iterator[str]:
+    """Say whether and from when the new roles let the person vote, as `applications/questions/roll.py` decides."""
+    if Role.VOTER in gained:
         yield _("The new voter can vote 24 hours from now, so that a mistake can be noticed.")
+    voting_role = Role.VOTER if change.member.is_founder else Role.OWNER
+    if voting_role not in gained:
+        return
+    if person.account == change.by and not change.member.is_coordinator:
+        yield _("You are giving yourself this role, so in written votes you can only record the member’s paper vote.")
+    elif voting_role == Role.OWNER:
+        yield _(
+            "If a written vote is open, the contact person is told, and the new main representative can vote in it"
+            " only 24 hours later."
+        )
 
 
 def _list_roles(roles: set[str]) -> str:

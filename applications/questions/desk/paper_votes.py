@@ -20,13 +20,12 @@ from applications.workflow import voting
 from cluster_portal.base.uploads.attachments import format_size_limit
 from cluster_portal.desk.steps import Preview
 from members.models import Member, User
+from members.namesakes import name_with_code
 
 
 def _label_stand(stand: FoundersVote) -> str:
     """Name the member with what tells it from a namesake on paper, and with the vote that is recorded for it."""
-    member = stand.founder
-    number = gettext("member no. %(number)s") % {"number": member.number}
-    label = f"{member} ({member.company_code or number})"
+    label = name_with_code(stand.founder)
     if stand.vote is None:
         return label
     if stand.vote.objected_at:
@@ -110,7 +109,7 @@ class RecordPaperVote(PaperVoteStep, StepFromPaper[Question]):
     def preview(self) -> Preview:
         """Say how the vote counts, and that the member can object."""
         sentences = [
-            gettext("The vote counts, and replaces the member’s earlier paper vote. The minutes say who recorded it."),
+            gettext("The vote counts, and replaces any earlier paper vote. The minutes say who recorded it."),
             gettext("The member is told, if email reaches it. It can change the vote or object until voting ends."),
         ]
         if self.record.ballot.closes_at - timezone.now() < TIME_TO_OBJECT_TO_RECORDED:

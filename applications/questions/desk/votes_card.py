@@ -4,9 +4,8 @@
 a few columns, and loads whole votes only for the page that it shows.
 """
 
-from collections import Counter
+from dataclasses import dataclass
 from operator import attrgetter
-from typing import NamedTuple
 
 from django.db.models import FilteredRelation, Q
 from django.http import HttpRequest
@@ -17,15 +16,18 @@ from applications.models import Ballot, Vote
 from cluster_portal.desk.paging import page_of_rows
 from cluster_portal.desk.timeline import FilterLink
 from members.models import Member
+from members.namesakes import distinct_names
 
 MEMBERS_ON_PAGE = 20
 
 
-class MemberRow(NamedTuple):
+@dataclass
+class MemberRow:
     """An entitled member, and the outline of its vote if it has one."""
 
     pk: int
     name: str
+    company_code: str
     number: int
     status: str
     choice: str | None
@@ -47,8 +49,9 @@ def load_member_rows(ballot: Ballot) -> list[MemberRow]:
         vote=FilteredRelation("votes", condition=Q(votes__ballot=ballot)),
         is_disputed=Q(vote__objected_at__isnull=False),
     )
-    columns = ("pk", "name", "number", "status", "vote__choice", "vote__manner", "vote__comment", "is_disputed")
-    return [MemberRow(*values) for values in members.values_list(*columns)]
+    of_member = ("pk", "name", "company_code", "number", "status")
+    of_vote = ("vote__choice", "vote__manner", "vote__comment", "is_disputed")
+    return [MemberRow(*values) for values in members.values_list(*of_member, *of_vote)]
 
 
 def tally_rows(ballot: Ballot, rows: list[MemberRow]) -> Tally:
@@ -77,16 +80,15 @@ def votes_card_context(request: HttpRequest, ballot: Ballot, rows: list[MemberRo
     page = page_of_rows(request, groups[chosen][1], attrgetter("pk"), MEMBERS_ON_PAGE)
     votes = ballot.votes.filter(founder__in=[row.pk for row in page.rows]).select_related("voter")
     votes_by_member = {vote.founder_id: vote for vote in votes}
-    name_counts = Counter(row.name for row in rows)
+    names = distinct_names(rows)
     return {
         "page": page,
-        "members_with_votes": [(row, votes_by_member.get(row.pk)) for row in page.rows],
+        "members_with_votes": [(row, names[row.pk], votes_by_member.get(row.pk)) for row in page.rows],
         "vote_filters": [
             FilterLink(f"{title} ({len(group)})", f"?votes={name}#tally", name == chosen)
             for name, (title, group) in groups.items()
             if group or name == chosen
         ],
-        "shared_names": {name for name, count in name_counts.items() if count > 1},
         "disputed_count": len(disputed),
         "has_paper_votes": any(row.counted_choice and row.manner == Vote.Manner.RECORDED for row in rows),
     }

@@ -52,6 +52,7 @@ class MakeFounder(FounderStatusStep):
                 "Where a vote is under way nothing changes: who is entitled and how many must vote was fixed when it"
                 " opened."
             ),
+            _("In written votes, its voters vote for it instead of its main representatives."),
             _("The pages, the directory and the open data name it as a founder."),
             _("A person may vote for it 24 hours after you have given them the role of voter."),
             _("The change is kept in the member’s history with your name, and can be undone."),
@@ -102,6 +103,7 @@ class RevokeFounderStatus(FounderStatusStep):
         for person in User.objects.filter(representations__member=member).exclude(pk__in=with_other_role):
             sentences += access.describe_person_removal(member, person)
         sentences += [
+            _("In written votes, its main representatives vote for it instead of its voters."),
             _("The pages, the directory and the open data no longer name it as a founder."),
             _(
                 "The change is kept in the member’s history with your name; to undo it, make it a founder and choose"

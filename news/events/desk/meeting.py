@@ -3,7 +3,6 @@
 People read a quorum off these numbers, so later changes of membership must not alter those of a past event.
 """
 
-from collections import Counter
 from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -13,6 +12,7 @@ from django.utils import timezone
 from django.utils.translation import gettext, ngettext
 
 from members.models import Member, MembershipStep
+from members.namesakes import distinct_names
 from news.models import Post
 
 
@@ -23,6 +23,8 @@ class MemberTurnout:
     member_pks: set[int]
     present: int
     is_over: bool
+    # This many members were entered after the event without a joining date, so the total may be too small.
+    undated: int = 0
 
     @property
     def sentence(self) -> str:
@@ -39,7 +41,9 @@ class MemberTurnout:
             message = ngettext(
                 "%(count)d of %(total)d members is here.", "%(count)d of %(total)d members are here.", self.present
             )
-        return message % {"count": self.present, "total": len(self.member_pks)}
+        if self.undated:
+            message += " " + gettext("Members left out because their joining date is unknown: %(undated)d.")
+        return message % {"count": self.present, "total": len(self.member_pks), "undated": self.undated}
 
 
 def count_members(post: Post) -> MemberTurnout | None:
@@ -48,7 +52,11 @@ def count_members(post: Post) -> MemberTurnout | None:
         return None
     member_pks = counted_member_pks(post)
     arrived = post.registrations.listed().filter(attended=True).values_list("member", flat=True)
-    return MemberTurnout(member_pks, len(member_pks.intersection(arrived)), post.is_over)
+    undated = 0
+    if post.is_over:
+        entered_later = Member.objects.public().filter(created_at__gt=post.ends_at).exclude(pk__in=member_pks)
+        undated = entered_later.filter(joined_on=None).count()
+    return MemberTurnout(member_pks, len(member_pks.intersection(arrived)), post.is_over, undated)
 
 
 def counted_member_pks(post: Post) -> set[int]:
@@ -89,11 +97,4 @@ def _member_pks_active_at(moment: datetime) -> set[int]:
 def label_members(member_pks: Collection[int]) -> dict[int, str]:
     """Return these members' names by primary key, in alphabetical order. Equal names get a code or a number."""
     members = Member.objects.filter(pk__in=member_pks).only("name", "company_code", "number")
-    uses = Counter(member.name.casefold() for member in members)
-    labels = {}
-    for member in members:
-        labels[member.pk] = member.name
-        if uses[member.name.casefold()] > 1:
-            code = member.company_code or gettext("member no. %(number)d") % {"number": member.number}
-            labels[member.pk] += f" ({code})"
-    return labels
+    return distinct_names(list(members))

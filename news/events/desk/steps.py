@@ -101,7 +101,8 @@ class AddAttendee(EventStep):
         field.queryset = Member.objects.filter(pk__in=member_pks)
         field.widget.choices = [("", field.empty_label), *meeting.label_members(member_pks).items()]
         field.help_text = gettext(
-            "If the person also acts for a second member, add them again for it, without an email address."
+            "If the person also acts for a second member, add them again for it, without an email address. They then"
+            " count as two participants."
         )
 
     def preview(self) -> Preview:

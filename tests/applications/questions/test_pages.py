@@ -262,3 +262,16 @@ def test_the_queries_do_not_grow_with_members_votes_and_past_questions(coordinat
         return count
 
     assert count_queries(1) == count_queries(3)
+
+
+def test_members_with_equal_names_are_told_apart_as_at_the_desk(desk, coordinator):
+    first = questions.member_with_owner("Alfa", company_code="123456789")
+    questions.member_with_owner("ALFA", first.owner, number=77)
+    question = questions.opened(coordinator)
+    cast_vote(question, first.owner, "for", member=first)
+    page = read(first.owner, paper_of(question, first))
+    assert "„Alfa (123456789)“ balsas" in page
+    assert "Alfa (123456789)</strong>" in page
+    assert page.count("ALFA (nario Nr.\xa077)") == 2
+    for name in ("admin:question", "admin:question-record"):
+        assert "ALFA (nario Nr.\xa077)" in desk.get(reverse(name, args=[question.pk])).text

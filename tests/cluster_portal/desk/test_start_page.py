@@ -151,7 +151,7 @@ def test_a_figure_appears_once_there_is_something_to_count_and_opens_its_list(de
     factories.submitted(factories.person())
     factories.call()
     factories.call("uzdarytas", is_closed_early=True)
-    assert figures(desk) == [("Nariai", 5), ("Vykstantys balsavimai", 1), ("Vykstančios paieškos", 1)]
+    assert figures(desk) == [("Nariai", 5), ("Balsavimai dėl prašymų", 1), ("Vykstančios paieškos", 1)]
     members, ballots, calls = desk.get("/admin/").context["figures"]
     assert [desk.get(figure.url).context["cl"].result_count for figure in (members, ballots)] == [5, 1]
     assert "Stendas" in desk.get(calls.url).text

@@ -41,7 +41,8 @@ def of_a_demo(settings):
     settings.DEMO = True
 
 
-def test_the_demo_has_an_open_and_a_decided_question():
+def test_the_demo_has_an_open_and_a_decided_question(client):
+    client.force_login(User.objects.get(email="coordinator@example.org"))
     under_way, decided = Question.objects.all()
     assert under_way.is_open
     assert not under_way.ballot.votes.filter(voter__email="member@example.org").exists()
@@ -50,6 +51,7 @@ def test_the_demo_has_an_open_and_a_decided_question():
     for question in (under_way, decided):
         assert question.is_example
         assert question.title.endswith("(pavyzdys)")
+        assert "Pradėtas balsavimas raštu" in client.get(reverse("admin:question", args=[question.pk])).text
 
 
 def test_the_demo_has_an_example_at_each_stage():

@@ -129,3 +129,11 @@ def test_the_sheet_lists_every_active_member_and_tells_equal_names_apart(event, 
     assert sheet in desk.get(url(event)).text
     text = " ".join(PdfReader(BytesIO(desk.get(sheet).content)).pages[0].extract_text().split())
     assert "Parašas 1 Alfa (123456789) 2 Alfa (nario Nr. 7) 3 Žara Organizatoriaus" in text
+
+
+def test_the_total_says_that_it_lacks_members_imported_later_without_a_joining_date(event, clock):
+    arrive(event, factories.member())
+    clock(at(20, 9))
+    for day in (None, None, at(15, 0).date()):
+        factories.member(joined_on=day)
+    assert sentence(event) == "Dalyvavo 1 narys iš 1. Neįskaičiuota narių, kurių įstojimo data nežinoma: 2."
