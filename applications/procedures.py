@@ -27,6 +27,8 @@ class Procedure(ABC):
 
     # Whether the ballot ends before its deadline once the result is clear.
     closes_early: bool
+    # Whether somebody who votes while logged in gets the receipt too.
+    always_sends_receipt: bool
     # The choices that the coordinator may record from paper.
     recordable_choices: tuple[str, ...]
 

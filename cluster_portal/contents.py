@@ -68,6 +68,7 @@ import members.desk.renaming
 import members.desk.reports
 import members.desk.start_page
 import members.desk.steps.founders
+import members.desk.steps.status
 import members.desk.tags
 import members.directory.member_page
 import members.fees.access
@@ -93,6 +94,7 @@ import members.forwarding_emails
 import members.import_export.desk
 import members.mail_kinds
 import members.mailings
+import members.models.invitations
 import members.organisation.views
 import members.people.access
 import members.people.email_addresses
@@ -369,6 +371,8 @@ def register_member_hooks() -> None:
     members.desk.mistakes.EFFECTS += [news.desk.mistakes.describe_detaching_member]
     members.desk.mistakes.DETACHERS += [news.desk.mistakes.detach_mistaken_member]
     members.desk.steps.founders.OBSTACLES += [applications.questions.member_hooks.why_cannot_change_founder_status]
+    members.desk.steps.status.DEACTIVATION_EFFECTS += [applications.questions.member_hooks.describe_deactivation]
+    members.models.invitations.URGENT_PAGES += [applications.questions.member_hooks.page_for_new_owner]
     members.organisation.views.AFTER_STAYING += [members.fees.access.update_notices_for_departure]
 
 

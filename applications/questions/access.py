@@ -1,6 +1,6 @@
 """The rule for which waiting emails about a written vote a person keeps (`members/people/waiting_emails.py`)."""
 
-from applications.questions.emails import series_of
+from applications.questions.emails import WARNINGS, series_of
 from applications.questions.roll import voting_roles
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.models import OutgoingMail
@@ -12,7 +12,7 @@ def may_keep_email_about_question(leaver: Leaver, mail: OutgoingMail) -> bool:
     """Keep what the person gets for another member or as staff, and what their remaining role in this one allows."""
     if mail.series == mail.topic:
         return leaver.works_on(DeskArea.APPLICATIONS)
-    if mail.kind == "new_representative":
+    if mail.kind in WARNINGS:
         # Otherwise staff could stop this warning by replacing the contact person.
         return True
     members_series = {series_of(mail.topic, pk) for pk in leaver.member_and_merged_pks}

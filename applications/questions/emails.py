@@ -4,15 +4,15 @@ Each member's emails are a series of their own, so a person who acts for two mem
 """
 
 from collections.abc import Iterable, Mapping
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from django.conf import settings
-from django.db.models import F
 from django.utils import timezone
 
 from applications.emails import recipient_for_user, staff_recipients
 from applications.models import Question
 from applications.models.ballot import FoundersVote
+from applications.questions.replies import reply_address_of
 from applications.questions.roll import VotingRight, voting_rights
 from applications.vote_links import VoteLink
 from cluster_portal.identity.current import caching_identity
@@ -33,6 +33,9 @@ CALLS = ("please_vote", "ballot_reminder", "voting_extended")
 ABOUT_PAPER_VOTE = ("vote_recorded", "paper_vote_removed")
 # These are out of date once the vote has ended.
 ABOUT_OPEN_VOTE = (*CALLS, *ABOUT_PAPER_VOTE, "vote_receipt", "vote_withdrawn")
+# These also go to the contact person at the opening, who may have left, so they say nothing about the question itself.
+WARNINGS = ("new_representative", "contact_replaced")
+RENEW_BEFORE_EXPIRY = timedelta(days=2)
 
 
 def series_of(question_topic: str, member_pk: int) -> str:
@@ -65,12 +68,14 @@ def email_vote_links(
     email_rights(question, mail, [right for right in rights if right.role.user != without], after=after, about=about)
     if mail in CALLS:
         question.roll.filter(pk__in=[right.entry.pk for right in rights if right.entry.pk]).update(is_called=True)
-        _renew_invitations(question, members)
+        renew_invitations(question, members)
         _email_invitations(question, mail, _invited_contacts(members))
     if mail in ABOUT_PAPER_VOTE:
         witnesses = _witnesses_besides(rights, members)
         for member in members:
             _queue_for_member(question, mail, member, witnesses[member.pk], about or {})
+            if mail == "vote_recorded" and all(right.role.member_id != member.pk for right in rights):
+                _warn_replaced_contact(question, member, witnesses[member.pk])
 
 
 def email_rights(
@@ -109,16 +114,39 @@ def email_new_representative(question: Question, right: VotingRight) -> None:
     the email says nothing about the question itself.
     """
     member = right.role.member
-    at_opening = question.roll.filter(member=member, user=None).values_list("address", flat=True)
-    addresses = [listed_access_address(member), *(one for one in at_opening if not was_removed(one, member))]
-    recipients = _contact_recipients(address for address in addresses if address)
-    _queue_for_member(question, "new_representative", member, list(recipients.values()), {"right": right})
+    addresses = [listed_access_address(member), *_contacts_at_opening(question, member)]
+    unanswered = member.memberinvitations.filter(is_to_contact=True, accepted_at=None, revoked_at=None)
+    invited = {invitation.email.lower() for invitation in unanswered} - {right.role.user.email}
+    for address, recipient in _contact_recipients(filter(None, addresses)).items():
+        about = {"right": right, "was_invited": address in invited}
+        _queue_for_member(question, "new_representative", member, [recipient], about)
+
+
+def _warn_replaced_contact(question: Question, member: Member, witnesses: list[Recipient]) -> None:
+    """Tell the contact person at the opening that a paper vote was recorded, unless they are among its witnesses."""
+    addresses = _contacts_at_opening(question, member) - {witness.email for witness in witnesses}
+    _queue_for_member(question, "contact_replaced", member, list(_contact_recipients(addresses).values()), {})
+
+
+def _contacts_at_opening(question: Question, member: Member) -> set[str]:
+    addresses = question.roll.filter(member=member, user=None).values_list("address", flat=True)
+    return {address for address in addresses if not was_removed(address, member)}
+
+
+def call_new_representatives(question: Question, rights: list[VotingRight]) -> None:
+    """Ask these people to vote, except those who got the question with their invitation and did not have to wait."""
+    called_series = _called_series(question)
+    accepted = MemberInvitation.objects.filter(accepted_by__in=[right.role.user_id for right in rights])
+    asked = {
+        (one.organisation_id, one.accepted_by_id) for one in accepted if invitation_outbox_key(one) in called_series
+    }
+    unasked = [one for one in rights if one.entry.votes_from or (one.role.member_id, one.role.user_id) not in asked]
+    email_rights(question, "please_vote", unasked)
 
 
 def call_new_contacts(question: Question) -> bool:
     """Send the question to the invited contact persons who lack it, and return whether there were any."""
-    calls = OutgoingMail.objects.filter(topic=question.topic, kind__in=CALLS, recalled=False)
-    called_series = set(calls.values_list("series", flat=True))
+    called_series = _called_series(question)
     uncalled = {
         invitation: contact
         for invitation, contact in _invited_contacts(question.ballot.missing).items()
@@ -128,20 +156,26 @@ def call_new_contacts(question: Question) -> bool:
     return bool(uncalled)
 
 
+def _called_series(question: Question) -> set[str]:
+    calls = OutgoingMail.objects.filter(topic=question.topic, kind__in=CALLS, recalled=False)
+    return set(calls.values_list("series", flat=True))
+
+
 def _without_founders(members: list[Member]) -> MemberQuerySet:
     return Member.objects.public().filter(pk__in=[member.pk for member in members], is_founder=False)
 
 
-def _renew_invitations(question: Question, members: list[Member]) -> None:
-    """Renew the invitations that were sent for this vote, because it can last longer than they do."""
-    MemberInvitation.objects.filter(
-        organisation__in=_without_founders(members).lacking("owner"),
-        email__iexact=F("organisation__contact_email"),
-        is_to_contact=True,
-        invited_at__gte=question.ballot.opened_at,
-        accepted_at=None,
-        revoked_at=None,
-    ).update(invited_at=timezone.now())
+def renew_invitations(question: Question, members: list[Member]) -> bool:
+    """Renew the contact persons' invitations that are running out during the vote. Return whether there were any."""
+    ballot = question.ballot
+    soon = min(timezone.now() + RENEW_BEFORE_EXPIRY, ballot.closes_at)
+    invitations = [
+        contact.earlier
+        for contact in classify_contacts(_without_founders(members)).invitable
+        if contact.earlier and (contact.has_valid_invitation or contact.earlier.is_to_contact)
+    ]
+    expiring_pks = [one.pk for one in invitations if ballot.opened_at < one.expires_at < soon]
+    return bool(MemberInvitation.objects.filter(pk__in=expiring_pks).update(invited_at=timezone.now()))
 
 
 def _invited_contacts(members: list[Member]) -> dict[MemberInvitation, Contact]:
@@ -153,11 +187,12 @@ def _invited_contacts(members: list[Member]) -> dict[MemberInvitation, Contact]:
 def _email_invitations(question: Question, mail: str, contacts: dict[MemberInvitation, Contact]) -> None:
     """Send the question to each contact person, with their invitation in place of a link to vote."""
     at_opening = set(question.roll.filter(user=None).values_list("member", "address"))
+    voted_pks = set(question.ballot.votes.filter(objected_at=None).values_list("founder", flat=True))
     with caching_identity():
         for invitation, contact in contacts.items():
             about = {
                 "founder": contact.member,
-                "invitation": invitation,
+                "has_voted": contact.member.pk in voted_pks,
                 "token": make_invitation_token(invitation),
                 "occasion": mail,
                 "must_wait": (contact.member.pk, invitation.email.lower()) not in at_opening,
@@ -218,6 +253,8 @@ def _queue(
     confidential: bool = False,
 ) -> None:
     """Queue an email of the kind `mail`. `text` names its template if that has another name."""
+    if not recipients:
+        return
     queue_notification(
         TEMPLATE_PREFIX + (text or mail),
         recipients,
@@ -225,5 +262,6 @@ def _queue(
         topic=question.topic,
         series=series,
         kind=mail,
+        reply_to=reply_address_of(question),
         confidential=confidential,
     )

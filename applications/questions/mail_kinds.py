@@ -40,6 +40,37 @@ def _describe_repetition(context: Context) -> str:
     return gettext("The question is asked again because too few took part. Votes from the earlier vote do not count.")
 
 
+def _mark_repetition(context: Context) -> str:
+    if context["question"].repeats_id is None:
+        return ""
+    return gettext("Repeated vote.")
+
+
+def _describe_request(context: Context) -> str:
+    values = {"deadline": DEADLINE.value(context)}
+    if context["occasion"] == "voting_extended":
+        return gettext("Voting extended to %(deadline)s") % values
+    return gettext("Please vote by %(deadline)s") % values
+
+
+def _describe_standing_vote(context: Context) -> str:
+    if not context["has_voted"]:
+        return ""
+    return gettext("Your organisation’s vote is recorded and stands. You need to vote again only to change it.")
+
+
+def _describe_ended_invitation(context: Context) -> str:
+    if not context["was_invited"]:
+        return ""
+    return gettext("Your own invitation no longer works, because the organisation now has a main representative.")
+
+
+def _describe_getting_minutes(context: Context) -> str:
+    if not context.get("is_contact"):
+        return ""
+    return gettext("If you have no access, reply to this email and ask the coordinator for a copy.")
+
+
 def _describe_occasion(context: Context) -> str:
     if context["occasion"] == "ballot_reminder":
         return gettext("This is a reminder: your organisation has not voted yet.")
@@ -97,6 +128,7 @@ QUESTION = (
     TEXT,
     DEADLINE,
     Placeholder("files", _("a sentence that names the files; may be empty"), "", _describe_files),
+    Placeholder("again", _("two words if the question is asked again; may be empty"), "", _mark_repetition),
     Placeholder("repeated", _("a sentence if the question is asked again; may be empty"), "", _describe_repetition),
     Placeholder("rule", _("the rule in words"), _("More for than against"), _describe_rule, required=True),
 )
@@ -138,7 +170,10 @@ KINDS = [
         *QUESTION,
         Placeholder("occasion", _("why the email is sent again; may be empty"), "", _describe_occasion),
         Placeholder("wait", _("a sentence if the person must wait to vote; may be empty"), "", _describe_wait),
-        date_placeholder("until", _("when the invitation expires"), "invitation.expires_at"),
+        Placeholder(
+            "request", _("the request to vote or the extension, with the last day"), _("Please vote"), _describe_request
+        ),
+        Placeholder("standing", _("a sentence if the member has voted; may be empty"), "", _describe_standing_vote),
         link_placeholder("link", _("link: the invitation"), view_path_getter("invitation", "token"), required=True),
         reason=GAVE_ADDRESS,
     ),
@@ -168,6 +203,18 @@ KINDS = [
             required=True,
         ),
         Placeholder("right", _("from when that person may vote, in a sentence"), "", _describe_new_right),
+        Placeholder(
+            "invitation",
+            _("a sentence if the recipient’s invitation has ended; may be empty"),
+            "",
+            _describe_ended_invitation,
+        ),
+        reason=GAVE_ADDRESS,
+    ),
+    _define(
+        "contact_replaced",
+        _("Written vote: a paper vote after a change of contact person"),
+        MEMBER,
         reason=GAVE_ADDRESS,
     ),
     _define(
@@ -179,6 +226,7 @@ KINDS = [
         Placeholder(
             "own_vote", _("the member’s own vote and who cast it"), _("for"), _describe_own_vote, required=True
         ),
+        Placeholder("copy", _("how a contact person gets the minutes; may be empty"), "", _describe_getting_minutes),
         PAGE,
     ),
     _define(

@@ -1,5 +1,7 @@
-"""What written votes mean for merging a member, removing it as a mistake, and changing its founder status."""
+"""What written votes mean for changes to a member's record and status, and for its new main representative."""
 
+from django.db.models import QuerySet
+from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from applications.models import Question
@@ -27,9 +29,38 @@ def why_cannot_change_founder_status(member: Member) -> str:
     return _describe_open_vote(member)
 
 
+def describe_deactivation(member: Member) -> list[str]:
+    """Return what a suspension or the end of the membership means for an open vote. A founder's step says it anyway."""
+    if member.is_founder or not _open_questions_of(member).exists():
+        return []
+    return [
+        _(
+            "A written vote is open. The member can no longer vote in it, but is still counted among those entitled;"
+            " a vote already cast stays."
+        )
+    ]
+
+
+def page_for_new_owner(member: Member) -> str:
+    """Return the URL path at which the member's main representative can vote now, or an empty string."""
+    if member.is_founder or member.status != Member.Status.ACTIVE:
+        return ""
+    questions = list(_open_questions_of(member))
+    if not questions:
+        return ""
+    if len(questions) > 1:
+        # The emails about all of them have the same invitation, so the person chooses on the start page.
+        return reverse("for-members")
+    return reverse("ballots:question-vote", args=[questions[0].pk, member.pk])
+
+
+def _open_questions_of(member: Member) -> QuerySet[Question]:
+    return Question.objects.filter(status=Question.Status.VOTING, ballot__entitled=member)
+
+
 def _describe_open_vote(member: Member) -> str:
     # The question is not named, because staff who work on members may have no right to read it.
-    if not Question.objects.filter(status=Question.Status.VOTING, ballot__entitled=member).exists():
+    if not _open_questions_of(member).exists():
         return ""
     return _(
         "“%(name)s” is counted in a written vote that is still open. Wait until it ends. If it should not be counted,"

@@ -7,7 +7,8 @@ from applications.ballot.paper import BallotPaper
 from applications.models import Question
 from applications.models.ballot import FoundersVote
 from applications.questions.permissions import active_members_of, may_manage_questions, may_read_question
-from applications.questions.roll import voting_rights
+from applications.questions.replies import reply_address_of
+from applications.questions.roll import voting_rights, voting_roles
 from applications.questions.wording import describe_outcome, describe_what_it_takes
 from members.namesakes import distinct_names
 
@@ -31,6 +32,8 @@ def render_question_page(
         "outcome": describe_outcome(question),
         "rule_words": describe_what_it_takes(ballot.rule, len(stands)),
     }
+    if question.is_open:
+        context["reply_address"] = reply_address_of(question)
     if paper:
         context |= _paper_context(request, question, paper, stands)
     if paper is None or paper.link is None:
@@ -57,6 +60,9 @@ def _paper_context(
     if paper.link is None:
         other_pks = set(active_members_of(paper.person).exclude(pk=paper.founder.pk).values_list("pk", flat=True))
         context["other_stands"] = [stand for stand in stands if stand.founder.pk in other_pks]
+    else:
+        roles = voting_roles().filter(user=paper.person, member__ballots=question.ballot)
+        context["votes_for_others"] = roles.exclude(member=paper.founder).exists()
     return context
 
 

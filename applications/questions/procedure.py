@@ -30,6 +30,7 @@ class QuestionProcedure(Procedure):
     question: Question
 
     closes_early = False
+    always_sends_receipt = True
     recordable_choices = Vote.CAST
 
     def members_voted_for(self, user: User) -> list[Member]:
@@ -114,7 +115,8 @@ class QuestionProcedure(Procedure):
         question = self.question
         if not question.is_open:
             return False
-        rights = voting_rights(question, question.ballot.entitled.all())
+        members = list(question.ballot.entitled.all())
+        rights = voting_rights(question, members)
         newcomers = [right for right in rights if right.entry.pk is None]
         for right in newcomers:
             right.entry.save()
@@ -124,15 +126,14 @@ class QuestionProcedure(Procedure):
         if uncalled:
             # Those who find a paper vote in their member's name are called too, so that they can check it.
             has_voted = {stand.founder.pk for stand in question.ballot.stands() if stand.has_voted_or_recused}
-            emails.email_rights(
-                question, "please_vote", [one for one in uncalled if one.role.member_id not in has_voted]
-            )
+            emails.call_new_representatives(question, [one for one in uncalled if one.role.member_id not in has_voted])
             question.roll.filter(pk__in=[right.entry.pk for right in uncalled]).update(is_called=True)
+        has_renewed = emails.renew_invitations(question, members)
         has_called_contacts = emails.call_new_contacts(question)
         # A suspension recalls the member's waiting emails, so its people are asked again if it returns.
         inactive = question.roll.filter(is_called=True).exclude(member__status=Member.Status.ACTIVE)
         reset_count = inactive.update(is_called=False)
-        return bool(newcomers or uncalled or has_called_contacts or reset_count)
+        return bool(newcomers or uncalled or has_renewed or has_called_contacts or reset_count)
 
     def email_voters(
         self,

@@ -36,6 +36,7 @@ class AdmissionProcedure(Procedure):
     application: Application
 
     closes_early = True
+    always_sends_receipt = False
     recordable_choices = tuple(Vote.Choice.values)
 
     def members_voted_for(self, user: User) -> list[Member]:

@@ -275,9 +275,9 @@ def send_receipt(
 ) -> None:
     """Email the founder's voters a confirmation that its vote or recusal was saved or withdrawn.
 
-    `taken_back` is the withdrawn vote or recusal, if any. The acting user `by` is emailed only if they came by an
-    emailed `link`, because somebody else may have used that link. No receipt is sent if the ballot has closed, because
-    the voters get the result instead.
+    `taken_back` is the withdrawn vote or recusal, if any. On an admission, the acting user `by` is emailed only if they
+    came by an emailed `link`, because somebody else may have used that link. No receipt is sent if the ballot has
+    closed, because the voters get the result instead.
     """
     if subject.ballot.closed_at:
         return
@@ -285,8 +285,9 @@ def send_receipt(
     email_name = "vote_receipt"
     if taken_back and not stand.recusal and not stand.is_counted:
         email_name = "vote_withdrawn"
-    without = None if link else by
-    procedure_of(subject).email_voters(
+    procedure = procedure_of(subject)
+    without = None if link or procedure.always_sends_receipt else by
+    procedure.email_voters(
         email_name, [founder], without=without, after=timezone.now(), stand=stand, said=taken_back, by=by
     )
 

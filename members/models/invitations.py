@@ -3,6 +3,7 @@
 Members and applications each have one concrete model of both. The rules are in `members/people/invitations.py`.
 """
 
+from collections.abc import Callable
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any, ClassVar, Never, Self
 
@@ -23,6 +24,9 @@ from members.models.people import User
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
+
+# Each hook returns the URL path of what awaits a member's new main representative, or "". `contents.py` adds them.
+URGENT_PAGES: list[Callable[[Member], str]] = []
 
 
 class Access(models.Model):
@@ -377,8 +381,19 @@ class MemberInvitation(ForMember, Invitation):
         return asked.order_by("-asked_at").values_list("year", flat=True).first()
 
     @property
+    def urgent_url(self) -> str:
+        """Return the URL path of what the invited person should do first, such as voting, or an empty string."""
+        if self.role == MemberRole.OWNER:
+            for find_page in URGENT_PAGES:
+                if url := find_page(self.organisation):
+                    return url
+        return ""
+
+    @property
     def welcome_url(self) -> str:
-        """Return the URL path of the form for the figures that are asked for, or else of the members' start page."""
+        """Return the URL path of what is urgent, of the figures that are asked for, or of the members' start page."""
+        if url := self.urgent_url:
+            return url
         if year := self.year_of_asked_figures:
             return reverse("organisation-figures", args=[self.organisation.slug], query={"year": year})
         return super().welcome_url

@@ -154,7 +154,12 @@ def _describe_invitations(change: PeopleChange) -> Iterator[str]:
         if invitation in revoked:
             yield _("The invitation to %(email)s is revoked.") % {"email": invitation.email}
         elif loses_sender and not describe_why_invalid(invitation):
-            message = _("The invitation to %(email)s stops working, because its sender can no longer invite people.")
+            if present_owners:
+                message = _(
+                    "The invitation to %(email)s stops working, because its sender can no longer invite people."
+                )
+            else:
+                message = _("The invitation to %(email)s stops working, because the member gets a main representative.")
             yield message % {"email": invitation.email}
     if change.contact and (passed_on := change.invitation_to_pass_on()):
         message = _(

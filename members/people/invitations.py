@@ -180,6 +180,11 @@ def describe_why_invalid(invitation: Invitation) -> str:
     if not invitation.is_waiting:
         return _("It has expired. Ask %(person)s to invite you again.") % inviter
     if not _may_invite(invitation, responsible):
+        if isinstance(invitation, MemberInvitation) and invitation.hosts().exists() and responsible.is_staff:
+            return _(
+                "The organisation now has a main representative. Ask that person for a new invitation. If this is a"
+                " mistake, tell the coordinator."
+            )
         return (
             _(
                 "%(person)s, who invited you, no longer decides who acts for the organisation. Ask its representatives"

@@ -17,6 +17,7 @@ from applications.questions import workflow
 from applications.questions.desk.forms import CHOOSE_LAST_DAY, QuestionForm, last_day_field, suggest_last_day
 from applications.questions.desk.reach import describe_waiting
 from applications.questions.electorate import members_of_electorate, work_out_reach
+from applications.questions.replies import choose_reply_address
 from applications.questions.roll import rights_at_opening
 from applications.questions.rules import build_rule
 from applications.questions.wording import describe_what_it_takes
@@ -37,6 +38,7 @@ class OpeningStep(Step[Question]):
         """Work out who would vote, and whom email would reach if `user` opened the vote."""
         self.members = members_of_electorate(question.electorate)
         self.rights = rights_at_opening(self.members)
+        self.reply_address = choose_reply_address(user.pk)
         invites = works_on(user, DeskArea.MEMBERS)
         self.reach = work_out_reach(self.members, self.rights, end_of_day(last_day), invites=invites)
         super().__init__(data, record=question)
@@ -76,7 +78,8 @@ class OpeningStep(Step[Question]):
                 "Members whose contact person is invited to become main representative and vote: %(invited)d."
             )
             sentences.append(sentence % values)
-        return [*sentences, *describe_waiting(self.rights)]
+        replies = gettext("Replies and objections go to %(address)s.") % {"address": self.reply_address}
+        return [*sentences, *describe_waiting(self.rights), replies]
 
     def describe_success(self) -> str:
         """Say that members are being notified only if any of them is."""

@@ -16,6 +16,8 @@ from cluster_portal.country.lt.search import normalised_text_expression
 from cluster_portal.desk.permissions import Account, DeskArea
 from cluster_portal.desk.rows import Row, Source, Urgency, join_with_dots
 from cluster_portal.desk.start_page import NewEntry
+from members.models import Member
+from members.people.contact_persons import uninvited_members_without_owner, with_invitable_contact
 
 PAGE = "admin:question"
 # The portal cannot know when minutes are signed or a question is given up, so such a to-do item ends by itself.
@@ -36,6 +38,13 @@ def _not_asked_again(person: Account) -> QuerySet[Question]:
     return _recently_closed().filter(~Exists(repetitions), status=Question.Status.LAPSED)
 
 
+def _uninvited_to_vote(person: Account) -> QuerySet[Member]:
+    """Return the members whose vote is missing, and whose contact person hears nothing until they are invited."""
+    votes = Vote.objects.filter(ballot=OuterRef("ballot"), founder=OuterRef(OuterRef("pk")), objected_at=None)
+    awaiting = _open_questions().filter(~Exists(votes), ballot__entitled=OuterRef("pk"))
+    return with_invitable_contact(uninvited_members_without_owner()).filter(Exists(awaiting), is_founder=False)
+
+
 def _describe_result(row: Row) -> str:
     return join_with_dots(describe_outcome(Question(status=row.details["status"])), row.age)
 
@@ -46,6 +55,23 @@ def _search_questions(term: str) -> QuerySet[Question]:
 
 
 WAITING = [
+    Source(
+        name="questions-uninvited",
+        title=_("Invite the contact persons to vote"),
+        records=_uninvited_to_vote,
+        only_if=_open_questions,
+        page="admin:members_member_overview",
+        area=DeskArea.MEMBERS,
+        moment=Subquery(_open_questions().order_by("-pk").values("ballot__opened_at")[:1]),
+        row_title=_("Invite the contact person to vote: %(name)s"),
+        hint=_("A written vote is open, and no email reaches this member"),
+        whole_list="admin:members_member_invite",
+        step=pgettext_lazy("to do", "Invite"),
+        icon="user-plus",
+        urgency=Urgency.DECISION,
+        button=pgettext_lazy("to do", "Invite"),
+        button_page="admin:members_member_invite_contact",
+    ),
     Source(
         name="questions-inquorate",
         title=_("Decide whether to repeat the written votes"),

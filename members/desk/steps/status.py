@@ -1,5 +1,6 @@
 """The steps that suspend, end and restore a membership."""
 
+from collections.abc import Callable
 from dataclasses import replace
 from datetime import date
 from typing import Any, ClassVar
@@ -18,6 +19,8 @@ from members.models import Member, MembershipStep
 Ending = MembershipStep.Ending
 Kind = MembershipStep.Kind
 Status = Member.Status
+# Each hook returns what else follows from suspending or ending a membership. `contents.py` adds them.
+DEACTIVATION_EFFECTS: list[Callable[[Member], list[str]]] = []
 
 
 class StatusStep(MemberStep):
@@ -87,6 +90,8 @@ class StatusStep(MemberStep):
                     "entitled; a vote already cast stays."
                 )
             )
+        for describe in DEACTIVATION_EFFECTS:
+            sentences += describe(member)
         return sentences
 
     @classmethod
