@@ -15,6 +15,7 @@ from operator import itemgetter
 from pathlib import Path
 
 from django.conf import settings
+from django.db.models import QuerySet
 from django.utils import timezone
 
 from applications.minutes_text import build_minutes_text
@@ -163,17 +164,22 @@ def _ballot_timeline(ballot: Ballot) -> list[MinutesData]:
     return list(merge(events[:-1], _voter_changes_during_ballot(ballot), key=itemgetter("at")))
 
 
-def _voter_changes_during_ballot(ballot: Ballot) -> list[MinutesData]:
-    """Return the appointments and removals of the founders' voters while the ballot was open, for the minutes.
+def find_voter_changes(ballot: Ballot) -> QuerySet[VoterEvent]:
+    """Return the appointments and removals of the founders' voters while the ballot was open, oldest first.
 
     Voters that were created when the portal was set up do not count as appointed.
     """
     changes = VoterEvent.objects.filter(
         member__in=ballot.entitled.all(), pgh_created_at__range=(ballot.opened_at, ballot.closed_at)
     ).exclude(pgh_label="appointed", votes_from=AT_ONCE)
+    return changes.select_related("member", "user").order_by("pgh_id")
+
+
+def _voter_changes_during_ballot(ballot: Ballot) -> list[MinutesData]:
+    """Return an event of the timeline for each change of voters."""
     return [
         serialise_event(f"voter_{change.pgh_label}", change.pgh_created_at, change.member, change.user)
-        for change in changes.select_related("member", "user").order_by("pgh_id")
+        for change in find_voter_changes(ballot)
     ]
 
 

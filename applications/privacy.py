@@ -51,8 +51,9 @@ def _minutes_naming_user_filter(user: User) -> Q:
     on_application = Q(application__ballot__in=votes.values("ballot")) | Q(
         application__ballot__in=recusals.values("ballot")
     )
-    # The course of a ballot also names people who were appointed during it and never voted.
+    # The course of a ballot also names people who were appointed during it, and those who appointed them.
     in_course = Q(content__course__contains=[{"account": user.pk}])
+    in_course |= Q(content__course__contains=[{"appointed_by": {"account": user.pk}}])
     return on_application | Q(question__ballot__in=votes.values("ballot")) | in_course
 
 

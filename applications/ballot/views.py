@@ -123,7 +123,10 @@ def withdraw_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
         voting.take_back(
             paper.subject, paper.person, seen=request.POST.get("seen", ""), link=paper.link, member=paper.founder
         )
-        messages.success(request, gettext("It has been withdrawn. You can vote until the ballot closes."))
+        if isinstance(paper.subject, Question):
+            messages.success(request, gettext("Your vote has been withdrawn. You can vote again until voting ends."))
+        else:
+            messages.success(request, gettext("It has been withdrawn. You can vote until the ballot closes."))
         return paper.redirect_to_ballot(request)
     except Refused as refusal:
         return _answer_refusal(request, paper, refusal)

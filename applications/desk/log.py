@@ -155,7 +155,7 @@ def _verb_wording_for_row(row: "HistoryRow") -> HistoryLine | None:
     return verb.history_line
 
 
-def describe_vote_row(row: VoteHistory) -> Description:
+def describe_vote_row(row: VoteHistory, *, paper_label: str = "") -> Description:
     """Return (what happened, the user's comment) for a vote that was cast, withdrawn, set aside or objected to."""
     vote = {"founder": row.founder, "choice": row.get_choice_display()}
     if _history_row_metadata(row).get("verb") == "take_back":
@@ -166,7 +166,7 @@ def describe_vote_row(row: VoteHistory) -> Description:
         return _("%(founder)s objected to the recorded vote") % vote, row.objection
     manner = row.get_manner_display()
     if row.manner == Vote.Manner.RECORDED:
-        manner = f"{manner}, {short_date(require_not_none(row.decided_on))}, {row.reference}"
+        manner = f"{paper_label or manner}, {short_date(require_not_none(row.decided_on))}, {row.reference}"
     what = _("%(founder)s: vote “%(choice)s” (%(manner)s)")
     return what % {**vote, "manner": manner}, row.comment
 

@@ -22,6 +22,9 @@ if TYPE_CHECKING:
 
     from applications.models.history_types import QuestionHistory
 
+TITLE_LENGTH = 150
+TEXT_LENGTH = 5000
+
 
 @pghistory.track(
     pghistory.InsertEvent("opened"),
@@ -46,8 +49,8 @@ class Question(models.Model):
         LAPSED = "lapsed", pgettext_lazy("question", "no quorum")
         CANCELLED = "closed", pgettext_lazy("question", "cancelled")
 
-    title = LineField(pgettext_lazy("question", "title"), max_length=150)
-    text = LongTextField(_("proposed decision"), max_length=5000)
+    title = LineField(pgettext_lazy("question", "title"), max_length=TITLE_LENGTH)
+    text = LongTextField(_("proposed decision"), max_length=TEXT_LENGTH)
     electorate = models.CharField(_("who votes"), max_length=8, choices=Electorate)
     status = models.CharField(_("status"), max_length=8, choices=Status, default=Status.VOTING)
     cancellation_reason = LongTextField(_("why it was cancelled"), max_length=2000, blank=True)

@@ -4,7 +4,7 @@ The answer comes from the history of roles, so it covers every page and command 
 """
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 
 from allauth.account.models import EmailAddress
@@ -20,7 +20,9 @@ class Appointment:
     """How a person got a role. `by_pk` is the user who decided it, and is None if that is not recorded."""
 
     by_pk: int | None
-    at_desk: bool = False
+    # This says that the user was one of the staff at the time.
+    by_staff: bool = False
+    is_by_invitation: bool = False
     # This is the address to which the invitation went, if the person accepted one.
     invited_address: str = ""
 
@@ -31,25 +33,32 @@ def find_appointments(roles: Sequence[Representative]) -> dict[int, Appointment]
     agreed = _read_invitations_and_requests(roles)
     appointments = {}
     for role in roles:
-        appointment = recorded.get(role.pk, Appointment(by_pk=None))
-        # When a person accepts an invitation, the history names that person, and not the one who invited them.
-        if appointment.by_pk in (None, role.user_id) and not appointment.at_desk:
-            appointment = agreed.get((role.member_id, role.user_id, role.role), appointment)
+        key = (role.member_id, role.user_id, role.role)
+        appointment = recorded.get((role.pk, *key), Appointment(by_pk=None))
+        if appointment.is_by_invitation:
+            appointment = replace(appointment, invited_address=agreed.get(key, appointment).invited_address)
+        elif appointment.by_pk in (None, role.user_id) and not appointment.by_staff:
+            # Older releases recorded only the person who accepted an invitation, and not the one who sent it.
+            appointment = agreed.get(key, appointment)
         appointments[role.pk] = appointment
     return appointments
 
 
-def _read_history(roles: Sequence[Representative]) -> dict[int, Appointment]:
-    """Return who last set the member, the person or the kind of each role."""
+def _read_history(roles: Sequence[Representative]) -> dict[tuple[object, ...], Appointment]:
+    """Return who last brought about each (primary key, member, person, kind) that these roles have had."""
     events = apps.get_model("members.RepresentativeEvent").objects.filter(pgh_obj__in=[role.pk for role in roles])
     rows = events.order_by("pgh_id").values_list("pgh_obj", "pgh_context__metadata", "member", "user", "role")
     desk_url = reverse("admin:index")
     previous_values: dict[int, list[object]] = {}
-    appointments = {}
+    appointments: dict[tuple[object, ...], Appointment] = {}
     for role_pk, metadata, *values in rows:
         if previous_values.get(role_pk) != values:
             context = metadata or {}
-            appointments[role_pk] = Appointment(context.get("user"), context.get("url", "").startswith(desk_url))
+            appointments[role_pk, *values] = Appointment(
+                by_pk=context.get("invited_by", context.get("user")),
+                by_staff=context.get("by_staff") or context.get("url", "").startswith(desk_url),
+                is_by_invitation="invited_by" in context,
+            )
         previous_values[role_pk] = values
     return appointments
 
@@ -80,7 +89,7 @@ def find_self_appointed(roles: Sequence[Representative], appointments: dict[int,
     found = set()
     for role in roles:
         appointment = appointments[role.pk]
-        chose_own_account = appointment.by_pk == role.user_id and (appointment.at_desk or role.user.is_staff)
+        chose_own_account = appointment.by_pk == role.user_id and (appointment.by_staff or role.user.is_staff)
         # An address such as "name+1@" makes a second account whose emails one of the staff reads.
         is_alias = not role.user.is_staff and canonical_email_address(role.user.email) in staff_mailboxes
         if chose_own_account or is_alias:

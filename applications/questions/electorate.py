@@ -10,6 +10,7 @@ from applications.models import Question
 from applications.questions.roll import VotingRight
 from cluster_portal.mail.models import BadAddress
 from members.models import Member
+from members.namesakes import distinct_names
 from members.people.contact_persons import Contact, classify_contacts
 
 
@@ -23,6 +24,8 @@ class Reach:
     invited: list[Contact] = field(default_factory=list)
     # Each key is a sentence that says why no email asks its members to vote, and introduces their list.
     unreachable: dict[str, list[Member]] = field(default_factory=dict)
+    # All active members are named here, because a listed member's namesake may itself be in no list.
+    names: dict[int, str] = field(default_factory=dict)
 
 
 def members_of_electorate(electorate: str) -> QuerySet[Member]:
@@ -47,7 +50,7 @@ def work_out_reach(
     invited = {one.member.pk: one for one in contacts.invitable if invites or one.has_valid_invitation}
     contact_obstacles = {member.pk: reason for reason, group in contacts.unreachable_groups for member in group}
 
-    reach = Reach()
+    reach = Reach(names=distinct_names(list(Member.objects.public().only("name", "company_code", "number"))))
     for member in members.only("name", "slug", "number", "is_founder"):
         if member.pk in invited:
             reach.invited.append(invited[member.pk])

@@ -1,15 +1,22 @@
 """The content that only the minutes on a question have. `minutes_text.py` in this package words it."""
 
+from itertools import pairwise
 from operator import itemgetter
 
 from django.apps import apps
 
-from applications.minutes import serialise_attributes, serialise_event
+from applications.minutes import find_voter_changes, serialise_attributes, serialise_event
 from applications.models import Ballot, Question, Vote
 from applications.models.minutes import MinutesData
+from applications.questions.appointments import find_appointments, find_self_appointed
+from applications.questions.emails import CALLS, series_of
+from applications.questions.roll import is_barred
 from cluster_portal.base.required import require_not_none
-from members.models import MembershipStep
+from cluster_portal.mail.models import OutgoingMail
+from members.emails import invitation_outbox_key
+from members.models import MemberInvitation, MembershipStep, Representative, User
 
+Role = Representative.Role
 Kind = MembershipStep.Kind
 DEPARTURES = (Kind.SUSPEND, Kind.END, Kind.VOID_END)
 RETURNS = (Kind.RETURN, Kind.READMIT, Kind.VOID_READMIT)
@@ -20,6 +27,8 @@ def complete_content(question: Question, content: MinutesData) -> MinutesData:
     repeats = None
     if question.repeats:
         repeats = serialise_attributes(question.repeats.minutes.get(), "number", "issued_at")
+    _add_earlier_deadlines(question.ballot, content["course"])
+    _add_who_appointed_voters(question.ballot, content["course"])
     course = [
         *content["course"],
         *_changes_of_roll(question),
@@ -31,8 +40,50 @@ def complete_content(question: Question, content: MinutesData) -> MinutesData:
         "question": serialise_attributes(question, "title", "text", "electorate", "status"),
         "files": [serialise_attributes(file, "name", "sha256") for file in question.documents],
         "repeats": repeats,
+        "uncalled": _numbers_of_uncalled_members(question),
         "course": sorted(course, key=itemgetter("at")),
     }
+
+
+def _numbers_of_uncalled_members(question: Question) -> list[int]:
+    """Return the numbers of the members to which the portal certainly sent no call to vote.
+
+    The outbox keeps its rows, but erasing a person or deleting an invitation hides which member an email was for. Such
+    an email may have called any member, so none is named then.
+    """
+    numbers = dict(question.ballot.entitled.values_list("pk", "number"))
+    members_by_series = {series_of(question.topic, pk): pk for pk in numbers}
+    for invitation in MemberInvitation.objects.filter(organisation__in=numbers):
+        members_by_series[invitation_outbox_key(invitation)] = invitation.organisation_id
+    # An erased person's emails have no kind.
+    calls = OutgoingMail.objects.filter(topic=question.topic, kind__in=[*CALLS, ""])
+    calls = calls.exclude(status=OutgoingMail.Status.DISCARDED, attempts=0)
+    called = {members_by_series.get(series) for series in calls.values_list("series", flat=True)}
+    if None in called:
+        return []
+    return [number for pk, number in numbers.items() if pk not in called]
+
+
+def _add_earlier_deadlines(ballot: Ballot, course: list[MinutesData]) -> None:
+    """Add to each extension the deadline that it replaced."""
+    deadlines = ballot.history.order_by("pgh_id").values_list("closes_at", flat=True)
+    earlier = {new.isoformat(): old.isoformat() for old, new in pairwise(deadlines) if new != old}
+    for event in course:
+        if event.get("until") in earlier:
+            event["earlier_deadline"] = earlier[event["until"]]
+
+
+def _add_who_appointed_voters(ballot: Ballot, course: list[MinutesData]) -> None:
+    """Add to each appointment of a voter who made it."""
+    events = {
+        (event["at"], event["member_number"], event["account"]): event
+        for event in course
+        if event["event"] == "voter_appointed"
+    }
+    for change in find_voter_changes(ballot).filter(pgh_label="appointed"):
+        if event := events.get((change.pgh_created_at.isoformat(), change.member.number, change.user.pk)):
+            role = Representative(pk=change.pgh_obj_id, member=change.member, user=change.user, role=Role.VOTER)
+            event.update(_serialise_appointment(ballot, role))
 
 
 def _changes_of_roll(question: Question) -> list[MinutesData]:
@@ -40,12 +91,30 @@ def _changes_of_roll(question: Question) -> list[MinutesData]:
     events = []
     known_roles = set()
     for entry in question.roll.exclude(user=None).select_related("member", "user"):
-        role = (entry.member_id, entry.role_pk, entry.user_id)
-        if entry.announced_at:
-            kind = "address_changed" if role in known_roles else "representative_appointed"
-            events.append(serialise_event(kind, entry.announced_at, entry.member, require_not_none(entry.user)))
-        known_roles.add(role)
+        key = (entry.member_id, entry.role_pk, entry.user_id)
+        person = require_not_none(entry.user)
+        if entry.announced_at and key in known_roles:
+            events.append(serialise_event("address_changed", entry.announced_at, entry.member, person))
+        elif entry.announced_at:
+            role = Representative(pk=entry.role_pk, member=entry.member, user=person, role=Role.OWNER)
+            event = serialise_event("representative_appointed", entry.announced_at, entry.member, person)
+            events.append(event | _serialise_appointment(question.ballot, role))
+        known_roles.add(key)
     return events
+
+
+def _serialise_appointment(ballot: Ballot, role: Representative) -> MinutesData:
+    """Return who gave the role, and whether it gave no vote. `role` is as it was given, and may be gone by now."""
+    appointments = find_appointments([role])
+    facts: MinutesData = {}
+    by_pk = appointments[role.pk].by_pk
+    if by_pk and (by := User.objects.filter(pk=by_pk).first()):
+        facts["appointed_by"] = {"person": str(by), "account": by.pk}
+    if is_barred(role, find_self_appointed([role], appointments)):
+        # The person may have voted before joining the staff.
+        own_votes = ballot.votes.filter(founder=role.member, voter=role.user).exclude(manner=Vote.Manner.RECORDED)
+        facts["is_barred"] = not own_votes.exists()
+    return facts
 
 
 def _changes_of_status(ballot: Ballot) -> list[MinutesData]:

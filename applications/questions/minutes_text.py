@@ -10,6 +10,7 @@ from applications.minutes_text import (
     describe_vote,
     describe_votes_and_quorum,
     format_iso_date,
+    format_iso_datetime,
     prefix_with_label,
     timeline_section,
     totals_section,
@@ -41,14 +42,17 @@ def word_content(minutes: Minutes) -> MinutesData:
             {"heading": capfirst(_("proposed decision")), "text": question.text},
             *_files_section(content["files"]),
             {"heading": _("How the vote was held"), "facts": _convening_rows(question, content)},
-            {"heading": _("Quorum and majority"), "sentences": describe_what_it_takes(rule, numbers["entitled"])},
+            {
+                "heading": _("Quorum and majority"),
+                "sentences": describe_what_it_takes(rule, numbers["entitled"], has_ended=True),
+            },
             # The totals come before the votes, which can fill many pages.
             totals_section(numbers, {}, _describe_turnout(rule, numbers)),
             timeline_section(content, _describe_event),
             {
                 "heading": pgettext("minutes", "Votes"),
                 "columns": [_("Member"), pgettext("minutes", "Vote"), _("When and how")],
-                "votes": [_vote_row(member) for member in content["founders"]],
+                "votes": [_vote_row(member, content.get("uncalled", [])) for member in content["founders"]],
             },
             closing_section(),
         ],
@@ -98,14 +102,21 @@ def _describe_event(event: MinutesData) -> str:
         "address_changed": _("The email address of %(person)s, who votes for %(member)s, was changed."),
         "member_inactive": _("%(member)s is no longer an active member, and cannot vote."),
         "member_active": _("%(member)s is an active member again."),
-        "paper_vote_removed": _("The coordinator removed the paper vote of %(member)s."),
+        "paper_vote_removed": _("The coordinator removed the paper vote of %(member)s as recorded by mistake."),
         "paper_vote_objected": _("%(member)s objected to the paper vote in its name, which was later replaced."),
     }
+    if "earlier_deadline" in event:
+        earlier = prefix_with_label(_("Earlier deadline"), format_iso_datetime(event["earlier_deadline"]))
+        return f"{describe_event(event)}\n{earlier}"
     if event["event"] not in sentences:
         return describe_event(event)
     person = _name_person(event["person"], event["account"]) if "person" in event else ""
     member = _("%(name)s (member no. %(number)d)") % {"name": event["founder"], "number": event["member_number"]}
     lines = [sentences[event["event"]] % {"person": person, "member": member}]
+    if by := event.get("appointed_by"):
+        lines.append(prefix_with_label(_("Appointed by"), _name_person(by["person"], by["account"])))
+    if event.get("is_barred"):
+        lines.append(_("This person was one of the coordinator’s staff, and could not vote with this role."))
     if "choice" in event:
         lines.append(prefix_with_label(_("Recorded vote"), Vote.Choice(event["choice"]).label))
         lines.append(prefix_with_label(_("Recorded by"), person))
@@ -119,7 +130,7 @@ def _name_person(name: str, account: int) -> str:
     return _("%(name)s (account no. %(number)d)") % {"name": name, "number": account}
 
 
-def _vote_row(member: MinutesData) -> list[list[str] | str]:
+def _vote_row(member: MinutesData, uncalled_numbers: list[int]) -> list[list[str] | str]:
     """Return a member's names, its vote, and lines on how the vote was cast."""
     names = [member["name"], member["legal_name"], _("Member no. %(number)d") % member]
     lines = []
@@ -131,6 +142,8 @@ def _vote_row(member: MinutesData) -> list[list[str] | str]:
             source_line=_("Document of %(day)s: %(reference)s"),
             objection_label=_("The member objected on %(moment)s"),
         )
+    elif member["number"] in uncalled_numbers:
+        lines.append(_("The portal sent this member no invitation to vote."))
     if member["status"] != Member.Status.ACTIVE:
         lines.append(_("No longer an active member when voting closed; it stays in the count."))
     return [names, vote_or_recusal_label(member), lines]

@@ -13,6 +13,7 @@ from applications.questions.permissions import active_members_of, questions_of_r
 from applications.questions.roll import rights_of
 from cluster_portal.base.requests.memo import cache_per_request
 from members.models import Member, User
+from members.namesakes import distinct_names
 
 # Open questions come in the order of their deadlines, and then the others, the newest first.
 OPEN_FIRST = (Case(When(status=Question.Status.VOTING, then="ballot__closes_at")).asc(nulls_last=True), F("pk").desc())
@@ -24,6 +25,7 @@ class AwaitedVote:
 
     question: Question
     member: Member
+    label: str  # The member's name, told apart from the person's other members.
     obstacle: str
 
     @property
@@ -48,13 +50,15 @@ def first_question_of(user: User) -> Question | None:
 def own_stands(user: User, questions: Sequence[Question]) -> dict[Question, list[FoundersVote]]:
     """Return for each question the stands of the entitled members in which the user has a role, in two queries."""
     by_ballot = {question.ballot.pk: question for question in questions}
-    members = active_members_of(user).filter(ballots__in=by_ballot).only("name", "is_founder")
+    members = active_members_of(user).filter(ballots__in=by_ballot).only("name", "company_code", "number", "is_founder")
     entitled = list(members.annotate(ballot_pk=F("ballots")))
     cast = Vote.objects.filter(ballot__in=by_ballot, founder__in=entitled)
     votes = {(vote.ballot_id, vote.founder_id): vote for vote in cast}
     stands: dict[Question, list[FoundersVote]] = {question: [] for question in questions}
+    names = distinct_names(list(set(entitled)))
     for member in entitled:
         stand = FoundersVote(member, votes.get((member.ballot_pk, member.pk)), None)
+        stand.label = names[member.pk]
         stands[by_ballot[member.ballot_pk]].append(stand)
     return stands
 
@@ -63,10 +67,10 @@ def awaited_votes(user: User, stands: Mapping[Question, list[FoundersVote]]) -> 
     """Return the missing votes among the user's `own_stands` that are theirs to cast, the earliest deadline first."""
     awaited = []
     for question, own in stands.items():
-        missing = {stand.founder for stand in own if not stand.is_counted}
+        missing = {stand.founder: stand.label for stand in own if not stand.is_counted}
         if not missing or not question.is_open:
             continue
         for right in rights_of(user, question):
             if right.role.member in missing and not right.is_self_appointed:
-                awaited.append(AwaitedVote(question, right.role.member, right.obstacle))
+                awaited.append(AwaitedVote(question, right.role.member, missing[right.role.member], right.obstacle))
     return sorted(awaited, key=lambda vote: vote.question.ballot.closes_at)

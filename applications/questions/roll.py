@@ -71,7 +71,7 @@ def rights_at_opening(members: Iterable[Member]) -> list[VotingRight]:
     """Return who would vote for the members if a question were opened now."""
     roles = _load_roles(members)
     self_appointed = find_self_appointed(roles, find_appointments(roles))
-    return [VotingRight(role, _build_entry(role), _is_barred(role, self_appointed)) for role in roles]
+    return [VotingRight(role, _build_entry(role), is_barred(role, self_appointed)) for role in roles]
 
 
 def voting_rights(question: Question, members: Iterable[Member]) -> list[VotingRight]:
@@ -101,7 +101,7 @@ def voting_rights(question: Question, members: Iterable[Member]) -> list[VotingR
             # Staff who correct the address of an unused account hand that account to somebody else.
             entry = _build_entry(role, must_wait=True)
         entry.question = question
-        rights.append(VotingRight(role, entry, _is_barred(role, self_appointed)))
+        rights.append(VotingRight(role, entry, is_barred(role, self_appointed)))
     return rights
 
 
@@ -138,7 +138,8 @@ def _build_entry(role: Representative, *, must_wait: bool = False) -> RollEntry:
     return entry
 
 
-def _is_barred(role: Representative, self_appointed: set[int]) -> bool:
+def is_barred(role: Representative, self_appointed: set[int]) -> bool:
+    """Return whether the role gives no vote, because its primary key is among the `self_appointed`."""
     # The staff work for the coordinating founder, and all founders' voters are told who votes for it.
     votes_for_employer = role.role == Role.VOTER and role.member.is_coordinator
     return role.pk in self_appointed and not votes_for_employer

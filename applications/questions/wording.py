@@ -6,33 +6,50 @@ from applications.counting import Majority, fewest_votes_in_favour
 from applications.models import DecisionRule, Question
 
 
-def describe_what_it_takes(rule: DecisionRule, entitled: int) -> list[str]:
-    """Say in numbers what a decision needs when `entitled` organisations may vote: the quorum and the majority."""
-    needed = rule.votes_for_quorum(entitled)
+def describe_what_it_takes(rule: DecisionRule, entitled: int, *, has_ended: bool = False) -> list[str]:
+    """Say in numbers what a decision needs when `entitled` organisations may vote: the quorum and the majority.
+
+    A vote that has ended gets no example of a full turnout, which would seem to contradict its result.
+    """
     numbers = {
         "entitled": entitled,
-        "needed": needed,
+        "needed": rule.votes_for_quorum(entitled),
         "of_all": fewest_votes_in_favour(entitled, rule.threshold),
     }
-    if rule.quorum:
-        quorum = _("At least %(needed)d of %(entitled)d must take part; an abstention counts as taking part.")
-    else:
-        quorum = _("No quorum is needed: the vote is valid if any of the %(entitled)d takes part.")
+    quorum = _quorum_sentence(rule) % numbers
+    majority = _majority_sentence(rule, with_example=not has_ended) % numbers
+    if rule.threshold == Majority.UNANIMITY:
+        # The quorum then decides only how a vote fails, so it must not read as the number to reach.
+        return [majority, quorum]
+    return [quorum, majority]
+
+
+def _quorum_sentence(rule: DecisionRule) -> str:
+    if not rule.quorum:
+        return _("No quorum is needed: the vote is valid if any of the %(entitled)d takes part.")
+    if rule.threshold == Majority.UNANIMITY:
+        return _("If fewer than %(needed)d of %(entitled)d take part, the vote counts as not held.")
+    return _("At least %(needed)d of %(entitled)d must take part; an abstention counts as taking part.")
+
+
+def _majority_sentence(rule: DecisionRule, *, with_example: bool) -> str:
     majorities: dict[str, str] = {
-        Majority.SIMPLE_MAJORITY: _(
-            "The decision passes with more votes in favour than against, and fails on a tie. If all vote and none"
-            " abstains, it needs %(of_all)d."
-        ),
+        Majority.SIMPLE_MAJORITY: _("The decision passes with more votes in favour than against, and fails on a tie."),
         Majority.TWO_THIRDS_TAKING_PART: _(
-            "The decision passes if at least two thirds of those who take part vote for it. If all take part, it needs"
-            " %(of_all)d."
+            "The decision passes if at least two thirds of those who take part vote for it."
         ),
         Majority.MORE_THAN_HALF: _(
             "The decision passes if more than half of all vote for it: at least %(of_all)d of %(entitled)d."
         ),
         Majority.UNANIMITY: _("The decision passes only if all vote for it: %(of_all)d of %(entitled)d."),
     }
-    return [quorum % numbers, majorities[rule.threshold] % numbers]
+    examples: dict[str, str] = {
+        Majority.SIMPLE_MAJORITY: _("If all vote and none abstains, it needs %(of_all)d."),
+        Majority.TWO_THIRDS_TAKING_PART: _("If all take part, it needs %(of_all)d."),
+    }
+    if with_example and rule.threshold in examples:
+        return f"{majorities[rule.threshold]} {examples[rule.threshold]}"
+    return majorities[rule.threshold]
 
 
 def describe_outcome(question: Question) -> str:

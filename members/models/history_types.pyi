@@ -65,6 +65,7 @@ class RepresentativeEvent(HistoryRow):
 
 class VoterEvent(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
+    pgh_obj_id: int
     member: Member
     user: User
     votes_from: datetime | None

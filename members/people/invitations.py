@@ -6,6 +6,7 @@ always answer requests, and can invite people if the organisation has no hosts.
 
 from datetime import timedelta
 
+import pghistory
 from allauth.account.models import EmailAddress
 from django.apps import apps
 from django.core import signing
@@ -248,7 +249,12 @@ def accept_invitation(invitation: Invitation, person: User) -> bool:
     if describe_why_invalid(invitation) or not is_addressed_to(invitation, person) or invitation.obstacle(person):
         return False
     had_billing_email = Billing.objects.filter(member__in=handed_over.values("member")).exclude(email="").exists()
-    with alerting_on_self_granted_access(invitation.invited_by), cleaning_up_lost_roles(handed_over):
+    with (
+        # Written votes ask who gave a role, long after the invitation is deleted or its sender has left the staff.
+        pghistory.context(invited_by=invitation.invited_by_id, by_staff=invitation.invited_by.is_staff),
+        alerting_on_self_granted_access(invitation.invited_by),
+        cleaning_up_lost_roles(handed_over),
+    ):
         invitation.take_in(person)
     invitation.accepted_by = person
     invitation.accepted_at = timezone.now()
@@ -344,7 +350,7 @@ def grant_or_decline_request(request: AccessRequest, by: User, role: str) -> boo
     if role:
         if obstacle := request.obstacle(request.person):
             raise ValidationError(obstacle)
-        with alerting_on_self_granted_access(by):
+        with pghistory.context(by_staff=by.is_staff), alerting_on_self_granted_access(by):
             request.take_in(request.person)
     request.save()
     if role:

@@ -62,12 +62,12 @@ def _may_be_same_organisation(row: Registration, other: Registration) -> bool:
 
 def is_same_organisation(row: Registration, other: Registration) -> bool:
     """Return whether two registrations name the same organisation, ignoring legal forms, case and diacritics."""
-    return _normalise_organisation_name(row) == _normalise_organisation_name(other)
+    return normalise_organisation_name(row.comes_from) == normalise_organisation_name(other.comes_from)
 
 
-def _normalise_organisation_name(row: Registration) -> list[str]:
+def normalise_organisation_name(name: str) -> list[str]:
     """Return the normalised words of the organisation's name, without its legal form."""
-    return [word for word in unaccented_lower_words(row.comes_from) if word not in LEGAL_FORMS]
+    return [word for word in unaccented_lower_words(name) if word not in LEGAL_FORMS]
 
 
 def registrations_matching_name(name: str, rows: list[Registration]) -> list[Registration]:

@@ -81,6 +81,8 @@ def test_a_named_rule_counts_as_stated_and_says_what_it_takes(quorum, majority):
         for votes in outcomes(entitled):
             assert result(rule, votes) == reference_count.verdict(votes, quorum, majority), votes
         to_be_valid, to_pass = map(numbers_in, describe_what_it_takes(rule, entitled))
+        if majority == NamedRule.UNANIMITY:
+            to_be_valid, to_pass = to_pass, to_be_valid
         assert to_be_valid == ([fewest_to_take_part(entitled, quorum), entitled] if quorum else [entitled])
         for for_, verdict in ((to_pass[0], "approved"), (to_pass[0] - 1, "rejected")):
             assert reference_count.verdict(positions(entitled, for_, entitled - for_), quorum, majority) == verdict

@@ -18,6 +18,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.desk.steps.base import date_picker_field, textarea_field
 from applications.models import Question
+from applications.models.question import TEXT_LENGTH, TITLE_LENGTH
 from applications.questions.rules import NamedRule
 from applications.questions.workflow import validate_last_day
 from cluster_portal.base.forms.editing import copy_data_with_value
@@ -60,10 +61,11 @@ class QuestionForm(Prompts, forms.Form):
     }
 
     token = forms.UUIDField(widget=forms.HiddenInput, initial=uuid4)
-    title = forms.CharField(label=capfirst(pgettext_lazy("question", "title")), max_length=150)
+    title = forms.CharField(label=capfirst(pgettext_lazy("question", "title")), max_length=TITLE_LENGTH)
     text = textarea_field(
         capfirst(_("proposed decision")),
         _("Write it as the minutes should record it, for example, “To approve the attached budget.”"),
+        max_length=TEXT_LENGTH,
     )
     files = DocumentsField(label=_("Attach files"), required=False)  # type: ignore[assignment]
     electorate = forms.ChoiceField(

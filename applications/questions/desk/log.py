@@ -2,6 +2,7 @@
 
 from django.db.models import Q
 from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
 
 from applications.desk.log import (
     Description,
@@ -26,7 +27,7 @@ def history_entries(question: Question) -> list[HistoryEntry]:
         [
             (question.history.all(), _describe_question_row, "file-text"),
             (question.ballot.history.all(), describe_ballot_row, "clock"),
-            (votes.prefetch_related("founder"), describe_vote_row, "vote"),
+            (votes.prefetch_related("founder"), _describe_vote_row, "vote"),
         ]
     )
 
@@ -37,13 +38,17 @@ def _describe_question_row(row: QuestionHistory) -> Description:
     return describe_outcome(Question(status=row.status)), row.cancellation_reason
 
 
+def _describe_vote_row(row: VoteHistory) -> Description:
+    return describe_vote_row(row, paper_label=pgettext("manner of voting", "on paper"))
+
+
 TRAILS = [
     Trail(QuestionHistory, {Question: "pgh_obj"}, adapt_for_audit_log(_describe_question_row)),
     Trail(BallotHistory, {Question: "question"}, adapt_for_audit_log(describe_ballot_row), only=Q(application=None)),
     Trail(
         VoteHistory,
         {Question: "ballot__question"},
-        adapt_for_audit_log(describe_vote_row),
+        adapt_for_audit_log(_describe_vote_row),
         only=Q(ballot__question__isnull=False),
     ),
 ]

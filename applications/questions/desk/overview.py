@@ -33,7 +33,7 @@ def show_overview(desk: DeskAdmin, request: HttpRequest, pk: int) -> HttpRespons
         "outcome": describe_outcome(question),
         "forecast": _describe_forecast(tally),
         "figures": figures,
-        "what_it_takes": describe_what_it_takes(ballot.rule, tally.entitled),
+        "what_it_takes": describe_what_it_takes(ballot.rule, tally.entitled, has_ended=not question.is_open),
         "timeline": Timeline(request, question, timeline_entries(history_entries(question))),
         **votes_card_context(request, ballot, rows),
         **emails_card_context(question.topic),
@@ -46,6 +46,8 @@ def show_overview(desk: DeskAdmin, request: HttpRequest, pk: int) -> HttpRespons
 
 
 def _describe_forecast(tally: Tally) -> str:
+    if not tally.voted:
+        return _("There are no votes to count yet.")
     if tally.if_closed_now == Result.APPROVED:
         return _("With the votes so far, the decision would pass.")
     if tally.if_closed_now == Result.REJECTED:

@@ -143,9 +143,10 @@ class RemovePaperVote(PaperVoteStep):
         return super().obstacles()
 
     def preview(self) -> Preview:
-        """Say what becomes of the vote."""
+        """Say what the step is for, and what becomes of the vote."""
         return Preview(
             [
+                gettext("Remove only a vote that was recorded by mistake. The minutes will give that as the reason."),
                 gettext("The vote no longer counts, but stays in the history."),
                 gettext("The member is told, if email reaches it."),
             ]

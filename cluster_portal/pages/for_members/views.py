@@ -14,6 +14,7 @@ from cluster_portal.pages.for_members.waiting import to_do_items_for, unpaid_fee
 from members.contacts.listing import contact_counts
 from members.contacts.opt_in import opt_in_form_if_unanswered
 from members.models import Member, User
+from members.namesakes import distinct_names
 from members.people.represented import members_of_address
 from members.permissions import logged_in_user_or_403, may_read_for_members, render_members_only_403
 from news.calls.card import open_calls_for
@@ -40,6 +41,7 @@ def members_start_page(request: HttpRequest) -> HttpResponse:
         return render_members_only_403(request)
     context: dict[str, object] = {
         "members": members,
+        "member_names": distinct_names(members),
         "acts_for_several": len(members) > 1,
         "coordinator_card": coordinator_card(),
     }

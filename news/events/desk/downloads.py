@@ -24,17 +24,21 @@ def members_sheet_pdf(post: Post) -> bytes:
 
     It has no spare lines, so that its last number is the number of members.
     """
-    names = meeting.label_members(meeting.counted_member_pks(post)).values()
+    member_pks = meeting.counted_member_pks(post)
+    names = meeting.label_members(member_pks).values()
     columns = [gettext("Member"), gettext("Representative’s first and last name")]
-    return _render_sheet(post, columns, [[name, ""] for name in names])
+    return _render_sheet(post, columns, [[name, ""] for name in names], meeting.describe_undated(post, member_pks))
 
 
-def _render_sheet(post: Post, columns: list[str], rows: list[list[str]]) -> bytes:
+def _render_sheet(post: Post, columns: list[str], rows: list[list[str]], caveat: str = "") -> bytes:
     """Return a PDF that has these two columns between each line's number and the room for a signature."""
+    facts = [post.when, post.where]
+    if caveat:
+        facts.append(caveat)
     texts = {
         "title": gettext("List of participants"),
         "event": post.title,
-        "facts": [post.when, post.where],
+        "facts": facts,
         "columns": [gettext("No."), *columns, gettext("Signature")],
         "rows": rows,
         "signed": gettext("Organiser’s name and signature"),

@@ -23,8 +23,7 @@ class MemberTurnout:
     member_pks: set[int]
     present: int
     is_over: bool
-    # This many members were entered after the event without a joining date, so the total may be too small.
-    undated: int = 0
+    caveat: str = ""
 
     @property
     def sentence(self) -> str:
@@ -41,9 +40,8 @@ class MemberTurnout:
             message = ngettext(
                 "%(count)d of %(total)d members is here.", "%(count)d of %(total)d members are here.", self.present
             )
-        if self.undated:
-            message += " " + gettext("Members left out because their joining date is unknown: %(undated)d.")
-        return message % {"count": self.present, "total": len(self.member_pks), "undated": self.undated}
+        count = message % {"count": self.present, "total": len(self.member_pks)}
+        return f"{count} {self.caveat}".strip()
 
 
 def count_members(post: Post) -> MemberTurnout | None:
@@ -52,11 +50,19 @@ def count_members(post: Post) -> MemberTurnout | None:
         return None
     member_pks = counted_member_pks(post)
     arrived = post.registrations.listed().filter(attended=True).values_list("member", flat=True)
-    undated = 0
-    if post.is_over:
-        entered_later = Member.objects.public().filter(created_at__gt=post.ends_at).exclude(pk__in=member_pks)
-        undated = entered_later.filter(joined_on=None).count()
-    return MemberTurnout(member_pks, len(member_pks.intersection(arrived)), post.is_over, undated)
+    return MemberTurnout(
+        member_pks, len(member_pks.intersection(arrived)), post.is_over, describe_undated(post, member_pks)
+    )
+
+
+def describe_undated(post: Post, counted_pks: set[int]) -> str:
+    """Say how many members were entered after the event without a joining date, or return "" if none was."""
+    if not post.is_over:
+        return ""
+    entered_later = Member.objects.public().filter(created_at__gt=post.ends_at).exclude(pk__in=counted_pks)
+    if undated := entered_later.filter(joined_on=None).count():
+        return gettext("Members left out because their joining date is unknown: %(undated)d.") % {"undated": undated}
+    return ""
 
 
 def counted_member_pks(post: Post) -> set[int]:

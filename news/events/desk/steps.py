@@ -21,6 +21,7 @@ from cluster_portal.mail.outbox import (
 from members.models import Member, User
 from news.events import emails, registering
 from news.events.desk import meeting
+from news.events.namesakes import normalise_organisation_name
 from news.models import Post, Registration
 from news.models.registration import NAME_LENGTH, RegistrationQuerySet
 from news.respondents import Respondent
@@ -104,6 +105,20 @@ class AddAttendee(EventStep):
             "If the person also acts for a second member, add them again for it, without an email address. They then"
             " count as two participants."
         )
+
+    def clean_organisation(self) -> str:
+        """Refuse a member's name as a guest's organisation where members are counted, because a guest is not."""
+        typed: str = self.cleaned_data["organisation"]
+        words = normalise_organisation_name(typed)
+        if self.record.admits_guests or self.cleaned_data.get("member") or not words:
+            return typed
+        for name in Member.objects.filter(pk__in=meeting.counted_member_pks(self.record)).values_list(
+            "name", flat=True
+        ):
+            if normalise_organisation_name(name) == words:
+                message = gettext("%(name)s is a member. Choose it under “Member”, so that it is counted.")
+                raise forms.ValidationError(message % {"name": name})
+        return typed
 
     def preview(self) -> Preview:
         """Say whether the added person will get a place, wait or be marked as present, and whether they are emailed."""

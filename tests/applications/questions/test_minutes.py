@@ -4,22 +4,23 @@ import hashlib
 import io
 import re
 
+import pghistory
 import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
-from django.utils import timezone
+from django.utils import timezone, translation
 from pypdf import PdfReader
 
 from applications.minutes import _build_minutes_content
-from applications.minutes_text import build_minutes_text
+from applications.minutes_text import build_minutes_text, format_iso_datetime
 from applications.privacy import _minutes_naming_user_filter
 from applications.questions.workflow import ask_again, remove_paper_vote
 from applications.workflow import balloting, voting
 from members.desk.steps import apply_step_by_kind
-from members.models import Member, User
+from members.models import Member, MemberInvitation, User
 from members.privacy.erasure import anonymise
 from tests.support import factories
-from tests.support.applications.questions import closed, in_days, member_with_owner, opened, pdf
+from tests.support.applications.questions import closed, emails, in_days, member_with_owner, opened, pdf
 
 pytestmark = pytest.mark.django_db
 
@@ -46,6 +47,7 @@ def test_the_minutes_state_what_was_decided_by_whom_and_by_which_rule(coordinato
     assert f"Biudžetas.pdf\nSHA-256: {hashlib.sha256(pdf().content.read()).hexdigest()}" in first_page
     assert dict(words["How the vote was held"]["facts"])["Entitled to vote"].startswith("All active members")
     assert words["Quorum and majority"]["sentences"][0].startswith("At least 3 of 5 must take part")
+    assert words["Quorum and majority"]["sentences"][1].endswith("fails on a tie.")
     assert words["Count"]["figures"] == ["5", "2", "1", "1", "1"]
     assert re.findall("founder|applica|recus", str(words).lower()) == []
     lithuanian = str(build_minutes_text(question.minutes.get(), "lt")).lower()
@@ -84,6 +86,8 @@ def test_equal_names_are_told_apart_and_a_member_that_has_left_is_marked(coordin
 def test_the_course_has_everything_by_which_the_desk_could_sway_the_vote(coordinator, founders):
     alfa, beta, gama = map(member_with_owner, ["Alfa", "Beta", "Gama"])
     question = opened(coordinator)
+    with translation.override("en"):
+        first_deadline = format_iso_datetime(question.ballot.closes_at.isoformat())
     balloting.extend_voting(question, coordinator, 3, "Šventės.")
     record(question, coordinator, {alfa: "for", beta: "for", gama: "for"})
     remove_paper_vote(question, coordinator, alfa)
@@ -97,8 +101,8 @@ def test_the_course_has_everything_by_which_the_desk_could_sway_the_vote(coordin
     words = read_minutes(question)
     course = [text for _time, text in words["Course of the ballot"]["facts"][1:-1]]
     expected = [
-        "Reason: Šventės.",
-        "removed the paper vote of Alfa",
+        f"Reason: Šventės.\nEarlier deadline: {first_deadline}",
+        f"removed the paper vote of Alfa (member no. {alfa.number}) as recorded by mistake",
         "Objection: Nebalsavome.",
         "was appointed main representative of Alfa",
         "The email address of",
@@ -146,3 +150,42 @@ def test_erasing_a_person_does_not_take_their_appointment_out_of_the_minutes(coo
     words = str(read_minutes(question))
     assert f"(account no. {person.pk}) was appointed" in words
     assert "ona@" not in words
+
+
+@pytest.mark.parametrize("lost", ["bodies", "person", "invitation"])
+def test_a_member_is_said_to_have_had_no_call_only_if_that_is_certain(coordinator, lost):
+    called, recalled = map(member_with_owner, ["Alfa", "Beta"])
+    factories.member("Gama", contact_email="info@gama.example")
+    factories.member("Zeta", contact_email="")
+    question = opened(coordinator)
+    calls = emails(question, "please_vote")
+    calls.filter(to=recalled.owner.email).recall()
+    calls.update(status="sent", sent_at=timezone.now())
+    calls.delete_bodies()
+    if lost == "person":
+        called.representatives.all().delete()
+        anonymise(called.owner, coordinator)
+    if lost == "invitation":
+        MemberInvitation.objects.all().delete()
+    rows = read_minutes(question)["Votes"]["votes"]
+    uncalled = [names[0] for names, _vote, lines in rows if "no invitation" in str(lines)]
+    assert uncalled == (["Beta", "Zeta"] if lost == "bodies" else [])
+
+
+@pytest.mark.parametrize("is_own", [True, False])
+@pytest.mark.parametrize("kind", ["owner", "voter"])
+def test_an_appointment_says_who_made_it_and_whether_it_gave_no_vote(coordinator, clock, kind, is_own):
+    member = factories.member(is_founder=kind == "voter")
+    # The history has the time at which the test's transaction began.
+    clock.move(hours=-1)
+    question = opened(coordinator)
+    clock.move(hours=2)
+    with pghistory.context(user=coordinator.pk, url="/admin/"):
+        role = member.representatives.create(user=coordinator if is_own else factories.person(), role=kind)
+    balloting.call_new_voters(question, None)
+    with pghistory.context(user=factories.person().pk):
+        member.representatives.filter(pk=role.pk).update(role="editor")
+    course = str(read_minutes(question)["Course of the ballot"])
+    assert f"Appointed by: {coordinator} (account no. {coordinator.pk})" in course
+    assert ("could not vote" in course) == is_own
+    assert question.minutes.filter(_minutes_naming_user_filter(coordinator)).exists()

@@ -70,6 +70,18 @@ def votes():
     return dict(Vote.objects.values_list("founder__name", "choice"))
 
 
+def test_the_list_and_the_start_page_tell_a_persons_namesakes_apart(client, coordinator, alfa):
+    twin = questions.member_with_owner("Alfa", alfa.owner, company_code="123456789")
+    question = questions.opened(coordinator)
+    client.force_login(alfa.owner)
+    for url in (LIST, START):
+        assert "Alfa (123456789)" in client.get(url).text
+        assert ">Alfa</span>" not in client.get(url).text
+    for member in (alfa, twin):
+        cast_vote(question, alfa.owner, "for", member=member)
+    assert "Alfa (123456789)" in client.get(LIST).text
+
+
 def test_the_link_shows_the_whole_question_and_casts_changes_and_withdraws_a_vote(client, question, alfa):
     path = open_link(client, question, alfa)
     page = markup(client.get(path))
@@ -82,7 +94,7 @@ def test_the_link_shows_the_whole_question_and_casts_changes_and_withdraws_a_vot
         path = client.post(path, {"choice": choice}).url
         assert votes() == {"Alfa": choice}
     seen = {"seen": Vote.objects.get().cast_at.isoformat()}
-    assert client.post(path + "atsaukti/", seen).status_code == 302
+    assert "Jūsų balsas atšauktas." in client.post(path + "atsaukti/", seen, follow=True).text
     assert votes() == {}
     again = client.post(path + "atsaukti/", seen, follow=True)
     assert again.status_code == 200

@@ -144,9 +144,10 @@ def test_a_second_account_in_a_staff_mailbox_does_not_vote(coordinator, alfa):
     assert refusal(opened(coordinator), alias)
 
 
-def test_staff_vote_for_a_member_that_chose_them(coordinator):
+def test_staff_vote_for_a_member_that_chose_them_even_when_the_invitation_is_gone(coordinator):
     member = member_with_owner()
     invite(member, member.owner, coordinator)
+    MemberInvitation.objects.all().delete()
     assert not refusal(opened(coordinator), coordinator)
 
 
@@ -180,3 +181,12 @@ def test_people_who_change_their_own_address_do_not_wait(coordinator):
     AccountChange.objects.create(user=person, what="email_changed", old_address=person.email)
     User.objects.filter(pk=person.pk).update(email="nauja@example.org")
     assert not refusal(question, person)
+
+
+@pytest.mark.parametrize("give_role", [add, invite, grant])
+def test_leaving_the_staff_gives_no_vote_to_somebody_who_appointed_themselves(coordinator, alfa, give_role):
+    give_role(alfa, coordinator, coordinator)
+    MemberInvitation.objects.all().delete()
+    question = opened(coordinator)
+    User.objects.filter(pk=coordinator.pk).update(is_staff=False, is_superuser=False)
+    assert "pasiskyrėte patys" in refusal(question, User.objects.get(pk=coordinator.pk))

@@ -8,6 +8,7 @@ from applications.desk.reports import YEAR
 from applications.models import DecisionRule
 from applications.questions.desk.urls import STEPS
 from applications.questions.desk.votes_card import load_member_rows, tally_rows
+from applications.questions.workflow import ask_again
 from applications.workflow.balloting import extend_voting
 from applications.workflow.voting import cast_vote, object_to_vote, record_votes
 from cluster_portal.desk.permissions import DeskArea
@@ -101,3 +102,25 @@ def test_a_question_is_neither_an_admission_nor_a_change_of_their_rule(desk, coo
     assert len([sentence for line in log(f"question:{question.pk}") for sentence in line.sentences]) == 3
     closed(question)
     assert YEAR[0].rows(in_days(0).year) == []
+
+
+def test_an_ended_vote_has_no_example_and_its_repetition_lacks_no_quorum(desk, coordinator, question):
+    example = "Jei balsuoja visi"
+    assert example in overview(desk, question).text
+    repeated = ask_again(closed(question), coordinator, in_days(7))
+    assert example not in overview(desk, question).text + desk.get(question.get_absolute_url()).text
+    assert overview(desk, repeated).context["forecast"] == "Įskaitytų balsų dar nėra."
+
+
+def test_a_paper_vote_has_one_name_and_is_removed_only_as_a_mistake(desk, coordinator, question, members):
+    record_votes(question, coordinator, {members[0]: "for"}, in_days(0), "Raštas")
+    assert "Gautas popieriuje" in overview(desk, question).text
+    assert "gautas popieriuje" in desk.get("/admin/log/", {"of": f"applications.question:{question.pk}"}).text
+    assert "per klaidą" in desk.get(reverse("admin:question-remove-vote", args=[question.pk])).text
+
+
+def test_an_unreached_member_differs_from_a_namesake_that_has_voted(desk, coordinator, members):
+    factories.member("Alfa", company_code="123456789", contact_email="")
+    question = opened(coordinator)
+    cast_vote(question, members[0].owner, "for")
+    assert "Alfa (123456789)" in overview(desk, question, reach="", votes="comments").text

@@ -7,7 +7,7 @@ from pypdf import PdfReader
 
 from members.desk.merging import merge_members
 from members.models import MembershipStep
-from news.events.desk import meeting
+from news.events.desk import downloads, meeting
 from news.models import Registration
 from tests.support import factories
 from tests.support.news.moments import at
@@ -137,3 +137,13 @@ def test_the_total_says_that_it_lacks_members_imported_later_without_a_joining_d
     for day in (None, None, at(15, 0).date()):
         factories.member(joined_on=day)
     assert sentence(event) == "Dalyvavo 1 narys iš 1. Neįskaičiuota narių, kurių įstojimo data nežinoma: 2."
+    assert "nežinoma: 2." in PdfReader(BytesIO(downloads.members_sheet_pdf(event))).pages[0].extract_text()
+
+
+def test_a_member_that_is_typed_as_a_guests_organisation_must_be_chosen(event, desk):
+    member = factories.member("Žara")
+    typed = {"name": "Ona", "organisation": "UAB „zara“"}
+    assert "Žara yra narys" in desk.post(url(event, "add-person/"), typed).text
+    desk.post(url(event, "add-person/"), {**typed, "member": member.pk})
+    desk.post(url(event, "add-person/"), {"name": "Jonas", "organisation": "Ministerija"})
+    assert dict(event.registrations.values_list("name", "member")) == {"Ona": member.pk, "Jonas": None}
