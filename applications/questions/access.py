@@ -18,7 +18,8 @@ def may_keep_email_about_question(leaver: Leaver, mail: OutgoingMail) -> bool:
     members_series = {series_of(mail.topic, pk) for pk in leaver.member_and_merged_pks}
     invitations_series = {invitation_outbox_key(invitation) for invitation in leaver.member.memberinvitations.all()}
     if mail.series not in members_series | invitations_series:
-        return True
+        # An email without a series cannot be shown to concern another member.
+        return bool(mail.series)
     if leaver.member.pk not in leaver.remaining_active_member_pks:
         return False
     has_vote_link = mail.confidential and mail.series in members_series

@@ -452,6 +452,7 @@ def test_every_email_field_of_a_member_has_a_decision_for_a_removal():
         "Registration.email": "cancelled by events/access.py",
         "CallAnswer.email": "written to only while it acts for the member",
         "Application.contact_email": "not written to after the admission",
+        "RollEntry.address": "only warned, without the question, and not after a removal",
         "MemberEvent.email": "history, which is never written to",
     }
     relations = [field for field in Member._meta.get_fields(include_hidden=True) if field.auto_created]
