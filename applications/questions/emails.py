@@ -3,10 +3,14 @@
 Each member's emails are a series of their own, so a person who acts for two members gets one for each.
 """
 
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
+from typing import NamedTuple
+from uuid import uuid4
 
 from django.conf import settings
+from django.db.models import prefetch_related_objects
 from django.utils import timezone
 
 from applications.emails import recipient_for_user, staff_recipients
@@ -15,10 +19,9 @@ from applications.models.ballot import FoundersVote
 from applications.questions.replies import reply_address_of
 from applications.questions.roll import VotingRight, voting_rights
 from applications.vote_links import VoteLink
-from cluster_portal.identity.current import caching_identity
 from cluster_portal.mail.kinds import GAVE_ADDRESS
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.mail.outbox import Recipient, queue_notification
+from cluster_portal.mail.outbox import Recipient, queue_mails
 from members.emails import invitation_outbox_key
 from members.models import Member, MemberInvitation, Representative, User
 from members.models.member import MemberQuerySet
@@ -38,6 +41,13 @@ WARNINGS = ("new_representative", "contact_replaced")
 RENEW_BEFORE_EXPIRY = timedelta(days=2)
 
 
+class _Copy(NamedTuple):
+    """One recipient's copy of an email, and the series to which it belongs."""
+
+    series: str
+    recipient: Recipient
+
+
 def series_of(question_topic: str, member_pk: int) -> str:
     """Return the series of one member's emails about a question."""
     return f"{question_topic}:member:{member_pk}"
@@ -50,7 +60,7 @@ def recall_emails(question: Question, *mails: str) -> None:
 
 def email_staff(question: Question, mail: str, **about: object) -> None:
     """Queue the email named `mail` to the staff who work on ballots."""
-    _queue(question, mail, staff_recipients(), about, series=question.topic)
+    _queue(question, mail, [_Copy(question.topic, recipient) for recipient in staff_recipients()], about)
 
 
 def email_vote_links(
@@ -73,7 +83,7 @@ def email_vote_links(
     if mail in ABOUT_PAPER_VOTE:
         witnesses = _witnesses_besides(rights, members)
         for member in members:
-            _queue_for_member(question, mail, member, witnesses[member.pk], about or {})
+            _queue(question, mail, _copies_for_member(question, member, witnesses[member.pk]), about)
             if mail == "vote_recorded" and all(right.role.member_id != member.pk for right in rights):
                 _warn_replaced_contact(question, member, witnesses[member.pk])
 
@@ -87,12 +97,12 @@ def email_rights(
     about: Mapping[str, object] | None = None,
 ) -> None:
     """Queue the email named `mail` with a personal link for each right. Not even the staff can read such an email."""
-    with caching_identity():
-        for right in rights:
-            member = right.role.member
-            link = VoteLink.make(question.ballot, member, right.role.user, after=after)
-            recipient = recipient_for_user(right.role.user, vote_link=link)
-            _queue_for_member(question, mail, member, [recipient], about or {}, confidential=True)
+    copies = []
+    for right in rights:
+        member = right.role.member
+        link = VoteLink.make(question.ballot, member, right.role.user, after=after)
+        copies += _copies_for_member(question, member, [recipient_for_user(right.role.user)], vote_link=link)
+    _queue(question, mail, copies, about, confidential=True)
 
 
 def email_members(question: Question, mail: str, stands: list[FoundersVote], **about: object) -> None:
@@ -102,9 +112,11 @@ def email_members(question: Question, mail: str, stands: list[FoundersVote], **a
     recipients = _witnesses_besides(rights, members)
     for right in rights:
         recipients[right.role.member_id].append(recipient_for_user(right.role.user))
-    with caching_identity():
-        for stand in stands:
-            _queue_for_member(question, mail, stand.founder, recipients[stand.founder.pk], {**about, "stand": stand})
+    prefetch_related_objects([stand.vote for stand in stands if stand.vote], "voter")
+    copies = []
+    for stand in stands:
+        copies += _copies_for_member(question, stand.founder, recipients[stand.founder.pk], stand=stand)
+    _queue(question, mail, copies, about)
 
 
 def email_new_representative(question: Question, right: VotingRight) -> None:
@@ -119,13 +131,13 @@ def email_new_representative(question: Question, right: VotingRight) -> None:
     invited = {invitation.email.lower() for invitation in unanswered} - {right.role.user.email}
     for address, recipient in _contact_recipients(filter(None, addresses)).items():
         about = {"right": right, "was_invited": address in invited}
-        _queue_for_member(question, "new_representative", member, [recipient], about)
+        _queue(question, "new_representative", _copies_for_member(question, member, [recipient]), about)
 
 
 def _warn_replaced_contact(question: Question, member: Member, witnesses: list[Recipient]) -> None:
     """Tell the contact person at the opening that a paper vote was recorded, unless they are among its witnesses."""
     addresses = _contacts_at_opening(question, member) - {witness.email for witness in witnesses}
-    _queue_for_member(question, "contact_replaced", member, list(_contact_recipients(addresses).values()), {})
+    _queue(question, "contact_replaced", _copies_for_member(question, member, _contact_recipients(addresses).values()))
 
 
 def _contacts_at_opening(question: Question, member: Member) -> set[str]:
@@ -188,18 +200,17 @@ def _email_invitations(question: Question, mail: str, contacts: dict[MemberInvit
     """Send the question to each contact person, with their invitation in place of a link to vote."""
     at_opening = set(question.roll.filter(user=None).values_list("member", "address"))
     voted_pks = set(question.ballot.votes.filter(objected_at=None).values_list("founder", flat=True))
-    with caching_identity():
-        for invitation, contact in contacts.items():
-            about = {
-                "founder": contact.member,
-                "has_voted": contact.member.pk in voted_pks,
-                "token": make_invitation_token(invitation),
-                "occasion": mail,
-                "must_wait": (contact.member.pk, invitation.email.lower()) not in at_opening,
-            }
-            # Revoking an invitation recalls the emails of its series.
-            series = invitation_outbox_key(invitation)
-            _queue(question, mail, [contact.recipient], about, series=series, text="invitation", confidential=True)
+    copies = []
+    for invitation, contact in contacts.items():
+        alone = {
+            "founder": contact.member,
+            "has_voted": contact.member.pk in voted_pks,
+            "token": make_invitation_token(invitation),
+            "must_wait": (contact.member.pk, invitation.email.lower()) not in at_opening,
+        }
+        # Revoking an invitation recalls the emails of its series.
+        copies.append(_Copy(invitation_outbox_key(invitation), contact.recipient._replace(alone=alone)))
+    _queue(question, mail, copies, {"occasion": mail}, text="invitation", confidential=True)
 
 
 def _witnesses_besides(rights: list[VotingRight], members: list[Member]) -> dict[int, list[Recipient]]:
@@ -229,39 +240,57 @@ def _contact_recipients(addresses: Iterable[str]) -> dict[str, Recipient]:
     return {one: Recipient(one, languages.get(one, settings.LANGUAGE_CODE), alone=alone) for one in lowered}
 
 
-def _queue_for_member(
-    question: Question,
-    mail: str,
-    member: Member,
-    recipients: list[Recipient],
-    about: Mapping[str, object],
-    *,
-    confidential: bool = False,
-) -> None:
-    series = series_of(question.topic, member.pk)
-    _queue(question, mail, recipients, {"founder": member, **about}, series=series, confidential=confidential)
+def _copies_for_member(
+    question: Question, member: Member, recipients: Iterable[Recipient], **about: object
+) -> list[_Copy]:
+    """Return the recipients' copies in the member's series. `about` is added to the context of these copies."""
+    copies = []
+    for recipient in recipients:
+        alone = {"founder": member, **about, **(recipient.alone or {})}
+        copies.append(_Copy(series_of(question.topic, member.pk), recipient._replace(alone=alone)))
+    return copies
 
 
 def _queue(
     question: Question,
     mail: str,
-    recipients: list[Recipient],
-    about: Mapping[str, object],
+    copies: list[_Copy],
+    about: Mapping[str, object] | None = None,
     *,
-    series: str,
     text: str = "",
     confidential: bool = False,
 ) -> None:
-    """Queue an email of the kind `mail`. `text` names its template if that has another name."""
-    if not recipients:
+    """Queue the copies of an email of the kind `mail`. `text` names its template if that has another name."""
+    if not copies:
         return
-    queue_notification(
-        TEMPLATE_PREFIX + (text or mail),
-        recipients,
-        {"question": question, "ballot": question.ballot, **about},
-        topic=question.topic,
-        series=series,
-        kind=mail,
-        reply_to=reply_address_of(question),
-        confidential=confidential,
-    )
+    context = {
+        "question": question,
+        "ballot": question.ballot,
+        "entitled_count": question.ballot.entitled.count(),
+        "documents": question.documents,
+        **(about or {}),
+    }
+    reply_to = reply_address_of(question)
+    for batch in _split_repeated_addresses(copies):
+        queue_mails(
+            key=f"{question.topic}:{mail}:{uuid4()}",
+            recipients=[copy.recipient for copy in batch],
+            template=TEMPLATE_PREFIX + (text or mail),
+            context=context,
+            topic=question.topic,
+            series={copy.recipient.email: copy.series for copy in batch},
+            kind=mail,
+            reply_to=reply_to,
+            confidential=confidential,
+        )
+
+
+def _split_repeated_addresses(copies: list[_Copy]) -> list[list[_Copy]]:
+    """Return the fewest batches in which no address repeats, because the outbox sends one copy for each key."""
+    times_seen: Counter[str] = Counter()
+    batches: dict[int, list[_Copy]] = {}
+    for copy in copies:
+        address = copy.recipient.email.lower()
+        batches.setdefault(times_seen[address], []).append(copy)
+        times_seen[address] += 1
+    return list(batches.values())

@@ -24,11 +24,11 @@ from members.mail_kinds import name_and_email
 
 def _describe_rule(context: Context) -> str:
     ballot = context["ballot"]
-    return " ".join(describe_what_it_takes(ballot.rule, ballot.entitled.count()))
+    return " ".join(describe_what_it_takes(ballot.rule, context["entitled_count"]))
 
 
 def _describe_files(context: Context) -> str:
-    names = [file.name for file in context["question"].documents]
+    names = [file.name for file in context["documents"]]
     if not names:
         return ""
     return gettext("Files on the question’s page: %(names)s.") % {"names": ", ".join(names)}

@@ -107,7 +107,7 @@ def queue_mails(
     reply_to: str = "",
     attach: Callable[[str], AttachedFile] | None = None,
     announcement: str = "",
-    series: str = "",
+    series: str | Mapping[str, str] = "",
     kind: str = "",
     pdf: Callable[[str], AttachedFile] | None = None,
     files: Sequence[MailFile] = (),
@@ -131,7 +131,8 @@ def queue_mails(
         attach: A function that returns the attachment for a language.
         announcement: The announcement that the unsubscribe link stops, if it differs from the kind's.
         series: Names a sequence of related emails, such as those to an event's participants ("event:12"). Emails
-            that have a series and the same topic reach a person in the order in which they were queued.
+            that have a series and the same topic reach a person in the order in which they were queued. Pass a
+            mapping to give each recipient's address a series of its own.
         kind: Distinguishes the emails of a series. It defaults to the last part of `template`.
         pdf: The name of `attach` in version 1.0.0.
         files: Stored files, which are attached when the email is delivered.
@@ -172,7 +173,7 @@ def queue_mails(
                 key=f"{key}:{recipient.email.lower()}",
                 topic=topic,
                 occasion=key,
-                series=series,
+                series=series if isinstance(series, str) else series[recipient.email],
                 kind=kind or template.rpartition("/")[2],
                 to=recipient.email,
                 language=recipient.language,

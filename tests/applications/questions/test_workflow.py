@@ -3,7 +3,8 @@
 from hashlib import sha256
 
 import pytest
-from django.db import DatabaseError, transaction
+from django.db import DatabaseError, connection, transaction
+from django.test.utils import CaptureQueriesContext
 
 from applications import tasks
 from applications.exceptions import LinkSpent, NotEntitled, Refused, VotingClosed
@@ -276,3 +277,18 @@ def test_refusals_speak_of_neither_recusals_nor_founders(coordinator, alfa):
         voting.take_back(question, alfa.owner, seen="earlier")
     with pytest.raises(Refused, match="balsuojantieji"):
         balloting.extend_voting(question, coordinator, 1, " ")
+
+
+def test_opening_and_closing_need_no_query_for_each_representative(coordinator):
+    def count_queries(more_members):
+        for _each in range(more_members):
+            member_with_owner()
+        with CaptureQueriesContext(connection) as opening:
+            question = opened(coordinator, files=[pdf()])
+        for member in Member.objects.all():
+            voting.cast_vote(question, member.owners().get(), "for")
+        with CaptureQueriesContext(connection) as closing:
+            closed(question)
+        return len(opening), len(closing)
+
+    assert count_queries(1) == count_queries(2)
