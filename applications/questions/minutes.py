@@ -14,12 +14,9 @@ from applications.questions.roll import is_barred
 from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 from members.emails import invitation_outbox_key
-from members.models import MemberInvitation, MembershipStep, Representative, User
+from members.models import Member, MemberInvitation, Representative, User
 
 Role = Representative.Role
-Kind = MembershipStep.Kind
-DEPARTURES = (Kind.SUSPEND, Kind.END, Kind.VOID_END)
-RETURNS = (Kind.RETURN, Kind.READMIT, Kind.VOID_READMIT)
 
 
 def complete_content(question: Question, content: MinutesData) -> MinutesData:
@@ -57,7 +54,8 @@ def _numbers_of_uncalled_members(question: Question) -> list[int]:
         members_by_series[invitation_outbox_key(invitation)] = invitation.organisation_id
     # An erased person's emails have no kind.
     calls = OutgoingMail.objects.filter(topic=question.topic, kind__in=[*CALLS, ""])
-    calls = calls.exclude(status=OutgoingMail.Status.DISCARDED, attempts=0)
+    # An email that was discarded after a restore, and not recalled, has probably been sent since the backup.
+    calls = calls.exclude(status=OutgoingMail.Status.DISCARDED, attempts=0, recalled=True)
     called = {members_by_series.get(series) for series in calls.values_list("series", flat=True)}
     if None in called:
         return []
@@ -119,18 +117,20 @@ def _serialise_appointment(ballot: Ballot, role: Representative) -> MinutesData:
 
 def _changes_of_status(ballot: Ballot) -> list[MinutesData]:
     """Return an event each time a member lost or regained its vote. Staff can suspend a member without telling it."""
-    steps = MembershipStep.objects.filter(
-        member__ballots=ballot, kind__in=DEPARTURES + RETURNS, made_at__range=(ballot.opened_at, ballot.closed_at)
+    # The register's steps would not do, because a merge gives a member those of its duplicate.
+    rows = apps.get_model("members.MemberEvent").objects.filter(
+        pgh_obj__ballots=ballot, pgh_created_at__range=(ballot.opened_at, ballot.closed_at)
     )
-    return [
-        {
-            "event": "member_active" if step.kind in RETURNS else "member_inactive",
-            "at": step.made_at.isoformat(),
-            "founder": step.member.name,
-            "member_number": step.member.number,
-        }
-        for step in steps.select_related("member").order_by("pk")
-    ]
+    columns = ("pgh_obj__number", "pgh_obj__name", "status", "pgh_created_at")
+    was_active: dict[int, bool] = {}
+    events = []
+    for number, name, status, moment in rows.order_by("pgh_id").values_list(*columns):
+        is_active = status == Member.Status.ACTIVE
+        if is_active != was_active.get(number, True):
+            kind = "member_active" if is_active else "member_inactive"
+            events.append({"event": kind, "at": moment.isoformat(), "founder": name, "member_number": number})
+        was_active[number] = is_active
+    return events
 
 
 def _discarded_paper_votes(ballot: Ballot) -> list[MinutesData]:

@@ -16,6 +16,8 @@ from applications.minutes_text import build_minutes_text, format_iso_datetime
 from applications.privacy import _minutes_naming_user_filter
 from applications.questions.workflow import ask_again, remove_paper_vote
 from applications.workflow import balloting, voting
+from cluster_portal.mail import outbox
+from members.desk.merging import describe_merge_obstacles, merge_members
 from members.desk.steps import apply_step_by_kind
 from members.models import Member, MemberInvitation, User
 from members.privacy.erasure import anonymise
@@ -130,15 +132,37 @@ def test_more_votes_need_no_more_queries(coordinator, founders):
     assert counts[0] == counts[1]
 
 
-def test_a_suspension_that_was_lifted_during_the_vote_is_in_the_minutes_without_its_reason(coordinator):
+def test_a_suspension_that_was_lifted_during_the_vote_is_in_the_minutes_without_its_reason(coordinator, clock):
     member = member_with_owner("Alfa")
+    # The history has the time at which the test's transaction began.
+    clock.move(hours=-1)
     question = opened(coordinator)
+    clock.move(hours=2)
     for step in ("suspend", "return"):
         apply_step_by_kind(member, step, coordinator, reason="Skola")
     assert [line for _moment, line in read_minutes(question)["Course of the ballot"]["facts"][1:-1]] == [
         f"Alfa (member no. {member.number}) is no longer an active member, and cannot vote.",
         f"Alfa (member no. {member.number}) is an active member again.",
     ]
+
+
+def test_the_end_of_a_merged_duplicate_is_not_reported_of_the_member_that_stays(coordinator, clock):
+    member = member_with_owner()
+    clock.move(hours=-1)
+    question = opened(coordinator)
+    clock.move(hours=2)
+    duplicate = factories.member()
+    apply_step_by_kind(duplicate, "end", coordinator, reason="Dublikatas")
+    assert not describe_merge_obstacles(member, duplicate)
+    merge_members(member, duplicate, {}, coordinator)
+    assert "no longer an active member" not in str(read_minutes(question))
+
+
+def test_a_call_that_was_discarded_after_a_restore_may_have_been_sent(coordinator):
+    member_with_owner()
+    question = opened(coordinator)
+    outbox.discard(emails(question, "please_vote"))
+    assert "no invitation" not in str(read_minutes(question))
 
 
 def test_erasing_a_person_does_not_take_their_appointment_out_of_the_minutes(coordinator):
