@@ -121,11 +121,11 @@ def _create_demo_data(file: File) -> None:
     examples = tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
     _create_demo_members(examples, owner, coordinator)
     fill_demo_home_page(examples)
+    create_example_questions(coordinator, still_to_vote=[owner, voters[0]])
     for (stage, (name, code)), applicant in zip(EXAMPLES.items(), applicants, strict=True):
         application = _create_demo_application(applicant, name, code)
         for step in _verbs_to_reach_stage(stage, applicant, coordinator, voters):
             _run_workflow_verb(application, *step)
-    create_example_questions(coordinator, still_to_vote=[owner, voters[0]])
 
 
 def _describe_demo_accounts() -> str:

@@ -15,6 +15,7 @@ from django.forms import BaseForm, BaseFormSet
 from django.forms.formsets import ManagementForm
 from django.urls import reverse
 
+from applications.models import Question
 from members.models import Fee, FeeSettings, Member, User
 from news.models import Post
 from tests.support.desk_pages import HOUSEKEEPING
@@ -24,7 +25,7 @@ from tests.support.urls import name_of
 
 pytestmark = pytest.mark.slow
 # Visit an application in each stage, as the stages offer different steps. One record is enough for other pages.
-STAGES = {"admin:applications_application_overview": 8}
+STAGES = {"admin:applications_application_overview": 8, "admin:question": 2}
 
 
 @pytest.fixture
@@ -54,9 +55,10 @@ def refused(monkeypatch) -> list[str]:
 def first_pages(person: User) -> Iterator[str]:
     """Yield the URLs to start from: the user's account, each model's forms, and pages that need a selection."""
     yield reverse("admin:members_user_change", args=[person.pk])
-    # Fees have no forms of Django's, and the links of their own pages lead to all steps.
+    # Fees and questions have no forms of Django's, and the links of their own pages lead to all steps.
     yield reverse("admin:fees")
-    for model in [model for model in site._registry if model not in (Fee, FeeSettings)]:
+    yield reverse("admin:questions")
+    for model in [model for model in site._registry if model not in (Fee, FeeSettings, Question)]:
         page = f"admin:{model._meta.app_label}_{model._meta.model_name}"
         yield reverse(f"{page}_add")
         for record in model._base_manager.all()[:1]:

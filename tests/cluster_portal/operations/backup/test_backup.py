@@ -82,7 +82,7 @@ def test_a_changed_archive_is_refused_by_the_name_of_the_part(portal, tmp_path):
     changed = tmp_path / "changed.tar"
     with tarfile.open(portal.archive) as tar:
         parts = {part.name: part.offset_data + part.size // 2 for part in tar}
-    assert len(parts) == 5  # Three of the parts are a logo, an attachment and a scan.
+    assert len(parts) == 6  # Four of the parts are a logo, an attachment, a scan and a question's file.
     for name, offset in parts.items():
         changed.write_bytes(whole[:offset] + bytes([whole[offset] ^ 1]) + whole[offset + 1 :])
         with (
