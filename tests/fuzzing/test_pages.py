@@ -34,6 +34,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import Tag, TagName, User
 from members.models.tags import normalised_name_expression
 from tests.support import factories
+from tests.support.applications import questions
 from tests.support.hostile_values import ANYTHING, MARK, encoded, tries
 from tests.support.malformed_files import FILES
 from tests.support.page_parser import Form, Page
@@ -58,7 +59,7 @@ URLENCODED = "application/x-www-form-urlencoded"
 # These URL names serve uploaded files, which must have one of the HARMLESS content types.
 HANDED_OUT = {"media", "news:file", "applications:attachment"}
 HARMLESS = {"application/pdf", "image/png", "image/jpeg", "image/webp", *OFFICE_KINDS.values()}
-SAID = 'invalid-feedback|errorlist|role="status">[^<]'
+SAID = 'invalid-feedback|errorlist|role="status">[^<]|name="_edit"'
 RUNS = re.compile(r"<q-fuzz|\b(href|action|formaction)\s*=\s*[\"']?\s*(javascript|data|vbscript):", re.IGNORECASE)
 
 
@@ -66,7 +67,9 @@ RUNS = re.compile(r"<q-fuzz|\b(href|action|formaction)\s*=\s*[\"']?\s*(javascrip
 def demo(module_rows):
     with module_rows():
         call_command("seed_demo", stdout=StringIO(), stderr=StringIO())
-        factories.person("root@example.org", is_staff=True, is_superuser=True)
+        root = factories.person("root@example.org", is_staff=True, is_superuser=True)
+        # The database refuses to change a question's text afterwards.
+        questions.opened(root, title=MARK, text=MARK, last_day=questions.in_days(1), files=[questions.pdf()])
         Client().post(reverse("account_reset_password"), {"email": "applicant@example.org"})
         Client().post(reverse("news:subscribe"), {"email": "skaitytoja@example.org"})
         write_markup_everywhere()
@@ -159,7 +162,8 @@ class Visitor:
     def upload(self, form: Form, name: str, file: SimpleUploadedFile) -> None:
         """Upload the file, and assert that it is either refused with a message or served harmlessly.
 
-        Uploading a post's picture does not redirect, so a status message also counts as a response.
+        Uploading a post's picture does not redirect, so a status message also counts as a response. So does a question's
+        preview, which has the button `_edit`.
         """
         answer = self.client.post(form.address, {**form.fields, name: file}, follow=True)
         page = Page(form.address, checked(answer), MARK)
