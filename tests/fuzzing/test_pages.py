@@ -162,8 +162,8 @@ class Visitor:
     def upload(self, form: Form, name: str, file: SimpleUploadedFile) -> None:
         """Upload the file, and assert that it is either refused with a message or served harmlessly.
 
-        Uploading a post's picture does not redirect, so a status message also counts as a response. So does a question's
-        preview, which has the button `_edit`.
+        Uploading a post's picture does not redirect, so a status message also counts as a response. So does a
+        question's preview, which has the button `_edit`.
         """
         answer = self.client.post(form.address, {**form.fields, name: file}, follow=True)
         page = Page(form.address, checked(answer), MARK)
