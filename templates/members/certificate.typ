@@ -3,11 +3,11 @@
 
 #let data = json(bytes(sys.inputs.data))
 #let primary = rgb(data.primary)
-#let muted = rgb("#545e59")
+#let muted = rgb("#5b5b5b")
 #let (lt, en) = data.texts
 
 #set document(title: lt.title, author: lt.cluster)
-#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 12pt, lang: "lt", fill: rgb("#1c211f"), number-type: "lining")
+#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 12pt, lang: "lt", fill: rgb("#202020"), number-type: "lining")
 #set page(paper: "a4", flipped: true, margin: (x: 32mm, y: 24mm), background: pdf.artifact(
   rect(width: 100% - 20mm, height: 100% - 20mm, stroke: 1.2pt + primary),
 ))

@@ -2,11 +2,11 @@
 
 #let data = json(bytes(sys.inputs.data))
 #let primary = rgb(data.primary)
-#let muted = rgb("#545e59")
-#let hairline = 0.5pt + rgb("#7c8781")
+#let muted = rgb("#5b5b5b")
+#let hairline = 0.5pt + rgb("#848484")
 
 #set document(title: data.title + ": " + data.event, author: data.cluster)
-#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 11pt, lang: data.language, fill: rgb("#1c211f"), number-type: "lining")
+#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 11pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
 #set page(
   paper: "a4",
   margin: (x: 20mm, y: 22mm),

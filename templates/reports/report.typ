@@ -4,14 +4,14 @@
 #let data = json(bytes(sys.inputs.data))
 #let primary = rgb(data.primary)
 #let soft = primary.lighten(94%)
-#let muted = rgb("#545e59")
+#let muted = rgb("#5b5b5b")
 #let hairline = 0.5pt + rgb("#d4d4d4")
-#let rule = 0.6pt + rgb("#7c8781")
+#let rule = 0.6pt + rgb("#848484")
 // A table with more rows than this may continue on the next page.
 #let rows-kept-together = 14
 
 #set document(title: data.title, author: data.cluster)
-#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 10.5pt, lang: data.language, fill: rgb("#1c211f"), number-type: "lining")
+#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 10.5pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
 // The bold italic font lacks some letters, and one of them would prevent the PDF. The semibold one has them all.
 #set strong(delta: 200)
 #set par(leading: 0.62em, spacing: 1.15em)

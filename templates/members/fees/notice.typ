@@ -3,12 +3,12 @@
 
 #let data = json(bytes(sys.inputs.data))
 #let primary = rgb(data.primary)
-#let muted = rgb("#545e59")
-#let hairline = 0.5pt + rgb("#b9c1bd")
+#let muted = rgb("#5b5b5b")
+#let hairline = 0.5pt + rgb("#b5b5b5")
 #let label(words) = text(size: 9.5pt, fill: muted, words)
 
 #set document(title: data.pages.map(notice => notice.title).join(", "), author: data.cluster)
-#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 11.5pt, lang: data.language, fill: rgb("#1c211f"), number-type: "lining")
+#set text(font: ("Libertinus Serif", "Noto Emoji"), fallback: false, size: 11.5pt, lang: data.language, fill: rgb("#202020"), number-type: "lining")
 #set page(paper: "a4", margin: (x: 24mm, y: 22mm))
 #show heading.where(level: 1): it => block(above: 18mm, below: 11pt, text(size: 22pt, weight: 600, it.body))
 #show heading.where(level: 2): it => block(below: 14pt, text(size: 13pt, weight: 600, fill: primary, it.body))
@@ -40,7 +40,7 @@
     ..notice.total.map(words => text(size: 15pt, weight: 600, words)),
   ))
 
-  block(above: 10mm, width: 100%, inset: 16pt, radius: 4pt, fill: rgb("#eff3f0"), {
+  block(above: 10mm, width: 100%, inset: 16pt, radius: 4pt, fill: rgb("#f2f2f2"), {
     heading(level: 2, notice.how)
     grid(
       columns: (auto, 1fr), column-gutter: 20pt, row-gutter: 11pt,
