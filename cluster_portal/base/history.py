@@ -52,6 +52,7 @@ def recent_revisions(record: Any, besides: ExtraChanges | None = None) -> list[H
             changed = diff_field_values(
                 type(record), snapshot_field_values(previous, names), snapshot_field_values(row, names)
             )
+            changed = [change for change in changed if change.is_noticeable]
         # Equal timestamps mean that both were saved in one transaction.
         if row.pgh_created_at in extra_changes:
             _extra_row, change = extra_changes.pop(row.pgh_created_at)

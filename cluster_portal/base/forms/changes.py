@@ -103,6 +103,11 @@ class Change:
         return format_field_value(self.field, self.after)
 
     @property
+    def is_noticeable(self) -> bool:
+        """Return False for a time that changed only in its seconds, which are never shown."""
+        return not isinstance(self.field, models.DateTimeField) or self.old != self.new
+
+    @property
     def logo_change_text(self) -> str:
         """Return "New logo" or "Logo removed", which is shown instead of the old and new values of a picture field."""
         return _("New logo") if self.after else _("Logo removed")

@@ -40,7 +40,8 @@ def describe_history_row(row: Any, before: Any) -> Words:
             # The related objects are already loaded. Primary keys would cost a query each.
             name = change.field.name
             change = replace(change, before=getattr(before, name), after=getattr(row, name))
-        field_changes.append(change)
+        if change.is_noticeable:
+            field_changes.append(change)
     return "", field_changes
 
 

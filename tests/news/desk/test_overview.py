@@ -6,9 +6,11 @@ import pytest
 from django.utils import timezone
 from lxml import html
 
+from cluster_portal.desk.timeline import logged_entries
 from news.models import Post
 from tests.support import factories
 from tests.support.forms import filled_in
+from tests.support.news.moments import at
 
 pytestmark = pytest.mark.django_db
 POSTS = "/admin/news/post/"
@@ -101,3 +103,10 @@ def test_saving_publishing_and_unpublishing_end_on_the_overview(desk):
 def test_a_deleted_draft_leads_to_the_list_of_its_kind(desk):
     draft = factories.event(status="draft")
     assert desk.post(f"{POSTS}{draft.pk}/delete/", {"post": "yes"}).url == f"{POSTS}events/"
+
+
+@pytest.mark.parametrize(("seconds", "shown"), [(20, []), (60, ["published_at"])])
+def test_the_timeline_shows_no_change_between_two_times_that_read_the_same(seconds, shown):
+    post = news(published_at=at(4, 10))
+    Post.objects.update(published_at=at(4, 10) + timedelta(seconds=seconds))
+    assert [change.field.name for entry in logged_entries(post) for change in entry.changes] == shown
