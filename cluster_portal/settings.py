@@ -274,6 +274,7 @@ _tasks_by_interval = {
         "members.tasks.forget_sessions",
         "news.tasks.forget_unconfirmed",
         "news.tasks.remind_of_calls",
+        "news.tasks.remind_of_proposals",
         "news.tasks.remove_abandoned_pictures",
     ],
 }

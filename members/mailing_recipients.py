@@ -71,7 +71,7 @@ def find_recipients_and_left_out(
         recipients and a problem, if their email addresses have been rejecting emails.
         """
         if not candidates:
-            return [], _("They have nobody to write to:")
+            return [], _("These members have no email address that can be used:")
         chosen = [person for person in candidates if not reason_to_skip(person)]
         if not chosen:
             return [], reason_to_skip(candidates[0])

@@ -15,6 +15,7 @@ from news.kinds import registered_kinds
 from news.mail import audiences, confirmations, emails
 from news.models import Post
 from news.proposals.emails import notify_author_of_publication
+from news.proposals.reminders import remind_staff_of_near_proposals
 
 # A post with an older publication time was backdated or imported, and is not emailed.
 EMAILED_POST_AGE_MAX = timedelta(days=7)
@@ -34,6 +35,18 @@ def posts_to_mail() -> QuerySet[Post]:
             has_recipients |= Q(**{kind.flag: True})
     recent = Post.objects.live().in_news().filter(published_at__gt=timezone.now() - EMAILED_POST_AGE_MAX)
     return recent.filter(has_recipients, mailed_at=None, cancelled_at=None)
+
+
+def is_about_to_be_announced(post: Post) -> bool:
+    """Return whether the next run of `mail_new_posts` has members or subscribers to email the post to."""
+    if post.mailed_at or not posts_to_mail().filter(pk=post.pk).exists():
+        return False
+    if post.to_members_by_id:
+        return True
+    chosen = [*audiences.invitees_from_waiting_list(post), audiences.matching_members_audience(post)]
+    if post.is_mailed:
+        chosen.append(audiences.subscriber_audience(post))
+    return any(audience.people for audience in chosen)
 
 
 @shared_task
@@ -81,6 +94,12 @@ def free_places_left_over() -> None:
 def remind_of_calls() -> None:
     """Email the staff who manage the news a reminder of each call for partners that closes within a week."""
     remind_staff_of_closing_calls()
+
+
+@shared_task
+def remind_of_proposals() -> None:
+    """Email the staff who manage the news about each proposed event or partner search whose day is near."""
+    remind_staff_of_near_proposals()
 
 
 @shared_task

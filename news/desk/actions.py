@@ -8,6 +8,7 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.dates import day_in_words
 from news.mail.inviting import InvitationsSent
 from news.models import Post
+from news.tasks import is_about_to_be_announced
 
 
 class Action(NamedTuple):
@@ -20,8 +21,13 @@ class Action(NamedTuple):
 
 
 def invite_action(post: Post, invited: InvitationsSent) -> Action | None:
-    """Return the action that sends the first or another invitation, or None if nobody can register or answer."""
+    """Return the action that sends the first or another invitation.
+
+    Return None if nobody can register or answer, or if the emails of the publication are about to be queued.
+    """
     if post.is_hidden or not post.kind.is_inviting:
+        return None
+    if not invited.people and is_about_to_be_announced(post):
         return None
     url = reverse("admin:news_post_invite", args=[post.pk])
     if not invited.people:

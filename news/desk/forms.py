@@ -22,6 +22,8 @@ from news.models import Document, Picture, Post
 from news.pictures import insert_picture, resize_upload, validate_and_lock_pictures
 from news.text import validate_picture_src_and_alt
 
+# This describes `static/js/post.js`, so the style sheets hide it in a browser that runs no scripts.
+END_HINT = _("It moves with the start until you change it. Two hours are suggested at first.")
 DAY_AND_TIME = _("Enter the day and time, for example, 2027-05-14 10:30.")
 STARTS_WITH_DATE = re.compile(r"\d{4}-\d\d-\d\d: ")
 
@@ -94,6 +96,7 @@ class PostForm(EditForm):
                 "The joint project, bid or stand. Writing it closes the partner search; members read it there, and"
                 " the reports list it. Leave it empty if nothing came of it."
             ),
+            "ends_at": END_HINT,
             "venue": _("The address and the room. Leave it empty if the event is online only."),
             "online_url": _(
                 "Shown only to those who have a place. If you add it later, they are emailed it when you save."

@@ -90,7 +90,12 @@ def chapter(year: int, reader: Account) -> Chapter | None:
         notes.append(_("Participants are an event’s head count, or else those marked as present."))
         notes.append(_("A head count names nobody, so more members may have taken part than this report says."))
     elif has_attendance:
-        notes.append(_("Participants are those marked as present. A person counts once at each event."))
+        notes.append(
+            _(
+                "Participants are those marked as present. A person counts once at each event,"
+                " or once for each member that they represented there."
+            )
+        )
     parts.append(Listing(_("Events"), _("Event"), columns, rows))
     return Chapter(_("Events"), parts, notes)
 

@@ -130,9 +130,9 @@ def label_events_for_user(posts: Iterable[Post], user: User | AnonymousUser) -> 
             event.has_registration = True
             event.labels = _registered_and_waiting_labels(registrations, own_name)
         elif not post.is_open:
-            event.labels = [StatusLabel(pgettext("event", "Registration closed"), "neutral", "lock")]
+            event.labels = [event_state_label(post)]
         elif post.free_places() == 0:
-            event.labels = [StatusLabel(pgettext("event", "Full"), "neutral", "users")]
+            event.labels = [event_state_label(post)]
             event.invitation = pgettext("short label", "Join waiting list")
         else:
             event.invitation = pgettext("event", "Register")

@@ -51,7 +51,12 @@ def may_keep_email_with_answer(leaver: Leaver, mail: OutgoingMail) -> bool:
 
 
 def may_keep_email_about_proposal(leaver: Leaver, mail: OutgoingMail) -> bool:
-    """Keep the decision on a proposal while its author acts for the member that proposed it."""
+    """Keep the decision on a proposal while its author acts for the member that proposed it.
+
+    The staff keep their reminder while they work on the news.
+    """
+    if mail.kind == "proposal_waiting":
+        return leaver.works_on(DeskArea.NEWS)
     if not mail.topic.startswith(ACCEPTED):
         return Proposal.objects.filter(pk=mail.topic_pk, member__in=leaver.remaining_active_member_pks).exists()
     post = Post.objects.filter(pk=mail.topic_pk).first()

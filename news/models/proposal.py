@@ -9,11 +9,11 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from cluster_portal.base.text.cleaning import LineField, LongTextField
+from cluster_portal.base.text.cleaning import LineField, LongTextField, WebsiteField
 from members.models import Member, User
 from members.models.organisation import TAG_LENGTH
 from news import text
-from news.models.event import PLACES_MAX
+from news.models.event import ONLINE_URL_LENGTH, PLACES_MAX
 from news.models.post import Picture
 
 # A member may have this many proposals waiting for the coordinator. Returned ones do not count.
@@ -26,6 +26,10 @@ class ProposalQuerySet(models.QuerySet["Proposal"]):
     def waiting(self) -> "ProposalQuerySet":
         """Return the proposals on which the coordinator has not decided yet."""
         return self.filter(returned_at=None)
+
+    def to_decide(self) -> "ProposalQuerySet":
+        """Return the waiting proposals of active members. Those of a suspended one come back when it is active."""
+        return self.waiting().filter(member__status=Member.Status.ACTIVE)
 
     def returned(self) -> "ProposalQuerySet":
         """Return the proposals that the coordinator has returned to their authors."""
@@ -56,10 +60,13 @@ class Proposal(models.Model):
         Picture, models.SET_NULL, null=True, blank=True, related_name="proposal", verbose_name=_("picture")
     )
     members_only = models.BooleanField(_("for members only"), default=False)
-    # These four fields belong to an event.
+    # These five fields belong to an event.
     starts_at = models.DateTimeField(_("starts"), null=True, blank=True)
     ends_at = models.DateTimeField(_("ends"), null=True, blank=True)
     venue = LineField(_("venue"), max_length=200, blank=True)
+    online_url = WebsiteField(
+        _("link to join online"), max_length=ONLINE_URL_LENGTH, blank=True, default="", db_default=""
+    )
     places = models.PositiveSmallIntegerField(
         _("number of places"), null=True, blank=True, validators=[MinValueValidator(1), MaxValueValidator(PLACES_MAX)]
     )
@@ -96,5 +103,5 @@ class Proposal(models.Model):
 
     @property
     def topic(self) -> str:
-        """Return the label of the emails that return this proposal to its author, such as "proposal:12"."""
+        """Return the label of the emails about this proposal, such as "proposal:12"."""
         return f"proposal:{self.pk}"

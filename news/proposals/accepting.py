@@ -14,7 +14,7 @@ from news.proposals.discarding import delete_proposals
 from news.proposals.permissions import own_proposals
 
 # These fields have the same name and meaning on a proposal and on a post.
-SHARED_FIELDS = ("members_only", "starts_at", "ends_at", "venue", "places", "answer_by", "offers")
+SHARED_FIELDS = ("members_only", "starts_at", "ends_at", "venue", "online_url", "places", "answer_by", "offers")
 GONE = gettext_lazy("This proposal is no longer waiting: it has been accepted already, or its author has withdrawn it.")
 
 

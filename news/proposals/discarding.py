@@ -25,7 +25,7 @@ def delete_proposals(proposals: ProposalQuerySet) -> int:
 
 
 def _erase_mails(proposals: list[Proposal]) -> None:
-    """Cancel the unsent emails that return these proposals, and delete the texts of all, which quote title and note."""
+    """Cancel the unsent emails about these proposals, and delete the texts of all, which quote title and note."""
     mails = OutgoingMail.objects.filter(topic__in=[proposal.topic for proposal in proposals])
     mails.recall()
     mails.delete_bodies()

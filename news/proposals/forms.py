@@ -28,7 +28,7 @@ from members.models import Member, User
 from members.organisation.forms import TagsField
 from news import text
 from news.calls.desk.validation import call_field_errors
-from news.desk.forms import DAY_AND_TIME
+from news.desk.forms import DAY_AND_TIME, END_HINT
 from news.events.desk.validation import event_field_errors
 from news.models import Picture, Post, Proposal
 from news.models.proposal import BODY_LENGTH
@@ -42,7 +42,7 @@ PICTURES_AN_HOUR = 20
 # A browser shows all the words in these tags. They are the editor's, and those that people type without the editor.
 _VISIBLE_TAGS = _PROFILE.converter.tags | {"thead", "b", "i", "u"}
 _FIELDS_OF_KIND = {
-    Proposal.Kind.EVENT: ("starts_at", "ends_at", "venue", "places"),
+    Proposal.Kind.EVENT: ("starts_at", "ends_at", "venue", "online_url", "places"),
     Proposal.Kind.CALL: ("answer_by", "offers"),
 }
 
@@ -141,12 +141,17 @@ class ProposalForm(EditForm):
             "starts_at",
             "ends_at",
             "venue",
+            "online_url",
             "places",
             "offers",
             "answer_by",
             "members_only",
         )
-        labels = {"member": _("On behalf of which organisation?"), "places": _("Number of places (optional)")}
+        labels = {
+            "member": _("On behalf of which organisation?"),
+            "online_url": _("Link to join online (optional)"),
+            "places": _("Number of places (optional)"),
+        }
         widgets = {
             "member": forms.RadioSelect,
             "starts_at": forms.DateTimeInput(format="%Y-%m-%dT%H:%M", attrs={"type": "datetime-local"}),
@@ -154,7 +159,12 @@ class ProposalForm(EditForm):
             "answer_by": forms.DateInput(format="%Y-%m-%d", attrs={"type": "date"}),
         }
         help_texts = {
+            "ends_at": END_HINT,
             "venue": _("The address and the room, or “online”."),
+            "online_url": _(
+                "Only the coordinator and those who have a place see it, so keep it out of the text. If you get it"
+                " later, send it to the coordinator."
+            ),
             "places": _("If left empty, there is no limit."),
             "members_only": _("Otherwise anybody can read the post."),
         }
@@ -276,7 +286,7 @@ class ProposalForm(EditForm):
             if start and start <= timezone.now():
                 faults["starts_at"] = gettext("This time has passed. To tell of a past event, propose news instead.")
             # An event without a venue would be announced as an online one.
-            if not self.cleaned_data.get("venue"):
+            if not self.cleaned_data.get("venue") and not self.cleaned_data.get("online_url"):
                 faults["venue"] = gettext("Enter the venue.")
             times = {"starts_at": start, "ends_at": self.cleaned_data.get("ends_at")}
             registration = {"last_day": None, "admits_guests": False, "places": None}

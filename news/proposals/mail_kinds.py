@@ -1,4 +1,4 @@
-"""The kinds of email to the author of a proposal, with their titles at the desk and their placeholders."""
+"""The kinds of email about a proposal, with their titles at the desk and their placeholders."""
 
 from django.utils.translation import gettext_lazy as _
 
@@ -29,6 +29,15 @@ KINDS = [
         reason=PROPOSED,
     ),
     EmailKind("news/emails/proposal_dropped", _("Proposed post: its draft is deleted"), (TITLE,), reason=PROPOSED),
+    EmailKind(
+        "news/emails/proposal_waiting",
+        _("To the coordinator: a proposed post’s day is near"),
+        (
+            TITLE,
+            text_placeholder("day", _("the event’s day, or the last day to answer"), _("10 May 2027"), "day"),
+            main_link_placeholder(_("link: the proposed post at the desk"), LINK),
+        ),
+    ),
 ]
 # The topic has no model, because a proposal is deleted when it is accepted.
 TOPICS: Topics = {"proposal": (_("Proposed post"), None)}

@@ -79,7 +79,7 @@ TABLES = [
         model="news.Proposal",
         title=_("Your proposed posts"),
         fields="sent_at member__name kind language title body picture__file picture__alt_lt members_only starts_at"
-        " ends_at venue places answer_by offers returned_at note",
+        " ends_at venue online_url places answer_by offers returned_at note",
         of="author",
         erase=lambda user: delete_proposals(Proposal.objects.filter(author=user)),
         effects=lambda user: describe_deletion_for_author(Proposal.objects.filter(author=user)),

@@ -138,7 +138,7 @@ def look_at_the_announcement(desk, pk: str) -> None:
     desk.goto(f"/admin/applications/application/{pk}/admit/")
     desk.get_by_text("Pranešimo tekstas tik šiam priėmimui").click()
     desk.fill("#id_text_lt_editor", "Džiaugiamės!")
-    desk.get_by_role("button", name="Rodyti su įrašytu tekstu").click()
+    desk.get_by_role("button", name="Atnaujinti laiško peržiūrą").click()
     announced = desk.locator("#letters details").filter(has_text="Prie klasterio prisijungė")
     announced.locator("summary").click()
     expect(announced.get_by_role("paragraph").filter(has_text="Džiaugiamės!")).to_be_visible()

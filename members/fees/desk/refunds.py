@@ -61,7 +61,7 @@ class UndoRefund(Step[Payment]):
             sentences.append(str(ASKED_AGAIN))
         else:
             sentences.append(_("If only its amount or day was wrong, enter it again with “Undo” beside the payment."))
-        sentences.append(_("No email is sent about this, but one that has not left yet is brought up to date."))
+        sentences.append(_("Nobody is emailed about this. Unsent notices and reminders are corrected or cancelled."))
         return Preview(sentences)
 
     def take(self, by: User) -> str:

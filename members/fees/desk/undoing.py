@@ -227,7 +227,9 @@ class UndoPayment(Step[Payment]):
         if cancelled := describe_cancelled_emails(self.record.fee.member_id):
             sentences += cancelled
         else:
-            sentences.append(_("No email is sent about this, but one that has not left yet is brought up to date."))
+            sentences.append(
+                _("Nobody is emailed about this. Unsent notices and reminders are corrected or cancelled.")
+            )
         if self.record.bank_entry:
             sentences.append(
                 _("If it was recorded by mistake, you can assign it again by uploading its bank statement once more.")

@@ -97,11 +97,11 @@ def _header_actions(post: Post, invited: InvitationsSent, *, has_answers: bool) 
         return None, []
     deadline = Action(ChangeDeadline.title_for(post), reverse("admin:news_post_deadline", args=[post.pk]), "calendar")
     outcome = Action(RecordOutcome.title_for(post), reverse("admin:news_post_outcome", args=[post.pk]), "flag")
+    if not post.kind.is_inviting:
+        return outcome, [deadline]
     invitation = actions.invite_action(post, invited)
     if invitation is None:
-        return outcome, [deadline]
-    # The emails that were ordered with the publication are queued a moment later.
-    is_invited = invited.people or post.to_members_by_id
-    if not is_invited and not has_answers:
+        return None, [deadline, outcome]
+    if not invited.people and not has_answers:
         return invitation, [deadline]
     return None, [invitation, deadline, outcome]

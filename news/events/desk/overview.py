@@ -26,7 +26,7 @@ def overview_context(request: HttpRequest, post: Post) -> dict[str, object]:
     post.places_taken = counts.coming
     invited = summarise_sent_invitations(post)
     invite = invite_action(post, invited)
-    main = _main_action(post, counts, invited)
+    main = _main_action(post, counts, invited, invite)
     has_list = not post.is_hidden or post.registrations.exists()
     values: dict[str, object] = {
         "tab": _active_tab_name(request.GET.get("tab", ""), has_list),
@@ -73,7 +73,7 @@ def headline_figures(post: Post, counts: door.AttendanceCounts) -> list[Figure]:
         label = pgettext("number of people", "Arrived")
         if post.is_over:
             label = pgettext("number of people", "Attended")
-        found.append(Figure(label, counts.present, overview, total=counts.participants))
+        found.append(Figure(label, counts.present, overview, total=counts.participants, line=_explain_total(counts)))
     elif invited := summarise_sent_invitations(post).people:
         found.append(Figure(pgettext("number of people", "Invited"), invited, f"{overview}?tab=emails"))
     if counts.waiting:
@@ -88,6 +88,14 @@ def headline_figures(post: Post, counts: door.AttendanceCounts) -> list[Figure]:
         url = reverse("admin:news_post_head-count", args=[post.pk])
         found.append(Figure(capfirst(gettext("head count")), post.head_count, url))
     return found
+
+
+def _explain_total(counts: door.AttendanceCounts) -> str:
+    """Say why the list has more participants than places are taken, or return "" if it has not."""
+    extra = counts.participants - counts.coming
+    if not extra:
+        return ""
+    return gettext("%(registered)d registered + %(extra)d extra") % {"registered": counts.coming, "extra": extra}
 
 
 def _active_tab_name(wanted: str, has_list: bool) -> str:
@@ -137,7 +145,9 @@ def _has_written_to_attendees(post: Post) -> bool:
     return mailings_to_respondents(post).filter(groups__contains=["attended"], sent_at__isnull=False).exists()
 
 
-def _main_action(post: Post, counts: door.AttendanceCounts, invited: InvitationsSent) -> Action | None:
+def _main_action(
+    post: Post, counts: door.AttendanceCounts, invited: InvitationsSent, invite: Action | None
+) -> Action | None:
     """Return the action for the header's filled button, or None.
 
     A draft's filled button is "Publish", and on the event's day it is "Add a walk-in".
@@ -148,11 +158,9 @@ def _main_action(post: Post, counts: door.AttendanceCounts, invited: Invitations
         return _email_attendees_action(post)
     if post.is_over and not counts.participants and not post.head_count:
         return _head_count_action(post)
-    # The invitation that was ordered with the publication is queued a moment later.
-    is_invited = invited.people or post.to_members_by_id
-    if is_invited or post.takes_attendance or post.free_places() == 0:
+    if invited.people or post.takes_attendance or post.free_places() == 0:
         return None
-    return invite_action(post, invited)
+    return invite
 
 
 def _next_actions(post: Post, counts: door.AttendanceCounts, invite: Action | None) -> list[Action]:
@@ -163,7 +171,7 @@ def _next_actions(post: Post, counts: door.AttendanceCounts, invite: Action | No
     if post.is_online and not post.online_url and not (post.cancelled_at or post.is_over):
         hint = gettext("Those who have a place are emailed the link.")
         actions.append(Action(gettext("Add the link to join"), f"{form}#id_online_url", "video", hint))
-    if invite and post.free_places() != 0 and not post.to_members_by_id:
+    if invite and post.free_places() != 0:
         actions.append(invite)
     if post.is_ahead and counts.waiting:
         hint = gettext("They go to those who are waiting.")

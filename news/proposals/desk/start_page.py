@@ -1,19 +1,12 @@
 """What proposals add to the to-do list of the desk's start page."""
 
-from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from cluster_portal.desk.rows import Row, Source, Urgency, join_with_dots
-from members.models import Member
 from news.desk.start_page import POST_PAGE, TITLE
 from news.models import Post, Proposal
 from news.proposals.emails import posts_with_unnotified_author
-
-
-def _proposals_to_decide() -> QuerySet[Proposal]:
-    """Return the waiting proposals. Those of a suspended member come back when it is active again."""
-    return Proposal.objects.waiting().filter(member__status=Member.Status.ACTIVE)
 
 
 def _describe_waiting_proposal(row: Row) -> str:
@@ -24,7 +17,7 @@ def _describe_waiting_proposal(row: Row) -> str:
 TO_REVIEW = Source(
     name="proposals",
     title=_("Review the posts that members have proposed"),
-    records=lambda user: _proposals_to_decide(),
+    records=lambda user: Proposal.objects.to_decide(),
     page="admin:news_post_proposal",
     label="title",
     moment="sent_at",

@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step
+from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import MailPreview
 from members.models import User
 from news.desk.publishing_steps import PublishingStep
@@ -132,6 +133,8 @@ class ReturnProposal(Step[Proposal]):
         proposal.note = self.cleaned_data["note"]
         proposal.returned_at = timezone.now()
         proposal.save(update_fields=["note", "returned_at"])
+        # An unsent reminder to the staff is no longer true.
+        OutgoingMail.objects.filter(topic=proposal.topic).recall()
         if accepting.author_has_access(proposal):
             emails.notify_author_of_return(proposal, proposal.note)
         return gettext("Returned to its author: “%(title)s”.") % {"title": proposal.title}

@@ -145,3 +145,10 @@ def test_the_list_for_anonymous_visitors_changes_with_registrations_only_in_the_
     before = client.get("/renginiai/").text
     register(event, "ona", ONA)
     assert client.get("/renginiai/").text.replace("Liko 2 vietos", "Liko 3 vietos") == before
+
+
+def test_a_running_event_is_under_way_in_every_list(ona, clock, desk):
+    event = factories.event()
+    clock(at(14, 11))
+    assert shown(event, ona) == (["Under way"], "")
+    assert "Vyksta dabar" in desk.get("/admin/news/post/events/").text

@@ -14,7 +14,7 @@ from tests.support.news.registrations import register
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("members")]
 EVERYBODY = ["alfa", "kolega", "kontaktas", "viesas"]
-LEFT_OUT = ["Nėra kam rašyti: Tyli", "Tokių laiškų atsisakė: Gama"]
+LEFT_OUT = ["Neturi tinkamo el. pašto adreso: Tyli", "Tokių laiškų atsisakė: Gama"]
 
 
 @pytest.fixture

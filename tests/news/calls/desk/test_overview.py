@@ -28,7 +28,11 @@ def filled_buttons(desk, call: Post) -> list[str]:
 
 def test_its_one_filled_button_is_the_next_step(desk):
     call = factories.call(offers=["pjovimas"])
+    # The members that offer what it seeks are about to be invited.
+    assert filled_buttons(desk, call) == []
+    Post.objects.update(mailed_at=call.published_at)
     assert filled_buttons(desk, call) == ["Siųsti kvietimą"]
+    Post.objects.update(mailed_at=None)
     mail_new_posts()
     assert filled_buttons(desk, call) == []
     answer(call, "alfa")

@@ -107,6 +107,19 @@ def test_an_open_event_asks_for_its_invitation_and_for_its_missing_link(desk, co
 def test_an_invitation_ordered_with_the_publication_is_not_asked_for(desk, coordinator):
     event = factories.event(to_members_by=coordinator)
     assert offered(desk, event)[1:] == ([], [])
+    assert "invite/" not in desk.get(url(event)).text
+
+
+def test_no_invitation_is_offered_while_other_emails_of_the_publication_are_about_to_go(desk, event):
+    copy = factories.event("kitas", waiting_list_of=event)
+    assert "invite/" not in desk.get(url(copy)).text
+
+
+def test_the_figures_say_why_there_are_more_participants_than_places(desk, event, clock):
+    clock(at(14, 11))
+    assert "su vieta" not in desk.get(url(event)).text
+    event.registrations.waiting().update(attended=True)
+    assert "2 su vieta + 1 be vietos" in desk.get(url(event)).text
 
 
 def test_publishing_an_event_says_until_when_it_can_be_unpublished(desk):
