@@ -40,6 +40,8 @@ from cluster_portal.operations.models import Heartbeat
 # The database that a restore has replaced is kept for this long.
 KEEP_REPLACED_FOR = timedelta(days=30)
 SWAP_ATTEMPTS = 5
+# A restore skips this many primary keys in each table, and one more for each second of the backup's age.
+SKIPPED_KEYS = 10_000
 # PostgreSQL raises this error code when a database to be renamed still has connections.
 OBJECT_IN_USE = "55006"
 
@@ -79,6 +81,7 @@ def restore(
                 Heartbeat.objects.update(seen_at=Now())
                 if not stood_still:
                     mark_database_as_restored(manifest.backup_time, drill)
+                    _skip_lost_primary_keys(timezone.now() - manifest.backup_time)
                 needed_files = referenced_file_paths() & manifest.parts.keys()
             report(f"Putting the files in their place: {len(needed_files)} …")
             restore_files(path, identity, needed_files)
@@ -98,6 +101,21 @@ def restore(
             # After a successful swap, no database has this name.
             drop_database(new_name)
     return replaced_name
+
+
+def _skip_lost_primary_keys(backup_age: timedelta) -> None:
+    """Keep new records from getting the primary keys of those that were made after the backup.
+
+    Emailed links name records by their keys, so the link of a lost ballot or event would otherwise act on a new one.
+    The lost keys are unknown on a new server. The gap grows with time, because a backup may be restored twice.
+    """
+    gap = SKIPPED_KEYS + max(0, int(backup_age.total_seconds()))
+    with connection.cursor() as cursor:
+        for key in connection.introspection.sequence_list():
+            cursor.execute(
+                "SELECT setval(name, nextval(name) + %s) FROM pg_get_serial_sequence(%s, %s) name",
+                [gap, key["table"], key["column"]],
+            )
 
 
 def _check_backup_restorable(manifest: Manifest, replace: bool) -> None:

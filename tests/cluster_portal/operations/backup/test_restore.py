@@ -160,6 +160,12 @@ def test_a_restored_portal_is_quiet_until_it_resumes(portal, tmp_path, monkeypat
             worker.stop()
 
 
+def test_a_new_record_does_not_inherit_the_links_of_a_lost_one(portal):
+    lost = factories.event("prarastas")
+    call_command("restore", portal.archive, "--replace")
+    assert factories.event("naujas").pk > lost.pk
+
+
 def test_a_drill_never_resumes(portal):
     call_command("restore", portal.archive, "--replace", "--drill")
     with pytest.raises(CommandError, match="never resumes"):
