@@ -28,6 +28,7 @@ from applications.workflow.transitions import (
     verb,
 )
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.restored import restored_copy
 from members.models import Member, User
 
 STATUS_BY_OUTCOME = {
@@ -211,7 +212,8 @@ def why_cannot_extend(subject: Subject) -> str:
     ballot = subject.ballot
     if subject.status == Status.VOTING:
         message = being_counted_message(ballot) or early_closing_message(ballot)
-        if message:
+        # A restored portal lacks the votes since its backup, and would issue minutes without them when it resumes.
+        if message and not restored_copy():
             return message
     return procedure_of(subject).why_cannot_extend()
 
