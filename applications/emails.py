@@ -68,6 +68,16 @@ def cancel_unsent_emails(application: Application, *mails: str) -> None:
     OutgoingMail.objects.filter(series=application.topic, kind__in=mails).recall()
 
 
+def find_recalled_calls(topic: str) -> set[tuple[str, str]]:
+    """Return the series and the address of each call to vote that was recalled, and that no later one has replaced.
+
+    A suspension recalls a member's waiting emails, so its people must be asked again when it returns.
+    """
+    calls = OutgoingMail.objects.filter(topic=topic, kind__in=CALLS_TO_VOTE).order_by("pk")
+    latest = {(series, to): recalled for series, to, recalled in calls.values_list("series", "to", "recalled")}
+    return {call for call, recalled in latest.items() if recalled}
+
+
 def email_staff(application: Application, mail: str, **about: Any) -> None:
     """Queue the email named `mail` to the staff who work on applications, with `about` as extra context."""
     queue_application_email(application, mail, staff_recipients(), about)

@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import welcome
 from applications.models import Application, ClosingReason, Section, Status, Vote
-from applications.models.application import FOR_APPLICANT
+from applications.models.application import FOR_APPLICANT, end_of_day
 from applications.models.rule import describe_voting_period
 from cluster_portal.base.dates import localize_stored_date
 from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placeholder
@@ -271,6 +271,15 @@ POST = link_placeholder("post", _("link: the news post"), context_value_getter("
 CALL = (FOUNDER, date_placeholder("deadline", _("the last day of the vote"), "ballot.ends_at"), ABOUT, VOTE, BALLOT)
 
 
+def end_of_voting(context: Context) -> datetime:
+    """Return the deadline of a call to vote. Closing recalls it too, but after a pause the outbox may run first."""
+    return context["ballot"].closes_at
+
+
+def _end_of_time_to_answer(context: Context) -> datetime:
+    return end_of_day(context["application"].answer_by)
+
+
 def _define_mail_kind(name: str, title: str | Promise, *placeholders: Placeholder, **fields: Any) -> EmailKind:
     """Return the definition of the email `applications/emails/<name>`, with the placeholders that its text may use.
 
@@ -293,12 +302,20 @@ KINDS = [
     _define_mail_kind(
         "information_requested", _("To the applicant: a question"), *QUESTION, APPLICATION, comes_first=True
     ),
-    _define_mail_kind("answer_reminder", _("To the applicant: a reminder of the question"), *QUESTION, APPLICATION),
+    _define_mail_kind(
+        "answer_reminder",
+        _("To the applicant: a reminder of the question"),
+        *QUESTION,
+        APPLICATION,
+        deadline=_end_of_time_to_answer,
+    ),
     _define_mail_kind("application_answered", _("To the coordinator: the applicant’s answer"), ANSWER, DESK),
-    _define_mail_kind("please_vote", _("To founders: please vote"), *CALL, comes_first=True),
-    _define_mail_kind("ballot_reminder", _("To founders: a reminder to vote"), *CALL),
-    _define_mail_kind("voting_extended", _("To founders: there is more time to vote"), WHY, *CALL),
-    _define_mail_kind("voting_reopened", _("To founders: please vote again"), WHY, *CALL),
+    _define_mail_kind("please_vote", _("To founders: please vote"), *CALL, deadline=end_of_voting, comes_first=True),
+    _define_mail_kind("ballot_reminder", _("To founders: a reminder to vote"), *CALL, deadline=end_of_voting),
+    _define_mail_kind(
+        "voting_extended", _("To founders: there is more time to vote"), WHY, *CALL, deadline=end_of_voting
+    ),
+    _define_mail_kind("voting_reopened", _("To founders: please vote again"), WHY, *CALL, deadline=end_of_voting),
     _define_mail_kind("vote_recorded", _("To founders: a vote was recorded for them"), *RECORDED, ENDS, *CALL),
     _define_mail_kind(
         "vote_receipt", _("To founders: the receipt of a vote or recusal"), FOUNDER, ACTION, STANCE, DONE_BY, ENDS, VOTE

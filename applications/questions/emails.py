@@ -13,7 +13,7 @@ from django.conf import settings
 from django.db.models import prefetch_related_objects
 from django.utils import timezone
 
-from applications.emails import recipient_for_user, staff_recipients
+from applications.emails import find_recalled_calls, recipient_for_user, staff_recipients
 from applications.models import Question
 from applications.models.ballot import FoundersVote
 from applications.questions.replies import reply_address_of
@@ -154,6 +154,20 @@ def call_new_representatives(question: Question, rights: list[VotingRight]) -> N
     }
     unasked = [one for one in rights if one.entry.votes_from or (one.role.member_id, one.role.user_id) not in asked]
     email_rights(question, "please_vote", unasked)
+
+
+def repeat_recalled_calls(question: Question, rights: list[VotingRight]) -> bool:
+    """Ask those to vote whose call was recalled and whose vote is missing. Return whether there were any."""
+    recalled = find_recalled_calls(question.topic)
+    if not recalled:
+        return False
+    missing_pks = {member.pk for member in question.ballot.missing}
+    awaited = [one for one in rights if one.may_vote and one.role.member_id in missing_pks]
+    unasked = [
+        one for one in awaited if (series_of(question.topic, one.role.member_id), one.role.user.email) in recalled
+    ]
+    email_rights(question, "please_vote", unasked)
+    return bool(unasked)
 
 
 def call_new_contacts(question: Question) -> bool:

@@ -11,9 +11,10 @@ from applications.mail_kinds import (
     OUTCOME,
     RECORDED,
     date_placeholder,
+    end_of_voting,
 )
 from applications.models import Question
-from applications.questions.emails import TEMPLATE_PREFIX
+from applications.questions.emails import CALLS, TEMPLATE_PREFIX
 from applications.questions.wording import describe_outcome, describe_what_it_takes
 from cluster_portal.base.dates import short_date
 from cluster_portal.mail.kinds import GAVE_ADDRESS, HAS_ACCOUNT, Context, EmailKind, Placeholder
@@ -159,6 +160,8 @@ def _reason_placeholder(lookup: str) -> Placeholder:
 def _define(
     name: str, title: str | Promise, *placeholders: Placeholder, reason: str | Promise = HAS_ACCOUNT
 ) -> EmailKind:
+    if name in (*CALLS, "invitation"):
+        return EmailKind(TEMPLATE_PREFIX + name, title, placeholders, reason=reason, deadline=end_of_voting)
     return EmailKind(TEMPLATE_PREFIX + name, title, placeholders, reason=reason)
 
 

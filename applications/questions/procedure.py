@@ -128,12 +128,13 @@ class QuestionProcedure(Procedure):
             has_voted = {stand.founder.pk for stand in question.ballot.stands() if stand.has_voted_or_recused}
             emails.call_new_representatives(question, [one for one in uncalled if one.role.member_id not in has_voted])
             question.roll.filter(pk__in=[right.entry.pk for right in uncalled]).update(is_called=True)
+        has_repeated = emails.repeat_recalled_calls(question, rights)
         has_renewed = emails.renew_invitations(question, members)
         has_called_contacts = emails.call_new_contacts(question)
-        # A suspension recalls the member's waiting emails, so its people are asked again if it returns.
+        # A suspended member misses reminders and extensions, so its people are asked again if it returns.
         inactive = question.roll.filter(is_called=True).exclude(member__status=Member.Status.ACTIVE)
         reset_count = inactive.update(is_called=False)
-        return bool(newcomers or uncalled or has_renewed or has_called_contacts or reset_count)
+        return bool(newcomers or uncalled or has_repeated or has_renewed or has_called_contacts or reset_count)
 
     def email_voters(
         self,

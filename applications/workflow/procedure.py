@@ -116,9 +116,13 @@ class AdmissionProcedure(Procedure):
             emails.queue_application_email(application, email_name, recipients, context, key=key, kind=kind)
 
     def call_new_voters(self) -> bool:
-        """Ask the voters whose waiting period has ended to vote."""
+        """Ask the voters to vote whose waiting period has ended, or whose call was recalled."""
         ballot = self.application.ballot
-        roles = ballot.new_voters()
+        roles = list(ballot.new_voters())
+        addresses = [address for _series, address in emails.find_recalled_calls(self.application.topic)]
+        if addresses and not ballot.is_over:
+            voters = emails.voting_representatives(ballot.missing).exclude(votes_from__gt=timezone.now())
+            roles += voters.filter(user__email__in=addresses)
         if not roles:
             return False
         save_fields(ballot, called_at=timezone.now())

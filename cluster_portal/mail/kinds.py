@@ -7,7 +7,7 @@ the format that `words.py` describes.
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any
 
 from django.utils.functional import Promise
@@ -68,6 +68,16 @@ class EmailKind:
     may_see: Callable[[Account], bool] = lambda user: True
     # How long the code or link works for whose sake it is written. It is not sent after that.
     valid_for: timedelta | None = None
+    # This finds in the context when it becomes too late for what the email asks. It is not sent after that either.
+    deadline: Callable[[Context], datetime | None] = lambda context: None
+
+    def period_of_validity(self, context: Context, now: datetime) -> timedelta | None:
+        """Return for how long an email that is written now may be sent, or None if it never expires."""
+        deadline = self.deadline(context)
+        # An email that is written after its deadline, such as a test, is meant to be sent all the same.
+        if deadline and deadline > now:
+            return deadline - now
+        return self.valid_for
 
     def placeholder(self, name: str) -> Placeholder | None:
         """Return the placeholder with this name, or None if this kind has none."""

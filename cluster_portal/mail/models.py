@@ -24,6 +24,7 @@ from cluster_portal.base.uploads.kept import KeptFile
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.microsoft_errors import Cause, cause_of
 from cluster_portal.mail.refusals import is_sending_limit
+from cluster_portal.mail.topics import WITH_SEPARATE_SERIES
 
 # Recipients share one `Content`, which has this marker in place of each recipient's own unsubscribe URL.
 LEAVE_MARK = "https://leave.invalid/"
@@ -135,7 +136,7 @@ class OutgoingMailQuerySet(models.QuerySet):
         return self.filter(status=OutgoingMail.Status.QUEUED, attempts__gt=0).exclude(error="").order_by("-claimed_at")
 
     def expired(self) -> "OutgoingMailQuerySet":
-        """Filter to the emails whose code or link no longer works."""
+        """Filter to the emails whose code or link no longer works, or whose deadline has passed."""
         return self.filter(created_at__lte=timezone.now() - models.F("valid_for"))
 
     def in_turn(self) -> "OutgoingMailQuerySet":
@@ -156,6 +157,8 @@ class OutgoingMailQuerySet(models.QuerySet):
         status = OutgoingMail.Status
         gone = [status.SENDING, status.SENT, status.UNCERTAIN]
         later = _of_same_topic_and_person().filter(pk__gt=OuterRef("pk"), status__in=gone)
+        for name in WITH_SEPARATE_SERIES:
+            later = later.filter(~models.Q(topic__startswith=f"{name}:") | models.Q(series=OuterRef("series")))
         return self.exclude(series="").exclude(kind=LETTER).filter(Exists(later.exclude(kind__in=[LETTER, REMINDER])))
 
     def take_back(self) -> int:
@@ -207,7 +210,7 @@ class OutgoingMail(models.Model):
     error = models.TextField(_("the server’s answer"), blank=True)
     recalled = models.BooleanField(_("withdrawn"), default=False, db_default=False, editable=False)
     created_at = models.DateTimeField(_("queued at"), auto_now_add=True)
-    # How long the email's code or link works after `created_at`. It is null if the email does not expire.
+    # How long the email may be sent after `created_at`. It is null if the email does not expire.
     valid_for = models.DurationField(_("period of validity"), null=True, editable=False)
 
     objects = OutgoingMailQuerySet.as_manager()
@@ -257,7 +260,7 @@ class OutgoingMail(models.Model):
 
     @property
     def is_expired(self) -> bool:
-        """Whether the email's code or link no longer works."""
+        """Whether the email's code or link no longer works, or its deadline has passed."""
         return self.valid_for is not None and self.created_at + self.valid_for <= timezone.now()
 
     @property

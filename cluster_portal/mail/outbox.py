@@ -167,6 +167,7 @@ def queue_mails(
     if files:
         for content in contents:
             content.files.add(*files)
+    valid_for = email_kind.period_of_validity(context or {}, timezone.now())
     OutgoingMail.objects.bulk_create(
         [
             OutgoingMail(
@@ -182,7 +183,7 @@ def queue_mails(
                 announcement=email_kind.announcement,
                 confidential=confidential,
                 urgent=email_kind.urgent,
-                valid_for=email_kind.valid_for,
+                valid_for=valid_for,
                 # The Message-ID is stored so that every attempt uses the same one.
                 message_id=f"<{uuid4().hex}@{domain}>",
                 due_at=now,

@@ -97,6 +97,7 @@ KINDS = [
         ),
         reason=SUBSCRIBED,
         announcement=Announcement.NEWS,
+        deadline=lambda context: context["post"].closes_at,
     ),
     EmailKind(
         "news/emails/call_answer",
@@ -141,6 +142,7 @@ KINDS = [
             text_placeholder("count", _("how many members are interested"), "3", "count"),
             link_placeholder("link", _("link: the partner search at the desk"), LINK),
         ),
+        deadline=lambda context: context["post"].closes_at,
     ),
 ]
 KEPT_ON_FAILURE = {"answer"}

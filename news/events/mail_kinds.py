@@ -1,7 +1,9 @@
 """The kinds of email about events, with their titles at the desk and their placeholders."""
 
+from datetime import datetime, time
 from typing import Any
 
+from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
@@ -34,6 +36,22 @@ def _online_join_url(context: Context) -> str:
     if any(row.has_place for row in context["people"]):
         return context["post"].online_url
     return ""
+
+
+def _start_of_event(context: Context) -> datetime | None:
+    return context["post"].starts_at
+
+
+def _end_of_event(context: Context) -> datetime | None:
+    """Return the deadline of an email to somebody who has a place, and who can still come late or join online."""
+    return context["post"].ends_at
+
+
+def _end_of_registration(context: Context) -> datetime | None:
+    post = context["post"]
+    if post.last_day and post.is_open:
+        return min(post.starts_at, datetime.combine(post.last_day, time.max, timezone.get_default_timezone()))
+    return post.starts_at
 
 
 EVENT = (
@@ -74,17 +92,25 @@ KINDS = [
         OWN_PAGE,
         reason=SUBSCRIBED,
         announcement=Announcement.NEWS,
+        deadline=_end_of_registration,
     ),
     _define_mail_kind(
-        "confirm_registration", _("Event: confirm the registration"), TERMS, OWN_PAGE, reason=GAVE_ADDRESS, urgent=True
+        "confirm_registration",
+        _("Event: confirm the registration"),
+        TERMS,
+        OWN_PAGE,
+        reason=GAVE_ADDRESS,
+        urgent=True,
+        deadline=_end_of_registration,
     ),
-    _define_mail_kind("registered", _("Event: the registration is confirmed"), *OF_REGISTERED),
-    _define_mail_kind("waiting", _("Event: on the waiting list"), *OF_REGISTERED),
+    _define_mail_kind("registered", _("Event: the registration is confirmed"), *OF_REGISTERED, deadline=_end_of_event),
+    _define_mail_kind("waiting", _("Event: on the waiting list"), *OF_REGISTERED, deadline=_start_of_event),
     _define_mail_kind(
         "moved_up",
         _("Event: a place has become free"),
         *OF_REGISTERED,
         Placeholder("names", _("the names of those given a place"), "Ona Onaitė", _names_moved_off_waiting_list),
+        deadline=_end_of_event,
     ),
     _define_mail_kind(
         "registration_cancelled",
@@ -97,7 +123,9 @@ KINDS = [
         _("Event: a registration is cancelled, because the person no longer represents a member"),
         text_placeholder("names", _("whose registration it was"), "Ona Onaitė", "names"),
     ),
-    _define_mail_kind("event_reminder", _("Event: the reminder on the day before"), *OF_REGISTERED),
+    _define_mail_kind(
+        "event_reminder", _("Event: the reminder on the day before"), *OF_REGISTERED, deadline=_end_of_event
+    ),
     _define_mail_kind(
         "event_changed",
         _("Event: another time or venue"),

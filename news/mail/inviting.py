@@ -49,8 +49,8 @@ def invitation_emails(post: Post) -> OutgoingMailQuerySet:
 
 
 def summarise_sent_invitations(post: Post) -> InvitationsSent:
-    """Return how many people were invited and when, with one query. Cancelled emails do not count."""
-    mails = invitation_emails(post).exclude(status=Status.DISCARDED)
+    """Return how many people were invited and when, with one query. Cancelled and expired emails do not count."""
+    mails = invitation_emails(post).exclude(status=Status.DISCARDED).exclude(status=Status.FAILED, content=None)
     return InvitationsSent(**mails.aggregate(people=Count(Lower("to"), distinct=True), last_at=Max("created_at")))
 
 

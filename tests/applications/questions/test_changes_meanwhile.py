@@ -1,13 +1,18 @@
 """Tests of members and people who leave, are merged or are erased during and after a written vote."""
 
+from datetime import timedelta
+
 import pytest
 from django.core.management import call_command
 from django.urls import reverse
+from django.utils import timezone
 
 from applications import tasks
 from applications.exceptions import NotEntitled
 from applications.questions.permissions import may_read_question
 from applications.workflow import voting
+from cluster_portal.base.restored import mark_database_as_restored
+from cluster_portal.mail import delivery, outbox
 from members.desk.merging import describe_merge_obstacles, merge_members
 from members.desk.mistakes import EnteredByMistake
 from members.desk.steps import apply_step_by_kind
@@ -19,6 +24,7 @@ from tests.support import factories
 from tests.support.applications.questions import (
     closed,
     emails,
+    in_days,
     link_in,
     member_with_owner,
     opened,
@@ -135,6 +141,51 @@ def test_members_that_return_from_a_suspension_are_asked_again(coordinator):
             apply_step_by_kind(member, step, coordinator, reason="Skola")
         assert [tasks.call_new_voters(), tasks.call_new_voters()] == [1, 0]
         assert recipients(question, "please_vote") == expected
+
+
+def test_a_member_that_returns_before_the_task_has_run_is_asked_again(coordinator):
+    member = member_with_owner()
+    question = opened(coordinator)
+    for step in ("suspend", "return"):
+        apply_step_by_kind(member, step, coordinator, reason="Klaida")
+    assert [tasks.call_new_voters(), tasks.call_new_voters()] == [1, 0]
+    assert recipients(question, "please_vote") == [member.owner.email]
+
+
+def test_a_failed_call_can_be_sent_again_although_that_for_another_member_went(coordinator, monkeypatch):
+    member_with_owner("Beta", member_with_owner("Alfa").owner)
+    calls = emails(opened(coordinator), "please_vote")
+    monkeypatch.setattr(delivery, "has_mailbox", lambda: False)
+    monkeypatch.setattr(delivery, "send", lambda mail, *_rest: delivery.Attempt(mail, "failed"))
+    delivery.DeliveryRun(None).run()
+    calls.filter(pk=calls.last().pk).update(status="sent", sent_at=timezone.now())
+    assert outbox.resend(calls.filter(status="failed")) == 1
+
+
+def test_calls_expire_at_the_deadline_even_if_the_vote_is_not_counted_yet(coordinator, monkeypatch):
+    member_with_owner()
+    factories.member(contact_email="info@alfa.example")
+    question = opened(coordinator)
+    assert not emails(question, "please_vote").expired()
+    monkeypatch.setattr(timezone, "now", lambda: question.ballot.closes_at + timedelta(hours=1))
+    assert emails(question, "please_vote").expired().count() == 2
+
+
+def test_a_restored_portal_lets_a_vote_be_extended_after_its_last_day(client, coordinator, monkeypatch):
+    member_with_owner()
+    question = opened(coordinator)
+    later = question.ballot.closes_at + timedelta(days=3)
+    monkeypatch.setattr(timezone, "now", lambda: later)
+    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+    overview = reverse("admin:question", args=[question.pk])
+    extend = reverse("admin:question-extend", args=[question.pk])
+    assert extend not in client.get(overview).text
+    mark_database_as_restored(question.ballot.opened_at, is_drill=False)
+    assert extend in client.get(overview).text
+    hidden = {field.name: field.value() for field in client.get(extend).context["step"].hidden_fields()}
+    client.post(extend, {**hidden, "last_day": in_days(2), "reason": "Balsuokite iš naujo."})
+    question.ballot.refresh_from_db()
+    assert question.ballot.last_day == in_days(2)
 
 
 def test_a_contact_who_is_invited_later_gets_the_question_and_hears_of_the_wait(coordinator):

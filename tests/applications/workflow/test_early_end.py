@@ -19,6 +19,7 @@ from applications.vote_links import VoteLink
 from applications.workflow import balloting, joining, voting
 from applications.workflow.transitions import allow_ballot_writes
 from cluster_portal.mail.models import OutgoingMail
+from members.desk.steps import apply_step_by_kind
 from members.models import Representative
 from tests.support import factories
 from tests.support.markup import markup
@@ -225,6 +226,15 @@ def test_a_new_voter_is_called_when_its_wait_is_over_and_once(clock, application
     clock.move(hours=1)
     balloting.remind_voters(application, coordinator)
     assert person.email in mails("ballot_reminder")
+
+
+def test_a_founder_whose_call_a_suspension_recalled_is_called_on_its_return(clock, application, coordinator, founders):
+    founder = founders[-1]
+    apply_step_by_kind(founder, "suspend", coordinator, reason="Klaida")
+    assert tasks.call_new_voters() == 0
+    apply_step_by_kind(founder, "return", coordinator, reason="Klaida")
+    assert [tasks.call_new_voters(), tasks.call_new_voters()] == [1, 0]
+    assert OutgoingMail.objects.unsent().filter(kind="please_vote", to=founder.voter.email).count() == 1
 
 
 def test_the_rule_in_words_says_how_long_one_may_object(db):
