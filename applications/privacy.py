@@ -6,7 +6,7 @@ from django.db.models.functions import Cast
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.models import Application, Question, RecusalHistory, Revision, Status, VoteHistory
+from applications.models import Application, Colleague, Question, RecusalHistory, Revision, Status, VoteHistory
 from members.models import User
 from members.privacy.erasure import ErasureHook
 from members.privacy.table_types import (
@@ -42,6 +42,19 @@ def _erase_user_from_applications(user: User) -> None:
     """Delete the user's drafts with their files, and clear the contact person in their submitted applications."""
     user.applications.filter(submitted_at=None).delete()
     user.applications.update(**NO_CONTACT)
+
+
+def move_applicants_contact(old: str, new: str) -> None:
+    """Let an application's contact email follow its applicant, because it gets copies and passes to the member."""
+    theirs = Application.objects.filter(applicant__email__in=[old.lower(), new.lower()], contact_email__iexact=old)
+    theirs.update(contact_email=new)
+
+
+def erase_contact(address: str) -> int:
+    """Erase a person without an account from applications, and return in how many they were the contact person."""
+    Colleague.objects.filter(email__iexact=address, accepted_at=None).delete()
+    Revision.objects.filter(answers__contact_email__iexact=address).forget_contact()
+    return Application.objects.filter(contact_email__iexact=address).update(**NO_CONTACT)
 
 
 def _minutes_naming_user_filter(user: User) -> Q:

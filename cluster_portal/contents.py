@@ -98,6 +98,7 @@ import members.models.invitations
 import members.organisation.views
 import members.people.access
 import members.people.email_addresses
+import members.privacy.anonymising
 import members.privacy.erasure
 import members.privacy.import_results
 import members.privacy.member_tables
@@ -468,8 +469,8 @@ def register_public_pages() -> None:
 def register_account_hooks() -> None:
     """Register the page that each role sees after logging in, and what happens when an account changes.
 
-    Subscriptions, event registrations and answers to calls follow a changed email address. A person who loses access
-    also loses proposals and places at events.
+    Contact entries, subscriptions, event registrations and answers to calls follow a changed email address. A person
+    who loses access also loses proposals and places at events.
     """
     members.accounts.adapter.PAGE_AFTER_LOG_IN |= {
         "admin:index": is_coordinator,
@@ -477,6 +478,8 @@ def register_account_hooks() -> None:
         "for-members": lambda user: roles_of(user).has_start_page,
     }
     members.people.email_addresses.MOVED_ALONG += [
+        applications.privacy.move_applicants_contact,
+        members.people.email_addresses.move_contact_entries,
         Subscription.objects.move,
         members.fees.billing.replace_billing_email,
         news.events.registering.move_registrations_to_address,
@@ -493,6 +496,7 @@ def register_account_hooks() -> None:
         news.proposals.access.delete_affected_proposals,
         news.calls.access.close_calls_of_leaving_member,
         news.events.access.cancel_affected_registrations,
+        news.calls.access.move_answers_of_corrected_contact,
     ]
 
 
@@ -560,6 +564,9 @@ def register_personal_data() -> None:
         news.privacy.erase_responses_of_address,
         members.fees.privacy.erase_billing_email,
         members.privacy.import_results.erase_address,
+        applications.privacy.erase_contact,
+        # This comes last, because the others recognise the person by the contact entry.
+        members.privacy.anonymising.erase_contact,
     ]
 
 

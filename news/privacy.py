@@ -75,7 +75,7 @@ TABLES = [
         title=_("Your registrations for events"),
         fields="created_at post__title_lt name email member__name organisation status attended",
         of=make_user_email_filter("email"),
-        erase=lambda user: privacy.erase_own_registrations(user_email_addresses(user), user.get_full_name()),
+        erase=privacy.erase_registrations_of_user,
         effects=lambda user: privacy.describe_erasure_effects(user_email_addresses(user), user.get_full_name()),
     ),
     PersonalDataTable(

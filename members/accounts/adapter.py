@@ -34,7 +34,7 @@ from members.accounts.log_ins import authentication_methods_used, record_log_in_
 from members.accounts.one_time_link import has_logged_in_by_link
 from members.accounts.undoing_changes import earlier_undoable_email_changes, undo_change_url
 from members.models import AccountChange, LogIn, User
-from members.people.email_addresses import move_data_to_new_address
+from members.people.email_addresses import move_data_to_new_address, readdress_queued_emails
 from members.permissions import logged_in_user_or_403
 
 # Maps the URL name of a page to the test of whether a user's log-in leads there. The first test that the user passes
@@ -215,5 +215,6 @@ def _rebase_on_site_url(url: str) -> str:
 def _move_data_on_email_change(
     from_email_address: EmailAddress, to_email_address: EmailAddress, **_context: Any
 ) -> None:
-    """Move the user's subscriptions and event registrations to their new email address when it changes."""
+    """Move the user's data and queued emails to their new email address when it changes."""
     move_data_to_new_address(from_email_address.email, to_email_address.email)
+    readdress_queued_emails(from_email_address.email, to_email_address.email)

@@ -23,6 +23,7 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
 
+from cluster_portal.base.database import lock_table
 from cluster_portal.base.requests.emailed_links import (
     NOT_VALID,
     OPEN_AGAIN,
@@ -30,8 +31,8 @@ from cluster_portal.base.requests.emailed_links import (
     refuse_other_user,
 )
 from cluster_portal.base.requests.sessions import end_sessions
-from members.models import AccountChange, User
-from members.people.email_addresses import move_data_to_new_address, users_with_address
+from members.models import AccountChange, Member, User
+from members.people.email_addresses import move_data_to_new_address, readdress_queued_emails, users_with_address
 
 # A change is recorded just after it is made, so a second factor can be slightly older than the record of its addition.
 RECORDING_DELAY = timedelta(minutes=1)
@@ -85,6 +86,8 @@ def _undo_account_change(change: AccountChange) -> None:
     email address.
     """
     with transaction.atomic():
+        # Contact entries may move back, and members are always locked before an account.
+        lock_table(Member)
         user = User.objects.select_for_update().get(pk=change.user_id)
         change.refresh_from_db()
         if not change.can_be_stopped:
@@ -128,6 +131,7 @@ def _restore_previous_email(user: User, change: AccountChange) -> None:
     EmailAddress.objects.create(user=user, email=address, verified=True, primary=True)
     if user.email != address:
         move_data_to_new_address(user.email, address)
+        readdress_queued_emails(user.email, address)
     user.email = address
     user.set_unusable_password()
     user.save(update_fields=["email", "password"])

@@ -25,7 +25,7 @@ from members.mail_kinds import name_and_email
 from members.models import Member, User
 from members.people.contact_persons import open_invitations
 from members.people.email_addresses import users_with_address
-from members.people.waiting_emails import unsent_emails_to
+from members.people.waiting_emails import recalling_desk_emails
 
 
 def may_remove_access(by: User, person: User) -> bool:
@@ -221,12 +221,12 @@ class RemoveAccess(ColleagueStep):
         person = self.record
         person.is_staff = False
         person.is_superuser = False
-        person.save(update_fields=["is_staff", "is_superuser"])
+        with recalling_desk_emails(person):
+            person.save(update_fields=["is_staff", "is_superuser"])
         person.predecessors.filter(is_staff=True).update(successor=person.successor_at_desk)
         # The invitations of those who have already left rested on this person's rights.
         person.predecessors.update(successor=by)
         self.open_tasks().update(assignee=by)
-        unsent_emails_to(person.email).filter(topic="colleagues").recall()
         emails.email_desk_access_removed(person, by)
         return _("No longer works at the desk: %(person)s.") % {"person": person}
 

@@ -7,19 +7,51 @@ to their own account.
 from collections.abc import Callable
 
 from allauth.account.models import EmailAddress
+from django.db import transaction
 from django.db.models import Q, QuerySet
+from django.utils import timezone
 
-from members.models import Representative, User
+from cluster_portal.base.database import lock_table
+from cluster_portal.base.text.cleaning import canonical_email_address
+from cluster_portal.mail.models import OutgoingMail
+from members.models import Member, MemberInvitation, Representative, User
 
 # Hooks that move data stored by email address to a user's new address. Each is called with the old and the new address.
 # `contents.py` fills the list.
 MOVED_ALONG: list[Callable[[str, str], None]] = []
+# The emails of these topics prove that somebody reads a mailbox, or warn its reader, so they never go to another.
+MAILBOX_TOPICS = ("", "account", "subscription", "registration")
 
 
 def move_data_to_new_address(old: str, new: str) -> None:
     """Move data stored under the email address `old`, such as subscriptions, to the address `new`."""
     for move in MOVED_ALONG:
         move(old, new)
+
+
+@transaction.atomic
+def move_contact_entries(old: str, new: str) -> None:
+    """Let contact entries and their invitations follow a representative, so that the old mailbox loses its access.
+
+    Only the coordinator changes the entry of a person without a role, because it would give the new address access.
+    """
+    lock_table(Member)
+    roles = Representative.objects.filter(user__email__in=[old.lower(), new.lower()])
+    members = Member.objects.filter(pk__in=roles.values("member"), contact_email__iexact=old)
+    unanswered = MemberInvitation.objects.filter(organisation__in=members, accepted_at=None, revoked_at=None)
+    mailbox = canonical_email_address(new)
+    already_invited = unanswered.filter(mailbox=mailbox).exclude(email__iexact=old).values("organisation")
+    theirs = unanswered.filter(email__iexact=old)
+    theirs.filter(organisation__in=already_invited).update(revoked_at=timezone.now())
+    theirs.update(email=new, mailbox=mailbox)
+    members.update(contact_email=new)
+
+
+def readdress_queued_emails(old: str, new: str) -> None:
+    """Send the queued emails of a person who has changed their own address to the new one."""
+    queued = OutgoingMail.objects.filter(to__iexact=old, status=OutgoingMail.Status.QUEUED)
+    pks = [pk for pk, topic in queued.values_list("pk", "topic") if topic.partition(":")[0] not in MAILBOX_TOPICS]
+    queued.filter(pk__in=pks).update(to=new)
 
 
 def users_with_address(address: str) -> QuerySet[User]:

@@ -4,7 +4,8 @@ Every such email is recalled, unless the rule of its topic says that the person 
 only what all releases have stored with an email, so they also cover emails that were queued before an upgrade.
 """
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import cached_property
 
@@ -122,6 +123,28 @@ def recall_emails(leaver: Leaver) -> None:
             pass_on(leaver, mail)
     needed = OutgoingMail.objects.unsent().exclude(content=None).values("content")
     recalled.filter(confidential=True).exclude(content__in=needed).delete_bodies()
+
+
+@contextmanager
+def recalling_desk_emails(person: User) -> Iterator[None]:
+    """Wrap a `with` block that changes the person's rights at the desk, and recall the emails that needed lost ones."""
+    entitled = [mail for mail in unsent_emails_to(person.email) if _may_keep_email(_staff_leaver(mail), mail)]
+    yield
+    for mail in entitled:
+        leaver = _staff_leaver(mail)
+        if _may_keep_email(leaver, mail):
+            continue
+        OutgoingMail.objects.filter(pk=mail.pk).recall()
+        for pass_on in PASSED_ON:
+            pass_on(leaver, mail)
+
+
+def _staff_leaver(mail: OutgoingMail) -> Leaver:
+    """Return the recipient with their present rights. The rules need a member, so a blank one may stand in."""
+    member = None
+    if mail.topic.startswith("member:"):
+        member = Member.with_mistakes.filter(pk=mail.topic_pk).first()
+    return Leaver(mail.to.lower(), member or Member(pk=0))
 
 
 def _may_keep_email(leaver: Leaver, mail: OutgoingMail) -> bool:

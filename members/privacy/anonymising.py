@@ -4,18 +4,21 @@ import json
 
 from allauth.usersessions.models import UserSession
 from django.contrib.admin.models import LogEntry
-from django.db.models import Value
-from django.db.models.functions import Replace
+from django.db import transaction
+from django.db.models import Q, QuerySet, Value
+from django.db.models.functions import Lower, Replace
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.database import lock_table
 from cluster_portal.base.erased import placeholder_email_address
 from cluster_portal.base.requests.sessions import end_sessions
 from cluster_portal.mail import outbox
-from members.models import Member, User
+from cluster_portal.mail.models import BadAddress, OutgoingMail
+from members.models import Member, MemberInvitation, User
 from members.people import access
+from members.people.email_addresses import current_and_past_addresses, users_with_address
 from members.people.named_fields import describe_contact_cleared
 from members.privacy.table_types import (
-    make_user_email_filter,
     records_about_user_q,
     user_email_addresses,
     user_is_public_contact_q,
@@ -46,6 +49,15 @@ def erase_outgoing_emails(user: User) -> None:
     """Erase the address and text of emails to the user, and cancel queued ones. Subjects and times remain."""
     for address in user_email_addresses(user):
         outbox.erase_email_address(address, placeholder_email_address(user.pk))
+    last_used = dict(user.account_changes.order_by("changed_at").values_list("old_address", "changed_at"))
+    for address, given_up_at in last_used.items():
+        # An earlier address may have passed to a successor, whose emails stay.
+        theirs = Q(created_at__lte=given_up_at)
+        if not users_with_address(address).exists():
+            theirs |= Q(topic="account")
+            BadAddress.objects.filter(address=address).delete()
+        mails = OutgoingMail.objects.filter(theirs, to__iexact=address)
+        outbox.anonymise_emails(mails, placeholder_email_address(user.pk))
 
 
 def erase_from_log(user: User) -> None:
@@ -55,7 +67,7 @@ def erase_from_log(user: User) -> None:
     """
     placeholder = Value(f"person-{user.pk}")
     LogEntry.objects.filter(records_about_user_q(user)).update(object_repr=placeholder)
-    for text in {user.get_full_name(), user.email}:
+    for text in {user.get_full_name(), *current_and_past_addresses(user)}:
         # A single name could also be another person's.
         if " " not in text and "@" not in text:
             continue
@@ -72,14 +84,32 @@ def erase_from_member_contacts(user: User) -> None:
     to members-only pages again (see `represented.py`).
     """
     access.clear_contact_person_fields(access.members_with_contact_person(user))
-    Member.objects.filter(make_user_email_filter("email")(user)).update(email="")
+    _members_with_public_email_of(user).update(email="")
+
+
+def _members_with_public_email_of(user: User) -> QuerySet[Member]:
+    return Member.objects.alias(public=Lower("email")).filter(public__in=current_and_past_addresses(user))
+
+
+@transaction.atomic
+def erase_contact(address: str) -> int:
+    """Erase a person without an account from members' records and invitations, and return from how many members."""
+    lock_table(Member)
+    members = list(Member.objects.filter(Q(contact_email__iexact=address) | Q(email__iexact=address)))
+    access.clear_contact_person_fields(Member.objects.filter(contact_email__iexact=address))
+    Member.objects.filter(email__iexact=address).update(email="")
+    for member in members:
+        member.refresh_from_db()
+        access.stop_emails(access.AccessLoss(member, {address.lower()}))
+    MemberInvitation.objects.filter(email__iexact=address, accepted_at=None).delete()
+    return len(members)
 
 
 def describe_contact_erasure(user: User) -> list[str]:
     """Return sentences that name the members whose contact person or public email an erasure of the user clears."""
     sentences = [describe_contact_cleared(member) for member in access.members_with_contact_person(user)]
     message = _("The public email of “%(member)s” is cleared, because the address is this person’s.")
-    for member in Member.objects.filter(make_user_email_filter("email")(user)):
+    for member in _members_with_public_email_of(user):
         sentences.append(message % {"member": member})
     return sentences
 

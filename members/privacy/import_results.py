@@ -10,7 +10,7 @@ from django.db import transaction
 from django.db.models import Q, QuerySet
 
 from members.models import Member, Upload, User
-from members.privacy.table_types import user_email_addresses
+from members.people.email_addresses import current_and_past_addresses
 
 # Besides "left_out_values", these lists in `Upload.outcome` can have details of people.
 QUOTING_LISTS = ("errors", "refused", "left_out", "changes", "consequences")
@@ -18,13 +18,13 @@ QUOTING_LISTS = ("errors", "refused", "left_out", "changes", "consequences")
 
 def results_naming_user_q(user: User) -> Q:
     """Return a filter for the uploads whose results an erasure of the user would change."""
-    addresses = user_email_addresses(user)
+    addresses = current_and_past_addresses(user)
     return Q(pk__in=[upload.pk for address in addresses for upload in _without_person(Upload.objects.all(), address)])
 
 
 def erase_user(user: User) -> None:
     """Erase the user from the results of imports, under each of their addresses."""
-    for address in user_email_addresses(user):
+    for address in current_and_past_addresses(user):
         erase_address(address)
 
 

@@ -4,7 +4,7 @@ from django.utils.translation import ngettext
 
 from members.people.access import AccessLoss
 from news.calls.closing import close_call
-from news.models import Post, PostQuerySet
+from news.models import CallAnswer, Post, PostQuerySet
 
 
 def describe_calls_to_close(loss: AccessLoss) -> list[str]:
@@ -31,3 +31,9 @@ def _open_calls_of_leaving_member(loss: AccessLoss) -> PostQuerySet:
     if not loss.member_leaves:
         return Post.objects.none()
     return Post.objects.open_calls().filter(member=loss.member, is_from_member=True)
+
+
+def move_answers_of_corrected_contact(loss: AccessLoss) -> None:
+    """Put a contact person's corrected email address into the answers that they gave for the member."""
+    if loss.new_address:
+        CallAnswer.objects.filter(member=loss.member, email__in=loss.addresses).update(email=loss.new_address)

@@ -2,11 +2,15 @@
 
 from collections.abc import Collection
 
+from django.apps import apps
 from django.db import transaction
+from django.db.models import Q
 from django.utils.translation import gettext as _
 
+from members.models import Representative, User
+from members.privacy.table_types import user_email_addresses
 from news.events import registering
-from news.events.namesakes import registrations_matching_name
+from news.events.namesakes import is_same_name, registrations_matching_name
 from news.models import Post, Registration
 
 
@@ -65,3 +69,22 @@ def erase_own_registrations(addresses: Collection[str], name: str) -> int:
     for rows in colleague_registrations_by_event(addresses, name).values():
         theirs.filter(pk__in=[row.pk for row in rows]).update(email="")
     return registering.anonymise_registrations(theirs)
+
+
+def erase_registrations_of_user(user: User) -> None:
+    """Erase the user's own registrations, and those that a colleague or the coordinator made in their name.
+
+    To spare namesakes, the latter must be for a member that the user has represented, and in which no other
+    representative has that name.
+    """
+    name = user.get_full_name()
+    erase_own_registrations(user_email_addresses(user), name)
+    # A single name could also be another person's.
+    if " " not in name:
+        return
+    represented = apps.get_model("members.RepresentativeEvent").objects.filter(user=user).values("member")
+    rows = Registration.objects.filter(Q(member__in=represented) | Q(member__merged__in=represented))
+    others = Representative.objects.filter(member__in=rows.values("member")).exclude(user=user).select_related("user")
+    with_namesake = [role.member_id for role in others if is_same_name(role.user.get_full_name(), name)]
+    pks = [row.pk for row in rows.exclude(member__in=with_namesake) if is_same_name(row.name, name)]
+    registering.anonymise_registrations(Registration.objects.filter(pk__in=pks))

@@ -16,8 +16,8 @@ from cluster_portal.operations.retention import FORGET_ADDRESS
 class Command(ServerCommand):
     help = (
         "Wipes the address of somebody without an account, such as a subscriber or a guest of an event, from emails,"
-        " subscriptions, registrations, billing details and the results of imports. People with an account are erased"
-        " at the desk."
+        " subscriptions, registrations, members' contact and billing details, applications, invitations and the"
+        " results of imports. People with an account are erased at the desk."
     )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
@@ -37,4 +37,4 @@ class Command(ServerCommand):
         for forget in FORGET_ADDRESS:
             forget(address)
         outbox.erase_email_address(address, FORGOTTEN)
-        self.stdout.write(f"Emails, subscriptions and registrations no longer name {address}.")
+        self.stdout.write(f"Emails, subscriptions, registrations and contact details no longer name {address}.")

@@ -1,0 +1,53 @@
+"""Tests that an erasure finds a person where no present address of an account leads to them."""
+
+from io import StringIO
+
+import pytest
+from django.core.management import call_command
+
+from cluster_portal.mail.models import OutgoingMail
+from members import emails
+from members.models import Member, MemberInvitation
+from members.people.invitations import save_and_send_invitation
+from members.privacy.erasure import anonymise
+from news.models import Registration
+from tests.support import factories
+from tests.support.members.privacy import ADDRESS, NAME, named_in
+from tests.support.news.access import move_account, represent
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.mark.parametrize("has_successor", [False, True])
+def test_an_earlier_address_is_erased_but_not_a_successors_emails(has_successor):
+    address = "ona@example.org"
+    person = represent(factories.member(email=address), "ona")
+    emails.email_account_created(person)
+    move_account("ona", "nauja")
+    if has_successor:
+        emails.email_account_created(represent(Member.objects.get(), "ona"))
+    anonymise(person)
+    assert OutgoingMail.objects.filter(to=address, kind="account_made").count() == int(has_successor)
+    assert OutgoingMail.objects.filter(to=address).exists() is has_successor
+    assert Member.objects.filter(email=address).exists() is has_successor
+
+
+def test_a_registration_by_a_colleague_is_erased_but_not_a_namesakes():
+    own = factories.member()
+    other = factories.member()
+    event = factories.event()
+    for member in (own, other):
+        Registration.objects.create(
+            post=event, member=member, name="Ona Onaitė", email=f"{member.pk}@example.org", status="coming"
+        )
+    anonymise(represent(own, "ona", first_name="Ona", last_name="Onaitė"))
+    assert Registration.objects.exclude(name="").get().member == other
+
+
+def test_a_contact_person_without_an_account_is_forgotten(coordinator):
+    member = factories.member(contact_name=NAME, contact_email=ADDRESS)
+    factories.submitted(factories.person(), contact_name=NAME, contact_email=ADDRESS)
+    save_and_send_invitation(MemberInvitation(organisation=member, email=ADDRESS, role="owner"), coordinator)
+    call_command("forget", ADDRESS, stdout=StringIO())
+    # Emails to other people may name the contact person.
+    assert named_in() <= {"mail_content"}
