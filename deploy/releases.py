@@ -60,7 +60,10 @@ def make_release(commit: str) -> Path:
     match = re.search(r'__version__ = "(.+)"', git("show", f"{commit}:cluster_portal/__init__.py"))
     version = match[1] if match else "0"
     folder = RELEASES / f"{version}-{commit[:10]}"
-    if not folder.exists():
+    if folder.exists():
+        # A release that was rolled back may be older than the server's Python.
+        link_virtualenv(folder)
+    else:
         say(f"Making the release {folder.name} …")
         temporary = folder.with_name(f"{folder.name}.new")
         shutil.rmtree(temporary, ignore_errors=True)

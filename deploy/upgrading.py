@@ -202,6 +202,11 @@ def rollback(yes: bool, identity: str) -> None:
             f"{release.name} does not work on the tables as they are now. “{rollback_command(backup)}” restores"
             f" {backup}: what has come to the portal since then is lost."
         )
+    # Debian may have replaced Python since that release served. A failure must come before anything is stopped.
+    try:
+        releases.link_virtualenv(release)
+    except Refusal as failure:
+        raise Refusal(f"{failure}\nThe packages of {release.name} cannot be installed. Nothing was changed.") from None
     restore_options = []
     if identity:
         restore_options = ["--identity", identity]

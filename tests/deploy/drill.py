@@ -1,4 +1,4 @@
-"""`make drill`: install real servers, upgrade from 1.0.0, upgrade and roll back under load, and restore."""
+"""`make drill`: install real servers, upgrade from 1.0.0 and 1.2.0, upgrade and roll back under load, and restore."""
 
 import json
 import os
@@ -16,7 +16,7 @@ from tests.deploy.machine import Machine, lacking, machine
 
 ROOT = Path(__file__).resolve().parents[2]
 HOST = "klasteris.example.org"
-RELEASED = "6d153ee"  # version 1.0.0
+RELEASED = {"1.0.0": "6d153ee", "1.2.0": "755527aa"}
 # This replaces deploy/environment, which spends a minute downloading from PyPI, and reuses the tests' packages. The
 # redis package also needs async_timeout on Debian 12's Python.
 ENVIRONMENT = """#!/bin/sh
@@ -75,29 +75,32 @@ def git(folder: Path, *words: str) -> str:
 
 @pytest.fixture(scope="module")
 def versions(tmp_path_factory) -> Path:
-    """Create a Git repository with four branches to install from.
+    """Create a Git repository with five branches to install from.
 
-    - `released` is version 1.0.0.
+    - `1.0.0` and `1.2.0` are those releases.
     - `present` is this code.
     - `main` is this code plus a migration and a changed style sheet, like a typical release.
     - `broken` cannot start its web server, and its migration drops a column that the others need.
     """
     if reason := lacking():
         pytest.skip(reason)
-    if subprocess.run(["git", "cat-file", "-e", f"{RELEASED}^{{commit}}"], cwd=ROOT, capture_output=True).returncode:
-        pytest.skip(f"this clone lacks {RELEASED}, which is version 1.0.0: git fetch --unshallow")
+    for version, revision in RELEASED.items():
+        if subprocess.run(["git", "cat-file", "-e", revision], cwd=ROOT, capture_output=True).returncode:
+            pytest.skip(f"this clone lacks {revision}, which is version {version}: git fetch --unshallow")
     code = tmp_path_factory.mktemp("versions") / "code"
     code.mkdir()
-    git(code, "init", "--quiet", "--initial-branch=released")
+    git(code, "init", "--quiet")
 
     def commit(branch: str) -> None:
         (code / "deploy/environment").write_text(ENVIRONMENT)
         git(code, "add", "--all")
         git(code, "commit", "--quiet", f"--message={branch}")
 
-    subprocess.run(["sh", "-c", f'git archive {RELEASED} | tar -x -C "$0"', code], cwd=ROOT, check=True)
-    commit("released")
-    git(code, "rm", "-r", "--quiet", ".")
+    for version, revision in RELEASED.items():
+        git(code, "switch", "--quiet", "--create", version)
+        subprocess.run(["sh", "-c", f'git archive {revision} | tar -x -C "$0"', code], cwd=ROOT, check=True)
+        commit(version)
+        git(code, "rm", "-r", "--quiet", ".")
     subprocess.run(["sh", "-c", COPY, code], cwd=ROOT, check=True)
     git(code, "switch", "--quiet", "--create", "present")
     commit("present")
@@ -154,8 +157,8 @@ def home(server: Machine) -> str:
     return server.run(*VISITOR, "show", "/")
 
 
-def test_version_1_0_0_is_upgraded_with_a_pause_and_the_next_release_without_losing_a_visitor(versions):
-    with new_server(versions, "released") as server:
+def test_earlier_releases_are_upgraded_with_a_pause_and_the_next_release_without_losing_a_visitor(versions):
+    with new_server(versions, "1.0.0") as server:
         install(server)
         released = home(server)
         # Version 1.0.0 does not know the desk area of fees, so it cannot serve on the migrated database.
@@ -163,12 +166,19 @@ def test_version_1_0_0_is_upgraded_with_a_pause_and_the_next_release_without_los
         assert "the portal pauses" in said
         assert said.endswith(" serves.\n")
         assert "portal rollback --yes" in server.run("portal", "rollback", status=2)
+        # After a Debian upgrade, the earlier release has no virtualenv that works.
+        server.run("sh", "-c", 'rm -r "$(realpath /srv/portal/releases/1.0.0-*/.venv)"')
         assert "portal resume" in server.run("portal", "rollback", "--yes")
         assert home(server) == released
 
         # The restored portal has not been resumed, which its health check would report.
-        server.run("portal", "upgrade", "--anyway", "present")
+        assert server.run("portal", "upgrade", "--anyway", "1.2.0").splitlines()[-1].startswith("1.2.0-")
+        # Version 1.2.0 cannot read a ballot without an application.
+        said = server.run("portal", "upgrade", "--anyway", "present")
+        assert "the portal pauses" in said
+        assert said.endswith(" serves.\n")
         before = home(server)
+        assert before.startswith("(200,")
         server.run("sh", "-c", f"echo '{KILLER}' >> \"$(echo /etc/python3.*/sitecustomize.py)\"")
         with Visitors(server):  # The next release's migration is compatible with this code, so there is no downtime.
             assert server.run("portal", "upgrade", "--anyway", "main").endswith(" serves.\n")

@@ -69,7 +69,7 @@ def test_a_release_gets_its_packages_again_when_debian_has_brought_another_pytho
     release = releases.make_release(commit)
     before = (release / ".venv").resolve()
     monkeypatch.setattr(releases, "sys", SimpleNamespace(version_info=(3, 99)))
-    releases.link_virtualenv(release)
+    assert releases.make_release(commit) == release
     assert (release / ".venv").resolve() != before
     assert (release / ".venv/bin/python").exists()
 

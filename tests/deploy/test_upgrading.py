@@ -39,16 +39,18 @@ class Server:
         self.running = dict.fromkeys(USUAL, OLD)
         self.listens = True
         self.backup = ""  # This is the release whose schema is in the backup.
-        self.fault = ""  # This command always fails: "backup", or "restart" of the new release's web server.
+        # This command always fails: "backup", "environment", or "restart" of the new release's web server.
+        self.fault = ""
         self.written = self.worked = False  # These say whether users and the worker have changed data since the backup.
         self.ran = 0  # This counts the commands run so far.
         self.trouble = 0, ""  # This is the number of a command and what goes wrong at it.
-        (home / "environments/one").mkdir(parents=True)
+        (home / "environments").mkdir(parents=True)
         for release in (OLD, NEW):
             units = home / "releases" / release / "deploy/systemd"
             units.mkdir(parents=True)
             (units / "portal-web.service").touch()
-            (home / "releases" / release / ".venv").symlink_to(home / "environments/one")
+            for name in ("requirements.lock", "environment"):
+                (units.parent / name).write_text(release)
         symlink_atomically(self.current, home / "releases" / OLD)
 
     def run(self, command: list[str | Path], **options: object) -> SimpleNamespace:
@@ -82,6 +84,10 @@ class Server:
                 return 0, '__version__ = "1.1"'
             case ["git", _repository, "merge-base", *_]:
                 return 1, ""  # The new release is not older than the current one.
+            case [script, folder] if script.endswith("/environment"):
+                if self.fault == "environment":
+                    return 1, ""
+                Path(folder).mkdir()
             case [portal, "migrate", *options]:
                 if "--while-serving" in options and not self.old_code_works and self.tables != NEW:
                     return upgrading.MUST_PAUSE, ""
@@ -146,6 +152,9 @@ def new_server(tmp_path, monkeypatch):
         monkeypatch.setattr(processes, "has_systemd", lambda: True)
         monkeypatch.setattr(subprocess, "run", server.run)
         monkeypatch.setattr(http.client, "HTTPConnection", server.connect)
+        for release in (OLD, NEW):
+            releases.link_virtualenv(home / "releases" / release)
+        server.ran = 0
         return server
 
     return make
@@ -208,3 +217,23 @@ def test_a_rollback_in_trouble_is_run_again(what, old_code_works, yes, new_serve
         assert server.serves(OLD)
         if server.ran < server.trouble[0]:
             break
+
+
+@pytest.mark.parametrize("old_code_works", [True, False])
+def test_after_a_debian_upgrade_a_rollback_builds_its_virtualenv_or_changes_nothing(
+    old_code_works, new_server, monkeypatch
+):
+    server = new_server(old_code_works)
+    upgrading.upgrade("main", False, False)
+    outdated = (releases.RELEASES / OLD / ".venv").resolve()
+    monkeypatch.setattr(releases, "sys", SimpleNamespace(version_info=(3, 99)))
+
+    server.fault = "environment"
+    with pytest.raises(Refusal, match="Nothing was changed"):
+        upgrading.rollback(True, "")
+    assert server.serves(NEW)
+
+    server.fault = ""
+    upgrading.rollback(True, "")
+    assert server.serves(OLD)
+    assert (server.current / ".venv").resolve() != outdated
