@@ -14,6 +14,7 @@ from heapq import merge
 from operator import itemgetter
 from pathlib import Path
 
+from django.apps import apps
 from django.conf import settings
 from django.db.models import QuerySet
 from django.utils import timezone
@@ -114,6 +115,8 @@ def _build_minutes_content(subject: Subject, ballot: Ballot) -> MinutesData:
         "rule": {"version": ballot.rule_id, **ballot.rule.as_data()},
         **serialise_attributes(ballot, "round", "opened_at", "closes_at", "closed_at", "outcome"),
         "course": _ballot_timeline(ballot),
+        # After a rollback, version 1.2.0 could not reissue minutes that had these events in "course".
+        "status_changes": _changes_of_status(ballot),
         "founders": [_serialise_founders_vote(stand) for stand in ballot.stands()],
         "count": {
             **serialise_attributes(
@@ -181,6 +184,24 @@ def _voter_changes_during_ballot(ballot: Ballot) -> list[MinutesData]:
         serialise_event(f"voter_{change.pgh_label}", change.pgh_created_at, change.member, change.user)
         for change in find_voter_changes(ballot)
     ]
+
+
+def _changes_of_status(ballot: Ballot) -> list[MinutesData]:
+    """Return an event each time a member lost or regained its vote. Staff can suspend a member without telling it."""
+    # The register's steps would not do, because a merge gives a member those of its duplicate.
+    rows = apps.get_model("members.MemberEvent").objects.filter(
+        pgh_obj__ballots=ballot, pgh_created_at__range=(ballot.opened_at, ballot.closed_at)
+    )
+    columns = ("pgh_obj__number", "pgh_obj__name", "status", "pgh_created_at")
+    was_active: dict[int, bool] = {}
+    events = []
+    for number, name, status, moment in rows.order_by("pgh_id").values_list(*columns):
+        is_active = status == Member.Status.ACTIVE
+        if is_active != was_active.get(number, True):
+            kind = "member_active" if is_active else "member_inactive"
+            events.append({"event": kind, "at": moment.isoformat(), "founder": name, "member_number": number})
+        was_active[number] = is_active
+    return events
 
 
 def serialise_event(kind: str, at: datetime, member: Member, person: User) -> MinutesData:

@@ -3,6 +3,8 @@
 import json
 from collections.abc import Callable
 from datetime import date, datetime
+from heapq import merge
+from operator import itemgetter
 
 from django.utils import dateformat, timezone, translation
 from django.utils.text import capfirst
@@ -74,7 +76,8 @@ def describe_votes_and_quorum(count: dict[str, int], *, needs_quorum: bool = Tru
 def timeline_section(content: MinutesData, describe: Callable[[MinutesData], str]) -> MinutesData:
     """Return the section with the ballot's timeline. `describe` words each event between opening and closing."""
     happened = [[format_iso_datetime(content["opened_at"]), _("Voting opened.")]]
-    happened += [[format_iso_datetime(event["at"]), describe(event)] for event in content["course"]]
+    events = merge(content["course"], content.get("status_changes", []), key=itemgetter("at"))
+    happened += [[format_iso_datetime(event["at"]), describe(event)] for event in events]
     deadline = _("Voting closed; its deadline was %(moment)s.") % {"moment": format_iso_datetime(content["closes_at"])}
     happened.append([format_iso_datetime(content["closed_at"]), deadline])
     return {"heading": _("Course of the ballot"), "facts": happened}
@@ -92,6 +95,10 @@ def describe_event(event: MinutesData) -> str:
         return _("%(person)s was appointed to vote for the founder “%(founder)s”.") % event
     if event["event"] == "voter_removed":
         return _("%(person)s no longer votes for the founder “%(founder)s”.") % event
+    if event["event"] == "member_inactive":
+        return _("%(member)s is no longer an active member, and cannot vote.") % {"member": event["founder"]}
+    if event["event"] == "member_active":
+        return _("%(member)s is an active member again.") % {"member": event["founder"]}
     sentence = str(require_not_none(VERBS[event["event"]].history_line).new_deadline) % {
         "moment": format_iso_datetime(event["until"])
     }

@@ -14,7 +14,7 @@ from applications.questions.roll import is_barred
 from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 from members.emails import invitation_outbox_key
-from members.models import Member, MemberInvitation, Representative, User
+from members.models import MemberInvitation, Representative, User
 
 Role = Representative.Role
 
@@ -29,7 +29,6 @@ def complete_content(question: Question, content: MinutesData) -> MinutesData:
     course = [
         *content["course"],
         *_changes_of_roll(question),
-        *_changes_of_status(question.ballot),
         *_discarded_paper_votes(question.ballot),
     ]
     return {
@@ -113,24 +112,6 @@ def _serialise_appointment(ballot: Ballot, role: Representative) -> MinutesData:
         own_votes = ballot.votes.filter(founder=role.member, voter=role.user).exclude(manner=Vote.Manner.RECORDED)
         facts["is_barred"] = not own_votes.exists()
     return facts
-
-
-def _changes_of_status(ballot: Ballot) -> list[MinutesData]:
-    """Return an event each time a member lost or regained its vote. Staff can suspend a member without telling it."""
-    # The register's steps would not do, because a merge gives a member those of its duplicate.
-    rows = apps.get_model("members.MemberEvent").objects.filter(
-        pgh_obj__ballots=ballot, pgh_created_at__range=(ballot.opened_at, ballot.closed_at)
-    )
-    columns = ("pgh_obj__number", "pgh_obj__name", "status", "pgh_created_at")
-    was_active: dict[int, bool] = {}
-    events = []
-    for number, name, status, moment in rows.order_by("pgh_id").values_list(*columns):
-        is_active = status == Member.Status.ACTIVE
-        if is_active != was_active.get(number, True):
-            kind = "member_active" if is_active else "member_inactive"
-            events.append({"event": kind, "at": moment.isoformat(), "founder": name, "member_number": number})
-        was_active[number] = is_active
-    return events
 
 
 def _discarded_paper_votes(ballot: Ballot) -> list[MinutesData]:

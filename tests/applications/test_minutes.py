@@ -30,6 +30,7 @@ from cluster_portal.base.text.cleaning import clean_line, clean_text
 from cluster_portal.identity.models import Identity
 from cluster_portal.reports import glyphs
 from cluster_portal.reports.documents import fonts, pdf_branding
+from members.desk.steps import apply_step_by_kind
 from members.models import Member, Municipality, User
 from tests.support import factories
 
@@ -565,3 +566,17 @@ def test_the_links_show_number_size_and_checksum_in_one_query(decided, coordinat
             assert getattr(record, f"sha256_{language}") in html
             assert f"{len(getattr(record, f'pdf_{language}')) / 1024:.1f}".replace(".", ",") in html
     assert "su įrašu apie priėmimą" in html
+
+
+def test_the_minutes_say_when_a_founder_could_not_vote_but_not_why(coordinator, founders, clock):
+    # The history has the time at which the module's transaction began.
+    clock(timezone.now() - timedelta(hours=1))
+    application = factories.voting(factories.person(), coordinator)
+    founder = founders[-1]
+    for kind in ("suspend", "return"):
+        apply_step_by_kind(founder, kind, coordinator, reason="Skola")
+    close_at_deadline(application, clock)
+    text = everything(build_minutes_text(application.minutes.get(), "en"))
+    assert f"{founder.name} is no longer an active member, and cannot vote." in text
+    assert f"{founder.name} is an active member again." in text
+    assert "Skola" not in text
