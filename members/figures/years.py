@@ -8,19 +8,21 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.reports.permissions import selectable_years
-from members.models import Member, PublishedTotal, YearlyFigures
+from members.models import Member, MembershipStep, PublishedTotal, YearlyFigures
 
 
 def members_at_year_end(year: int) -> QuerySet[Member]:
     """Return those who were members on the year's last day, or are members today if the year is not over.
 
     A current member whose joining date is unknown belongs to every year. Otherwise a cluster that has just imported its
-    register without dates could ask nobody about last year.
+    register without dates could ask nobody about last year. When such a member leaves, it keeps the years before.
     """
     day = timezone.localdate()
     if year < day.year:
         day = date(year, 12, 31)
     undated = Q(joined_on=None, status__in=[Member.Status.ACTIVE, Member.Status.SUSPENDED])
+    later_endings = MembershipStep.objects.filter(kind=MembershipStep.Kind.END, joined_on=None, day__gt=day)
+    undated |= Q(pk__in=later_endings.values("member"))
     return Member.objects.unmerged().filter(Q(pk__in=Member.objects.on(day).values("pk")) | undated)
 
 

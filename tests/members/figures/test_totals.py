@@ -92,3 +92,12 @@ def test_merging_keeps_every_known_figure_and_logs_no_new_request(asked, coordin
     assert known(kept, YEAR - 1) == {"research": 3}
     assert kept.yearly_figures.get(year=YEAR).asked_at
     assert YearlyFiguresEvent.objects.filter(pgh_label="asked").count() == 1
+
+
+def test_a_member_without_a_joining_date_keeps_the_years_before_it_left():
+    left = member("Alfa", status="former")
+    Member.objects.update(joined_on=None)
+    MembershipStep.objects.create(member=left, kind="end", day=date(YEAR + 1, 1, 1))
+    answer(left, employees=10)
+    assert [total.value for total in calculate_totals(YEAR)] == [10]
+    assert not members_at_year_end(YEAR + 1)
