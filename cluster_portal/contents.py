@@ -121,6 +121,7 @@ import news.events.access
 import news.events.desk.admin
 import news.events.desk.start_page
 import news.events.mail_kinds
+import news.events.merging
 import news.events.registering
 import news.events.reports
 import news.mail.access
@@ -362,6 +363,11 @@ def register_member_hooks() -> None:
     members.desk.renaming.TITLED += news.desk.start_page.SEARCHED
     members.desk.merging.OBSTACLES += [applications.member_hooks.why_cannot_merge]
     members.desk.merging.OBSTACLES += [applications.questions.member_hooks.why_cannot_merge]
+    members.desk.merging.PREVIEWS += [
+        news.calls.merging.describe_dropped_answers,
+        news.events.merging.describe_double_registrations,
+        members.figures.merging.describe_dropped_figures,
+    ]
     members.desk.merging.UNMOVED_MODELS += [Vote]
     members.desk.merging.PREPARATIONS += [news.calls.merging.keep_one_answer, news.calls.merging.keep_one_partnership]
     members.desk.merging.PREPARATIONS += [members.figures.merging.merge_figures_of_shared_years]

@@ -98,7 +98,7 @@ def authenticate_by_vote_link(view: View) -> View:
                 request,
                 gettext(
                     "The person to whom this link was emailed no longer votes for that founder. Another of its voters"
-                    " can vote."
+                    " can vote, unless its membership is suspended or has ended."
                 ),
             )
         refuse_other_user(person, request, posted_free_text(request))

@@ -24,8 +24,10 @@ from cluster_portal.base.forms.changes import format_field_value, get_forward_fi
 from cluster_portal.base.forms.editing import hash_field_values
 from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.steps import Preview, StepRefused
+from cluster_portal.mail.models import OutgoingMail
 from members.certificates import revoke_certificate
 from members.directory.export import PRIVATE_COLUMNS
+from members.emails import invitation_outbox_key
 from members.fees import notices, register_corrections
 from members.fees.desk.membership import TouchesFees
 from members.fees.mail.access import redirect_unsent_emails
@@ -38,13 +40,14 @@ from members.models import (
     MemberAccessRequest,
     MemberInvitation,
     MemberPhoto,
+    MembershipStep,
     RecordChange,
     UnansweredEntry,
     User,
     YearlyConfirmation,
 )
 from members.organisation.forms import TAGS_MAX, validate_joining_date
-from members.people.access import clean_up_replaced_contact
+from members.people.access import clean_up_replaced_contact, describe_returning_people
 from members.people.own_access import alerting_on_self_granted_access
 
 FIELDS = (
@@ -76,9 +79,11 @@ FIELDS = (
 LIST_FIELDS = ("areas", "offers", "seeks", "certifications")
 SIMILAR_NAME_THRESHOLD = 0.3  # Names with a higher trigram similarity are suggested for merging.
 
-# Other apps add functions to these two lists in `contents.py`. Each function receives `kept` and `other`.
+# Other apps add functions to these three lists in `contents.py`. Each function receives `kept` and `other`.
 # An obstacle returns the reason why the two cannot be merged now, or an empty string.
 OBSTACLES: list[Callable[[Member, Member], str]] = []
+# A preview returns sentences about what the merge deletes or leaves to be checked. It changes nothing.
+PREVIEWS: list[Callable[[Member, Member], list[str]]] = []
 # A preparation runs before related rows are moved. It resolves rows of which a member may only have one.
 PREPARATIONS: list[Callable[[Member, Member], None]] = []
 # The rows of these models are a record of what `other` did under its own name, so they are not moved.
@@ -153,6 +158,21 @@ def describe_moved_rows(kept: Member, other: Member) -> list[str]:
     return [f"{name}: {count}" for name, count in counts.items() if count]
 
 
+def _open_invitations(member: Member) -> models.QuerySet[MemberInvitation]:
+    return MemberInvitation.objects.filter(organisation=member, accepted_at=None, revoked_at=None)
+
+
+def _describe_changes_of_access(kept: Member, other: Member) -> list[str]:
+    """Return sentences that name who gets access back through the merge, and whose invitation it revokes."""
+    sentences = []
+    if kept.status == Member.Status.ACTIVE and other.status != Member.Status.ACTIVE:
+        sentences += describe_returning_people(other)
+    if addresses := sorted({invitation.email for invitation in _open_invitations(other)}):
+        message = _("These people’s invitations stop working, so invite them again if they need access: %(addresses)s.")
+        sentences.append(message % {"addresses": ", ".join(addresses)})
+    return sentences
+
+
 def certificates_to_revoke(kept: Member, other: Member) -> models.QuerySet[Certificate]:
     """Return the valid certificates of `other` that must be revoked when it is merged into `kept`.
 
@@ -207,6 +227,9 @@ class Merge(TouchesFees):
         options = {"kept": kept_value, "other": other_value}
         choices = [(choice, format_field_value(field, value) or "–") for choice, value in options.items()]
         default = "kept" if self._kept_has_value(name) else "other"
+        if name == "joined_on" and self._other_joined_first():
+            # With the later date, the member would vanish from the reports and figures of the years between.
+            default = "other"
         if name in LIST_FIELDS:
             both = list(kept_value) + [value for value in other_value if value not in kept_value]
             if both == other_value:
@@ -223,6 +246,15 @@ class Merge(TouchesFees):
             widget=forms.RadioSelect,
             error_messages={"required": _("Choose what stays.")},
         )
+
+    def _other_joined_first(self) -> bool:
+        """Return whether the two records are one unbroken membership, which began on the duplicate's joining date."""
+        kept = self.record
+        other = self.other
+        if Member.Status.FORMER in (kept.status, other.status) or not (kept.joined_on and other.joined_on):
+            return False
+        has_rejoined = kept.steps.filter(kind=MembershipStep.Kind.END, day__lte=kept.joined_on).exists()
+        return other.joined_on < kept.joined_on and not has_rejoined
 
     def _kept_has_value(self, name: str) -> bool:
         """Return whether the member that remains after the merge has a value in this field.
@@ -292,6 +324,8 @@ class Merge(TouchesFees):
                 surplus,
             )
             sentences.append(message % {"limit": MemberPhoto.PER_MEMBER, "count": surplus, "name": other})
+        for describe in (_describe_changes_of_access, *PREVIEWS):
+            sentences += describe(kept, other)
         counts = describe_moved_rows(kept, other)
         if counts:
             sentences.append(_("These will move to the remaining member:") + " " + "; ".join(counts))
@@ -373,7 +407,8 @@ def _remove_conflicting_rows(kept: Member, other: Member, by: User, now: datetim
     same_role = kept.representatives.filter(user=OuterRef("user"), role=OuterRef("role"))
     other.representatives.filter(Exists(same_role)).delete()
 
-    open_invitations = MemberInvitation.objects.filter(organisation=other, accepted_at=None, revoked_at=None)
+    open_invitations = _open_invitations(other)
+    OutgoingMail.objects.filter(series__in=[invitation_outbox_key(one) for one in open_invitations]).recall()
     open_invitations.update(revoked_at=now, revoked_by=by)
 
     open_requests = MemberAccessRequest.objects.filter(answered_at=None)

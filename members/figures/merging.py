@@ -1,6 +1,21 @@
 """What becomes of yearly figures when two records of one member are merged."""
 
+from django.utils.translation import gettext as _
+
 from members.models import Member, PublishedTotal, YearlyFigures
+
+
+def describe_dropped_figures(kept: Member, other: Member) -> list[str]:
+    """Return a sentence for each year in which the two members gave different values for the same figure."""
+    message = _(
+        "The figures for %(year)s differ. Where both gave one, that of “%(name)s” is deleted for good, not added."
+    )
+    others = {figures.year: figures.known for figures in other.yearly_figures.all()}
+    return [
+        message % {"year": figures.year, "name": other}
+        for figures in kept.yearly_figures.filter(year__in=others).order_by("year")
+        if any(figures.known.get(name, value) != value for name, value in others[figures.year].items())
+    ]
 
 
 def merge_figures_of_shared_years(kept: Member, other: Member) -> None:

@@ -99,6 +99,15 @@ def describe_access_loss(loss: AccessLoss) -> list[str]:
     return [sentence for describe in PREVIEWS for sentence in describe(loss)]
 
 
+def describe_returning_people(member: Member) -> list[str]:
+    """Return a sentence that names an inactive member's representatives, as their roles may be years out of date."""
+    people = User.objects.filter(representations__member=member, is_active=True).distinct().order_by("email")
+    if not people:
+        return []
+    message = _("These representatives of “%(name)s” get access again: %(people)s. Remove anybody who has left it.")
+    return [message % {"name": member, "people": ", ".join(map(str, people))}]
+
+
 def describe_person_removal(member: Member, person: User, reader: User | None = None) -> list[str]:
     """Return sentences that tell `reader` what removing the person from the member will do."""
     loss = replace(access_loss_for_person(member, person), reader=reader)

@@ -41,12 +41,20 @@ def describe_affected_registrations(loss: AccessLoss) -> list[str]:
     freed = _(
         "These registrations for “%(title)s” are cancelled for good, and any places go to the waiting list: %(names)s."
     )
+    moved = _(
+        "These registrations for “%(title)s” stay, and count for another member that the person who made them acts"
+        " for: %(names)s. Cancel any that should not stay."
+    )
     sentences = []
     for post, outcome in _plan_registration_changes(loss).items():
         if rows := outcome.freed + outcome.made_by_others:
             sentences.append(freed % {"title": post.title, "names": ", ".join(map(str, rows))})
         if outcome.colleagues:
             sentences.append(describe_remaining_colleagues(post, outcome.colleagues))
+        # A person's removal is also previewed to colleagues, who need not learn of that person's other roles.
+        if outcome.moved and loss.is_whole_membership:
+            names = ", ".join(f"{row} ({member})" for row, member in outcome.moved.items())
+            sentences.append(moved % {"title": post.title, "names": names})
     return sentences
 
 

@@ -54,8 +54,8 @@ def why_cannot_register(post: Post, person: Respondent) -> str:
     if person.may_come(post):
         return ""
     only_members = _(
-        "This event is for members only, and %(address)s is not the address of a member’s representative. Ask your "
-        "organisation’s representative or the coordinator to register you."
+        "This event is for members only, and %(address)s is not the address of an active member’s representative. "
+        "Ask your organisation’s representative or the coordinator to register you."
     )
     return only_members % {"address": person.email}
 

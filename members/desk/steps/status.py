@@ -15,6 +15,7 @@ from cluster_portal.desk.steps import Preview
 from members.desk.steps.base import MemberStep
 from members.fees.desk.membership import AsksAboutFeesOnLeaving, ChargesReadmissionFees
 from members.models import Member, MembershipStep
+from members.people.access import describe_returning_people
 
 Ending = MembershipStep.Ending
 Kind = MembershipStep.Kind
@@ -69,8 +70,14 @@ class StatusStep(MemberStep):
             sentences.append(_("Its representatives get the cluster’s announcements again."))
         else:
             sentences.append(_("Its representatives may edit the page and get the cluster’s announcements again."))
+            sentences += describe_returning_people(member)
+            sentences.append(_("Any partner search that was closed when it left stays closed until you open it again."))
+            last_steps = member.steps.filter(kind__in=MembershipStep.OF_STATUS)[:2]
+            if [step.kind for step in last_steps] == [Kind.END, Kind.SUSPEND]:
+                sentences.append(_("It was suspended when it left. If that should continue, suspend it again."))
+        sentences.append(_("Anybody whose registration for an event was cancelled must register again."))
         if member.is_founder:
-            sentences.append(_("As a founder it votes on every application that is put to the vote from now on."))
+            sentences.append(_("As a founder it can vote again, also in any open vote in which it is counted."))
         return sentences
 
     @classmethod

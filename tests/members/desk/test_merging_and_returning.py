@@ -1,0 +1,97 @@
+"""Tests that a merge and a change of status say beforehand what is lost, and who keeps or regains access."""
+
+from datetime import date
+
+import pytest
+from django.utils import translation
+
+from cluster_portal.mail.models import OutgoingMail
+from members.desk.merging import Merge, merge_members
+from members.desk.steps import apply_step_by_kind
+from members.desk.steps.status import Readmission
+from members.models import Member, MemberInvitation
+from members.people.access import access_loss_for_membership, describe_access_loss
+from members.people.invitations import save_and_send_invitation
+from news.calls.views import save_answer
+from news.models import Registration
+from tests.support import factories
+from tests.support.figures.factories import YEAR, answer
+from tests.support.news.access import represent
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def alfa():
+    return factories.member("Alfa", joined_on=date(2024, 5, 1))
+
+
+@pytest.fixture
+def beta():
+    return factories.member("Beta", joined_on=date(2021, 5, 1))
+
+
+@translation.override("en")
+def merge_preview(kept: Member, other: Member) -> str:
+    return " ".join(map(str, Merge(record=kept, initial={"other": other.pk}).preview().sentences))
+
+
+@pytest.mark.parametrize(("status", "choice"), [("active", "other"), ("former", "kept")])
+def test_a_merge_proposes_the_earlier_joining_date_of_an_unbroken_membership(alfa, beta, status, choice):
+    Member.objects.filter(pk=beta.pk).update(status=status)
+    assert Merge(record=alfa, initial={"other": beta.pk})["joined_on"].value() == choice
+
+
+def test_a_merge_names_the_answer_that_it_deletes(alfa, beta):
+    call = factories.call()
+    for member in (alfa, beta):
+        save_answer(call, member, "Domina")
+    assert "The earlier answer, that of “Alfa”, is deleted" in merge_preview(alfa, beta)
+
+
+@pytest.mark.parametrize(("employees", "is_said"), [(10, False), (0, True), (None, False)])
+def test_a_merge_warns_of_figures_only_if_it_loses_one(alfa, beta, employees, is_said):
+    answer(alfa, employees=10)
+    answer(beta, employees=employees, turnover=500)
+    assert (f"The figures for {YEAR} differ" in merge_preview(alfa, beta)) == is_said
+
+
+def test_a_merge_names_a_person_who_would_hold_two_places(alfa, beta):
+    event = factories.event()
+    for member in (alfa, beta):
+        Registration.objects.create(post=event, member=member, name="Jonas Jonaitis", status="coming")
+    assert "Both have registered Jonas Jonaitis" in merge_preview(alfa, beta)
+
+
+def test_a_merge_names_the_invitation_that_it_revokes_and_recalls_its_email(alfa, beta, coordinator):
+    save_and_send_invitation(MemberInvitation(organisation=beta, email="ona@example.org", role="owner"), coordinator)
+    assert "if they need access: ona@example.org." in merge_preview(alfa, beta)
+    merge_members(alfa, beta, {}, coordinator)
+    assert OutgoingMail.objects.get(to="ona@example.org").recalled
+
+
+def test_a_merge_names_the_people_of_a_former_member_who_regain_access(alfa, beta):
+    represent(beta, "ona", first_name="Ona", last_name="Onaitė")
+    apply_step_by_kind(beta, "end", reason="Skola")
+    assert "get access again: Ona Onaitė" in merge_preview(alfa, beta)
+
+
+def test_a_readmission_says_what_comes_back_and_what_does_not(alfa):
+    represent(alfa, "ona", first_name="Ona", last_name="Onaitė")
+    for kind in ("suspend", "end"):
+        apply_step_by_kind(alfa, kind, reason="Skola")
+    alfa.refresh_from_db()
+    alfa.is_founder = True
+    with translation.override("en"):
+        text = " ".join(Readmission.effects(alfa))
+    for words in ("again: Ona Onaitė", "stays closed", "suspend it again", "must register again", "any open vote"):
+        assert words in text
+
+
+def test_an_ending_names_the_places_that_pass_to_another_member(alfa, beta):
+    for member in (alfa, beta):
+        represent(member, "ona")
+    event = factories.event(admits_guests=False)
+    Registration.objects.create(post=event, member=alfa, name="Jonas", email="ona@example.org", status="coming")
+    [sentence] = describe_access_loss(access_loss_for_membership(alfa, leaves=True))
+    assert "Jonas (Beta)" in sentence
