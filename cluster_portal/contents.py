@@ -132,7 +132,6 @@ import news.privacy
 import news.proposals.access
 import news.proposals.desk.start_page
 import news.proposals.mail_kinds
-import news.proposals.merging
 import news.proposals.privacy
 import news.scheduled_changes
 from applications.models import Application, DecisionRule, Vote
@@ -372,7 +371,6 @@ def register_member_hooks() -> None:
     members.desk.merging.PREPARATIONS += [news.calls.merging.keep_one_answer, news.calls.merging.keep_one_partnership]
     members.desk.merging.PREPARATIONS += [members.figures.merging.merge_figures_of_shared_years]
     members.desk.merging.PREPARATIONS += [members.figures.merging.move_published_answers]
-    members.desk.merging.PREPARATIONS += [news.proposals.merging.discard_if_merged_into_former]
     members.desk.mistakes.OBSTACLES += [applications.member_hooks.why_cannot_mark_as_mistake]
     members.desk.mistakes.OBSTACLES += [applications.questions.member_hooks.why_cannot_mark_as_mistake]
     members.desk.mistakes.EFFECTS += [news.desk.mistakes.describe_detaching_member]

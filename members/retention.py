@@ -1,4 +1,4 @@
-"""The retention rules for log-ins, invitations and access requests. See `cluster_portal/operations/retention.py`."""
+"""The retention rules for log-ins, invitations and photographs. See `cluster_portal/operations/retention.py`."""
 
 from datetime import timedelta
 from typing import Any
@@ -7,8 +7,11 @@ from django.db.models import Q, QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.operations.models import RetentionRun
 from cluster_portal.operations.retention import Rule
-from members.models import AccessRequest, Invitation, LogIn
+from members.models import AccessRequest, Invitation, LogIn, Member, MemberPhoto
+
+PHOTO_RULE = "former-members-photos"
 
 
 def old_log_ins(period: timedelta) -> QuerySet[LogIn]:
@@ -48,6 +51,26 @@ def delete_old_invitations_and_requests(period: timedelta) -> int:
     return total
 
 
+def photos_of_former_members(period: timedelta) -> QuerySet[MemberPhoto]:
+    """Return the photographs of the former members whose last step or merge was recorded more than `period` ago.
+
+    An ending can be backdated, and must still be undoable without a loss, so its own day does not count. The period
+    begins no earlier than the rule's first run, so that an upgrade deletes nothing unannounced.
+    """
+    cutoff = timezone.now() - period
+    if not RetentionRun.objects.filter(name=PHOTO_RULE, at__lt=cutoff).exists():
+        return MemberPhoto.objects.none()
+    former = Member.objects.filter(status=Member.Status.FORMER, created_at__lt=cutoff)
+    long_gone = former.exclude(steps__made_at__gte=cutoff).exclude(merged__updated_at__gte=cutoff)
+    return MemberPhoto.objects.filter(member__in=long_gone)
+
+
+def delete_photos_of_former_members(period: timedelta) -> int:
+    """Delete the former members' photographs that are due, with their files, and return their number."""
+    deleted, _by_model = photos_of_former_members(period).delete()
+    return deleted
+
+
 RULES = [
     Rule(
         name="log-ins",
@@ -70,5 +93,15 @@ RULES = [
         most=1095,
         count=lambda period: sum(rows.count() for rows in old_invitations_and_requests(period)),
         erase=delete_old_invitations_and_requests,
+    ),
+    Rule(
+        name=PHOTO_RULE,
+        title=_("Photographs of former members"),
+        effect=_("Counted from the day on which the ending was recorded. A member that returns sooner keeps them."),
+        days=365,
+        least=30,
+        most=1095,
+        count=lambda period: photos_of_former_members(period).count(),
+        erase=delete_photos_of_former_members,
     ),
 ]

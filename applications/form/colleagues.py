@@ -63,7 +63,7 @@ def colleague_list(request: HttpRequest, pk: int) -> HttpResponse:
         "decides": decides,
         "form": form,
         "colleagues": invited.at_work(),
-        "invitations": invited.filter(accepted_at=None, revoked_at=None),
+        "invitations": invitations.pair_with_validity(invited.filter(accepted_at=None, revoked_at=None)),
         "requests": application.applicationaccessrequests.filter(answered_at=None).select_related("person"),
         "edits": application.edits.select_related("person")[:50],
     }

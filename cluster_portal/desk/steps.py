@@ -74,7 +74,7 @@ class Step(OptimisticLockForm, Generic[RecordT]):
     # The names of the submit buttons that display the page again instead of taking the step.
     preview_buttons: ClassVar[tuple[str, ...]] = ("_preview",)
     # If set, this untranslated message is written to the admin log once the step has been taken.
-    log_message: ClassVar[str] = ""
+    log_message: str = ""
     # The level of the message that `take` returns. `take` may change it to report that nothing was done.
     message_level: int = messages.SUCCESS
 

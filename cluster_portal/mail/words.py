@@ -30,6 +30,7 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.text import plain
+from cluster_portal.base.text.cleaning import collapse_doubled_quotes
 from cluster_portal.base.text.rendering import ITEM, LINK, as_html, as_text, message, typed_text_to_markdown
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.identity.current import identity
@@ -193,6 +194,7 @@ def render_email(kind: EmailKind, language: str, context: Context, words: Words 
         values = _placeholder_values(kind, words, context)
         # A subject must be one line, even if an organisation's name contains a line break.
         subject = shorten(" ".join(fill_placeholders(words.subject, values).split()), SUBJECT_LENGTH)
+        subject = collapse_doubled_quotes(subject)
         text = LINE_ENDS.sub("\n", words.text).strip()
         paragraphs = _render_paragraphs(_set_long_texts_apart(text, values), values)
         layout_context = {

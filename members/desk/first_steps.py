@@ -9,7 +9,7 @@ from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.start_page import Item
 from cluster_portal.mail.models import BadAddress
 from members.accounts.second_factor import FACTORS
-from members.models import Member, MemberInvitation
+from members.models import Member, MemberInvitation, User
 from members.people.contact_persons import with_invitable_contact
 
 
@@ -70,6 +70,13 @@ INVITE_MEMBERS = Item(
     area=DeskArea.MEMBERS,
 )
 LOG_IN_CHECKLIST = [
+    Item(
+        title=_("Enter your name"),
+        why=_("Until you do, emails and histories show your email address instead."),
+        # A handover creates the successor's account from an email address alone.
+        is_done=lambda: ~Q(first_name="", last_name="") | ~Exists(User.objects.filter(successor=OuterRef("pk"))),
+        page="my-details",
+    ),
     Item(
         title=_("Set up two-factor authentication"),
         why=_("A stolen password is then not enough to log in."),

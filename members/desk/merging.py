@@ -47,7 +47,13 @@ from members.models import (
     YearlyConfirmation,
 )
 from members.organisation.forms import TAGS_MAX, validate_joining_date
-from members.people.access import clean_up_replaced_contact, describe_returning_people
+from members.people.access import (
+    access_loss_for_membership,
+    apply_access_loss,
+    clean_up_replaced_contact,
+    describe_access_loss,
+    describe_returning_people,
+)
 from members.people.own_access import alerting_on_self_granted_access
 
 FIELDS = (
@@ -114,6 +120,11 @@ def describe_merge_obstacles(kept: Member, other: Member) -> list[str]:
         if reason:
             found.append(reason)
     return found
+
+
+def _ends_membership(kept: Member, other: Member) -> bool:
+    """Return whether `other` is still a member, and stops being one because `kept` has left."""
+    return kept.status == Member.Status.FORMER and other.status != Member.Status.FORMER
 
 
 def with_similar_name(others: models.QuerySet[Member], member: Member) -> models.QuerySet[Member]:
@@ -214,6 +225,9 @@ class Merge(TouchesFees):
         # Maps each field name to the value that each of its choices stands for.
         self.options: dict[str, dict[str, Any]] = {}
         for name in FIELDS:
+            if name == "public_contact" and record.status == Member.Status.FORMER:
+                # A former member has no page, and its people could not remove the name.
+                continue
             kept_value = self.stored["kept"][name]
             other_value = self.stored["other"][name]
             if kept_value != other_value and (kept_value or other_value):
@@ -305,6 +319,10 @@ class Merge(TouchesFees):
             _("The other record is no longer in any list; its history can still be read. This cannot be undone."),
             _("The member number is %(kept)s; number %(other)s is no longer anybody’s.") % numbers,
         ]
+        if _ends_membership(kept, other):
+            message = _("The record that stays is a former member, so “%(name)s” will no longer be a member either.")
+            sentences.append(message % {"name": other})
+            sentences += describe_access_loss(access_loss_for_membership(other, leaves=True))
         for certificate in certificates_to_revoke(kept, other):
             message = _("Both have a valid certificate: no. %(number)s will be revoked.")
             sentences.append(message % {"number": certificate.number})
@@ -357,6 +375,8 @@ def merge_members(kept: Member, other: Member, chosen: dict[str, Any], by: User)
     previous_contacts = [(member.contact_email, member.contact_name) for member in (kept, other)]
     with transaction.atomic(), alerting_on_self_granted_access(by):
         now = timezone.now()
+        if _ends_membership(kept, other):
+            apply_access_loss(access_loss_for_membership(other, leaves=True))
         _mark_as_merged(kept, other, now, gives_up_logo="logo" in chosen)
         _remove_conflicting_rows(kept, other, by, now)
         _append_photos_delete_surplus(kept, other)

@@ -5,7 +5,7 @@ from typing import Any, cast
 
 from django import forms
 from django.core.exceptions import ValidationError
-from django.utils.translation import gettext
+from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.desk.steps import Preview, Step
@@ -93,6 +93,9 @@ class PeopleStep(Step[Member]):
     def take(self, by: User) -> str:
         """Save the planned change."""
         self.change.save()
+        if self.change.contact:
+            # The member's history table leaves the contact person out, so that their details can be erased.
+            self.log_message = gettext_noop("The contact person was changed.")
         return gettext("The list of people has been updated.")
 
     def entered_person(self) -> EnteredPerson:

@@ -141,11 +141,17 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     if chart := _growth_chart(year, coverage):
         parts.append(chart)
         earliest_year = int(chart.points[0].label)
-    if undated := uncounted_members(earliest_year).values("pk").count():
+    if undated := list(uncounted_members(earliest_year).only("name", "created_at")):
         note = _("Members whose joining date is unknown (%(count)s) count from the day they were entered.")
-        notes.append(note % {"count": undated})
+        note %= {"count": len(undated)}
+        if len(undated) <= ALL_NAMED_UP_TO:
+            note += " " + _("This concerns: %(names)s.") % {"names": ", ".join(member.name for member in undated)}
+        notes.append(note)
+    # These make the chart's last bar grow, although they are not among those who joined.
+    entered = [member.name for member in undated if chart and timezone.localdate(member.created_at).year == year]
     named = {
         _("Joined the cluster"): [row.label for row in joined_member_rows(year)],
+        _("Entered without a joining date"): entered,
         _("Memberships ended"): [row.label for row in _departed_member_rows(year)],
     }
     if count <= ALL_NAMED_UP_TO and not (undated and uncounted_members(year).exists()):

@@ -8,7 +8,9 @@ from django.db.models import QuerySet
 
 from cluster_portal.base.money import ZERO
 from cluster_portal.base.required import require_not_none
+from cluster_portal.mail.outbox import Letter, MailPreview
 from members.fees import ledger, notices
+from members.fees.allocation import load_member_ledgers
 from members.fees.collectable import OnLeaving, collectable_fees, fees_on_hold, sent_fees_and_debts
 from members.fees.mail.emails import email_remaining_debt
 from members.fees.mail.outdated import fees_of_recalled_debt_email, recall_reminders
@@ -152,6 +154,25 @@ def notify_of_remaining_debt(member: Member) -> None:
     if account := FeeSettings.current():
         recall_reminders([member.pk])
         email_remaining_debt(payer_of(member.pk), fees, account)
+
+
+def preview_remaining_debt(member: Member, new_amounts: dict[Fee, Decimal]) -> list[Letter]:
+    """Render the email that `notify_of_remaining_debt` sends once the fees have these amounts. Nothing is saved.
+
+    The list is empty if a fee gets a new notice, whose number and last day are not known yet.
+    """
+    books = load_member_ledgers([member.pk])[member.pk]
+    for fee, amount in new_amounts.items():
+        books.fees[fee.pk].amount = amount
+    for pk, coverage in books.allocate_payments().items():
+        books.fees[pk].paid = coverage.total
+    owed = [fee for fee in books.fees.values() if fee.left]
+    account = FeeSettings.current()
+    if not account or not owed or any(fee.notice and fee.notice.amount != fee.amount for fee in owed):
+        return []
+    preview = MailPreview()
+    email_remaining_debt(payer_of(member.pk), owed, account, put=preview)
+    return preview.letters
 
 
 def _amounts_before_ending(ending: MembershipStep) -> dict[Fee, Decimal]:

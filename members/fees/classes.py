@@ -10,6 +10,8 @@ from django.utils.translation import ngettext
 
 from members.models import FeeClass, FeeSettings
 
+EXAMPLE_ENTRY_FEE = Decimal(150)
+
 
 @dataclass(frozen=True)
 class DescribedClass:
@@ -54,6 +56,11 @@ class PublicFees:
 
     classes: list[DescribedClass]
     entry_fee: Decimal
+
+    @property
+    def has_example_entry_fee(self) -> bool:
+        """Return whether the entry fee has the amount with which a demo begins."""
+        return self.entry_fee == EXAMPLE_ENTRY_FEE
 
 
 def public_fees() -> PublicFees | None:

@@ -14,6 +14,7 @@ from cluster_portal.base.money import ZERO
 from cluster_portal.base.numbering import peek_next_number
 from cluster_portal.base.required import require_not_none
 from members.fees import ledger
+from members.fees.classes import EXAMPLE_ENTRY_FEE
 from members.fees.statements.keys import first_occurrence_key
 from members.fees.yearly_amounts import suggest_yearly_fees
 from members.models import BankEntry, Billing, Fee, FeeClass, FeeSettings, Member, Payment, PaymentNotice, User
@@ -25,7 +26,6 @@ CLASSES = (
     ("Mažos organizacijos (pavyzdys)", "Small organisations (example)", 10, 600),
     ("Didesnės organizacijos (pavyzdys)", "Larger organisations (example)", 50, 1200),
 )
-ENTRY_FEE = Decimal(150)
 # The sample statement covers this many days before the demo was created. Earlier payments are recorded already.
 SAMPLE_DAYS = 10
 PAID_BY_HAND_DAYS_AGO = 6
@@ -66,7 +66,7 @@ def create_example_fees(members: Mapping[str, Member], coordinator: User) -> Non
         pk=FeeSettings.PRIMARY_KEY,
         payee="Asociacija „Klasteris“ (pavyzdys)",
         iban=IBAN,
-        entry_fee=ENTRY_FEE,
+        entry_fee=EXAMPLE_ENTRY_FEE,
         statement_until=today - timedelta(days=SAMPLE_DAYS + 1),
     )
     FeeClass.objects.bulk_create(
@@ -159,7 +159,7 @@ class ExampleLedger:
             joined_on = require_not_none(member.joined_on)
             its_fees = [proposal.as_fee(proposal.amount)]
             if joined_on.year == year or member.slug == NEWCOMER:
-                its_fees.append(Fee(member=member, year=year, kind=Fee.Reason.ENTRY, amount=ENTRY_FEE))
+                its_fees.append(Fee(member=member, year=year, kind=Fee.Reason.ENTRY, amount=EXAMPLE_ENTRY_FEE))
             for fee in its_fees:
                 fee.created_at = _morning_of(max(usual_day, joined_on))
             fees += its_fees

@@ -63,13 +63,13 @@ class FirstFees:
     def describe_fees(self) -> list[str]:
         """Describe the fees and the reasons for their amounts. Show this only to staff who see fees."""
         sentences = []
-        proposed = _("Proposed: %(fee)s, %(amount)s.")
+        charged = _("Will be charged: %(fee)s, %(amount)s.")
         if self.entry_fee:
-            sentences.append(proposed % {"fee": self.entry_fee.title, "amount": euros(self.entry_fee.amount)})
+            sentences.append(charged % {"fee": self.entry_fee.title, "amount": euros(self.entry_fee.amount)})
         for proposal in self.suggested_fees:
             fee = proposal.as_fee(proposal.amount)
             explained = f"{euros(fee.amount)} ({'; '.join(proposal.reasons)})"
-            sentences.append(proposed % {"fee": fee.title, "amount": explained})
+            sentences.append(charged % {"fee": fee.title, "amount": explained})
         if any(proposal.is_guess for proposal in self.suggested_fees):
             sentences.append(_("Its size or class is not known, so check the amount before you send the notice."))
         elif sentences:

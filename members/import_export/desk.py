@@ -304,7 +304,9 @@ def dry_run_and_store_outcome(upload: Upload) -> Importer:
         "updated": len(importer.updated_members),
         "unchanged": importer.unchanged,
         "inactive": [f"{member} ({member.get_status_display()})" for member in importer.inactive_members],
-        "replaced_contacts": _members_with_replaced_contacts(importer),
+        "replaced_contacts": importer.names_with_replaced_contacts(
+            is_repeated=Transfer.objects.filter(what=Transfer.What.IMPORT).exists()
+        ),
         "to_suspend": [member.name for member in importer.members_to_suspend],
         "unread": upload.outcome.get("unread", []),
         "failed_cells": failed_cells,
@@ -341,12 +343,7 @@ def import_upload(upload: Upload) -> bool:
         # This result is stored for weeks, so it drops the personal data that it does not show.
         upload.outcome["changes"] = []
 
-    old_contact_emails = {}
-    for effect in importer.effects:
-        if "contact_email" in effect.changes:
-            old_email, _new_email = effect.changes["contact_email"]
-            old_contact_emails[effect.member.pk] = old_email
-    for invitation in invitations_to_former_contacts(old_contact_emails):
+    for invitation in invitations_to_former_contacts(importer.old_contact_emails):
         revoke_invitation(invitation, upload.person)
 
     counts = {"added": len(importer.added_members), "changed": len(importer.updated_members)}
@@ -361,21 +358,6 @@ def import_upload(upload: Upload) -> bool:
     upload.rows = []
     upload.save()
     return True
-
-
-def _members_with_replaced_contacts(importer: Importer) -> list[str]:
-    """Return the names of the members to which the file may bring back a person who has left.
-
-    Past contact persons are not stored, so every change counts, except that the first import may fill empty fields.
-    """
-    is_repeated = Transfer.objects.filter(what=Transfer.What.IMPORT).exists()
-    columns = ("contact_name", "contact_email", BILLING_EMAIL)
-    return [
-        effect.member.name
-        for effect in importer.effects
-        if not effect.is_new
-        and any(old or is_repeated for column, (old, _new) in effect.changes.items() if column in columns)
-    ]
 
 
 def _private_columns(upload: Upload) -> tuple[str, ...]:

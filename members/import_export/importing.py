@@ -149,6 +149,25 @@ class Importer:
         founders = [member for member in self.members if member.is_active_founder and not member.company_code]
         return [founder for founder in founders if founder.pk not in self.listed_pks]
 
+    @property
+    def old_contact_emails(self) -> dict[int, str]:
+        """Return the contact email addresses that the file replaces, by the member's primary key."""
+        changed = [effect for effect in self.effects if "contact_email" in effect.changes]
+        return {effect.member.pk: effect.changes["contact_email"][0] for effect in changed}
+
+    def names_with_replaced_contacts(self, *, is_repeated: bool) -> list[str]:
+        """Return the names of the members to which the file may bring back a person who has left.
+
+        Past contact persons are not stored, so every change counts, except that the first import may fill empty fields.
+        """
+        columns = ("contact_name", "contact_email", BILLING_EMAIL)
+        return [
+            effect.member.name
+            for effect in self.effects
+            if not effect.is_new
+            and any(old or is_repeated for column, (old, _new) in effect.changes.items() if column in columns)
+        ]
+
     def is_existing_member(self, cells: dict[str, str]) -> bool:
         """Return whether the row has the company code of an existing member, or its whole or short name."""
         name = cells["name"]

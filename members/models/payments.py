@@ -98,6 +98,13 @@ class Payment(models.Model):
         return f"{short_date(self.day)}, {euros(self.amount)}"
 
     @property
+    def cause_in_words(self) -> str:
+        """Return why this row undoes a payment. The books store a move in the same way as a mistake."""
+        if self.cause == self.Cause.MISTAKE:
+            return str(_("recorded by mistake or moved to another fee"))
+        return self.get_cause_display()
+
+    @property
     def remaining(self) -> Decimal:
         """Return the part of a payment that has not been reversed. For many payments, prefetch `reversals`."""
         return sum((reversal.amount for reversal in self.reversals.all()), self.amount)

@@ -20,6 +20,7 @@ from members.people.invitation_views import (
     send_invitation_from_form,
     set_role_choices,
 )
+from members.people.invitations import pair_with_validity
 from members.people.roles import is_last_owner, representatives_with_roles, set_roles
 from members.people.voters import founders_losing_last_voter
 from members.permissions import is_owner, logged_in_user_or_403, members_editable_by, members_user_acts_for
@@ -133,7 +134,7 @@ def representative_list(request: HttpRequest, slug: str) -> HttpResponse:
     )
     if request.method == "POST" and form.is_valid() and send_invitation_from_form(request, form):
         return redirect("organisation-people", slug)
-    open_invitations = MemberInvitation.objects.filter(organisation=member, accepted_at=None, revoked_at=None)
+    open_invitations = member.memberinvitations.filter(accepted_at=None, revoked_at=None)
     context = {
         "member": member,
         "organisations": members_user_acts_for(person),
@@ -142,7 +143,7 @@ def representative_list(request: HttpRequest, slug: str) -> HttpResponse:
         "decides": decides,
         "edits": members_editable_by(person).filter(pk=member.pk).exists(),
         "form": form,
-        "invitations": open_invitations.select_related("invited_by").order_by("-invited_at"),
+        "invitations": pair_with_validity(open_invitations.select_related("invited_by").order_by("-invited_at")),
         "requests": member.memberaccessrequests.filter(answered_at=None).select_related("person").order_by("asked_at"),
     }
     return render(request, "members/people/people.html", context, status=422 if form.errors else 200)

@@ -176,6 +176,13 @@ def redirect_members_emails(member: Member) -> None:
         carry_out(AccessLoss(member, set(), keeps_access=True))
 
 
+def revoke_unanswered_invitations(invitations: Collection[MemberInvitation]) -> None:
+    """Revoke these invitations in nobody's name, and recall their waiting emails."""
+    OutgoingMail.objects.filter(series__in=[invitation_outbox_key(invitation) for invitation in invitations]).recall()
+    unanswered = MemberInvitation.objects.filter(pk__in=[invitation.pk for invitation in invitations], accepted_at=None)
+    unanswered.update(revoked_at=timezone.now())
+
+
 def _clean_up_after_removal(loss: AccessLoss, person: User) -> list[str]:
     """Clean up after a person's removal from a member, and return sentences that say what was done.
 
@@ -187,8 +194,7 @@ def _clean_up_after_removal(loss: AccessLoss, person: User) -> list[str]:
     # An invitation from before the removal would let the person back in.
     invitations = MemberInvitation.objects.filter(organisation=loss.member, accepted_at=None, revoked_at=None)
     theirs = invitations.alias(address=Lower("email")).filter(address__in=loss.addresses)
-    OutgoingMail.objects.filter(series__in=[invitation_outbox_key(invitation) for invitation in theirs]).recall()
-    theirs.update(revoked_at=timezone.now())
+    revoke_unanswered_invitations(list(theirs))
     apply_access_loss(loss)
     return sentences
 

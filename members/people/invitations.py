@@ -4,6 +4,7 @@ An organisation's hosts (see `Access.hosts`) invite people and answer requests f
 always answer requests, and can invite people if the organisation has no hosts.
 """
 
+from collections.abc import Iterable
 from datetime import timedelta
 
 import pghistory
@@ -194,6 +195,11 @@ def describe_why_invalid(invitation: Invitation) -> str:
             % inviter
         )
     return ""
+
+
+def pair_with_validity(invitations: Iterable[Invitation]) -> list[tuple[Invitation, bool]]:
+    """Return each invitation with whether it can be accepted, which depends on its sender as well as on its age."""
+    return [(invitation, not describe_why_invalid(invitation)) for invitation in invitations]
 
 
 def _person_responsible_for(invitation: Invitation) -> User:

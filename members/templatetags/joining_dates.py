@@ -3,13 +3,12 @@
 from django import template
 
 from members.desk.reports import uncounted_members
-from members.models import Member
 
 register = template.Library()
 
 
 @register.inclusion_tag("admin/members/member/undated.html")
 def undated_members(report_year: int) -> dict[str, object]:
-    """Name the current members of which the report cannot tell whether they joined in its year, earlier or later."""
-    members = uncounted_members(report_year - 1).filter(joined_on=None).exclude(status=Member.Status.FORMER)
+    """Name the members of which the report cannot tell whether they joined in its year, earlier or later."""
+    members = uncounted_members(report_year - 1).filter(joined_on=None)
     return {"members": members.only("name")}

@@ -12,10 +12,13 @@ from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.desk.steps import Preview
+from cluster_portal.operations.retention import retention_days_by_rule
 from members.desk.steps.base import MemberStep
+from members.fees.access import readmission_undone_by
 from members.fees.desk.membership import AsksAboutFeesOnLeaving, ChargesReadmissionFees
 from members.models import Member, MembershipStep
 from members.people.access import describe_returning_people
+from members.retention import PHOTO_RULE
 
 Ending = MembershipStep.Ending
 Kind = MembershipStep.Kind
@@ -90,6 +93,9 @@ class StatusStep(MemberStep):
             sentences.append(_("Its representatives can no longer edit the page and get no announcements."))
             if member.public_contact:
                 sentences.append(_("The name of its public contact person is erased for good."))
+            if member.photos.exists():
+                message = _("Its photographs are deleted after %(days)d days, unless it returns before then.")
+                sentences.append(message % {"days": retention_days_by_rule()[PHOTO_RULE]})
         if member.is_founder:
             sentences.append(
                 _(
@@ -106,10 +112,19 @@ class StatusStep(MemberStep):
         """Save the member with this action's status, which is active, suspended or former.
 
         A former member that is readmitted gets `day` as its new joining date, unless that is the day on which it left.
+        Undoing a readmission brings the earlier joining date back.
         """
-        if member.status == Status.FORMER and not member.steps.filter(kind=Kind.END, day=day).exists():
-            member.joined_on = day
+        readmission = readmission_undone_by(member.pk, day)
+        if member.status == Status.FORMER:
+            ending = member.steps.filter(kind=Kind.END, day=day).first()
+            if ending is None:
+                member.joined_on = day
+            elif readmission:
+                # This restores a readmission that was undone.
+                member.joined_on = ending.joined_on
         if cls.status == Status.FORMER:
+            if readmission and member.joined_on == day:
+                member.joined_on = readmission.joined_on
             # The name was given for a page that is now gone, and the representatives can no longer remove it.
             member.public_contact = ""
         member.status = cls.status

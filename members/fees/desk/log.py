@@ -117,7 +117,7 @@ def describe_payment(payment: Payment, before: None) -> Words:
     else:
         message = _("Payment recorded by hand: %(amount)s, received on %(day)s")
     values = {"amount": euros(abs(payment.amount)), "day": short_date(payment.day)}
-    return message % {**values, "cause": payment.get_cause_display()}, []
+    return message % {**values, "cause": payment.cause_in_words}, []
 
 
 def _extend_trail_to_member(trail: Trail) -> Trail:

@@ -16,6 +16,7 @@ from cluster_portal.base.forms.editing import ShownStateField
 from cluster_portal.base.money import ZERO, euros
 from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview, Step
+from cluster_portal.mail.outbox import Letter
 from members.fees import access, ledger
 from members.fees.collectable import OnLeaving, fees_on_hold
 from members.fees.desk.base import YEARS
@@ -169,7 +170,7 @@ class AsksAboutFeesOnLeaving(DatedStep):
         return cleaned
 
     def preview(self) -> Preview:
-        """Add a sentence about each open fee to the step's preview."""
+        """Add a sentence about each open fee, and the email about the debt, to the step's preview."""
         preview = super().preview()
         sentences = list(preview.sentences)
         for fee in self.open_fees:
@@ -185,7 +186,15 @@ class AsksAboutFeesOnLeaving(DatedStep):
             if titles := [fee.title for fee in fees if access.is_charged_after_readmission(fee, last)]:
                 message = _("If you undo the readmission, these fees are dropped even if they are paid: %(fees)s.")
                 sentences.append(message % {"fees": ", ".join(titles)})
-        return replace(preview, sentences=sentences)
+        return replace(preview, sentences=sentences, letters=[*preview.letters, *self._debt_letters()])
+
+    def _debt_letters(self) -> list[Letter]:
+        """Render the email about the debt for the answer in the form, if a membership ends with this press."""
+        day = self.entered_day_or_today
+        if not self.open_fees or day > timezone.localdate() or access.readmission_undone_by(self.record.pk, day):
+            return []
+        choice = self["open_fees"].value() or OnLeaving.KEEP
+        return access.preview_remaining_debt(self.record, self._new_amounts_for_choice(choice))
 
     def _tells_of_debt(self) -> bool:
         """Return whether the member is told what it owes, which it is unless the user unticked the email to it."""

@@ -24,6 +24,7 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.steps import StepRefused
 from members.fees.demo_statement import has_sample, sample_statement
+from members.fees.desk.base import year_url
 from members.fees.desk.dismissing import DISMISSED
 from members.fees.desk.statement_review import StatementReview
 from members.fees.desk.statement_rows import ReviewPage
@@ -129,6 +130,9 @@ def _handle_review_submission(fee_admin: DeskAdmin, request: HttpRequest, statem
             messages.add_message(
                 request, messages.SUCCESS if review.entries_to_record else messages.INFO, describe_saved_review(review)
             )
+            years = {fee.year for _finding, booking in review.entries_to_record for fee, _amount in booking.shares}
+            if years and timezone.localdate().year not in years:
+                return redirect(year_url(max(years)))
             return redirect("admin:fees")
     return _show_review(fee_admin, request, review, request.POST["statement"])
 

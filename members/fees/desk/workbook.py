@@ -127,7 +127,7 @@ def _payment_rows(year: int) -> SheetRows:
                 fee.year,
                 fee.invoice_number,
                 source,
-                capfirst(payment.get_cause_display()),
+                capfirst(payment.cause_in_words),
                 *payer,
             ]
         )

@@ -23,6 +23,7 @@ from members.fees.desk.rows import FeeRow, load_fee_rows
 from members.fees.notices import fees_awaiting_first_notice
 from members.fees.reminders import fees_not_reminded_lately
 from members.fees.statements.periods import find_gaps
+from members.fees.statements.questions import unanswered_credits_by_member
 from members.fees.yearly_amounts import members_without_yearly_fee
 from members.models import Fee, FeeSettings, Member, UnansweredEntry
 
@@ -101,10 +102,11 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
     overdue = fees.filter_by_state("overdue")
     debts = sum((fee.left for fee in unpaid if fee.kind == Fee.Reason.DEBT and fee.due_on is None), ZERO)
     can_remind = Standing.OVERDUE in states.values()
+    has_questions = UnansweredEntry.objects.without_mistakes_or_duplicates().exists()
     counts = {
         "to_propose": members_without_yearly_fee(year).count(),
         "to_send": fees_awaiting_first_notice(year).count() if Standing.UNSENT in fees.states.values() else 0,
-        "to_remind": fees_not_reminded_lately(year).values("member").distinct().count() if can_remind else 0,
+        "to_remind": _count_members_to_remind(year, has_questions=has_questions) if can_remind else 0,
     }
     return fee_admin.show(
         request,
@@ -129,12 +131,19 @@ def year_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         earlier_rows=_load_table_rows(earlier),
         overpayments=_overpayments(),
         statement_until=fee_settings.statement_until,
-        may_lack_payments=UnansweredEntry.objects.without_mistakes_or_duplicates().exists()
-        or bool(find_gaps(fee_settings)),
+        may_lack_payments=has_questions or bool(find_gaps(fee_settings)),
         awaits_money=any(fee.left for fee in states),
         can_remind=can_remind,
         **counts,
     )
+
+
+def _count_members_to_remind(year: int, *, has_questions: bool) -> int:
+    """Count the members that need a reminder. One whose payment may be among the open questions does not."""
+    member_pks = set(fees_not_reminded_lately(year).values_list("member", flat=True))
+    if has_questions:
+        member_pks -= unanswered_credits_by_member(member_pks).keys()
+    return len(member_pks)
 
 
 def _chosen_year(request: HttpRequest) -> int:

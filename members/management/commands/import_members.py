@@ -13,10 +13,12 @@ from django.utils import translation
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.shortening import shorten
-from members.import_export.column_titles import match_titles_to_fields
+from members.import_export.column_titles import COLUMNS, match_titles_to_fields
 from members.import_export.importing import Importer, RowEffect
 from members.import_export.reading import MemberTable, read_table
 from members.models import Member, Tag
+from members.people.access import revoke_unanswered_invitations
+from members.people.contact_persons import invitations_to_former_contacts
 
 QUOTED_LENGTH_MAX = 60
 
@@ -26,7 +28,8 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         """Add the argument for the file to import and the `--dry-run` flag."""
-        parser.add_argument("file", type=Path)
+        columns = f"needs the column “name”; the columns are: {', '.join(COLUMNS)}. Usual Lithuanian titles work too."
+        parser.add_argument("file", type=Path, help=columns)
         parser.add_argument("--dry-run", action="store_true", help="show what would change, and change nothing")
 
     def handle(self, *args: Any, file: Path, dry_run: bool, **options: Any) -> None:
@@ -54,6 +57,7 @@ class Command(BaseCommand):
             if not dry_run:
                 for consequence in importer.save_members():
                     self.stderr.write(consequence)
+                revoke_unanswered_invitations(invitations_to_former_contacts(importer.old_contact_emails))
             self.report_untranslated_tags()
         added, updated = len(importer.added_members), len(importer.updated_members)
         counts = f"{added} added, {updated} updated, {importer.unchanged} unchanged"
@@ -87,11 +91,17 @@ class Command(BaseCommand):
             self.stderr.write(f"The file is not in UTF-8; it was read as {table.encoding}.")
 
     def report_problems(self, importer: Importer) -> None:
-        """Print the ignored rows and suspensions, the skipped formula errors and the validation errors to stderr."""
+        """Print the ignored rows and suspensions, the replaced contacts, the skipped cells and the errors to stderr."""
         for line, text in importer.left_out:
             self.stderr.write(f"line {line}: left out, as it is not about a member: {_quote_and_truncate(text)}")
         for member in importer.members_to_suspend:
             self.stderr.write(f"{member}: suspended in the file, but active in the portal. Suspend it at the desk.")
+        # The command's own imports are not logged, so any of them may be a repeated one.
+        for name in importer.names_with_replaced_contacts(is_repeated=True):
+            self.stderr.write(
+                f"{name}: the file changes the contact person or the billing email."
+                " Check that it does not bring back somebody who has left."
+            )
         for line, column in importer.skipped_cells:
             self.stderr.write(f"line {line}, column {column}: a formula error was skipped; a stored value stays.")
         for line, column, reason, _name in importer.errors:

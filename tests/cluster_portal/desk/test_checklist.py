@@ -74,7 +74,7 @@ def test_each_item_is_done_when_the_data_say_so_and_the_list_goes_with_the_last(
         ("/paskyra/2fa/", lambda: Authenticator.objects.create(user=coordinator, type="totp", data={})),
         ("/paskyra/password/set/", lambda: Authenticator.objects.create(user=coordinator, type="webauthn", data={})),
     ]
-    assert len(steps) == len(CHECKLIST) - 1  # The next test has the remaining one.
+    assert len(steps) == len(CHECKLIST) - 2  # The founders' codes and the successor's name have their own tests.
     left = [address for address, _do in steps]
     assert undone(desk) == left
     page = desk.get("/admin/").content.decode()
@@ -127,3 +127,10 @@ def test_the_list_of_backups_says_when_there_is_none_or_no_new_one(desk):
     for hours, is_late in ((30, True), (20, False)):
         Backup.objects.create(made_at=timezone.now() - timedelta(hours=hours), path="a.tar", size=1, is_apart=True)
         assert ("kodėl nėra naujesnės" in desk.get(page).content.decode()) == is_late
+
+
+@pytest.mark.parametrize("name", ["", "Rasa"])
+def test_a_successor_without_a_name_is_asked_for_it(db, name):
+    successor = factories.person(is_staff=True, first_name=name, last_name="")
+    factories.person(successor=successor)
+    assert ("my-details" in [item.page for item in open_setup_items(successor)]) == (not name)

@@ -294,3 +294,9 @@ def test_the_paragraphs_of_a_list_item_stay_under_it_in_both_parts():
     assert text in mail["text"]
     item = BeautifulSoup(mail["html"], "html.parser").li
     assert list(item.stripped_strings) == ["Work", "a. Cut", "b. Paint", "Dry"]
+
+
+@pytest.mark.django_db
+def test_a_subject_has_no_doubled_quotation_marks():
+    email = render_email(EmailKind("test", "Test", ()), "lt", {}, Words("Kviečia „UAB „Alfa““", "Tekstas"))
+    assert email["subject"] == "Kviečia „UAB „Alfa“"

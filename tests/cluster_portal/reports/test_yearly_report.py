@@ -19,7 +19,7 @@ from cluster_portal.reports.models import ReportIntroduction
 from cluster_portal.reports.parts import BarChart, Listing, Prose
 from cluster_portal.reports.permissions import first_recorded_day
 from members.figures.publishing import publish_totals
-from members.models import Fee, MembershipStep, YearlyFigures
+from members.models import Fee, Member, MembershipStep, YearlyFigures
 from news.models import CallAnswer, CallPartner, Post, Registration
 from tests.support import factories, pdf
 from tests.support.fees import factories as fees
@@ -336,3 +336,17 @@ def test_the_page_asks_the_same_however_much_there_is(
         fees.fee(member)
     with django_assert_num_queries(expected):
         client.get("/admin/reports/year/")
+
+
+def test_the_members_without_a_joining_date_are_named_so_that_the_numbers_add_up(client, year, monkeypatch):
+    monkeypatch.setattr("cluster_portal.reports.coverage.first_recorded_day", lambda: date(year - 2, 6, 1))
+    members(1, since=year - 3)
+    factories.member("Alfa", joined_on=None)
+    gone = factories.member("Beta", joined_on=None, status="former")
+    Member.objects.update(created_at=noon(year, 1))
+    gone.steps.create(kind="end", day=date(year, 3, 1))
+    client.force_login(factories.person(is_staff=True, language="en"))
+    page = client.get("/admin/reports/year/")
+    assert "Entered without a joining date (2)" in page.text
+    assert "This concerns: Alfa, Beta." in page.text
+    assert f"/admin/members/member/{gone.pk}/change/" in page.text

@@ -18,7 +18,7 @@ from news.events import registering
 from news.models import Registration
 from tests.support import factories
 from tests.support.forms import filled_in
-from tests.support.members import import_export
+from tests.support.members import admin_forms, import_export
 from tests.support.members.access import browser_of
 
 pytestmark = pytest.mark.django_db
@@ -323,3 +323,24 @@ def test_a_job_title_stays_out_of_a_new_accounts_name(desk, alfa, typed, name, t
     take(desk, alfa, "add_person", name=typed, email=JONAS, roles=["voter"])
     account = User.objects.get(email=JONAS)
     assert (account.get_full_name(), account.job_title) == (name, title)
+
+
+def test_the_timeline_says_that_the_contact_changed_without_keeping_the_address(desk, alfa):
+    desk.post(admin_forms.page("member_change", alfa.pk), admin_forms.record(desk, alfa, contact_email="o@example.org"))
+    take(desk, alfa, "add_person", name="Jonas Jonaitis", email=JONAS, roles=["contact"])
+    timeline = desk.get(admin_forms.page("member_overview", alfa.pk)).context["timeline"]
+    said = " ".join(" ".join([entry.what, *entry.details]) for entry in timeline.entries)
+    assert "contact email" in said
+    assert "The contact person was changed." in said
+    assert "@" not in said
+
+
+def test_no_page_calls_the_invitation_of_a_removed_sender_valid(desk, alfa):
+    sender = represent(alfa, "owner")
+    staying = represent(alfa, "owner", address=JONAS)
+    save_and_send_invitation(MemberInvitation(organisation=alfa, email="rasa@example.org", role="editor"), sender)
+    sender.representations.all().delete()
+    assert "the invitation is no longer valid" in desk.get(admin_forms.page("member_overview", alfa.pk)).text
+    page = browser_of(staying).get(reverse("organisation-people", args=[alfa.slug]))
+    assert [is_valid for _invitation, is_valid in page.context["invitations"]] == [False]
+    assert 'name="again"' not in page.text

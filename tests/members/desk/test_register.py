@@ -319,3 +319,14 @@ def test_a_member_admitted_elsewhere_is_entered_with_its_decision_and_its_contac
     corrected = {**filled_in(desk.get(page("change", member)), "joined_on"), "joined_on": "2024-06-01"}
     assert desk.post(page("change", member), corrected).status_code == 302
     assert Member.objects.get(pk=member.pk).joined_on == date(2024, 6, 1)
+
+
+def test_a_merge_into_a_former_member_ends_what_ends_with_a_membership(desk):
+    kept = factories.member(status="former")
+    other = factories.member(status="suspended", public_contact="Ona")
+    factories.call(member=other, is_from_member=True)
+    merged(desk, kept, other)
+    kept.refresh_from_db()
+    assert kept.posts.exists()
+    assert not Post.objects.open_calls().exists()
+    assert kept.public_contact == ""

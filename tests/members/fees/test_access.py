@@ -173,3 +173,13 @@ def test_the_answer_holds_when_a_colleague_ends_the_membership_earlier(client, f
     client.force_login(factories.person(is_staff=True, desk_areas=["members"]))
     client.post(end_url(fee), ENDING)
     assert outcome(fee) == ("former", 0)
+
+
+@pytest.mark.parametrize(("choice", "left"), [("keep", "500"), ("months", "50")])
+def test_the_step_shows_the_email_about_the_debt(client, fee, choice, left):
+    fees.payment(fees.fee(fee.member, year=2025), "100")
+    page = client.post(end_url(fee), {**ENDING, "open_fees": choice, "tells": "on", "_preview": ""})
+    _ending, debt = page.context["preview"].letters
+    assert f": {left}\N{NO-BREAK SPACE}€" in debt.text
+    client.post(end_url(fee), filled_in(page, "reason"))
+    assert OutgoingMail.objects.filter(content__text=debt.text).exists()

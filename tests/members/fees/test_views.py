@@ -3,11 +3,13 @@
 from decimal import Decimal
 
 import pytest
+from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils import timezone
 
 from members.fees import ledger
 from members.fees.account import load_member_account
+from members.fees.classes import PublicFees
 from members.models import Billing, BillingEvent, FeeClass, Member, Payment, Representative
 from members.people.access import clean_up_replaced_contact, cleaning_up_lost_roles
 from members.people.email_addresses import move_data_to_new_address
@@ -165,3 +167,9 @@ def test_the_billing_email_follows_its_person_and_goes_when_they_are_removed(cli
     with cleaning_up_lost_roles(member.representatives.all()):
         member.representatives.all().delete()
     assert Billing.objects.get().email == ""
+
+
+@pytest.mark.parametrize(("amount", "is_example"), [(150, True), (90, False)])
+def test_a_demo_calls_only_its_own_entry_fee_an_example(amount, is_example):
+    row = render_to_string("includes/entry_fee.html", {"fees": PublicFees([], Decimal(amount)), "demo": True})
+    assert ("pavyzdys" in row) == is_example

@@ -16,6 +16,7 @@ from cluster_portal.country.lt.places import Places
 from members.directory.export import CSV_COLUMNS
 from members.models import Area, Member, Municipality, Representative, Tag
 from members.models.tags import TagGroup
+from members.people.contact_persons import invite_contacts, open_invitations
 from tests.support import factories
 from tests.support.members.import_export import load
 from tests.support.paths import CASES
@@ -560,3 +561,12 @@ def test_what_is_exported_is_what_is_imported():
         )
         == CSV_COLUMNS
     )
+
+
+def test_the_command_warns_of_a_replaced_contact_and_revokes_their_invitation(tmp_path, coordinator):
+    factories.member("Alfa", contact_email="ona@example.org")
+    invite_contacts(Member.objects.all(), coordinator)
+    for dry_run in (True, False):
+        _out, err = load(tmp_path, "name,contact_email\nAlfa,jonas@example.org\n", dry_run=dry_run)
+        assert "Alfa: the file changes the contact person" in err
+        assert open_invitations().exists() == dry_run

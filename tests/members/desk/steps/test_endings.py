@@ -42,7 +42,7 @@ def reported(reader) -> list[str]:
     ("typed", "label", "subject"),
     [
         ({"ending": "left"}, "Išstojo iš klasterio", "Narystė pasibaigė: „Alfa“"),
-        ({"ending": "excluded"}, "Pašalinta iš klasterio", "Organizacija „Alfa“ pašalinta iš klasterio"),
+        ({"ending": "excluded"}, "Pašalintas iš klasterio", "Organizacija „Alfa“ pašalinta iš klasterio"),
         ({}, "Narystė pasibaigė", "Narystė pasibaigė: „Alfa“"),
     ],
 )
@@ -56,7 +56,7 @@ def test_the_overview_and_the_email_say_how_it_ended_but_not_the_report(take, co
 
 def test_a_wrong_exclusion_is_undone_and_corrected(take, coordinator):
     take(ending="excluded")
-    assert "Pašalinta iš klasterio – atšaukta" in markup(take("readmit"))
+    assert "Pašalintas iš klasterio – atšaukta" in markup(take("readmit"))
     assert OutgoingMail.objects.filter(subject__startswith="Vėl").get().to == "ona@example.org"
     assert take(ending="left").context["ending"].title == "Išstojo iš klasterio"
     assert reported(coordinator) == ["Pasibaigusios narystės (1)"]
@@ -65,7 +65,7 @@ def test_a_wrong_exclusion_is_undone_and_corrected(take, coordinator):
 def test_an_undone_readmission_leaves_the_exclusion_in_force(take):
     take(ending="excluded")
     assert take("readmit", day="2025-01-10").context["ending"] is None
-    assert take(day="2025-01-10").context["ending"].title == "Pašalinta iš klasterio"
+    assert take(day="2025-01-10").context["ending"].title == "Pašalintas iš klasterio"
 
 
 def test_a_removed_person_is_not_told_as_the_contact(take, alfa):
@@ -85,3 +85,18 @@ def test_only_a_notice_preselects_leaving_and_ends_a_membership_in_advance(clien
     take(day=ahead, ending="left")
     Departure.objects.update(confirmed_day=localdate())
     assert (end_due_memberships(), MembershipStep.objects.get().ending) == (1, "left")
+
+
+def test_the_joining_date_follows_a_readmission_that_is_undone_and_restored(take, alfa):
+    take()
+    for kind, joined_on in [("readmit", date(2025, 1, 10)), ("end", date(2021, 3, 1))] * 2:
+        take(kind, day="2025-01-10")
+        alfa.refresh_from_db()
+        assert alfa.joined_on == joined_on
+        assert bool(reports.joined_member_rows(2025)) == (kind == "readmit")
+
+
+def test_an_ending_may_be_dated_before_one_that_was_undone(take):
+    take()
+    take("readmit")
+    assert take(day="2024-02-01").context["ending"].day == date(2024, 2, 1)

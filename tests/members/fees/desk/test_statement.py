@@ -42,7 +42,7 @@ def values_of(page, name):
 
 
 def result_of(response):
-    assert response.url == "/admin/fees/"
+    assert response.url.partition("?")[0] == "/admin/fees/"
     return str(list(get_messages(response.wsgi_request))[-1])
 
 
@@ -254,3 +254,10 @@ def test_a_long_statement_needs_no_more_fields_or_queries_and_every_row_can_be_c
 def test_a_cluster_without_fees_has_no_such_page(desk):
     FeeSettings.objects.all().delete()
     assert desk.get(URL).status_code == 404
+
+
+def test_saving_opens_the_year_that_was_paid_and_its_button_counts_no_member_in_question(desk, fees):
+    notice(fees[1], due_in=-1)
+    assert desk.get("/admin/fees/").context["to_remind"] == 1
+    page = desk.post(URL, form_of(upload(desk, MATCH, SUGGESTION)), follow=True)
+    assert (page.context["year"], page.context["to_remind"]) == (2024, 0)
