@@ -66,6 +66,8 @@ def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Membe
         at_least=_timeline_log_line_limit(request),
         loaded=_preloaded_records_for_log(member, card),
         unused_keys=unused_keys,
+        # The history table has no contact details. The admin log says, always in English, that they were changed.
+        from_admin_log=Q(change_message__contains="contact"),
     )
     by_activity = entries_by_activity(member, filled)
     addresses = [role.user.email for role in member.representatives.all()]

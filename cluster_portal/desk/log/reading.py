@@ -90,8 +90,9 @@ def lines_about(
     at_least: int | None = None,
     loaded: Sequence[Model] = (),
     unused_keys: Collection[Field] = (),
+    from_admin_log: Q | None = None,
 ) -> list[LogLine]:
-    """Return the audit log's lines about the record, newest first, except those from Django's admin log.
+    """Return the audit log's lines about the record, newest first. Django's admin log adds only `from_admin_log`.
 
     The lines about the records of the models in `also_for` are included if they concern this record. With `at_least`,
     the lines after that many may be left out.
@@ -102,6 +103,9 @@ def lines_about(
     admins = {model: desk_admin_for(model) for model in [type(record), *also_for]}
     trails = [trail for trail in TRAILS if trail.record_model in admins]
     trails = [trail for trail in trails if trail.foreign_key_to(type(record)) not in unused_keys]
+    if from_admin_log:
+        admin_log = admin_log_trail(type(record))
+        trails.append(replace(admin_log, only=admin_log.only & from_admin_log))
     subject = Subject(type(record), record.pk)
     keys = sorted(
         fetch_union(_key_queries_per_trail(trails, by=None, of=subject, since=None, until=None)), reverse=True

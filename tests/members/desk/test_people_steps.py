@@ -331,7 +331,7 @@ def test_the_timeline_says_that_the_contact_changed_without_keeping_the_address(
     timeline = desk.get(admin_forms.page("member_overview", alfa.pk)).context["timeline"]
     said = " ".join(" ".join([entry.what, *entry.details]) for entry in timeline.entries)
     assert "contact email" in said
-    assert "The contact person was changed." in said
+    assert "The contact person was changed" in said
     assert "@" not in said
 
 
