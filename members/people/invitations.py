@@ -198,8 +198,15 @@ def describe_why_invalid(invitation: Invitation) -> str:
 
 
 def pair_with_validity(invitations: Iterable[Invitation]) -> list[tuple[Invitation, bool]]:
-    """Return each invitation with whether it can be accepted, which depends on its sender as well as on its age."""
-    return [(invitation, not describe_why_invalid(invitation)) for invitation in invitations]
+    """Return one organisation's invitations, each with whether it is valid, for a page that its hosts see.
+
+    While an organisation has hosts, only their invitations can be accepted, so one query answers for all.
+    """
+    invitations = list(invitations)
+    if not invitations:
+        return []
+    host_pks = set(invitations[0].hosts().values_list("pk", flat=True))
+    return [(invitation, invitation.is_waiting and invitation.invited_by_id in host_pks) for invitation in invitations]
 
 
 def _person_responsible_for(invitation: Invitation) -> User:
