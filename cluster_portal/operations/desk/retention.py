@@ -36,7 +36,12 @@ class PeriodForm(EditForm):
         `period` is the saved choice, or None if the rule still has its default.
         """
         self.rule = rule
-        super().__init__(data, instance=period or RetentionPeriod(name=rule.name, days=rule.days))
+        period = period or RetentionPeriod(name=rule.name, days=rule.days)
+        if data and rule.name not in data:
+            # The form of an earlier release lacks the newer rules, which keep their periods.
+            data = data.copy()
+            data[rule.name] = str(period.days)
+        super().__init__(data, instance=period)
         self.fields["days"] = forms.IntegerField(
             label=str(rule.title),
             min_value=rule.least,
