@@ -62,12 +62,18 @@ def why_cannot_register(post: Post, person: Respondent) -> str:
 
 @transaction.atomic
 def register(
-    post: Post, person: Respondent, names: Sequence[str], language: str, organisation: str = ""
+    post: Post,
+    person: Respondent,
+    names: Sequence[str],
+    language: str,
+    organisation: str = "",
+    *,
+    member_pk: int | None = None,
 ) -> list[Registration]:
     """Give the named people places, or put them on the waiting list, and return the new registrations.
 
     `person` is the one who registers them, and is emailed a confirmation in `language`. `organisation` is stored only
-    if `person` acts for no member.
+    if `person` acts for no member. If they act for several, `member_pk` says for which one the people come.
 
     Somebody who is already on the list gets no second registration. Their existing one may move to `person`'s email
     address, for example if it had none, and is not returned.
@@ -84,6 +90,10 @@ def register(
         raise RegistrationRefused(why)
 
     member = person.member()
+    if member_pk:
+        member = members_represented_by(person.email).filter(pk=member_pk).first()
+        if member is None:
+            raise RegistrationRefused(_("Choose the organisation."))
     members = set(members_represented_by(person.email).values_list("pk", flat=True))
     new = []
     taken_over = []

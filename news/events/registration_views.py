@@ -1,7 +1,7 @@
 """The pages on which people register for an event or cancel, either logged in or through an emailed link."""
 
 from datetime import timedelta
-from typing import Any
+from typing import Any, cast
 
 from django import forms
 from django.contrib import messages
@@ -21,7 +21,8 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.requests.rate_limits import DAY, HOUR, client_ip, count_and_check_limit
 from cluster_portal.base.text.cleaning import canonical_email_address, clean_line
 from cluster_portal.desk.admin import parse_pk
-from members.models import User
+from members.models import Member, User
+from members.namesakes import distinct_names
 from members.people.represented import members_of_address
 from news.events import emails, registering
 from news.events.namesakes import is_same_name
@@ -64,8 +65,12 @@ class AskForLinkForm(Prompts, forms.Form):
 class RegistrationForm(Prompts, forms.Form):
     """The form on which a person with a known email address registers themselves and their colleagues."""
 
-    prompts = {"names": _("Enter the first and last name of everybody who will come.")}
+    prompts = {
+        "member": _("Choose the organisation."),
+        "names": _("Enter the first and last name of everybody who will come."),
+    }
 
+    member = forms.TypedChoiceField(label=_("On behalf of which organisation?"), coerce=int, empty_value=None)
     names = forms.CharField(
         label=_("Who is coming?"),
         help_text=format_lazy(
@@ -80,6 +85,22 @@ class RegistrationForm(Prompts, forms.Form):
         required=False,
         widget=forms.TextInput(attrs={"autocomplete": "organization"}),
     )
+
+    def offer_members(self, members: list[Member]) -> None:
+        """Let a person who acts for several members choose one, and ask only a guest to type an organisation.
+
+        A posted choice is always checked, so that nobody is registered for one member after choosing another.
+        """
+        if members:
+            del self.fields["organisation"]
+        is_posted = "member" in self.data
+        if not members or (len(members) == 1 and not is_posted):
+            del self.fields["member"]
+            return
+        field = cast(forms.TypedChoiceField, self.fields["member"])
+        field.choices = [("", gettext("Choose")), *distinct_names(members).items()]
+        # The form of version 1.2.0 has no such field.
+        field.required = is_posted or not self.is_bound
 
     def clean_names(self) -> list[str]:
         """Split the text into names, one for each line.
@@ -132,8 +153,7 @@ def registration_panel_context(
     if mine and not members:
         initial["organisation"] = mine[-1].comes_from
     form = RegistrationForm(data, initial=initial)
-    if members:
-        del form.fields["organisation"]
+    form.offer_members(members)
     return {
         "free": free,
         "obstacle": registering.why_cannot_register(post, person),
@@ -231,7 +251,12 @@ def _cancel_posted_registration(request: HttpRequest, post: Post, person: Respon
 
 
 def _register_and_show_result(
-    request: HttpRequest, post: Post, person: Respondent, names: list[str], organisation: str = ""
+    request: HttpRequest,
+    post: Post,
+    person: Respondent,
+    names: list[str],
+    organisation: str = "",
+    member: int | None = None,
 ) -> None:
     """Register the named people for the event, email `person` a confirmation, and report the result in messages.
 
@@ -241,7 +266,7 @@ def _register_and_show_result(
         raise RegistrationRefused(gettext("Too many emails have been asked for. Please try again in an hour."))
     theirs = post.registrations.active().filter(email=person.email)
     earlier = list(theirs.values_list("pk", flat=True))
-    registering.register(post, person, names, get_language(), organisation)
+    registering.register(post, person, names, get_language(), organisation, member_pk=member)
     # These are the new registrations, and the existing ones that have moved to this email address.
     rows = list(theirs.exclude(pk__in=earlier))
 

@@ -194,6 +194,20 @@ def test_an_end_that_was_confirmed_for_a_later_day_frees_the_places_on_that_day(
     assert statuses(meeting) == {"Ona": "cancelled"}
 
 
+def test_a_person_of_two_members_chooses_for_which_one_people_come(alfa, beta, meeting, client):
+    represent(beta, "ona")
+    url = link(meeting, "ona")
+    assert client.post(url, {"names": "Jonas", "member": ""}).status_code == 422
+    assert "(Beta)" in client.post(url, {"names": "Jonas", "member": beta.pk}, follow=True).text
+    client.post(url, {"names": "Rasa"})
+    assert dict(meeting.registrations.values_list("name", "member")) == {"Jonas": beta.pk, "Rasa": alfa.pk}
+
+
+def test_nobody_is_registered_for_a_member_that_the_person_no_longer_acts_for(alfa, beta, meeting, client):
+    assert client.post(link(meeting, "ona"), {"names": "Jonas", "member": beta.pk}).status_code == 422
+    assert not meeting.registrations.exists()
+
+
 def test_a_person_who_represents_two_members_keeps_the_place_until_both_are_gone(alfa, beta, meeting):
     represent(beta, "ona")
     register(meeting, "ona")
