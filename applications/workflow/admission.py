@@ -17,7 +17,7 @@ from cluster_portal.mail.words import Words
 from members.fees.joining import FirstFees
 from members.fees.mail.access import redirect_unsent_emails
 from members.fees.mail.outdated import recall_reminders
-from members.models import Member, Representative, User
+from members.models import Member, MembershipStep, Representative, User
 from members.people.access import access_loss_for_person, stop_emails
 from members.people.own_access import alerting_on_self_granted_access
 from news.new_member_post import publish_new_member_post
@@ -55,6 +55,8 @@ def admit(
     else:
         outside_decision = ""
     member = build_unsaved_member(application)
+    if member.pk:
+        _record_readmission(member.pk, by)
     with alerting_on_self_granted_access(by):
         member.save()
         # An email about a returning member's debt would still say that the membership has ended.
@@ -66,6 +68,15 @@ def admit(
     reissue_with_admission(application)
     emails.notify_of_admission(application, member, publish_new_member_post(member), words)
     return application
+
+
+def _record_readmission(member_pk: int, by: User) -> None:
+    """Record a former member's return as the desk's step does, so that it is counted and undone in the same way.
+
+    Call this before saving the member, because the step keeps the earlier joining date.
+    """
+    former = Member.objects.get(pk=member_pk)
+    former.steps.create(kind=MembershipStep.Kind.READMIT, day=timezone.localdate(), joined_on=former.joined_on, by=by)
 
 
 def _replace_representatives(member: Member, application: Application) -> None:

@@ -379,6 +379,7 @@ def test_a_former_member_takes_up_its_record_again(desk, applicant, coordinator,
     assert f"nario numeris – {former.number};" in page
     assert former.get_absolute_url() in page
     desk.post(url(application, "admit"))
+    assert list(former.steps.values_list("kind", "joined_on")) == [("readmit", former.joined_on)]
     former.refresh_from_db()
     assert (former.status, former.joined_on, former.is_founder) == ("active", timezone.localdate(), False)
     assert list(former.applications.all()) == [application]
