@@ -366,6 +366,7 @@ def register_member_hooks() -> None:
         news.calls.merging.describe_dropped_answers,
         news.events.merging.describe_double_registrations,
         members.figures.merging.describe_dropped_figures,
+        members.figures.merging.describe_double_counted_totals,
     ]
     members.desk.merging.UNMOVED_MODELS += [Vote]
     members.desk.merging.PREPARATIONS += [news.calls.merging.keep_one_answer, news.calls.merging.keep_one_partnership]

@@ -44,8 +44,7 @@ def may_read_for_members(user: User | AnonymousUser) -> bool:
 
 def render_members_only_403(request: HttpRequest) -> HttpResponse:
     """Return the 403 page that tells a logged-in user why the pages for members do not open for them."""
-    context = {"has_left": former_members_of(logged_in_user_or_403(request).email).exists()}
-    return render(request, "members/members_only.html", context, status=HTTPStatus.FORBIDDEN)
+    return render(request, "members/members_only.html", status=HTTPStatus.FORBIDDEN)
 
 
 def members_only_page(view: Callable[..., HttpResponse]) -> Callable[..., HttpResponseBase]:
@@ -216,6 +215,13 @@ class Roles:
         if not self.user.is_authenticated:
             return False
         return self.has_member_access or bool(members_of_address(self.user.email).suspended)
+
+    @cached_property
+    def has_left(self) -> bool:
+        """Return whether the user acted for a member that has left, and has no other access."""
+        if not self.user.is_authenticated or self.is_coordinator or self.has_start_page:
+            return False
+        return former_members_of(self.user.email).exists()
 
     @cached_property
     def _current_roles(self) -> list[_HeldRole]:

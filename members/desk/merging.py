@@ -7,6 +7,7 @@ record is not deleted. It gets the status "merged" and points to the kept one.
 import json
 from collections.abc import Callable
 from datetime import datetime
+from itertools import zip_longest
 from typing import Any
 
 from django import forms
@@ -106,6 +107,9 @@ def describe_merge_obstacles(kept: Member, other: Member) -> list[str]:
         found.append(_("“%(name)s” coordinates the cluster: let it be the one that stays.") % names)
     elif other.status == Member.Status.ACTIVE and kept.status != Member.Status.ACTIVE:
         found.append(_("“%(name)s” is an active member and the other is not: let it be the one that stays.") % names)
+    elif _ends_membership(kept, other) and register_corrections.left_before_other_joined(kept, other):
+        # No step would end the later membership, so it would vanish from the reports of its years.
+        found.append(_("“%(name)s” joined after the other had left: let it be the one that stays.") % names)
     leaving = Departure.waiting_of(other)
     if leaving and leaving.confirmed_day:
         message = _(
@@ -147,6 +151,30 @@ def related_rows(relation: ForeignObjectRel, member: Member) -> models.QuerySet:
     return relation.related_model._base_manager.filter(**{relation.field.name: member})
 
 
+def _rows_to_move(relation: ForeignObjectRel, kept: Member, other: Member) -> models.QuerySet:
+    rows = related_rows(relation, other)
+    if relation.related_model is MembershipStep:
+        return rows.exclude(pk__in=_overruled_suspension_pks(kept, other))
+    return rows
+
+
+def _overruled_suspension_pks(kept: Member, other: Member) -> list[int]:
+    """Return the steps of the duplicate's suspensions that are still open, or began while `kept` was a member.
+
+    They stay in the duplicate's history. Among the steps of `kept`, they would say that it was suspended too.
+    """
+    steps = list(other.steps.filter(kind__in=MembershipStep.OF_STATUS).reverse())
+    pks = []
+    for step, following in zip_longest(steps, steps[1:]):
+        if step.kind != MembershipStep.Kind.SUSPEND:
+            continue
+        if following is None or Member.objects.on(step.day).filter(pk=kept.pk).exists():
+            pks.append(step.pk)
+            if following and following.kind == MembershipStep.Kind.RETURN:
+                pks.append(following.pk)
+    return pks
+
+
 def _photos_over_limit(kept: Member, other: Member) -> list[MemberPhoto]:
     """Return the last photographs of `other`, for which there is no room after those of `kept`."""
     both = [*kept.photos.all(), *other.photos.all()]
@@ -163,7 +191,7 @@ def describe_moved_rows(kept: Member, other: Member) -> list[str]:
         if relation.related_model in (Fee, UnansweredEntry):
             continue
         name = str(capfirst(relation.related_model._meta.verbose_name_plural))
-        counts[name] = related_rows(relation, other).count()
+        counts[name] = _rows_to_move(relation, kept, other).count()
         if relation.related_model is MemberPhoto:
             counts[name] -= len(_photos_over_limit(kept, other))
     return [f"{name}: {count}" for name, count in counts.items() if count]
@@ -330,7 +358,7 @@ class Merge(TouchesFees):
             sentences.append(
                 _(
                     "A contact person whose address does not stay loses access, and places at events that admit no"
-                    " guests."
+                    " guests. A representative keeps both."
                 )
             )
         if surplus := len(_photos_over_limit(kept, other)):
@@ -453,7 +481,7 @@ def _append_photos_delete_surplus(kept: Member, other: Member) -> None:
 def _move_related_rows(kept: Member, other: Member) -> None:
     """Reassign the related rows, notes, tasks and draft emails of the member `other` to the member `kept`."""
     for relation in relations_to_move():
-        related_rows(relation, other).update(**{relation.field.name: kept})
+        _rows_to_move(relation, kept, other).update(**{relation.field.name: kept})
     for model in (Note, Task):
         model.objects.about(other).update(object_id=kept.pk)
     for mailing in Mailing.objects.filter(members=other, sent_at=None):

@@ -57,13 +57,14 @@ class Rename(Step):
     def preview(self) -> Preview:
         """Explain on the confirmation page where the new name will appear, and that the old URL keeps working."""
         link = {"address": self.record.get_absolute_url()}
-        return Preview(
-            [
-                _("The new name will appear on the member’s page, in the directory and in the open data at once."),
-                gettext("The address %(address)s will always lead to this member.") % link,
-                _("News posts, minutes and emails that name it stay as they are."),
-            ]
-        )
+        sentences = [
+            gettext("The new name will appear on the member’s page, in the directory and in the open data at once."),
+            gettext("The address %(address)s will always lead to this member.") % link,
+            gettext("News posts, minutes and emails that name it stay as they are."),
+        ]
+        if any(certificate.is_valid for certificate in self.record.certificates.all()):
+            sentences.append(gettext("Its membership certificate keeps the old name until you issue a new one."))
+        return Preview(sentences)
 
     def take(self, by: User) -> str:
         """Save the member's new name and legal name, update its slug if requested, and return the success message."""

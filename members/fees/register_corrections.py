@@ -62,9 +62,9 @@ def _find_duplicate_fees(kept: Member, other: Member) -> list[DuplicateFeePair]:
         ours = fees_of_kept.pop(_duplicate_fee_key(theirs), None)
         if ours is None:
             continue
-        if _left_before_other_joined(other, kept):
+        if left_before_other_joined(other, kept):
             doubles.append(DuplicateFeePair(ours, theirs, is_owed_too=True))
-        elif _left_before_other_joined(kept, other):
+        elif left_before_other_joined(kept, other):
             doubles.append(DuplicateFeePair(theirs, ours, is_owed_too=True))
         elif _paid_and_sent_flags(theirs) > _paid_and_sent_flags(ours):
             doubles.append(DuplicateFeePair(theirs, ours))
@@ -90,7 +90,7 @@ def _paid_and_sent_flags(fee: Fee) -> tuple[bool, bool]:
     return ledger.paid_without_overpayment(fee) > 0, fee.due_on is not None
 
 
-def _left_before_other_joined(earlier: Member, later: Member) -> bool:
+def left_before_other_joined(earlier: Member, later: Member) -> bool:
     """Return whether the membership of one record had ended when that of the other began."""
     ending = earlier.steps.filter(kind=MembershipStep.Kind.END).first()
     if earlier.status != Member.Status.FORMER or ending is None or later.joined_on is None:

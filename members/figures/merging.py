@@ -18,6 +18,16 @@ def describe_dropped_figures(kept: Member, other: Member) -> list[str]:
     ]
 
 
+def describe_double_counted_totals(kept: Member, other: Member) -> list[str]:
+    """Return a sentence for each year with a published total that includes an answer of each of the two records."""
+    message = _(
+        "The published totals for %(year)s count both records, and do not change by themselves. After the merge,"
+        " correct them under “Yearly figures”."
+    )
+    totals = PublishedTotal.objects.filter(is_withdrawn=False, checksums__has_keys=[str(kept.pk), str(other.pk)])
+    return [message % {"year": year} for year in sorted({total.year for total in totals})]
+
+
 def merge_figures_of_shared_years(kept: Member, other: Member) -> None:
     """Combine the figures of each year that both members have. Where both know a figure, that of `kept` stays."""
     others = {figures.year: figures for figures in other.yearly_figures.all()}

@@ -42,6 +42,7 @@ def test_a_certificate_is_issued_and_read_and_its_code_says_whether_it_is_valid(
     assert "Pažymėjimas galioja" in client.get(certificate.get_absolute_url()).content.decode()
     Member.objects.update(status="suspended")
     assert "Pažymėjimas negalioja" in client.get(certificate.get_absolute_url()).content.decode()
+    assert "nėra tarp aktyvių klasterio narių" in client.get(certificate.get_absolute_url()).text
 
 
 def test_a_new_one_revokes_the_one_before_and_numbers_go_on(desk, coordinator):

@@ -1,5 +1,7 @@
 """What an edit of a call does to its unsent emails."""
 
+from django.utils import timezone
+
 from cluster_portal.mail.models import OutgoingMail
 from news.calls import forwarding
 from news.mail import emails
@@ -23,6 +25,9 @@ def refresh_unsent_emails(post: Post, before: Post) -> None:
     has_other_terms = any(getattr(post, name) != getattr(before, name) for name in TERMS)
     if before.takes_answers and not post.takes_answers:
         emails.cancel_unsent_announcements(post)
+        # Emails that are not queued yet would otherwise go out as news, which asks for partners all the same.
+        unmailed = Post.objects.filter(pk=post.pk, mailed_at=None).exclude(status=Post.Status.DRAFT)
+        unmailed.update(mailed_at=timezone.now(), to_members_by=None)
     elif post.takes_answers and has_other_terms:
         emails.requeue_unsent_invitations(post)
     elif post.takes_answers:

@@ -87,11 +87,14 @@ def _member_pks_active_at(moment: datetime) -> set[int]:
     members = Member.objects.on(day).exclude(is_entered_later)
     members |= Member.objects.on(day - timedelta(days=1)).filter(is_entered_later)
 
-    changed_since = set(later.values_list("member", flat=True))
+    next_kinds = dict(later.order_by("-day", "-pk").values_list("member", "kind"))
     last_kinds = dict(steps.exclude(pk__in=later).order_by("day", "pk").values_list("member", "kind"))
     active = set()
     for pk, status in members.values_list("pk", "status"):
-        if pk in changed_since:
+        if next_kinds.get(pk) in (MembershipStep.Kind.SUSPEND, MembershipStep.Kind.RETURN):
+            # The next step proves the status, whereas the last one may have come from a merged duplicate.
+            was_active = next_kinds[pk] == MembershipStep.Kind.SUSPEND
+        elif pk in next_kinds:
             was_active = last_kinds.get(pk) != MembershipStep.Kind.SUSPEND
         else:
             was_active = status == Member.Status.ACTIVE

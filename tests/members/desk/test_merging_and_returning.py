@@ -6,14 +6,18 @@ import pytest
 from django.utils import translation
 
 from cluster_portal.mail.models import OutgoingMail
-from members.desk.merging import Merge, merge_members
+from members.certificates import issue_certificate
+from members.desk.merging import Merge, describe_merge_obstacles, merge_members
+from members.desk.renaming import Rename
 from members.desk.steps import apply_step_by_kind
 from members.desk.steps.status import Readmission
+from members.figures.publishing import publish_totals
 from members.models import Member, MemberInvitation
 from members.people.access import access_loss_for_membership, describe_access_loss
 from members.people.invitations import save_and_send_invitation
 from news.calls.views import save_answer
 from news.models import Registration
+from news.tasks import posts_to_mail
 from tests.support import factories
 from tests.support.figures.factories import YEAR, answer
 from tests.support.news.access import represent
@@ -95,3 +99,47 @@ def test_an_ending_names_the_places_that_pass_to_another_member(alfa, beta):
     Registration.objects.create(post=event, member=alfa, name="Jonas", email="ona@example.org", status="coming")
     [sentence] = describe_access_loss(access_loss_for_membership(alfa, leaves=True))
     assert "Jonas (Beta)" in sentence
+
+
+@pytest.mark.parametrize(("year", "moved"), [(2022, ["return", "suspend"]), (2025, [])])
+def test_only_a_suspension_that_ended_before_the_other_membership_moves(alfa, beta, coordinator, year, moved):
+    for month, kind in enumerate(["suspend", "return", "suspend"], start=1):
+        apply_step_by_kind(beta, kind, day=date(year, month, 1), reason="Skola")
+    merge_members(alfa, beta, {}, coordinator)
+    assert [step.kind for step in alfa.steps.all()] == moved
+
+
+def test_a_later_membership_is_not_merged_into_one_that_had_ended(alfa, beta):
+    apply_step_by_kind(beta, "end", day=date(2022, 1, 1), reason="Išeina")
+    beta.refresh_from_db()
+    alfa.status = "suspended"
+    assert describe_merge_obstacles(beta, alfa)
+    assert not describe_merge_obstacles(alfa, beta)
+
+
+def test_a_merge_warns_of_a_published_total_that_counts_the_member_twice(alfa, beta):
+    for member in (alfa, beta, factories.member(), factories.member()):
+        answer(member, turnover=500)
+    assert "count both records" not in merge_preview(alfa, beta)
+    publish_totals(YEAR)
+    assert f"totals for {YEAR} count both records" in merge_preview(alfa, beta)
+
+
+def test_a_rename_says_that_the_certificate_keeps_the_old_name(alfa, coordinator):
+    issue_certificate(alfa, coordinator)
+    with translation.override("en"):
+        assert "certificate keeps the old name" in str(Rename(record=alfa).preview().sentences[-1])
+
+
+def test_a_refusal_tells_a_former_members_people_why(alfa, client):
+    client.force_login(represent(alfa, "ona"))
+    apply_step_by_kind(alfa, "end", reason="Skola")
+    for url in ("/en/my-organisation/", "/en/my-organisation/alfa/people/"):
+        assert "membership has ended" in client.get(url).text
+
+
+def test_a_search_that_an_ending_closes_is_not_emailed_afterwards(alfa):
+    call = factories.call(member=alfa, is_from_member=True, mailed_at=None)
+    assert call in posts_to_mail()
+    apply_step_by_kind(alfa, "end", reason="Skola")
+    assert call not in posts_to_mail()

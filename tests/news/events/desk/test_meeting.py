@@ -78,6 +78,8 @@ def test_a_person_is_added_again_for_a_second_member(event, desk):
     ("status", "steps", "counts"),
     [
         ("suspended", [], False),
+        ("active", [("return", at(15, 9))], False),
+        ("suspended", [("suspend", at(10, 9)), ("suspend", at(15, 9))], True),
         ("suspended", [("suspend", at(15, 9))], True),
         ("suspended", [("suspend", at(14, 15))], True),
         ("active", [("suspend", at(10, 9)), ("return", at(15, 9))], False),
