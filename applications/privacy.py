@@ -8,6 +8,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, Colleague, Question, RecusalHistory, Revision, Status, VoteHistory
 from members.models import User
+from members.people.email_addresses import names_somebody_else
 from members.privacy.erasure import ErasureHook
 from members.privacy.table_types import (
     BY_NUMBER,
@@ -47,7 +48,8 @@ def _erase_user_from_applications(user: User) -> None:
 def move_applicants_contact(old: str, new: str) -> None:
     """Let an application's contact email follow its applicant, because it gets copies and passes to the member."""
     theirs = Application.objects.filter(applicant__email__in=[old.lower(), new.lower()], contact_email__iexact=old)
-    theirs.update(contact_email=new)
+    shared_pks = [one.pk for one in theirs if names_somebody_else(one.contact_name, one.applicant)]
+    theirs.exclude(pk__in=shared_pks).update(contact_email=new)
 
 
 def erase_contact(address: str) -> int:

@@ -6,6 +6,7 @@ from allauth.usersessions.models import UserSession
 from celery import shared_task
 from django.contrib.sessions.models import Session
 from django.core.management import call_command
+from django.db import transaction
 from django.db.models import Exists, OuterRef, Q
 from django.utils import timezone
 
@@ -14,6 +15,7 @@ from members.import_export import legacy_uploads
 from members.models import AccountChange, LogIn, Member, Upload, User
 from members.organisation import yearly_confirmation
 from members.people import voters
+from members.people.waiting_emails import recalling_desk_emails
 from members.privacy import erasure
 
 OFFICE_HOURS = range(8, 17)
@@ -45,7 +47,13 @@ def end_colleagues() -> int:
 
     The desk already refuses them after that day, whether or not this task has run.
     """
-    return User.objects.filter(is_staff=True, desk_until__lt=timezone.localdate()).update(is_staff=False)
+    with transaction.atomic():
+        expired = User.objects.filter(is_staff=True, desk_until__lt=timezone.localdate()).select_for_update(no_key=True)
+        for person in expired:
+            person.is_staff = False
+            with recalling_desk_emails(person):
+                person.save(update_fields=["is_staff"])
+    return len(expired)
 
 
 @shared_task

@@ -12,7 +12,7 @@ from cluster_portal.mail.outbox import anonymise_emails
 from cluster_portal.operations.retention import Rule
 from members.models import Mailing
 from members.models.mailings import TO_MEMBERS
-from members.privacy.table_types import DownloadTable, PersonalDataTable, make_user_email_filter, user_email_addresses
+from members.privacy.table_types import DownloadTable, PersonalDataTable, make_user_email_filter
 from news.calls.privacy import erase_answers
 from news.events import privacy
 from news.events.registering import anonymise_registrations
@@ -76,7 +76,7 @@ TABLES = [
         fields="created_at post__title_lt name email member__name organisation status attended",
         of=make_user_email_filter("email"),
         erase=privacy.erase_registrations_of_user,
-        effects=lambda user: privacy.describe_erasure_effects(user_email_addresses(user), user.get_full_name()),
+        effects=privacy.describe_erasure_of_user,
     ),
     PersonalDataTable(
         key="call_answers",

@@ -16,6 +16,7 @@ from allauth.account.models import EmailAddress
 from allauth.account.signals import email_changed
 from allauth.core.exceptions import ReauthenticationRequired
 from django.conf import settings
+from django.contrib import messages
 from django.contrib.auth.models import AnonymousUser
 from django.db import transaction
 from django.dispatch import receiver
@@ -35,6 +36,7 @@ from members.accounts.one_time_link import has_logged_in_by_link
 from members.accounts.undoing_changes import earlier_undoable_email_changes, undo_change_url
 from members.models import AccountChange, LogIn, User
 from members.people.email_addresses import move_data_to_new_address, readdress_queued_emails
+from members.people.represented import members_represented_by
 from members.permissions import logged_in_user_or_403
 
 # Maps the URL name of a page to the test of whether a user's log-in leads there. The first test that the user passes
@@ -213,8 +215,16 @@ def _rebase_on_site_url(url: str) -> str:
 
 @receiver(email_changed)
 def _move_data_on_email_change(
-    from_email_address: EmailAddress, to_email_address: EmailAddress, **_context: Any
+    request: HttpRequest, from_email_address: EmailAddress, to_email_address: EmailAddress, **_context: Any
 ) -> None:
-    """Move the user's data and queued emails to their new email address when it changes."""
+    """Move the user's data and queued emails to their new email address, and say which access stays behind."""
     move_data_to_new_address(from_email_address.email, to_email_address.email)
     readdress_queued_emails(from_email_address.email, to_email_address.email)
+    message = _(
+        "“%(member)s” still has the contact address %(email)s. Ask the coordinator to change it. Until then, your new"
+        " address gets neither this member’s emails nor its access."
+    )
+    kept = members_represented_by(to_email_address.email).values("pk")
+    left_behind = members_represented_by(from_email_address.email).exclude(pk__in=kept)
+    for member in left_behind:
+        messages.warning(request, message % {"member": member, "email": from_email_address.email})

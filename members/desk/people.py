@@ -32,8 +32,8 @@ from members.desk.account_steps import ErasePerson, GrantSuperuser, ResetSecondF
 from members.desk.filters import LastLogInFilter, MemberFilter, RoleFilter
 from members.desk.representatives import RepresentativeInline, show_access_loss_warnings
 from members.models import Member, Representative, User
-from members.people.access import AccessLoss, clean_up_closed_account, stop_emails
-from members.people.email_addresses import may_staff_correct_address, move_data_to_new_address
+from members.people.access import clean_up_closed_account, clean_up_corrected_address
+from members.people.email_addresses import may_staff_correct_address
 from members.people.forms import PersonForm
 from members.people.own_access import alerting_on_self_granted_access
 from members.permissions import logged_in_user_or_403
@@ -234,10 +234,7 @@ class UserAdmin(DeskAdmin):
             EmailAddress.objects.filter(user=obj).delete()
             EmailAddress.objects.create(user=obj, email=obj.email, primary=True)
             if change:
-                move_data_to_new_address(form.initial["email"], obj.email)
-            # The mistyped address may be a stranger's.
-            for member in Member.objects.filter(pk__in=obj.representations.values("member")):
-                stop_emails(AccessLoss(member, {form.initial["email"].lower()}))
+                clean_up_corrected_address(obj, form.initial["email"].lower())
             emails.email_account_created(obj)
             message = gettext("An email that explains how to log in is on its way to %(address)s.")
             messages.success(request, message % {"address": obj.email})

@@ -21,7 +21,7 @@ from cluster_portal.base.text.cleaning import unaccented_lower_words
 from cluster_portal.mail.models import OutgoingMail
 from members.emails import invitation_outbox_key
 from members.models import Billing, Member, MemberInvitation, Representative, User
-from members.people.email_addresses import current_and_past_addresses
+from members.people.email_addresses import current_and_past_addresses, move_contact_entries
 from members.people.named_fields import (
     clear_person_from_member_fields,
     describe_cleared_fields,
@@ -253,6 +253,19 @@ def clean_up_closed_account(person: User, reader: User | None = None) -> list[st
         loss = replace(access_loss_for_person(member, person), reader=reader)
         sentences += [*_clean_up_after_removal(loss, person), *_describe_retained_details(loss)]
     return sentences
+
+
+def clean_up_corrected_address(person: User, old_address: str) -> None:
+    """Let what concerns the person's own members follow an account whose address staff have corrected.
+
+    The wrong address may be a stranger's, so its subscriptions and whatever it has through other members stay.
+    """
+    move_contact_entries(old_address, person.email)
+    for member in Member.objects.filter(pk__in=person.representations.values("member")):
+        if _still_has_access_via_member(member, old_address):
+            stop_emails(AccessLoss(member, {old_address}))
+        else:
+            apply_access_loss(AccessLoss(member, {old_address}, new_address=person.email))
 
 
 def clean_up_replaced_contact(member: Member, address: str, name: str) -> list[str]:

@@ -9,10 +9,11 @@ from collections.abc import Callable
 from allauth.account.models import EmailAddress
 from django.db import transaction
 from django.db.models import Q, QuerySet
+from django.db.models.functions import Lower
 from django.utils import timezone
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.text.cleaning import canonical_email_address
+from cluster_portal.base.text.cleaning import canonical_email_address, unaccented_lower_words
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, MemberInvitation, Representative, User
 
@@ -29,6 +30,16 @@ def move_data_to_new_address(old: str, new: str) -> None:
         move(old, new)
 
 
+def names_somebody_else(contact_name: str, user: User) -> bool:
+    """Return whether a contact entry has another person's full name, which shows that its mailbox is a shared one.
+
+    One common word makes it the same person, because people use pet names and change their surnames.
+    """
+    entered = set(unaccented_lower_words(contact_name))
+    own = set(unaccented_lower_words(user.get_full_name()))
+    return len(entered) > 1 and bool(own) and entered.isdisjoint(own)
+
+
 @transaction.atomic
 def move_contact_entries(old: str, new: str) -> None:
     """Let contact entries and their invitations follow a representative, so that the old mailbox loses its access.
@@ -37,7 +48,9 @@ def move_contact_entries(old: str, new: str) -> None:
     """
     lock_table(Member)
     roles = Representative.objects.filter(user__email__in=[old.lower(), new.lower()])
-    members = Member.objects.filter(pk__in=roles.values("member"), contact_email__iexact=old)
+    listed = roles.filter(member__contact_email__iexact=old).select_related("member", "user")
+    member_pks = [role.member_id for role in listed if not names_somebody_else(role.member.contact_name, role.user)]
+    members = Member.objects.filter(pk__in=member_pks)
     unanswered = MemberInvitation.objects.filter(organisation__in=members, accepted_at=None, revoked_at=None)
     mailbox = canonical_email_address(new)
     already_invited = unanswered.filter(mailbox=mailbox).exclude(email__iexact=old).values("organisation")
@@ -48,7 +61,12 @@ def move_contact_entries(old: str, new: str) -> None:
 
 
 def readdress_queued_emails(old: str, new: str) -> None:
-    """Send the queued emails of a person who has changed their own address to the new one."""
+    """Send the queued emails of a person who has changed their own address to the new one.
+
+    A mailbox that remains a member's contact address keeps them, because they may be meant for another of its readers.
+    """
+    if Member.objects.filter(contact_email__iexact=old).exists():
+        return
     queued = OutgoingMail.objects.filter(to__iexact=old, status=OutgoingMail.Status.QUEUED)
     pks = [pk for pk, topic in queued.values_list("pk", "topic") if topic.partition(":")[0] not in MAILBOX_TOPICS]
     queued.filter(pk__in=pks).update(to=new)
@@ -63,11 +81,16 @@ def users_with_address(address: str) -> QuerySet[User]:
 def current_and_past_addresses(user: User) -> set[str]:
     """Return the user's primary, verified and earlier email addresses, in lower case.
 
-    An earlier address is left out if it has become the primary address of another representative.
+    An earlier address is left out if it has passed to another representative, contact person or desk colleague.
     """
     confirmed = EmailAddress.objects.filter(user=user, verified=True).values_list("email", flat=True)
-    in_use = Representative.objects.exclude(user=user).values("user__email")
-    earlier = user.account_changes.exclude(old_address__in=in_use).values_list("old_address", flat=True)
+    in_use = User.objects.filter(Q(representations__isnull=False) | Q(is_staff=True)).exclude(pk=user.pk)
+    changes = user.account_changes.exclude(old_address__in=in_use.values("email"))
+    earlier = set(changes.values_list(Lower("old_address"), flat=True)) - {user.email.lower()}
+    contacts = Member.objects.annotate(contact=Lower("contact_email")).filter(contact__in=earlier)
+    for address, name in contacts.values_list("contact", "contact_name"):
+        if names_somebody_else(name, user):
+            earlier.discard(address)
     return {address.lower() for address in (user.email, *confirmed, *earlier)}
 
 

@@ -4,7 +4,6 @@ from dataclasses import dataclass
 
 from allauth.account.models import EmailAddress
 from django.core.exceptions import ValidationError
-from django.utils.translation import get_language
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.text.cleaning import clean_email_address, clean_line
@@ -73,7 +72,6 @@ class EnteredPerson:
             last_name=last_name,
             job_title=job_title[: User._meta.get_field("job_title").max_length],
             phone=self.phone,
-            language=get_language(),
         )
         EmailAddress.objects.create(user=account, email=account.email, primary=True)
         return account

@@ -8,15 +8,18 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.text.cleaning import unaccented_lower_words
 from members.models import Member, User
-from members.people.email_addresses import current_and_past_addresses
+from members.people.email_addresses import current_and_past_addresses, names_somebody_else
 
 CONTACT_FIELDS = ("contact_name", "contact_email", "contact_phone")
 # The billing email is not here, because fewer people may see it. `members/fees/billing.py` decides about it.
 NAMING_FIELDS = (*CONTACT_FIELDS, "public_contact", "email", "phone")
 
 
-def describe_contact_cleared(member: Member) -> str:
+def describe_contact_cleared(member: Member, person: User | None = None) -> str:
     """Return the sentence for users that says a person's details are cleared from the member's contact fields."""
+    if person and names_somebody_else(member.contact_name, person):
+        message = _("The contact entry of “%(member)s” names %(name)s, but is cleared: it has this person’s address.")
+        return message % {"member": member, "name": member.contact_name}
     message = _("This person’s name, email address and phone are cleared from the contact entry of “%(member)s”.")
     return message % {"member": member}
 
@@ -32,7 +35,7 @@ def describe_cleared_fields(member: Member, person: User) -> list[str]:
     cleared = _fields_belonging_to_person(member, person)
     sentences = []
     if "contact_email" in cleared:
-        sentences.append(describe_contact_cleared(member))
+        sentences.append(describe_contact_cleared(member, person))
     if "public_contact" in cleared:
         message = _("This person’s name is removed from the public contacts of “%(member)s”.")
         sentences.append(message % {"member": member})
@@ -49,6 +52,12 @@ def describe_retained_fields(member: Member, person: User) -> list[str]:
     if member.email.lower() in current_and_past_addresses(person):
         staying.remove("email")
         sentences.append(describe_email_staying_public(member))
+    if "contact_email" in staying and person.account_changes.filter(old_address__iexact=member.contact_email).exists():
+        message = _(
+            "The contact address %(email)s was once this person’s. Whoever uses it now needs a role, such as editor,"
+            " to keep members’ access, emails and places at events."
+        )
+        sentences.append(message % {"email": member.contact_email})
     if not staying:
         return sentences
     details = "; ".join(f"{labels[name]}: {getattr(member, name)}" for name in staying)

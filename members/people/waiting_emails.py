@@ -144,7 +144,11 @@ def _staff_leaver(mail: OutgoingMail) -> Leaver:
     member = None
     if mail.topic.startswith("member:"):
         member = Member.with_mistakes.filter(pk=mail.topic_pk).first()
-    return Leaver(mail.to.lower(), member or Member(pk=0))
+    leaver = Leaver(mail.to.lower(), member or Member(pk=0))
+    if leaver.account:
+        # A last day that has just passed would hide which rights are being lost.
+        leaver.account.desk_until = None
+    return leaver
 
 
 def _may_keep_email(leaver: Leaver, mail: OutgoingMail) -> bool:

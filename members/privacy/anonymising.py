@@ -1,12 +1,13 @@
 """The functions that erase a user from those tables of `tables.py` whose rows are not simply deleted."""
 
 import json
+import re
 
 from allauth.usersessions.models import UserSession
 from django.contrib.admin.models import LogEntry
 from django.db import transaction
-from django.db.models import Q, QuerySet, Value
-from django.db.models.functions import Lower, Replace
+from django.db.models import Q, QuerySet
+from django.db.models.functions import Lower
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
@@ -23,6 +24,9 @@ from members.privacy.table_types import (
     user_email_addresses,
     user_is_public_contact_q,
 )
+
+# This keeps "ona@" from matching in "ilona@". In JSON, an escaped quotation mark or line break may come before a word.
+WORD_START = r"(?:(?<!\w)(?<!\w[.+-])|(?<=\\u....)|(?<=\\n))"
 
 
 def anonymise_and_close_account(user: User) -> None:
@@ -65,7 +69,7 @@ def erase_from_log(user: User) -> None:
 
     They can occur in `object_repr` and in the JSON of `change_message`.
     """
-    placeholder = Value(f"person-{user.pk}")
+    placeholder = f"person-{user.pk}"
     LogEntry.objects.filter(records_about_user_q(user)).update(object_repr=placeholder)
     for text in {user.get_full_name(), *current_and_past_addresses(user)}:
         # A single name could also be another person's.
@@ -73,8 +77,9 @@ def erase_from_log(user: User) -> None:
             continue
         json_escaped = json.dumps(text)[1:-1]
         for column, stored in (("object_repr", text), ("change_message", json_escaped)):
-            entries = LogEntry.objects.filter(**{f"{column}__contains": stored})
-            entries.update(**{column: Replace(column, Value(stored), placeholder)})
+            mention = re.compile(rf"{WORD_START}{re.escape(stored)}(?![.-]?\w)")
+            for pk, value in LogEntry.objects.filter(**{f"{column}__contains": stored}).values_list("pk", column):
+                LogEntry.objects.filter(pk=pk).update(**{column: mention.sub(placeholder, value)})
 
 
 def erase_from_member_contacts(user: User) -> None:
@@ -107,7 +112,7 @@ def erase_contact(address: str) -> int:
 
 def describe_contact_erasure(user: User) -> list[str]:
     """Return sentences that name the members whose contact person or public email an erasure of the user clears."""
-    sentences = [describe_contact_cleared(member) for member in access.members_with_contact_person(user)]
+    sentences = [describe_contact_cleared(member, user) for member in access.members_with_contact_person(user)]
     message = _("The public email of “%(member)s” is cleared, because the address is this person’s.")
     for member in _members_with_public_email_of(user):
         sentences.append(message % {"member": member})

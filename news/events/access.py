@@ -67,8 +67,7 @@ def cancel_affected_registrations(loss: AccessLoss) -> None:
     one instead.
     """
     if loss.new_address:
-        for address in loss.addresses:
-            registering.move_registrations_to_address(address, loss.new_address)
+        _move_registrations_to_corrected_address(loss)
         return
     registering.lock_posts_of_registrations(_affected_registrations(loss))
     for post, outcome in _plan_registration_changes(loss).items():
@@ -84,6 +83,20 @@ def cancel_affected_registrations(loss: AccessLoss) -> None:
         for row in outcome.made_by_others:
             emails.notify_registration_cancelled(post, row)
         registering.fill_places_from_waiting_list(post)
+
+
+def _move_registrations_to_corrected_address(loss: AccessLoss) -> None:
+    """Move the member's registrations, and confirm them again where an email about them has not reached the person.
+
+    Other registrations stay, because the previous address may be right for another member, or be a stranger's.
+    """
+    for address in loss.addresses:
+        registering.move_registrations_to_address(address, loss.new_address, member_pk=loss.member.pk)
+    moved = Registration.objects.active().filter(member=loss.member, email=loss.new_address)
+    upcoming = moved.filter(post__cancelled_at=None, post__starts_at__gt=timezone.now())
+    for post in registering.lock_posts_of_registrations(upcoming):
+        if emails.emails_to_participants(post).unsent().filter(to__in=loss.addresses).exists():
+            emails.notify_of_registration(post, list(upcoming.filter(post=post)))
 
 
 def cancel_leftover_registrations() -> None:

@@ -5,6 +5,7 @@ from collections.abc import Collection
 from django.apps import apps
 from django.db import transaction
 from django.db.models import Q
+from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from members.models import Representative, User
@@ -46,6 +47,15 @@ def describe_erasure_effects(addresses: Collection[str], name: str) -> list[str]
         describe_remaining_colleagues(post, rows)
         for post, rows in colleague_registrations_by_event(addresses, name).items()
     ]
+
+
+def describe_erasure_of_user(user: User) -> list[str]:
+    """Return sentences that say what erasing the user does to their own registrations and to their colleagues'."""
+    addresses = user_email_addresses(user)
+    sentences = describe_erasure_effects(addresses, user.get_full_name())
+    if Registration.objects.active().filter(email__in=addresses, post__starts_at__gt=timezone.now()).exists():
+        sentences.append(_("This person’s own registrations for upcoming events are cancelled."))
+    return sentences
 
 
 def describe_remaining_colleagues(post: Post, rows: list[Registration]) -> str:

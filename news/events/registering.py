@@ -307,13 +307,15 @@ def anonymise_registrations(rows: QuerySet[Registration]) -> int:
 
 
 @transaction.atomic
-def move_registrations_to_address(old: str, new: str) -> None:
-    """Move the event registrations of the email address `old` to `new`.
+def move_registrations_to_address(old: str, new: str, *, member_pk: int | None = None) -> None:
+    """Move the event registrations of the email address `old` to `new`, or only those for one member.
 
     If `new` has already registered the same name for an event, the duplicate from `old` is cancelled, and its place
     goes to the waiting list.
     """
     rows = Registration.objects.filter(email=old.lower()).exclude(email=new.lower())
+    if member_pk:
+        rows = rows.filter(member=member_pk)
     for post in lock_posts_of_registrations(rows):
         known = post.registrations.listed().filter(email=new.lower()).values_list("name", flat=True)
         twice = [row for row in rows.filter(post=post) if any(is_same_name(row.name, name) for name in known)]

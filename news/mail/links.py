@@ -12,6 +12,7 @@ from cluster_portal.base.requests.emailed_links import (
     redirect_with_new_token,
     refuse_other_user,
 )
+from members.models import AccountChange
 from news.models import Post
 from news.permissions import may_use_emailed_link
 from news.respondents import Respondent, read_token
@@ -36,6 +37,12 @@ def respond_by_link_view(request: HttpRequest, token: str) -> HttpResponseBase:
     if post is None or not post.kind.invitation_template:
         why = gettext("This event or partner search is no longer announced.")
         return render(request, CLOSED_LINK_TEMPLATE, {"why": why, "typed": typed}, status=410)
+    if _has_moved_away(person, post):
+        why = gettext(
+            "This link was made for an email address that has since been changed. Log in with the new address to find"
+            " your registration or answer."
+        )
+        return render(request, CLOSED_LINK_TEMPLATE, {"why": why, "typed": typed}, status=410)
     if not may_use_emailed_link(person, post):
         why = gettext("This link no longer works: the post is for members only, and your email address has no access.")
         return render(request, CLOSED_LINK_TEMPLATE, {"why": why, "typed": typed}, status=410)
@@ -44,3 +51,13 @@ def respond_by_link_view(request: HttpRequest, token: str) -> HttpResponseBase:
     # The next page gets a token without the person's name. Otherwise its form would offer that name again.
     token_without_name = Respondent(person.email).token(post)
     return post.kind.respond(request, person, redirect_with_new_token(request, "events:link", token_without_name))
+
+
+def _has_moved_away(person: Respondent, post: Post) -> bool:
+    """Return whether an account has left the address, and nobody else uses it for this post.
+
+    The link cannot follow the account, because somebody else may read the old mailbox.
+    """
+    if person.name or person.member() or person.account() or post.registrations.filter(email=person.email).exists():
+        return False
+    return AccountChange.objects.filter(what=AccountChange.What.EMAIL_CHANGED, old_address=person.email).exists()

@@ -105,8 +105,8 @@ def test_a_vote_on_the_same_day_says_when_the_voters_get_their_links(desk, appli
 def test_combining_emails_does_not_bypass_the_clusters_own_texts(desk, edited, own, total):
     for name in edited:
         kind = KINDS[f"members/emails/{name}"]
-        text = default_wording(kind, "en").text
-        Wording.objects.create(template=kind.template, language="en", subject="Our words", text=text)
+        text = default_wording(kind, "lt").text
+        Wording.objects.create(template=kind.template, language="lt", subject="Our words", text=text)
     for name in ("alfa", "beta", "gama"):
         founder(name, f"ona@{name}.example")
     desk.post(PAGE, filled_in(desk.get(PAGE)))

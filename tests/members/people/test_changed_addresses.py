@@ -1,23 +1,28 @@
 """Tests of what follows a person to a new email address."""
 
 import pytest
+from allauth.account.models import EmailAddress
 from django.test import Client
 from django.urls import reverse
 
 from cluster_portal.mail.models import OutgoingMail
 from members import emails
 from members.accounts.undoing_changes import undo_change_url
-from members.models import Member, MemberInvitation, User
-from members.people.access import clean_up_replaced_contact
+from members.models import Billing, Member, MemberInvitation, User
+from members.people.access import clean_up_replaced_contact, cleaning_up_lost_roles
 from members.people.invitations import save_and_send_invitation
+from members.privacy.erasure import anonymise, describe_erasure_effects
 from news.models import CallAnswer
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.news.access import move_account, represent, with_access
+from tests.support.news.answers import link
+from tests.support.news.registrations import register
 
 pytestmark = pytest.mark.django_db
 OLD = "ona@example.org"
 NEW = "nauja@example.org"
+ONA = {"first_name": "Ona", "last_name": "Onaitė"}
 
 
 @pytest.fixture
@@ -26,7 +31,7 @@ def member():
 
 
 def test_the_old_mailbox_loses_its_access_and_invitation_until_the_change_is_undone(member, coordinator):
-    person = represent(member, "ona")
+    person = represent(member, "ona", **ONA)
     save_and_send_invitation(MemberInvitation(organisation=member, email=OLD, role="owner"), coordinator)
     move_account("ona", "nauja")
     assert with_access(member) == {"nauja"}
@@ -38,13 +43,16 @@ def test_the_old_mailbox_loses_its_access_and_invitation_until_the_change_is_und
     assert OutgoingMail.objects.get(kind="invitation").to == OLD
 
 
-def test_a_contact_person_without_a_role_cannot_give_another_address_access(member):
-    factories.person(OLD)
-    move_account("ona", "nauja")
+def test_a_contact_person_without_a_role_cannot_give_another_address_access(member, client):
+    EmailAddress.objects.create(user=factories.person(OLD), email=NEW, verified=True)
+    client.post(reverse("account_login"), {"login": OLD, "password": factories.PASSWORD})
+    page = client.post(reverse("account_email"), {"action_primary": "", "email": NEW}, follow=True)
+    assert f"kontaktinis adresas tebėra {OLD}" in page.text
     assert with_access(member) == {"ona"}
 
 
-def test_queued_emails_follow_except_those_about_the_account(member):
+def test_queued_emails_follow_except_those_about_the_account():
+    member = factories.member()
     person = factories.person(OLD, is_staff=True, is_superuser=True)
     emails.email_member_edited(member, factories.person(), [])
     emails.email_account_created(person)
@@ -54,7 +62,7 @@ def test_queued_emails_follow_except_those_about_the_account(member):
 
 
 def test_an_applications_contact_follows_its_applicant():
-    application = factories.submitted(factories.person(OLD), contact_email=OLD)
+    application = factories.submitted(factories.person(OLD, **ONA), contact_name="Ona Jonienė", contact_email=OLD)
     move_account("ona", "nauja")
     application.refresh_from_db()
     assert application.contact_email == NEW
@@ -64,8 +72,10 @@ def test_a_mistyped_address_that_staff_correct_loses_its_access(member, client, 
     client.force_login(coordinator)
     person = User.objects.create_user(OLD, first_name="Ona", last_name="Onaitė")
     represent(member, "ona")
+    Billing.objects.create(member=factories.member(), email=OLD)
     url = reverse("admin:members_user_change", args=[person.pk])
     client.post(url, {**filled_in(client.get(url), "email"), "email": NEW})
+    assert Billing.objects.get().email == OLD
     assert with_access(member) == {"nauja"}
 
 
@@ -74,3 +84,45 @@ def test_an_answer_follows_a_corrected_contact_address(member):
     Member.objects.update(contact_email=NEW)
     clean_up_replaced_contact(Member.objects.get(), OLD, "Ona Onaitė")
     assert CallAnswer.objects.get().email == NEW
+
+
+def test_a_shared_mailbox_stays_with_the_colleague_whom_the_contact_entry_names(coordinator):
+    member = factories.member(contact_name="Rasa Rasaitė", contact_email=OLD, email=OLD)
+    person = represent(member, "ona", **ONA)
+    save_and_send_invitation(MemberInvitation(organisation=member, email=OLD, role="owner"), coordinator)
+    assert "Rasa Rasaitė" in " ".join(describe_erasure_effects(person))
+    move_account("ona", "nauja")
+    assert with_access(member) == {"ona", "nauja"}
+    assert OutgoingMail.objects.get(kind="invitation").to == OLD
+    with cleaning_up_lost_roles(member.representatives.all()) as sentences:
+        member.representatives.all().delete()
+    assert f"{OLD} anksčiau buvo šio žmogaus" in " ".join(sentences)
+    anonymise(person)
+    assert Member.objects.values_list("contact_name", "email").get() == ("Rasa Rasaitė", OLD)
+    assert with_access(member) == {"ona"}
+
+
+def test_an_applications_contact_under_another_name_stays():
+    application = factories.submitted(factories.person(OLD, **ONA), contact_name="Rasa Rasaitė", contact_email=OLD)
+    move_account("ona", "nauja")
+    application.refresh_from_db()
+    assert application.contact_email == OLD
+
+
+def test_a_corrected_contact_hears_of_her_place_and_takes_no_other_members(member):
+    event = factories.event(admits_guests=False)
+    register(event, "ona", "Ona Onaitė", "Rasa Rasaitė")
+    event.registrations.filter(name="Rasa Rasaitė").update(member=factories.member(contact_email=OLD))
+    member.contact_email = NEW
+    member.save()
+    clean_up_replaced_contact(member, OLD, "Ona Onaitė")
+    assert OutgoingMail.objects.get(to=NEW).kind == "registered"
+    assert dict(event.registrations.values_list("name", "email")) == {"Ona Onaitė": NEW, "Rasa Rasaitė": OLD}
+
+
+def test_an_event_link_for_the_old_address_says_where_the_registration_is(member, client):
+    represent(member, "ona", **ONA)
+    event = factories.event()
+    register(event, "ona")
+    move_account("ona", "nauja")
+    assert "prisijungę nauju adresu" in client.get(link(event, "ona"), follow=True).text

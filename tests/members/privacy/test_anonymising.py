@@ -3,17 +3,19 @@
 from io import StringIO
 
 import pytest
+from django.contrib.admin.models import LogEntry
 from django.core.management import call_command
 
 from cluster_portal.mail.models import OutgoingMail
 from members import emails
 from members.models import Member, MemberInvitation
 from members.people.invitations import save_and_send_invitation
-from members.privacy.erasure import anonymise
+from members.privacy.erasure import anonymise, describe_erasure_effects
 from news.models import Registration
 from tests.support import factories
 from tests.support.members.privacy import ADDRESS, NAME, named_in
 from tests.support.news.access import move_account, represent
+from tests.support.news.registrations import register
 
 pytestmark = pytest.mark.django_db
 
@@ -51,3 +53,19 @@ def test_a_contact_person_without_an_account_is_forgotten(coordinator):
     call_command("forget", ADDRESS, stdout=StringIO())
     # Emails to other people may name the contact person.
     assert named_in() <= {"mail_content"}
+
+
+def test_the_log_keeps_a_longer_address_and_one_that_passed_to_a_desk_colleague():
+    person = factories.person("info@example.org")
+    move_account("info", "ona")
+    successor = factories.person("info@example.org", is_staff=True)
+    others = "info@example.org ilona@example.org"
+    LogEntry.objects.create(user=successor, action_flag=2, object_repr=f"{others} ona@example.org")
+    anonymise(person)
+    assert LogEntry.objects.get().object_repr == f"{others} person-{person.pk}"
+
+
+def test_the_preview_says_that_the_persons_places_are_lost():
+    person = represent(factories.member(), "ona")
+    register(factories.event(), "ona")
+    assert "Šio žmogaus registracijos į būsimus renginius atšaukiamos." in describe_erasure_effects(person)
