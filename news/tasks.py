@@ -28,13 +28,25 @@ def posts_to_mail() -> QuerySet[Post]:
     list that it names. The author of a proposed post is always told. Cancelled events and posts published more than
     `EMAILED_POST_AGE_MAX` ago are skipped.
     """
+    return _posts_with_unqueued_emails().filter(published_at__gt=timezone.now() - EMAILED_POST_AGE_MAX)
+
+
+def has_missed_its_emails(post: Post) -> bool:
+    """Return whether the post was to be emailed, but grew too old before any task ran, and nobody has sent it since."""
+    if post.mailed_at or not post.published_at or post.published_at > timezone.now() - EMAILED_POST_AGE_MAX:
+        return False
+    return (
+        _posts_with_unqueued_emails().filter(pk=post.pk).exists() and not emails.emails_announcing_post(post).exists()
+    )
+
+
+def _posts_with_unqueued_emails() -> QuerySet[Post]:
     has_recipients = Q(is_mailed=True) | Q(to_members_by__isnull=False) | Q(waiting_list_of__isnull=False)
     has_recipients |= Q(author__isnull=False)
     for kind in registered_kinds():
         if kind.emails_matching_members:
             has_recipients |= Q(**{kind.flag: True})
-    recent = Post.objects.live().in_news().filter(published_at__gt=timezone.now() - EMAILED_POST_AGE_MAX)
-    return recent.filter(has_recipients, mailed_at=None, cancelled_at=None)
+    return Post.objects.live().in_news().filter(has_recipients, mailed_at=None, cancelled_at=None)
 
 
 def is_about_to_be_announced(post: Post) -> bool:

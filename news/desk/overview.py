@@ -6,6 +6,7 @@ from django.utils.functional import SimpleLazyObject
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.timeline import Timeline, logged_entries
 from news.models import Post
+from news.tasks import has_missed_its_emails
 
 
 def post_overview(post_admin: DeskAdmin, request: HttpRequest, post: Post, **extra: object) -> HttpResponse:
@@ -15,6 +16,7 @@ def post_overview(post_admin: DeskAdmin, request: HttpRequest, post: Post, **ext
         "section": kind.desk_section,
         "back_link": kind.link_to_list(),
         "post": post,
+        "has_missed_its_emails": has_missed_its_emails(post),
         "tab": request.GET.get("tab", ""),
         # Only the details show the timeline, so the other tabs do not load it.
         "timeline": SimpleLazyObject(lambda: Timeline(request, post, logged_entries(post))),

@@ -37,6 +37,7 @@ KINDS = [
             text_placeholder("day", _("the event’s day, or the last day to answer"), _("10 May 2027"), "day"),
             main_link_placeholder(_("link: the proposed post at the desk"), LINK),
         ),
+        deadline=lambda context: context["too_late_at"],
     ),
 ]
 # The topic has no model, because a proposal is deleted when it is accepted.

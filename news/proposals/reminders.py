@@ -1,12 +1,13 @@
 """Reminds the staff of the proposed events and partner searches whose day is near."""
 
-from datetime import timedelta
+from datetime import datetime, time, timedelta
 
 from django.db import transaction
 from django.db.models.functions import Coalesce, TruncDate
 from django.utils import timezone
 
 from cluster_portal.desk.permissions import DeskArea, staff_with_access
+from cluster_portal.mail.models import REMINDER
 from cluster_portal.mail.outbox import queue_mails
 from cluster_portal.mail.placeholders import lazy_url
 from members.emails import users_as_recipients
@@ -29,6 +30,7 @@ def remind_staff_of_near_proposals() -> None:
     near = dated.filter(day__range=(today, today + NEAR)).select_for_update(skip_locked=True, of=["self"])
     for proposal in near:
         key = f"{proposal.topic}:near:{proposal.sent_at.timestamp()}"
+        end_of_day = datetime.combine(proposal.day, time.max, timezone.get_default_timezone())
         queue_mails(
             key=key,
             recipients=not_yet_emailed(key, users_as_recipients(staff_with_access(DeskArea.NEWS))),
@@ -36,8 +38,10 @@ def remind_staff_of_near_proposals() -> None:
             context={
                 "title": proposal.title,
                 "day": proposal.day,
+                "too_late_at": end_of_day,
                 "link": lazy_url("admin:news_post_proposal", proposal.pk),
             },
             topic=proposal.topic,
             series=proposal.topic,
+            kind=REMINDER,
         )

@@ -293,5 +293,13 @@ def test_a_reminder_that_waits_is_taken_back_by_the_answer(clock, applicant, ask
     assert tasks.remind_applicants() == 0
 
 
+def test_a_reminder_that_waits_expires_with_the_time_to_answer(clock, asked):
+    clock.move(days=13)
+    tasks.remind_applicants()
+    for expired in (0, 1):
+        clock.move(days=1)
+        assert OutgoingMail.objects.filter(kind="answer_reminder").expired().count() == expired
+
+
 def test_every_reason_has_its_sentence_for_the_applicant():
     assert len({str(FOR_APPLICANT[reason]) for reason in ClosingReason}) == len(ClosingReason)

@@ -3,16 +3,21 @@
 from datetime import timedelta
 
 import pytest
+from django.urls import reverse
 
 from cluster_portal.mail.expiry import withdraw_expired
 from cluster_portal.mail.models import Announcement, OutgoingMail
 from cluster_portal.mail.outbox import Recipient
-from news.events.emails import email_reminder
+from news.events.emails import email_confirmation_link, email_reminder, notify_moved_off_waiting_list
 from news.mail.emails import queue_invitations
 from news.mail.inviting import summarise_sent_invitations
+from news.respondents import Respondent
+from news.tasks import remind_of_calls, remind_of_proposals
 from tests.support import factories
 from tests.support.news.clock import clock  # noqa: F401
 from tests.support.news.moments import at
+from tests.support.news.proposals.factories import proposal
+from tests.support.news.proposals.proposing import editor_of
 from tests.support.news.registrations import register
 
 pytestmark = pytest.mark.django_db
@@ -44,3 +49,38 @@ def test_an_invitation_waits_until_the_last_day_ends_and_then_counts_as_not_sent
     assert list(statuses_at(at(8, 23)).values()) == ["queued"]
     assert list(statuses_at(at(9, 0)).values()) == ["failed"]
     assert summarise_sent_invitations(post).people == 0
+
+
+def test_a_freed_place_is_not_announced_after_the_event(statuses_at):
+    event = factories.event()
+    notify_moved_off_waiting_list(event, register(event, "ona"))
+    assert statuses_at(event.starts_at)["moved_up"] == "queued"
+    assert statuses_at(event.ends_at)["moved_up"] == "failed"
+
+
+def test_a_guest_is_not_asked_to_confirm_after_the_last_day(statuses_at):
+    email_confirmation_link(factories.event(last_day=at(8, 12).date()), Respondent("ona@example.org"), "lt")
+    assert list(statuses_at(at(8, 23)).values()) == ["queued"]
+    assert list(statuses_at(at(9, 0)).values()) == ["discarded"]
+
+
+def test_the_staff_are_not_reminded_of_a_day_that_has_passed(statuses_at, coordinator):
+    member = factories.member()
+    proposal(member, editor_of(member), "call", answer_by=at(24, 12).date())
+    factories.call(answer_by=at(24, 12).date())
+    assert not statuses_at(at(20, 12))
+    remind_of_calls()
+    remind_of_proposals()
+    assert statuses_at(at(24, 23)) == {"closes": "queued", "reminder": "queued"}
+    assert statuses_at(at(25, 0)) == {"closes": "failed", "reminder": "discarded"}
+
+
+def test_a_post_that_grew_too_old_to_be_emailed_says_so_until_it_is_sent(clock, desk, coordinator):  # noqa: F811
+    post = factories.call(mailed_at=None, published_at=at(1, 12), answer_by=at(24, 12).date())
+    url = reverse("admin:news_post_overview", args=[post.pk])
+    for day, is_said in [(7, False), (9, True)]:
+        clock(at(day, 12))
+        desk.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
+        assert ("neišsiųsta el. paštu" in desk.get(url).text.lower()) == is_said
+    queue_invitations(post, [Recipient("ona@example.org", "lt")], Announcement.NEWS)
+    assert "neišsiųsta el. paštu" not in desk.get(url).text.lower()
