@@ -13,6 +13,7 @@ from applications.form.reminders import send_draft_reminders
 from applications.models import Application, Question, Status, Subject
 from applications.workflow import balloting, joining
 from applications.workflow.transitions import S, Verb
+from cluster_portal.base.required import require_not_none
 from cluster_portal.operations.checks.background_work import skip_in_restored_copy
 from cluster_portal.operations.checks.finding import Finding, fault_finding, ok_finding
 from cluster_portal.operations.metrics import Gauge
@@ -99,8 +100,20 @@ def ballots() -> Finding:
 
 
 OVERDUE = Gauge("portal_ballots_overdue", "Ballots that should have been closed.", _count_overdue_ballots)
-# A label and a counter for the work that becomes overdue while the scheduled tasks are paused.
+
+
+def _subjects_with_interrupted_ballot() -> list[Subject]:
+    return [subject for subject in _subjects_in_voting() if balloting.votes_lost_since(subject.ballot)]
+
+
+def extend_interrupted_ballots() -> None:
+    """Extend the ballots that may have lost votes in a restore. An error is not caught, so the portal stays paused."""
+    for subject in _subjects_with_interrupted_ballot():
+        balloting.extend_after_restore(subject, None, require_not_none(balloting.votes_lost_since(subject.ballot)))
+
+
+# A label and a counter for what resuming a restored portal does to ballots.
 WHILE_QUIET = (
-    "Ballots past their deadline, which close",
-    lambda: len(_subjects_with_ballot_over_at(timezone.now())),
+    "Ballots that may have lost votes, which are extended and whose voters are asked to vote again",
+    lambda: len(_subjects_with_interrupted_ballot()),
 )

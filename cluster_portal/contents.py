@@ -134,7 +134,7 @@ import news.proposals.desk.start_page
 import news.proposals.mail_kinds
 import news.proposals.privacy
 import news.scheduled_changes
-from applications.models import Application, DecisionRule, Vote
+from applications.models import Application, DecisionRule, Minutes, Vote
 from cluster_portal.desk import entry_checks, navigation, rows, site, start_page
 from cluster_portal.desk.log import trails
 from cluster_portal.desk.navigation import Page
@@ -144,11 +144,11 @@ from cluster_portal.identity.models import Identity
 from cluster_portal.mail import files, kinds, topics
 from cluster_portal.mail.models import OutgoingMail, Subscription, Wording
 from cluster_portal.operations import checks, metrics, monthly_email, retention
-from cluster_portal.operations.backup import resuming
+from cluster_portal.operations.backup import resuming, skipping
 from cluster_portal.operations.models import Backup
 from cluster_portal.page_cache import generation
 from cluster_portal.reports import building, tables
-from members.models import Area, FeeClass, Mailing, Member, Tag, User
+from members.models import Area, Certificate, FeeClass, Mailing, Member, PaymentNotice, Tag, User
 from members.models.mailings import MEMBERS_OF_EVENT
 from members.people import waiting_emails
 from members.permissions import roles_of
@@ -579,7 +579,7 @@ def register_operations() -> None:
     """Register what other apps add to running the portal: health checks, metrics and set-up data.
 
     The set-up data is the sections of the TOML file from which a cluster's initial records are loaded. Also register
-    the overdue work that `manage.py resume` lists after a restore.
+    the numbers that a restore skips, and what `manage.py resume` lists and repairs after it.
     """
     cluster_file.TABLES |= {
         table.name: table
@@ -597,3 +597,10 @@ def register_operations() -> None:
     checks.WATCHED += [applications.tasks.ballots]
     metrics.FIGURES += [applications.tasks.OVERDUE]
     resuming.OVERDUE += [applications.tasks.WHILE_QUIET]
+    resuming.REPAIRS += [applications.tasks.extend_interrupted_ballots]
+    skipping.NUMBERED += [
+        skipping.Numbered(Member, is_yearly=False),
+        skipping.Numbered(Minutes),
+        skipping.Numbered(Certificate, for_each=Member),
+        skipping.Numbered(PaymentNotice, years_ahead=1, for_each=Member),
+    ]

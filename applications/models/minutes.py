@@ -30,7 +30,7 @@ class MinutesQuerySet(models.QuerySet["Minutes"]):
 class Minutes(models.Model):
     """The record of a decision, as a PDF in each language with a checksum to verify copies.
 
-    Minutes are numbered without gaps within a year. An admission adds a second edition with the same number. A row is
+    Minutes are numbered in sequence within a year. An admission adds a second edition with the same number. A row is
     never changed.
     """
 

@@ -3,9 +3,10 @@
 A verb with `BALLOT_SUBJECTS` also takes a question as its `application`, because released arguments keep their names.
 """
 
-from datetime import date, timedelta
+from datetime import date, datetime, timedelta
 
-from django.utils import formats, timezone
+from django.conf import settings
+from django.utils import formats, timezone, translation
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -37,6 +38,15 @@ STATUS_BY_OUTCOME = {
     Ballot.Outcome.INQUORATE: Status.LAPSED,
 }
 OUTCOME_STATUSES = tuple(STATUS_BY_OUTCOME.values())
+DAYS_ADDED_AFTER_RESTORE = 7
+
+
+def votes_lost_since(ballot: Ballot) -> datetime | None:
+    """Return the time of the backup if the portal is paused after a restore and the ballot was running then."""
+    copy = restored_copy()
+    if copy and ballot.opened_at <= copy.backed_up_at < ballot.ends_at:
+        return copy.backed_up_at
+    return None
 
 
 def being_counted_message(ballot: Ballot) -> str:
@@ -59,7 +69,7 @@ def update_early_closing(subject: Subject, ballot: Ballot) -> None:
         return
     now = timezone.now()
     is_decided = not ballot.tally().can_change
-    if is_decided and not ballot.rule.time_to_object:
+    if is_decided and not ballot.rule.time_to_object and not votes_lost_since(ballot):
         record_outcome(subject, ballot)
         return
     # If the deadline passes in the meantime, the scheduled task closes the ballot.
@@ -212,8 +222,7 @@ def why_cannot_extend(subject: Subject) -> str:
     ballot = subject.ballot
     if subject.status == Status.VOTING:
         message = being_counted_message(ballot) or early_closing_message(ballot)
-        # A restored portal lacks the votes since its backup, and would issue minutes without them when it resumes.
-        if message and not restored_copy():
+        if message:
             return message
     return procedure_of(subject).why_cannot_extend()
 
@@ -237,11 +246,43 @@ def extend_voting(application: Subject, by: User, days: int, reason: str) -> Sub
     The days are counted from the deadline, or from today if the deadline has passed. This also reopens a ballot that
     ended without a quorum. Votes already cast are kept.
     """
-    ballot = application.ballot
-    reopen_ballot(application, max(ballot.last_day, timezone.localdate()), days, reason)
-    procedure_of(application).recall_emails(*emails.CALLS_TO_VOTE, *emails.RESULTS)
-    procedure_of(application).email_voters("voting_extended", ballot.voting)
+    _extend_and_email_voters(application, days, reason)
     return application
+
+
+@verb(
+    Actor.CLOCK,
+    subjects=BALLOT_SUBJECTS,
+    sources=(Status.VOTING,),
+    targets=(Status.VOTING,),
+    history_line=HistoryLine(
+        gettext_lazy("Voting extended"),
+        text="reason",
+        of_ballot=True,
+        new_deadline=gettext_lazy("The portal extended voting until %(moment)s."),
+    ),
+)
+def extend_after_restore(application: Subject, by: None, backed_up_at: datetime) -> Subject:
+    """Extend a ballot that has lost the votes since a backup, and ask all its voters to vote again."""
+    # A ballot has one reason for the readers of all languages.
+    reasons = []
+    for language, _name in settings.LANGUAGES:
+        with translation.override(language):
+            moment = formats.date_format(timezone.localtime(backed_up_at), "DATETIME_FORMAT")
+            reason = _(
+                "The portal was restored from a backup (%(moment)s). Later votes were lost, as was any result. If you"
+                " voted, changed your vote or recused yourself after that time, please do so again."
+            )
+            reasons.append(reason % {"moment": moment})
+    _extend_and_email_voters(application, DAYS_ADDED_AFTER_RESTORE, "\n\n".join(reasons))
+    return application
+
+
+def _extend_and_email_voters(subject: Subject, days: int, reason: str) -> None:
+    ballot = subject.ballot
+    reopen_ballot(subject, max(ballot.last_day, timezone.localdate()), days, reason)
+    procedure_of(subject).recall_emails(*emails.CALLS_TO_VOTE, *emails.RESULTS)
+    procedure_of(subject).email_voters("voting_extended", ballot.voting)
 
 
 @verb(
@@ -278,6 +319,8 @@ def reopen_voting(application: Application, by: User, days: int, reason: str) ->
 def why_cannot_close_voting(subject: Subject) -> str:
     """Return why the coordinator cannot close the ballot yet, or an empty string if it can be closed."""
     ballot = subject.ballot
+    if votes_lost_since(ballot):
+        return _("Votes may have been lost in the restore. The vote will be extended when the portal resumes.")
     if ballot.is_over:
         return ""
     if not procedure_of(subject).closes_early:

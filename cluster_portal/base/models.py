@@ -60,3 +60,14 @@ class RestoredCopy(models.Model):
     def __str__(self) -> str:
         """Return "from the backup of" and the time of that backup."""
         return f"from the backup of {self.backed_up_at}"
+
+
+class NumberFloor(models.Model):
+    """The highest number of a series that a record lost in a restore may have had (see `numbering.py`)."""
+
+    series = models.CharField(max_length=100, primary_key=True)
+    number = models.PositiveIntegerField()
+
+    def __str__(self) -> str:
+        """Return the series and the number after which it continues."""
+        return f"{self.series} after {self.number}"

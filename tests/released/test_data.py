@@ -50,6 +50,7 @@ EMPTY = {
         ["auth_group", "auth_group_permissions", "members_user_groups", "members_user_user_permissions"],
         "rights go by the areas of the desk",
     ),
+    "base_numberfloor": "only a restored portal has rows",
     "base_restoredcopy": "only a restored portal has a row",
     "mail_stoppage": "only while the mail server takes nothing",
 }

@@ -14,7 +14,6 @@ from applications.questions.desk.reach import present_reach_context
 from applications.questions.desk.votes_card import load_member_rows, tally_rows, votes_card_context
 from applications.questions.wording import describe_outcome, describe_what_it_takes
 from applications.questions.workflow import why_cannot_ask_again
-from applications.workflow.balloting import why_cannot_extend
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.timeline import Timeline
 
@@ -31,7 +30,6 @@ def show_overview(desk: DeskAdmin, request: HttpRequest, pk: int) -> HttpRespons
     context = {
         "question": question,
         "ballot": ballot,
-        "may_extend": not why_cannot_extend(question),
         "outcome": describe_outcome(question),
         "forecast": _describe_forecast(tally),
         "figures": figures,

@@ -5,7 +5,6 @@ from typing import ClassVar
 
 from django import forms
 from django.urls import reverse
-from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -59,16 +58,11 @@ class ExtendQuestion(QuestionStep):
         """Return the present last day."""
         return self.record.ballot.last_day.isoformat()
 
-    @property
-    def _extended_from(self) -> date:
-        """The day from which the verb counts. In a restored portal, the last day may have passed."""
-        return max(self.record.ballot.last_day, timezone.localdate())
-
     def clean_last_day(self) -> date:
         """Accept only a later day that the workflow allows."""
         day: date = self.cleaned_data["last_day"]
-        first = self._extended_from + timedelta(days=1)
-        last = self._extended_from + timedelta(days=workflow.MOST_VOTING_DAYS)
+        first = self.record.ballot.last_day + timedelta(days=1)
+        last = self.record.ballot.last_day + timedelta(days=workflow.MOST_VOTING_DAYS)
         if not first <= day <= last:
             message = gettext("Choose a day from %(first)s to %(last)s.")
             raise forms.ValidationError(message % {"first": short_date(first), "last": short_date(last)})
@@ -87,7 +81,7 @@ class ExtendQuestion(QuestionStep):
 
     def take(self, by: User) -> str:
         """Extend the vote to the chosen day."""
-        added = self.cleaned_data["last_day"] - self._extended_from
+        added = self.cleaned_data["last_day"] - self.record.ballot.last_day
         self.verb(self.record, by, added.days, self.cleaned_data["reason"])
         return gettext("The vote was extended; those who vote are being notified.")
 

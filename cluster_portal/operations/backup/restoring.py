@@ -24,7 +24,7 @@ from cluster_portal import __version__
 from cluster_portal.base.database import override_connection_settings
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.restored import mark_database_as_restored
-from cluster_portal.operations.backup import database
+from cluster_portal.operations.backup import database, skipping
 from cluster_portal.operations.backup.archive import (
     DUMP,
     Manifest,
@@ -40,8 +40,6 @@ from cluster_portal.operations.models import Heartbeat
 # The database that a restore has replaced is kept for this long.
 KEEP_REPLACED_FOR = timedelta(days=30)
 SWAP_ATTEMPTS = 5
-# A restore skips this many primary keys in each table, and one more for each second of the backup's age.
-SKIPPED_KEYS = 10_000
 # PostgreSQL raises this error code when a database to be renamed still has connections.
 OBJECT_IN_USE = "55006"
 
@@ -57,7 +55,7 @@ def restore(
     `report` receives progress messages.
 
     The restored portal runs no tasks until `manage.py resume`. With `drill` (a practice restore) it can never be
-    resumed. With `stood_still` (no worker has run since the backup) it runs tasks at once.
+    resumed. With `stood_still` (nothing has happened since the backup) it skips no numbers and runs tasks at once.
     """
     with folder_lock(settings.DATA_DIR):
         report("Reading the archive …")
@@ -65,6 +63,8 @@ def restore(
             manifest = verify_archive(archive)
         _check_backup_restorable(manifest, replace)
         check_database_privileges()
+        known_keys = skipping.read_known_keys()
+        known_numbers = skipping.read_known_numbers()
         current_name = connection.settings_dict["NAME"]
         new_name = f"{current_name}_restoring"
         replaced_name = f"{current_name}_replaced_{timezone.now():%Y%m%d_%H%M%S_%f}"
@@ -81,7 +81,9 @@ def restore(
                 Heartbeat.objects.update(seen_at=Now())
                 if not stood_still:
                     mark_database_as_restored(manifest.backup_time, drill)
-                    _skip_lost_primary_keys(timezone.now() - manifest.backup_time)
+                    backup_age = max(timezone.now() - manifest.backup_time, timedelta())
+                    skipping.skip_lost_primary_keys(backup_age, known_keys)
+                    skipping.skip_lost_numbers(backup_age, known_numbers)
                 needed_files = referenced_file_paths() & manifest.parts.keys()
             report(f"Putting the files in their place: {len(needed_files)} …")
             restore_files(path, identity, needed_files)
@@ -101,21 +103,6 @@ def restore(
             # After a successful swap, no database has this name.
             drop_database(new_name)
     return replaced_name
-
-
-def _skip_lost_primary_keys(backup_age: timedelta) -> None:
-    """Keep new records from getting the primary keys of those that were made after the backup.
-
-    Emailed links name records by their keys, so the link of a lost ballot or event would otherwise act on a new one.
-    The lost keys are unknown on a new server. The gap grows with time, because a backup may be restored twice.
-    """
-    gap = SKIPPED_KEYS + max(0, int(backup_age.total_seconds()))
-    with connection.cursor() as cursor:
-        for key in connection.introspection.sequence_list():
-            cursor.execute(
-                "SELECT setval(name, nextval(name) + %s) FROM pg_get_serial_sequence(%s, %s) name",
-                [gap, key["table"], key["column"]],
-            )
 
 
 def _check_backup_restorable(manifest: Manifest, replace: bool) -> None:

@@ -16,6 +16,8 @@ SUBJECTS_SHOWN = 10
 URGENT_EMAIL_LIFETIME = timedelta(minutes=10)
 # Scheduled work that has piled up during the pause, as (label, function that counts it). `contents.py` registers it.
 OVERDUE: list[tuple[str, Callable[[], int]]] = []
+# These make up for what was lost since the backup, before any task runs. `contents.py` registers them too.
+REPAIRS: list[Callable[[], None]] = []
 
 
 class HeldMail:
@@ -68,5 +70,7 @@ def resume(copy: RestoredCopy, discard_backed_up_emails: bool) -> None:
     if discard_backed_up_emails:
         outbox.discard(held.before_backup)
     outbox.discard(held.expired)
+    for repair in REPAIRS:
+        repair()
     copy.delete()
     outbox.trigger_delivery_on_commit()

@@ -95,5 +95,8 @@ def check_seal_exists(arguments: list[str]) -> Finding:
             " holds"
         )
         return ok_finding(found)
-    found = "no seal has this value: the history was rewritten, or a part of the value is missing"
+    found = (
+        "no seal has this value: the history was rewritten, a backup from before the email was restored, or a part of"
+        " the value is missing"
+    )
     return fault_finding(found, "see “the record was changed” in docs/operations.md")

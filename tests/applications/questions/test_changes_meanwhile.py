@@ -171,21 +171,18 @@ def test_calls_expire_at_the_deadline_even_if_the_vote_is_not_counted_yet(coordi
     assert emails(question, "please_vote").expired().count() == 2
 
 
-def test_a_restored_portal_lets_a_vote_be_extended_after_its_last_day(client, coordinator, monkeypatch):
-    member_with_owner()
+def test_a_restored_portal_asks_for_the_lost_votes_before_it_counts(coordinator, monkeypatch):
+    member = member_with_owner()
     question = opened(coordinator)
     later = question.ballot.closes_at + timedelta(days=3)
     monkeypatch.setattr(timezone, "now", lambda: later)
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    overview = reverse("admin:question", args=[question.pk])
-    extend = reverse("admin:question-extend", args=[question.pk])
-    assert extend not in client.get(overview).text
     mark_database_as_restored(question.ballot.opened_at, is_drill=False)
-    assert extend in client.get(overview).text
-    hidden = {field.name: field.value() for field in client.get(extend).context["step"].hidden_fields()}
-    client.post(extend, {**hidden, "last_day": in_days(2), "reason": "Balsuokite iš naujo."})
+    call_command("resume", "--yes", "--discard-mail")
+    assert tasks.close_due_ballots() == 0
     question.ballot.refresh_from_db()
-    assert question.ballot.last_day == in_days(2)
+    assert question.ballot.last_day == in_days(7)
+    assert recipients(question, "voting_extended") == [member.owner.email]
+    assert "atsarginės kopijos" in emails(question, "voting_extended").get().content.text
 
 
 def test_a_contact_who_is_invited_later_gets_the_question_and_hears_of_the_wait(coordinator):

@@ -8,16 +8,19 @@ from copy import deepcopy
 from datetime import UTC, date, datetime, timedelta
 
 import pytest
+from django.core.management import call_command
 from django.db import IntegrityError, transaction
 from django.urls import reverse
 from django.utils import timezone, translation
 
 from applications import tasks
+from applications.emails import email_vote_links
 from applications.exceptions import Refused, VotingClosed
 from applications.models import Application, Ballot, DecisionRule, Status
 from applications.vote_links import VoteLink
 from applications.workflow import balloting, joining, voting
 from applications.workflow.transitions import allow_ballot_writes
+from cluster_portal.base.restored import mark_database_as_restored
 from cluster_portal.mail.models import OutgoingMail
 from members.desk.steps import apply_step_by_kind
 from members.models import Representative
@@ -235,6 +238,26 @@ def test_a_founder_whose_call_a_suspension_recalled_is_called_on_its_return(cloc
     apply_step_by_kind(founder, "return", coordinator, reason="Klaida")
     assert [tasks.call_new_voters(), tasks.call_new_voters()] == [1, 0]
     assert OutgoingMail.objects.unsent().filter(kind="please_vote", to=founder.voter.email).count() == 1
+
+
+def test_a_ballot_that_looks_decided_in_a_backup_is_not_counted(clock, application, coordinator, founders):
+    vote(application, founders, "for for for")
+    mark_database_as_restored(clock.moment, is_drill=False)
+    clock.move(days=2)
+    with pytest.raises(Refused, match="prarasta"):
+        balloting.close_voting(application, coordinator)
+    call_command("resume", "--yes")
+    assert tasks.close_due_ballots() == 0
+    assert mails("voting_extended") == sorted(founder.voter.email for founder in founders)
+
+
+@pytest.mark.parametrize("name", ["please_vote", "ballot_reminder", "voting_extended", "voting_reopened"])
+def test_a_call_to_vote_expires_at_the_deadline(clock, application, founders, name):
+    OutgoingMail.objects.all().delete()
+    email_vote_links(application, name, founders[:1])
+    for seconds, expired in [(-1, 0), (1, 1)]:
+        clock.moment = application.ballot.closes_at + timedelta(seconds=seconds)
+        assert OutgoingMail.objects.expired().count() == expired
 
 
 def test_the_rule_in_words_says_how_long_one_may_object(db):

@@ -21,6 +21,7 @@ LEADS_TO = {
     ("record_votes", "voting"): "voting",
     ("call_new_voters", "voting"): "voting",
     ("remind_voters", "voting"): "voting",
+    ("extend_after_restore", "voting"): "voting",
     ("extend_voting", "voting"): "voting",
     ("extend_voting", "lapsed"): "voting",
     ("close_voting", "voting"): "lapsed",  # Nobody has voted.
@@ -55,6 +56,7 @@ def arguments(verb, by, founders):
         "recuse": (by, "competitor"),
         "object_to_vote": (by, "Posėdyje nebuvome."),
         "record_votes": (by, {founders[0]: "for"}, timezone.localdate(), "Protokolas Nr. 7"),
+        "extend_after_restore": (by, timezone.now()),
         "extend_voting": (by, 7, "Ne visi spėjo."),
         "reopen_voting": (by, 7, "Paaiškėjo naujų aplinkybių."),
         "reject": (by, "Steigėjai nepritarė."),

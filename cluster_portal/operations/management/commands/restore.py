@@ -28,7 +28,7 @@ class Command(ServerCommand):
         quiet.add_argument(
             "--stood-still",
             action="store_true",
-            help="no worker has run since the backup, so nothing can be done twice: the portal goes on at once",
+            help="the portal has been stopped since the backup, so nothing is lost or done twice: it goes on at once",
         )
         parser.add_argument(
             "--identity", type=Path, metavar="FILE", help="the key of an archive that `age` has encrypted"

@@ -40,10 +40,7 @@ class Command(ServerCommand):
         self.stdout.write("When the portal resumes, these go out or are done:")
         for line in describe_backlog(copy):
             self.stdout.write(f"  {line}")
-        self.stdout.write(
-            "Votes cast since the backup are lost, so have the open ballots extended first. “Restore” in"
-            " docs/operations.md lists what else must be done again."
-        )
+        self.stdout.write("“Restore” in docs/operations.md lists what people must do again.")
         if not yes:
             print("Resume? [y/N] ", end="", flush=True)
             yes = sys.stdin.readline().strip().lower() in ("y", "yes")

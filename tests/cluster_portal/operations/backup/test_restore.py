@@ -20,14 +20,18 @@ from django.utils import timezone
 from applications import tasks
 from applications.models import Status
 from cluster_portal.base.database import override_connection_settings
+from cluster_portal.base.numbering import peek_next_number
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.restored import mark_database_as_restored, restored_copy
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from cluster_portal.mail.tasks import deliver
 from cluster_portal.operations import heartbeats
+from cluster_portal.operations.backup import skipping
 from cluster_portal.operations.backup.restoring import create_empty_database
 from cluster_portal.operations.models import Heartbeat
+from cluster_portal.operations.seals import broken_seal_times, make_seal
+from members.models import Member
 from tests.support import factories
 from tests.support.markup import markup
 from tests.support.processes import Inbox, Worker, eventually, smtp_server
@@ -149,7 +153,7 @@ def test_a_restored_portal_is_quiet_until_it_resumes(portal, tmp_path, monkeypat
             capsys.readouterr()
             call_command("resume", "--yes", "--discard-mail")
             assert "have probably been sent since: 3\n" in (said := capsys.readouterr().out)
-            assert "Ballots past their deadline, which close: 1\n" in said
+            assert "are asked to vote again: " in said
             tasks.close_due_ballots.delay()
             eventually(lambda: len(inbox.mails) > 1)
             application.refresh_from_db()
@@ -164,6 +168,23 @@ def test_a_new_record_does_not_inherit_the_links_of_a_lost_one(portal):
     lost = factories.event("prarastas")
     call_command("restore", portal.archive, "--replace")
     assert factories.event("naujas").pk > lost.pk
+
+
+def test_only_a_restore_that_may_have_lost_records_skips_numbers(portal):
+    call_command("restore", portal.archive, "--replace", "--stood-still")
+    exact = max(Member.objects.values_list("number", flat=True)) + 1
+    assert peek_next_number(Member) == exact
+    factories.member(number=exact + 5000)
+    call_command("restore", portal.archive, "--replace")
+    assert peek_next_number(Member) == exact + 5001
+    make_seal()
+    assert not broken_seal_times()
+
+
+def test_a_very_old_backup_does_not_use_up_keys_of_32_bits(portal, monkeypatch):
+    monkeypatch.setattr(skipping, "SKIPPED_KEYS", 2**31)
+    call_command("restore", portal.archive, "--replace")
+    assert factories.event("naujas").pk > 2**31
 
 
 def test_a_drill_never_resumes(portal):
