@@ -127,6 +127,8 @@ def write_archive(target: IO[bytes], temporary_folder: Path) -> set[str]:
             with transaction.atomic(), connection.cursor() as cursor:
                 # All queries of this round see the same snapshot, whatever others write.
                 cursor.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ")
+                # A restore loses what happens from now on, however long the copying takes.
+                made_at = timezone.localtime()
                 missing = set()
                 for path in sorted(referenced_file_paths() - archive.parts.keys()):
                     content = upload_storages().read(path)
@@ -137,12 +139,12 @@ def write_archive(target: IO[bytes], temporary_folder: Path) -> set[str]:
                 if missing == lost:
                     cursor.execute("SELECT pg_export_snapshot()")
                     snapshot = cursor.fetchone()[0]
-                    add_database(archive, snapshot, temporary_folder)
+                    add_database(archive, snapshot, made_at, temporary_folder)
                     return lost
                 lost = missing
 
 
-def add_database(archive: ArchiveWriter, snapshot: str, temporary_folder: Path) -> None:
+def add_database(archive: ArchiveWriter, snapshot: str, made_at: datetime, temporary_folder: Path) -> None:
     """Add a pg_dump of the database to the backup, and then the manifest, the last file, which describes it.
 
     `snapshot` is the ID from `pg_export_snapshot()`. Call this in the transaction that exported it, so that the
@@ -156,7 +158,7 @@ def add_database(archive: ArchiveWriter, snapshot: str, temporary_folder: Path) 
         archive.add(DUMP, dump)
     archive.write_manifest(
         version=__version__,
-        made_at=timezone.localtime().isoformat(),
+        made_at=made_at.isoformat(),
         cluster=database.cluster_name(),
         postgres=database.postgres_major(),
         migrations=database.applied_migrations(),

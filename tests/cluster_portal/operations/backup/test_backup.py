@@ -269,3 +269,15 @@ def test_seven_days_and_four_weeks_are_kept(tmp_path):
         "2027-05-09-18",
         "2027-04-20-12",
     ]
+
+
+def test_a_backup_is_dated_by_its_data_however_long_the_files_take(portal, monkeypatch):
+    later = timezone.now() + timedelta(days=1)
+
+    def read_slowly(uploads, path):
+        monkeypatch.setattr(timezone, "now", lambda: later)
+        return b"file"
+
+    monkeypatch.setattr(files.Uploads, "read", read_slowly)
+    with archive.open_archive_for_reading(portal.back_up()) as opened:
+        assert archive.verify_archive(opened).backup_time < later

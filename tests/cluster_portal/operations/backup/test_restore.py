@@ -155,7 +155,7 @@ def test_a_restored_portal_is_quiet_until_it_resumes(portal, tmp_path, monkeypat
             assert "have probably been sent since: 3\n" in (said := capsys.readouterr().out)
             assert "are asked to vote again: " in said
             tasks.close_due_ballots.delay()
-            eventually(lambda: len(inbox.mails) > 1)
+            eventually(lambda: len(inbox.mails) > 1 and application.minutes.exists())
             application.refresh_from_db()
             assert application.status == Status.LAPSED
             assert OutgoingMail.objects.filter(status="discarded").count() == 3
