@@ -8,7 +8,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, Colleague, Question, RecusalHistory, Revision, Status, VoteHistory
 from members.models import User
-from members.people.email_addresses import names_somebody_else
+from members.people.names import names_somebody_else
 from members.privacy.erasure import ErasureHook
 from members.privacy.table_types import (
     BY_NUMBER,

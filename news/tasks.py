@@ -14,7 +14,7 @@ from news.events.reminders import send_event_reminders
 from news.kinds import registered_kinds
 from news.mail import audiences, confirmations, emails
 from news.models import Post
-from news.proposals.emails import notify_author_of_publication
+from news.proposals.emails import notify_author_of_publication, notify_overlooked_authors
 from news.proposals.reminders import remind_staff_of_near_proposals
 
 # A post with an older publication time was backdated or imported, and is not emailed.
@@ -83,6 +83,7 @@ def mail_new_posts() -> int:
                     emails.send_post(post, audiences.subscriber_audience(post))
                 Post.objects.filter(pk=post.pk).update(mailed_at=timezone.now(), to_members_by=None)
                 mailed += 1
+    notify_overlooked_authors(timezone.now() - EMAILED_POST_AGE_MAX)
     return mailed
 
 

@@ -25,6 +25,7 @@ class Appointment:
     is_by_invitation: bool = False
     # This is the address to which the invitation went, if the person accepted one.
     invited_address: str = ""
+    made_at: datetime | None = None
 
 
 def find_appointments(roles: Sequence[Representative]) -> dict[int, Appointment]:
@@ -47,17 +48,20 @@ def find_appointments(roles: Sequence[Representative]) -> dict[int, Appointment]
 def _read_history(roles: Sequence[Representative]) -> dict[tuple[object, ...], Appointment]:
     """Return who last brought about each (primary key, member, person, kind) that these roles have had."""
     events = apps.get_model("members.RepresentativeEvent").objects.filter(pgh_obj__in=[role.pk for role in roles])
-    rows = events.order_by("pgh_id").values_list("pgh_obj", "pgh_context__metadata", "member", "user", "role")
+    rows = events.order_by("pgh_id").values_list(
+        "pgh_obj", "pgh_created_at", "pgh_context__metadata", "member", "user", "role"
+    )
     desk_url = reverse("admin:index")
     previous_values: dict[int, list[object]] = {}
     appointments: dict[tuple[object, ...], Appointment] = {}
-    for role_pk, metadata, *values in rows:
+    for role_pk, made_at, metadata, *values in rows:
         if previous_values.get(role_pk) != values:
             context = metadata or {}
             appointments[role_pk, *values] = Appointment(
                 by_pk=context.get("invited_by", context.get("user")),
                 by_staff=context.get("by_staff") or context.get("url", "").startswith(desk_url),
                 is_by_invitation="invited_by" in context,
+                made_at=made_at,
             )
         previous_values[role_pk] = values
     return appointments

@@ -1,9 +1,11 @@
 """The content that only the minutes on a question have. `minutes_text.py` in this package words it."""
 
+from datetime import datetime
 from itertools import pairwise
 from operator import itemgetter
 
 from django.apps import apps
+from django.contrib.admin.models import LogEntry
 
 from applications.minutes import find_voter_changes, serialise_attributes, serialise_event
 from applications.models import Ballot, Question, Vote
@@ -15,6 +17,7 @@ from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 from members.emails import invitation_outbox_key
 from members.models import MemberInvitation, Representative, User
+from members.privacy.table_types import records_about_user_q
 
 Role = Representative.Role
 
@@ -84,20 +87,37 @@ def _add_who_appointed_voters(ballot: Ballot, course: list[MinutesData]) -> None
 
 
 def _changes_of_roll(question: Question) -> list[MinutesData]:
-    """Return an event for each person who had to wait, because their role or their account's address was new."""
+    """Return an event for each person who had to wait, because their role or their account's address was new.
+
+    The roll only knows when the worker announced a change, which can be days after it was made.
+    """
+    opened_at = question.ballot.opened_at
     events = []
     known_roles = set()
     for entry in question.roll.exclude(user=None).select_related("member", "user"):
         key = (entry.member_id, entry.role_pk, entry.user_id)
         person = require_not_none(entry.user)
         if entry.announced_at and key in known_roles:
-            events.append(serialise_event("address_changed", entry.announced_at, entry.member, person))
+            corrected_at = _find_time_of_correction(person, opened_at, entry.announced_at)
+            events.append(serialise_event("address_changed", corrected_at, entry.member, person))
         elif entry.announced_at:
             role = Representative(pk=entry.role_pk, member=entry.member, user=person, role=Role.OWNER)
-            event = serialise_event("representative_appointed", entry.announced_at, entry.member, person)
+            made_at = find_appointments([role])[role.pk].made_at
+            # A reopened account comes onto the roll with a role that is older than the vote.
+            if made_at is None or made_at < opened_at:
+                made_at = entry.announced_at
+            event = serialise_event("representative_appointed", made_at, entry.member, person)
             events.append(event | _serialise_appointment(question.ballot, role))
         known_roles.add(key)
     return events
+
+
+def _find_time_of_correction(person: User, opened_at: datetime, announced_at: datetime) -> datetime:
+    """Return when staff last corrected the account's address in this period, or its end if the log does not say."""
+    # The log names the changed fields in English.
+    corrections = LogEntry.objects.filter(records_about_user_q(person), change_message__contains='"email address"')
+    latest = corrections.filter(action_time__range=(opened_at, announced_at)).order_by("action_time").last()
+    return latest.action_time if latest else announced_at
 
 
 def _serialise_appointment(ballot: Ballot, role: Representative) -> MinutesData:

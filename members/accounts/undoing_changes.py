@@ -32,7 +32,12 @@ from cluster_portal.base.requests.emailed_links import (
 )
 from cluster_portal.base.requests.sessions import end_sessions
 from members.models import AccountChange, Member, User
-from members.people.email_addresses import move_data_to_new_address, readdress_queued_emails, users_with_address
+from members.people.email_addresses import (
+    move_contact_entries,
+    move_data_to_new_address,
+    readdress_queued_emails,
+    users_with_address,
+)
 
 # A change is recorded just after it is made, so a second factor can be slightly older than the record of its addition.
 RECORDING_DELAY = timedelta(minutes=1)
@@ -130,6 +135,8 @@ def _restore_previous_email(user: User, change: AccountChange) -> None:
     EmailAddress.objects.filter(user=user).delete()
     EmailAddress.objects.create(user=user, email=address, verified=True, primary=True)
     if user.email != address:
+        # Whoever took the account over may have changed its name too.
+        move_contact_entries(user.email, address, under_any_name=True)
         move_data_to_new_address(user.email, address)
         readdress_queued_emails(user.email, address)
     user.email = address

@@ -10,6 +10,7 @@ from phonenumber_field.phonenumber import PhoneNumber
 
 from members.models import Member, Representative, User
 from members.people.entered import split_job_title
+from members.people.names import names_somebody_else
 
 
 @dataclass
@@ -103,7 +104,8 @@ def _contact_person_among(contacts: list[Contact], member: Member) -> Contact | 
     A closed account does not match by name, because the person may have gone on with another address.
     """
     for contact in contacts:
-        if member.contact_email.lower() in contact.emails:
+        is_other_person = contact.account and names_somebody_else(member.contact_name, contact.account)
+        if member.contact_email.lower() in contact.emails and not is_other_person:
             return contact
     for contact in contacts:
         if (

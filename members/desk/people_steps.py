@@ -16,6 +16,7 @@ from members.people.change_preview import describe_change
 from members.people.changes import NOBODY, PeopleChange, contact_person_of
 from members.people.email_addresses import current_and_past_addresses
 from members.people.entered import EnteredPerson, split_job_title
+from members.people.names import names_somebody_else
 from members.people.represented import was_removed
 
 Role = Representative.Role
@@ -105,6 +106,7 @@ class PeopleStep(Step[Member]):
 
     def give_roles(self, person: EnteredPerson, roles: set[str]) -> None:
         """Plan these roles for the person, in addition to those that they have."""
+        _refuse_other_persons_account(person, roles)
         present = self.change.present_roles(person)
         if Role.VOTER in roles - present:
             person.validate_as_voter(self.record)
@@ -114,6 +116,13 @@ class PeopleStep(Step[Member]):
         stays_contact = self.change.contact is None and person.email == self.record.contact_email.lower()
         if CONTACT in roles and not stays_contact:
             self.change.contact = person
+
+
+def _refuse_other_persons_account(person: EnteredPerson, roles: set[str]) -> None:
+    """Raise ValidationError if a role would go to the account of another reader of the person's mailbox."""
+    if roles - {CONTACT} and person.account and names_somebody_else(person.name, person.account):
+        message = gettext("%(name)s has an account with this address. Another person needs an address of their own.")
+        raise ValidationError(message % {"name": person.account.get_full_name()})
 
 
 def _describe_contact_without_access() -> str:
@@ -173,6 +182,7 @@ class ChangeRole(ListedPersonStep):
     def plan(self, roles: set[str]) -> None:
         """Plan the ticked roles. A contact person without a role may have an account already."""
         person = EnteredPerson.find(self.person.email, self.person.name, self.person.phone)
+        _refuse_other_persons_account(person, roles)
         present = self.change.present_roles(person)
         if present and roles == {CONTACT}:
             raise ValidationError(_describe_contact_without_access())

@@ -37,8 +37,8 @@ class BillingEmailForm(EditForm):
 
 
 def replace_billing_email(old: str, new: str) -> None:
-    """Let billing emails follow an account to its new email address."""
-    Billing.objects.filter(email__iexact=old).update(email=new)
+    """Let billing emails follow an account to its new email address, unless the old one remains the contact address."""
+    Billing.objects.filter(email__iexact=old).exclude(member__contact_email__iexact=old).update(email=new)
 
 
 def describe_billing_email_clearing(loss: AccessLoss) -> list[str]:

@@ -37,6 +37,14 @@ def _paid_by_user_filter(user: User) -> Q:
     )
 
 
+def _erase_user_as_payer(user: User) -> None:
+    """Erase the payers with the user's name, except in payments for a member that a namesake represents."""
+    namesakes = User.objects.filter(first_name__iexact=user.first_name, last_name__iexact=user.last_name)
+    theirs = Payment.objects.filter(fee__member__representatives__user__in=namesakes.exclude(pk=user.pk))
+    spared = theirs.exclude(bank_entry=None).values("bank_entry")
+    payer_erasure.erase_payers(payer_erasure.entries_with_users_name(user).exclude(pk__in=spared))
+
+
 def _describe_payer_erasure(user: User) -> list[str]:
     """Return a sentence for the preview of an erasure, in a cluster that charges fees. It reveals no payment."""
     if not FeeSettings.objects.exists():
@@ -59,7 +67,7 @@ TABLES = [
         title=_("Bank payments in your name"),
         fields="day amount payer_name payer_iban purpose",
         of=_paid_by_user_filter,
-        erase=lambda user: payer_erasure.erase_payers(payer_erasure.entries_with_users_name(user)),
+        erase=_erase_user_as_payer,
         effects=_describe_payer_erasure,
     ),
     # What staff did is listed without members and amounts, because they may no longer work on fees.

@@ -13,9 +13,10 @@ from django.db.models.functions import Lower
 from django.utils import timezone
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.text.cleaning import canonical_email_address, unaccented_lower_words
+from cluster_portal.base.text.cleaning import canonical_email_address
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, MemberInvitation, Representative, User
+from members.people.names import names_somebody_else
 
 # Hooks that move data stored by email address to a user's new address. Each is called with the old and the new address.
 # `contents.py` fills the list.
@@ -30,18 +31,8 @@ def move_data_to_new_address(old: str, new: str) -> None:
         move(old, new)
 
 
-def names_somebody_else(contact_name: str, user: User) -> bool:
-    """Return whether a contact entry has another person's full name, which shows that its mailbox is a shared one.
-
-    One common word makes it the same person, because people use pet names and change their surnames.
-    """
-    entered = set(unaccented_lower_words(contact_name))
-    own = set(unaccented_lower_words(user.get_full_name()))
-    return len(entered) > 1 and bool(own) and entered.isdisjoint(own)
-
-
 @transaction.atomic
-def move_contact_entries(old: str, new: str) -> None:
+def move_contact_entries(old: str, new: str, *, under_any_name: bool = False) -> None:
     """Let contact entries and their invitations follow a representative, so that the old mailbox loses its access.
 
     Only the coordinator changes the entry of a person without a role, because it would give the new address access.
@@ -49,7 +40,11 @@ def move_contact_entries(old: str, new: str) -> None:
     lock_table(Member)
     roles = Representative.objects.filter(user__email__in=[old.lower(), new.lower()])
     listed = roles.filter(member__contact_email__iexact=old).select_related("member", "user")
-    member_pks = [role.member_id for role in listed if not names_somebody_else(role.member.contact_name, role.user)]
+    member_pks = [
+        role.member_id
+        for role in listed
+        if under_any_name or not names_somebody_else(role.member.contact_name, role.user)
+    ]
     members = Member.objects.filter(pk__in=member_pks)
     unanswered = MemberInvitation.objects.filter(organisation__in=members, accepted_at=None, revoked_at=None)
     mailbox = canonical_email_address(new)

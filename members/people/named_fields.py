@@ -8,7 +8,8 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.text.cleaning import unaccented_lower_words
 from members.models import Member, User
-from members.people.email_addresses import current_and_past_addresses, names_somebody_else
+from members.people.email_addresses import current_and_past_addresses
+from members.people.names import names_somebody_else
 
 CONTACT_FIELDS = ("contact_name", "contact_email", "contact_phone")
 # The billing email is not here, because fewer people may see it. `members/fees/billing.py` decides about it.

@@ -5,6 +5,7 @@ import re
 
 from allauth.usersessions.models import UserSession
 from django.contrib.admin.models import LogEntry
+from django.contrib.contenttypes.models import ContentType
 from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.db.models.functions import Lower
@@ -19,6 +20,7 @@ from members.models import Member, MemberInvitation, User
 from members.people import access
 from members.people.email_addresses import current_and_past_addresses, users_with_address
 from members.people.named_fields import describe_contact_cleared
+from members.people.names import may_be_same_person
 from members.privacy.table_types import (
     records_about_user_q,
     user_email_addresses,
@@ -71,6 +73,9 @@ def erase_from_log(user: User) -> None:
     """
     placeholder = f"person-{user.pk}"
     LogEntry.objects.filter(records_about_user_q(user)).update(object_repr=placeholder)
+    # An entry about another account names its holder, who may be a namesake.
+    about_others = Q(content_type=ContentType.objects.get_for_model(User)) & ~records_about_user_q(user)
+    entries = LogEntry.objects.exclude(about_others & Q(object_repr=user.get_full_name()))
     for text in {user.get_full_name(), *current_and_past_addresses(user)}:
         # A single name could also be another person's.
         if " " not in text and "@" not in text:
@@ -78,7 +83,7 @@ def erase_from_log(user: User) -> None:
         json_escaped = json.dumps(text)[1:-1]
         for column, stored in (("object_repr", text), ("change_message", json_escaped)):
             mention = re.compile(rf"{WORD_START}{re.escape(stored)}(?![.-]?\w)")
-            for pk, value in LogEntry.objects.filter(**{f"{column}__contains": stored}).values_list("pk", column):
+            for pk, value in entries.filter(**{f"{column}__contains": stored}).values_list("pk", column):
                 LogEntry.objects.filter(pk=pk).update(**{column: mention.sub(placeholder, value)})
 
 
@@ -127,4 +132,11 @@ def erase_from_public_contacts(user: User) -> None:
 def describe_public_contact_erasure(user: User) -> list[str]:
     """Return sentences that name the members whose public contact person an erasure of the user clears."""
     message = _("The page of “%(member)s” no longer names this person as its contact.")
-    return [message % {"member": member} for member in Member.objects.filter(user_is_public_contact_q(user))]
+    cleared = Member.objects.filter(user_is_public_contact_q(user))
+    sentences = [message % {"member": member} for member in cleared]
+    # An account keeps no earlier surname, so only a person can tell whether a similar name is the user's.
+    message = _("The page of “%(member)s” still names “%(name)s”. If that is this person, change the page too.")
+    for member in access.members_referring_to_person(user).exclude(pk__in=cleared):
+        if may_be_same_person(member.public_contact, user.get_full_name()):
+            sentences.append(message % {"member": member, "name": member.public_contact})
+    return sentences

@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterable
 
 from cluster_portal.base.text.cleaning import unaccented_lower_words
 from cluster_portal.country.lt.names import LEGAL_FORMS
+from members.people.names import may_be_same_person
 from news.models import Post, Registration
 
 
@@ -74,7 +75,7 @@ def registrations_matching_name(name: str, rows: list[Registration]) -> list[Reg
     """Return the registrations among `rows` whose name matches `name` best, or an empty list if none matches.
 
     Best is the same name. Next is a shorter or longer form, such as “O. Onaitė” for “Ona Onaitė”. Last is the earliest
-    registration that shares a word with it, because people use pet names and change their surnames.
+    registration with a pet name or another surname.
     """
     if same := [row for row in rows if is_same_name(name, row.name)]:
         return same
@@ -82,8 +83,7 @@ def registrations_matching_name(name: str, rows: list[Registration]) -> list[Reg
         row for row in rows if _is_short_form_of_name(name, row.name) or _is_short_form_of_name(row.name, name)
     ]:
         return forms
-    words = set(unaccented_lower_words(name))
-    return [row for row in rows if words.intersection(unaccented_lower_words(row.name))][:1]
+    return [row for row in rows if may_be_same_person(row.name, name)][:1]
 
 
 def _is_short_form_of_name(short: str, long: str) -> bool:

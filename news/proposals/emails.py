@@ -5,7 +5,9 @@ Their topic and their series are "proposal:<primary key>" until the proposal is 
 """
 
 from collections.abc import Callable
+from datetime import datetime
 
+from django.db import transaction
 from django.db.models import CharField, Exists, OuterRef, Value
 from django.db.models.functions import Cast, Concat
 
@@ -52,6 +54,16 @@ def has_author_to_notify(post: Post) -> bool:
 def notify_author_of_publication(post: Post) -> None:
     """Email the author that the post has appeared. A post that appears for a second time sends nothing."""
     _notify_author_once(post, "news/emails/proposal_published")
+
+
+@transaction.atomic
+def notify_overlooked_authors(published_before: datetime) -> None:
+    """Email the authors of posts that grew too old to be announced while no worker ran."""
+    # A discarded email counts too, or every run would queue it again.
+    earlier = OutgoingMail.objects.filter(topic=Concat(Value(ACCEPTED), Cast(OuterRef("pk"), CharField())))
+    missed = Post.objects.live().filter(published_at__lte=published_before, mailed_at=None, cancelled_at=None)
+    for post in missed.filter(~Exists(earlier), author__isnull=False).select_for_update(skip_locked=True, of=("self",)):
+        notify_author_of_publication(post)
 
 
 def notify_author_of_deletion(post: Post) -> None:

@@ -3,9 +3,11 @@
 import hashlib
 import io
 import re
+from datetime import timedelta
 
 import pghistory
 import pytest
+from django.contrib.admin.models import LogEntry
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone, translation
@@ -14,6 +16,7 @@ from pypdf import PdfReader
 from applications.minutes import _build_minutes_content
 from applications.minutes_text import build_minutes_text, format_iso_datetime
 from applications.privacy import _minutes_naming_user_filter
+from applications.questions.minutes import _changes_of_roll
 from applications.questions.workflow import ask_again, remove_paper_vote
 from applications.workflow import balloting, voting
 from cluster_portal.mail import outbox
@@ -213,3 +216,20 @@ def test_an_appointment_says_who_made_it_and_whether_it_gave_no_vote(coordinator
     assert f"Appointed by: {coordinator} (account no. {coordinator.pk})" in course
     assert ("could not vote" in course) == is_own
     assert question.minutes.filter(_minutes_naming_user_filter(coordinator)).exists()
+
+
+def test_changes_of_the_roll_keep_their_own_times_when_they_are_announced_late(coordinator):
+    alfa = member_with_owner("Alfa")
+    question = opened(coordinator)
+    role = alfa.representatives.create(user=factories.person(), role="owner")
+    User.objects.filter(pk=alfa.owner.pk).update(email="kitas@example.org")
+    LogEntry.objects.log_actions(coordinator.pk, [alfa.owner], 2, [{"changed": {"fields": ["email address"]}}])
+    balloting.call_new_voters(question, None)
+    appointed_at = role.events.get().pgh_created_at
+    # The history has the time at which the test's transaction began.
+    question.ballot.opened_at = appointed_at
+    question.roll.exclude(announced_at=None).update(announced_at=appointed_at + timedelta(days=5))
+    assert {event["event"]: event["at"] for event in _changes_of_roll(question)} == {
+        "representative_appointed": appointed_at.isoformat(),
+        "address_changed": LogEntry.objects.get().action_time.isoformat(),
+    }

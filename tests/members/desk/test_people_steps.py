@@ -344,3 +344,12 @@ def test_no_page_calls_the_invitation_of_a_removed_sender_valid(desk, alfa):
     page = browser_of(staying).get(reverse("organisation-people", args=[alfa.slug]))
     assert [is_valid for _invitation, is_valid in page.context["invitations"]] == [False]
     assert 'name="again"' not in page.text
+
+
+@pytest.mark.parametrize("step", ["add_person", "change_role"])
+def test_a_contact_who_shares_a_mailbox_is_listed_but_not_given_its_account(desk, step):
+    member = factories.member(contact_name="Rasa Onaitė", contact_email=ONA)
+    represent(member, "editor")
+    assert [contact.name for contact in contacts_of(member)] == ["Rasa Onaitė", "Ona Onaitė"]
+    page = preview(desk, step_url(member, step), name="Rasa Onaitė", email=ONA, roles=["owner"])
+    assert "Ona Onaitė has an account with this address." in page.text

@@ -107,3 +107,10 @@ def test_money_is_sealed_and_what_must_be_erasable_is_not():
         sealed = {name.removeprefix("members_") for (name,) in cursor}
     assert sealed >= {"payment", "paymentnotice", "feeevent", "feeclassevent", "feesettingsevent"}
     assert sealed.isdisjoint({"bankentry", "billing", "yearlyfigures"})
+
+
+def test_erasing_a_person_spares_the_payment_of_a_namesake_at_another_member(ona):
+    namesake = factories.person(first_name=ona.first_name, last_name=ona.last_name)
+    paid_by("ZIUKIENE ONA").fee.member.representatives.create(user=namesake, role="owner")
+    anonymise(ona)
+    assert payers() == ["ZIUKIENE ONAMokestis"]

@@ -37,6 +37,7 @@ def test_the_old_mailbox_loses_its_access_and_invitation_until_the_change_is_und
     assert with_access(member) == {"nauja"}
     assert MemberInvitation.objects.get().email == NEW
 
+    User.objects.filter(pk=person.pk).update(first_name="Kitas", last_name="Žmogus")
     client = Client()
     client.post(client.get(undo_change_url(person.account_changes.get(what="email_changed")))["Location"])
     assert with_access(member) == {"ona"}
@@ -91,7 +92,9 @@ def test_a_shared_mailbox_stays_with_the_colleague_whom_the_contact_entry_names(
     person = represent(member, "ona", **ONA)
     save_and_send_invitation(MemberInvitation(organisation=member, email=OLD, role="owner"), coordinator)
     assert "Rasa Rasaitė" in " ".join(describe_erasure_effects(person))
+    Billing.objects.create(member=member, email=OLD)
     move_account("ona", "nauja")
+    assert Billing.objects.get().email == OLD
     assert with_access(member) == {"ona", "nauja"}
     assert OutgoingMail.objects.get(kind="invitation").to == OLD
     with cleaning_up_lost_roles(member.representatives.all()) as sentences:

@@ -69,3 +69,15 @@ def test_the_preview_says_that_the_persons_places_are_lost():
     person = represent(factories.member(), "ona")
     register(factories.event(), "ona")
     assert "Šio žmogaus registracijos į būsimus renginius atšaukiamos." in describe_erasure_effects(person)
+
+
+def test_the_log_keeps_the_name_of_a_namesakes_account(coordinator):
+    person, namesake = (factories.person(first_name="Ona", last_name="Onaitė") for _ in range(2))
+    LogEntry.objects.log_actions(coordinator.pk, [namesake], action_flag=2)
+    anonymise(person)
+    assert LogEntry.objects.get().object_repr == "Ona Onaitė"
+
+
+def test_the_preview_points_out_a_public_contact_that_may_have_an_earlier_surname():
+    person = represent(factories.member(public_contact="Ona Onaitė"), "ona", first_name="Ona", last_name="Jonienė")
+    assert "lieka įrašas „Ona Onaitė“" in " ".join(describe_erasure_effects(person))

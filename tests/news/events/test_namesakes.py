@@ -121,7 +121,7 @@ def test_erasing_a_person_leaves_the_places_of_their_colleagues(desk, own_name):
     ]
 
 
-@pytest.mark.parametrize(("typed", "is_hers"), [("Onutė Onaitė", True), ("Ona Petrienė", True), ("Eglė Bitė", False)])
+@pytest.mark.parametrize(("typed", "is_hers"), [("Onutė Onaitė", True), ("Ona Petrienė", True), ("Eglė Onaitė", False)])
 def test_a_pet_name_or_another_surname_is_erased_too(typed, is_hers):
     ona = factories.person("o@example.org", first_name="Ona", last_name="Onaitė")
     event = factories.event()

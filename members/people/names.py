@@ -1,0 +1,31 @@
+"""Telling a person from their relatives and colleagues, by a name that somebody has typed."""
+
+import re
+
+from cluster_portal.base.text.cleaning import unaccented_lower_words
+from members.models import User
+
+# A pet name keeps what comes before this ending, as “Onutė” does for “Ona”.
+NAME_ENDING = re.compile(r"(?<=..)[aeiouy]+s?$")
+
+
+def may_be_same_person(typed: str, full_name: str) -> bool:
+    """Return whether the text has the first name, or else the surname with an initial or a pet name.
+
+    A surname alone decides nothing, because relatives share one and people change theirs.
+    """
+    own = unaccented_lower_words(full_name)
+    words = set(unaccented_lower_words(typed))
+    if words.isdisjoint(own):
+        return False
+    first_name, *surnames = own
+    return any(
+        word.startswith(NAME_ENDING.sub("", first_name)) or first_name.startswith(NAME_ENDING.sub("", word))
+        for word in words.difference(surnames)
+    )
+
+
+def names_somebody_else(typed: str, user: User) -> bool:
+    """Return whether the text is another person's full name. Beside the user's address, it marks a shared mailbox."""
+    name = user.get_full_name()
+    return bool(name) and len(unaccented_lower_words(typed)) > 1 and not may_be_same_person(typed, name)

@@ -1,0 +1,18 @@
+"""Tests of telling a person from their relatives."""
+
+import pytest
+
+from members.models import User
+from members.people.names import names_somebody_else
+
+ONA = User(first_name="Ona", last_name="Onaitė")
+
+
+@pytest.mark.parametrize("typed", ["Rasa Onaitė", "Onaitė Odeta", "R. Onaitė", "Rasa Bitė"])
+def test_another_first_name_is_another_person(typed):
+    assert names_somebody_else(typed, ONA)
+
+
+@pytest.mark.parametrize("typed", ["Ona Jonienė", "ONAITE Ona, vadovė", "O. Onaitė", "Onutė Onaitė", "Biuras", ""])
+def test_another_surname_or_form_of_the_name_is_not(typed):
+    assert not names_somebody_else(typed, ONA)
