@@ -15,7 +15,7 @@ from django.utils import timezone
 
 from applications.models import Ballot, RecusalHistory, Vote, VoteHistory
 from applications.procedures import procedure_of
-from members.models import Member, User
+from members.models import AccountChange, Member, User
 
 
 def signer() -> signing.Signer:
@@ -87,6 +87,11 @@ class VoteLink:
         if not procedure_of(ballot.subject).accepts_link(person, self.founder_id, self.made_at):
             return None
         return person
+
+    def predates_address_change(self) -> bool:
+        """Return whether the recipient has since changed their email address, or undone such a change."""
+        changes = AccountChange.objects.filter(user=self.person_id, what=AccountChange.What.EMAIL_CHANGED)
+        return changes.filter(Q(changed_at__gt=self.made_at) | Q(stopped_at__gt=self.made_at)).exists()
 
     def is_spent(self, ballot: Ballot) -> bool:
         """Return whether the link can no longer be used.

@@ -102,6 +102,10 @@ def authenticate_by_vote_link(view: View) -> View:
                 ),
             )
         refuse_other_user(person, request, posted_free_text(request))
+        if request.user != person and link.predates_address_change():
+            # Somebody else may read the earlier mailbox now.
+            why = gettext("Your email address has changed since this link was made. Log in, and open the link again.")
+            return _render_refusal_page(request, why)
         founder = Member.objects.get(pk=link.founder_id)
         paper = BallotPaper(ballot.subject, person, founder, link=link, link_reference=public_token_hash(token))
         if ballot.question:

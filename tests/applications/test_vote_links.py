@@ -384,3 +384,15 @@ def test_the_status_of_the_application_is_what_the_votes_by_link_make_it(applica
         link = VoteLink.make(application.ballot, founder, founder.voter)
         voting.cast_vote(application, founder.voter, "for", link=link)
     assert Application.objects.get(pk=application.pk).status == Status.APPROVED
+
+
+@pytest.mark.parametrize("moment", ["changed_at", "stopped_at"])
+def test_a_link_in_an_earlier_mailbox_needs_a_log_in(link, founders, client, moment):
+    voter = founders[0].voter
+    voter.account_changes.create(what="email_changed", old_address="senas@example.org")
+    voter.account_changes.update(changed_at=link.made_at - timedelta(hours=1))
+    assert client.get(link.path, follow=True).status_code == 200
+    voter.account_changes.update(**{moment: link.made_at + timedelta(hours=1)})
+    assert client.get(link.path, follow=True).status_code == 410
+    client.force_login(voter)
+    assert client.get(link.path, follow=True).status_code == 200
