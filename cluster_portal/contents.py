@@ -85,6 +85,7 @@ import members.fees.privacy
 import members.fees.reports
 import members.fees.upgrading
 import members.figures.desk.log
+import members.figures.desk.start_page
 import members.figures.desk.views
 import members.figures.mail_kinds
 import members.figures.merging
@@ -189,6 +190,7 @@ def register_start_page() -> None:
         *news.desk.start_page.WAITING,
         *members.fees.desk.start_page.WAITING,
         *members.desk.start_page.WAITING,
+        *members.figures.desk.start_page.WAITING,
         *cluster_portal.desk.notes.WAITING,
     ]
     start_page.CHECKLIST += [

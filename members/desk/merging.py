@@ -191,10 +191,26 @@ def describe_moved_rows(kept: Member, other: Member) -> list[str]:
         if relation.related_model in (Fee, UnansweredEntry):
             continue
         name = str(capfirst(relation.related_model._meta.verbose_name_plural))
-        counts[name] = _rows_to_move(relation, kept, other).count()
-        if relation.related_model is MemberPhoto:
-            counts[name] -= len(_photos_over_limit(kept, other))
+        counts[name] = _rows_gained(relation, kept, other).count()
     return [f"{name}: {count}" for name, count in counts.items() if count]
+
+
+def _rows_gained(relation: ForeignObjectRel, kept: Member, other: Member) -> models.QuerySet:
+    """Return the moving rows without those that the merge deletes, revokes or combines with a row of `kept`."""
+    model = relation.related_model
+    rows = _rows_to_move(relation, kept, other)
+    if model is MemberPhoto:
+        return rows.exclude(pk__in=[photo.pk for photo in _photos_over_limit(kept, other)])
+    if model is MemberInvitation:
+        return rows.exclude(pk__in=_open_invitations(other))
+    if model is YearlyConfirmation:
+        return rows.exclude(pk__in=YearlyConfirmation.objects.open())
+    for constraint in model._meta.constraints:
+        if isinstance(constraint, models.UniqueConstraint) and relation.field.name in constraint.fields:
+            applies = constraint.condition or models.Q()
+            same = {name: OuterRef(name) for name in constraint.fields if name != relation.field.name}
+            rows = rows.exclude(applies, Exists(related_rows(relation, kept).filter(applies, **same)))
+    return rows
 
 
 def _open_invitations(member: Member) -> models.QuerySet[MemberInvitation]:

@@ -97,9 +97,21 @@ def amount_on_leaving(fee: Fee, choice: str, leaves_on: date) -> Decimal:
     # The fee of a member that joined during the year is already for fewer months.
     months_charged = months_to_charge(fee.member.joined_on, fee.year)
     months_after_leaving = MONTHS - last_day.month
+    earlier = _part_for_earlier_membership(fee)
     if months_charged <= months_after_leaving or leaves_on == fee.member.joined_on:
-        return paid
-    return max(prorate_amount(fee.amount, months_charged - months_after_leaving, of=months_charged), paid)
+        return max(earlier, paid)
+    latest = prorate_amount(fee.amount - earlier, months_charged - months_after_leaving, of=months_charged)
+    return max(earlier + latest, paid)
+
+
+def _part_for_earlier_membership(fee: Fee) -> Decimal:
+    """Return what the end of an earlier membership left of the fee. Only the rest is for the months since a return."""
+    joined_on = fee.member.joined_on
+    for ending in _membership_endings(fee.member_id).filter(lowered_fees__has_key=str(fee.pk)):
+        if joined_on and ending.day < joined_on:
+            _old_amount, new_amount = require_not_none(ending.lowered_fees)[str(fee.pk)]
+            return min(Decimal(new_amount), fee.amount)
+    return ZERO
 
 
 def _membership_endings(member_pk: int) -> QuerySet[MembershipStep]:

@@ -4,7 +4,8 @@ from collections.abc import Collection
 from decimal import Decimal
 
 from django.contrib.postgres.expressions import ArraySubquery
-from django.db.models import QuerySet
+from django.db.models import BooleanField, Exists, Func, OuterRef, QuerySet, TextField
+from django.db.models.functions import Cast
 from django.utils.translation import gettext as _
 
 from members.figures.totals import Total
@@ -78,8 +79,30 @@ def published_totals(year: int) -> list[PublishedTotal]:
 
 
 def withdrawn_totals(year: int) -> list[PublishedTotal]:
-    """Return the year's withdrawn totals that could be shown again, which excludes those confirmed to be mistakes."""
-    return _totals_safe_to_show(PublishedTotal.objects.filter(year=year, is_withdrawn=True, is_correction=False))
+    """Return the year's withdrawn totals that could be shown again, which excludes those known to be wrong."""
+    withdrawn = PublishedTotal.objects.filter(year=year, is_withdrawn=True, is_correction=False)
+    return _totals_safe_to_show(withdrawn.exclude(counts_removed_record()))
+
+
+def counts_removed_record() -> Exists:
+    """Return the condition that a stored total includes the answer of a duplicate or of a record entered by mistake.
+
+    A merge leaves the duplicate's key in a total only if the remaining member is in it too.
+    """
+    is_counted = Func(
+        OuterRef("checksums"), Cast("pk", TextField()), function="jsonb_exists", output_field=BooleanField()
+    )
+    return Exists(Member.with_mistakes.filter(is_counted, status__in=[Member.Status.MERGED, Member.Status.MISTAKE]))
+
+
+def miscounted_totals() -> QuerySet[PublishedTotal]:
+    """Return the totals of all years that count a removed record and have not been withdrawn."""
+    return PublishedTotal.objects.filter(counts_removed_record(), is_withdrawn=False)
+
+
+def shown_miscounted_totals() -> list[PublishedTotal]:
+    """Return the miscounted totals that are shown outside the desk."""
+    return _totals_safe_to_show(miscounted_totals())
 
 
 def _totals_safe_to_show(stored: QuerySet[PublishedTotal]) -> list[PublishedTotal]:

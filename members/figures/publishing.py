@@ -31,6 +31,8 @@ class TotalReview:
     is_outdated: bool
     changes: int
     exposes_late_answer: bool
+    # This tells whether the last publication counts a duplicate or a record entered by mistake.
+    is_miscounted: bool = False
 
     @property
     def is_ready_to_publish(self) -> bool:
@@ -60,7 +62,8 @@ class TotalReview:
 def review_totals(year: int) -> list[TotalReview]:
     """Return a review of each of the year's figures that has an answer or is shown outside the desk."""
     current = {total.name: total for total in calculate_totals(year)}
-    stored = {total.name: total for total in PublishedTotal.objects.filter(year=year)}
+    snapshots = PublishedTotal.objects.filter(year=year).annotate(is_miscounted=disclosure.counts_removed_record())
+    stored = {total.name: total for total in snapshots}
     shown = {total.name: total for total in disclosure.published_totals(year)}
     withdrawn = {total.name: total for total in disclosure.withdrawn_totals(year)}
     stating_employees = set(disclosure.members_with_public_headcount())
@@ -96,6 +99,7 @@ def review_totals(year: int) -> list[TotalReview]:
                 changes=len(changed),
                 exposes_late_answer=previous is not None
                 and disclosure.exposes_late_answer(total, previous, stating_employees),
+                is_miscounted=previous is not None and previous.is_miscounted,
             )
         )
     return reviews

@@ -185,6 +185,9 @@ def _describe_publishing_outcome(review: TotalReview) -> str:
     if review.shown:
         message = _("%(figure)s: the published total stays %(total)s.")
         outcome = message % {"figure": label, "total": _describe_total(review.shown)}
+        if review.is_miscounted:
+            reason = _("The published total is wrong: it counts a duplicate or a record entered by mistake.")
+            return " ".join([outcome, reason, _("Tick it below to correct it.")])
     elif review.restorable_total:
         outcome = _("%(figure)s: a total is published only if you tick it below.") % {"figure": label}
     else:

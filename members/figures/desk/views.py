@@ -6,7 +6,7 @@ from operator import attrgetter
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import redirect
-from django.urls import URLPattern, path
+from django.urls import URLPattern, path, reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
@@ -46,6 +46,11 @@ def urls(site: CoordinatorSite) -> list[URLPattern]:
             name="figures-ask",
         ),
         path("figures/publish/", site.admin_view(publish, part_of=member_admin), name="figures-publish"),
+        path(
+            "figures/<int:year>/correct/",
+            site.admin_view(_open_publishing_step, part_of=member_admin),
+            name="figures-correct",
+        ),
         path("figures/withdraw/", site.admin_view(withdraw, part_of=member_admin), name="figures-withdraw"),
     ]
 
@@ -56,6 +61,11 @@ def _ask_for_figures_view(member_admin: DeskAdmin, request: HttpRequest) -> Http
         member_admin.lock(None)
     step = AskForFigures(submitted_data(request), chosen_year_or_404(request), logged_in_user_or_403(request))
     return member_admin.run_step(request, step)
+
+
+def _open_publishing_step(request: HttpRequest, year: int) -> HttpResponse:
+    """Lead to the step from a to-do item, whose URL cannot have a query."""
+    return redirect(reverse("admin:figures-publish", query={"year": year}))
 
 
 def _totals_step_view(member_admin: DeskAdmin, step: type[TotalsStep], request: HttpRequest) -> HttpResponse:

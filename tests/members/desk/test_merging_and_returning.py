@@ -7,11 +7,12 @@ from django.utils import translation
 
 from cluster_portal.mail.models import OutgoingMail
 from members.certificates import issue_certificate
-from members.desk.merging import Merge, describe_merge_obstacles, merge_members
+from members.desk.merging import Merge, describe_merge_obstacles, describe_moved_rows, merge_members
 from members.desk.renaming import Rename
+from members.desk.reports import chapter
 from members.desk.steps import apply_step_by_kind
 from members.desk.steps.status import Readmission
-from members.figures.publishing import publish_totals
+from members.figures.publishing import publish_totals, review_totals, withdraw_totals
 from members.models import Member, MemberInvitation
 from members.people.access import access_loss_for_membership, describe_access_loss
 from members.people.invitations import save_and_send_invitation
@@ -143,3 +144,57 @@ def test_a_search_that_an_ending_closes_is_not_emailed_afterwards(alfa):
     assert call in posts_to_mail()
     apply_step_by_kind(alfa, "end", reason="Skola")
     assert call not in posts_to_mail()
+
+
+def publish_with_four_others(*members: Member) -> None:
+    for member in (*members, *(factories.member() for _ in range(4))):
+        answer(member, turnover=500, exports=100)
+    publish_totals(YEAR)
+
+
+def test_the_desk_calls_a_total_wrong_from_a_merge_until_its_correction(alfa, beta, coordinator, client):
+    publish_with_four_others(alfa, beta)
+    merge_members(alfa, beta, {}, coordinator)
+    client.force_login(coordinator)
+    url = f"/admin/figures/{YEAR}/correct/"
+    for name in ("turnover", "exports"):
+        assert url in client.get("/admin/").text
+        for page in (url, f"/admin/figures/?year={YEAR}"):
+            assert "Paskelbta suma neteisinga" in client.get(page, follow=True).text
+        publish_totals(YEAR, corrected=[name])
+    assert url not in client.get("/admin/").text
+
+
+def test_a_total_with_only_one_of_two_merged_records_is_right(alfa, beta, coordinator):
+    publish_with_four_others(beta)
+    merge_members(alfa, beta, {}, coordinator)
+    assert not review_totals(YEAR)[0].is_miscounted
+
+
+def test_a_withdrawn_total_that_counts_a_mistake_is_not_offered_again(alfa):
+    publish_with_four_others(alfa)
+    Member.objects.filter(pk=alfa.pk).update(status="mistake")
+    withdraw_totals(YEAR)
+    assert review_totals(YEAR)[0].restorable_total is None
+
+
+def test_a_merge_counts_only_what_the_remaining_member_gains(alfa, beta, coordinator):
+    call = factories.call()
+    for member in (alfa, beta):
+        represent(member, "ona")
+        answer(member, turnover=500)
+        save_answer(call, member, "Domina")
+        issue_certificate(member, coordinator)
+    represent(beta, "jonas")
+    with translation.override("en"):
+        assert set(describe_moved_rows(alfa, beta)) == {"Representatives: 1", "Addresses in the directory: 1"}
+
+
+def test_the_report_names_a_member_once_if_it_left_twice(beta, coordinator):
+    for month, kind in enumerate(["end", "readmit", "end"], start=1):
+        apply_step_by_kind(beta, kind, day=date(2023, month, 1), reason="Išeina")
+        beta.refresh_from_db()
+    with translation.override("en"):
+        text = str(chapter(2023, coordinator))
+    assert "Memberships ended (1)" in text
+    assert "counted once in each list" in text

@@ -230,3 +230,7 @@ def test_the_workbook_has_numbers_days_and_plain_text_and_is_logged(desk):
     assert (fees["A2"].data_type, payments["L2"].data_type, payments["L2"].value) == ("s", "s", "=1+1")
     log = desk.get(reverse("admin:log"), {"of": "members.feesettings"}).context["lines"]
     assert ["The accountant’s workbook was downloaded"] in [line.sentences for line in log]
+
+
+def test_a_year_without_fees_offers_its_workbook(desk):
+    assert reverse("admin:fees-workbook", args=[2026]) in desk.get("/admin/fees/?year=2026").text

@@ -1,0 +1,21 @@
+"""Tests of a yearly fee that covers two memberships of one organisation."""
+
+from datetime import date
+from decimal import Decimal
+
+import pytest
+
+from members.fees.access import amount_on_leaving
+from tests.support import factories
+from tests.support.fees import factories as fee_factories
+
+pytestmark = pytest.mark.django_db
+
+
+def test_a_second_ending_cuts_only_the_months_since_the_return(coordinator):
+    member = factories.member(joined_on=date(2025, 9, 1))
+    fee = fee_factories.fee(member, year=2025, amount=Decimal(60))
+    member.steps.create(
+        kind="end", day=date(2025, 3, 1), reason="Išeina", by=coordinator, lowered_fees={str(fee.pk): ["120", "20"]}
+    )
+    assert amount_on_leaving(fee, "months", date(2025, 10, 1)) == 30
