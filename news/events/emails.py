@@ -10,13 +10,14 @@ from functools import partial
 from typing import Any
 from uuid import uuid4
 
+from django.db.models import F, Value
 from django.utils import timezone, translation
 from django.utils.functional import lazy
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from cluster_portal.mail.models import LETTER, REMINDER, OutgoingMail, OutgoingMailQuerySet
-from cluster_portal.mail.outbox import AttachedFile, Recipient, queue_mails, queue_notification
+from cluster_portal.mail.outbox import NEEDED, AttachedFile, Recipient, queue_mails, queue_notification
 from news.events.calendar import CANCELLED, CONFIRMED, ics_for_attendee
 from news.events.outsiders import addresses_of_outsiders
 from news.mail.confirmations import REGISTRATION_TOPIC
@@ -214,6 +215,13 @@ def _describe_online_link_change(before: Post, post: Post) -> str:
     return _("The link to join online has changed.")
 
 
+def _move_deadlines_of_unsent_emails(post: Post) -> None:
+    """Let the emails about people's places expire by the event's present time, as in `mail_kinds.py`."""
+    unsent = emails_to_participants(post).filter(status__in=NEEDED, content__isnull=False)
+    unsent.filter(kind="waiting").update(valid_for=Value(post.starts_at) - F("created_at"))
+    unsent.filter(kind__in=["registered", "moved_up"]).update(valid_for=Value(post.ends_at) - F("created_at"))
+
+
 def notify_event_changed(post: Post, before: Post) -> list[Registration]:
     """Email the registered people that the event's time, venue or link has changed, and return their registrations.
 
@@ -227,6 +235,7 @@ def notify_event_changed(post: Post, before: Post) -> list[Registration]:
         emails_to_participants(post).filter(kind=REMINDER).recall()
         notify_participants(post, "event_changed", addresses_with_a_place(post), CONFIRMED, changes=changes)
         return [row for row in concerned if row.has_place]
+    _move_deadlines_of_unsent_emails(post)
     _notify_all_registered(post, "event_changed", CONFIRMED, changes=changes)
     return concerned
 

@@ -1,5 +1,6 @@
 """Tests that a held email about an event or a call is not sent once it is too late for what it asks."""
 
+from copy import copy
 from datetime import timedelta
 
 import pytest
@@ -8,7 +9,12 @@ from django.urls import reverse
 from cluster_portal.mail.expiry import withdraw_expired
 from cluster_portal.mail.models import Announcement, OutgoingMail
 from cluster_portal.mail.outbox import Recipient
-from news.events.emails import email_confirmation_link, email_reminder, notify_moved_off_waiting_list
+from news.events.emails import (
+    email_confirmation_link,
+    email_reminder,
+    notify_event_changed,
+    notify_moved_off_waiting_list,
+)
 from news.mail.emails import queue_invitations
 from news.mail.inviting import summarise_sent_invitations
 from news.respondents import Respondent
@@ -56,6 +62,20 @@ def test_a_freed_place_is_not_announced_after_the_event(statuses_at):
     notify_moved_off_waiting_list(event, register(event, "ona"))
     assert statuses_at(event.starts_at)["moved_up"] == "queued"
     assert statuses_at(event.ends_at)["moved_up"] == "failed"
+
+
+@pytest.mark.parametrize("days", [-1, 5])
+def test_waiting_emails_expire_by_the_new_time_of_a_moved_event(statuses_at, days):
+    event = factories.event(places=1)
+    register(event, "ona")
+    register(event, "jonas")
+    before = copy(event)
+    event.starts_at += timedelta(days=days)
+    event.ends_at += timedelta(days=days)
+    event.save()
+    notify_event_changed(event, before)
+    assert set(statuses_at(event.starts_at - timedelta(minutes=1)).values()) == {"queued"}
+    assert statuses_at(event.ends_at) == {"registered": "failed", "waiting": "failed", "event_changed": "queued"}
 
 
 def test_a_guest_is_not_asked_to_confirm_after_the_last_day(statuses_at):
