@@ -600,6 +600,7 @@ def register_operations() -> None:
     metrics.FIGURES += [applications.tasks.OVERDUE]
     resuming.OVERDUE += [applications.tasks.WHILE_QUIET]
     resuming.REPAIRS += [applications.tasks.extend_interrupted_ballots]
+    skipping.IN_CALENDARS += [Post]
     skipping.NUMBERED += [
         skipping.Numbered(Member, is_yearly=False),
         skipping.Numbered(Minutes),

@@ -19,4 +19,7 @@ def mark_database_as_restored(backed_up_at: datetime, is_drill: bool) -> None:
 
     `is_drill` marks a test of the restore procedure. Such a copy can never be resumed.
     """
+    # The nightly backup of a paused portal still lacks what the earlier restore lost.
+    if earlier := restored_copy():
+        backed_up_at = min(backed_up_at, earlier.backed_up_at)
     RestoredCopy.objects.update_or_create(pk=1, defaults={"backed_up_at": backed_up_at, "is_drill": is_drill})

@@ -84,6 +84,7 @@ def restore(
                     backup_age = max(timezone.now() - manifest.backup_time, timedelta())
                     skipping.skip_lost_primary_keys(backup_age, known_keys)
                     skipping.skip_lost_numbers(backup_age, known_numbers)
+                    skipping.skip_lost_calendar_versions(backup_age)
                 needed_files = referenced_file_paths() & manifest.parts.keys()
             report(f"Putting the files in their place: {len(needed_files)} …")
             restore_files(path, identity, needed_files)

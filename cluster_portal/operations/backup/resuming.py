@@ -10,6 +10,7 @@ from django.utils import timezone
 from cluster_portal.base.models import RestoredCopy
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.operations.backup.desk_tasks import assign_tasks_after_restore
 
 SUBJECTS_SHOWN = 10
 # After this long, nobody is waiting any more for a log-in code or link that they asked for.
@@ -72,5 +73,6 @@ def resume(copy: RestoredCopy, discard_backed_up_emails: bool) -> None:
     outbox.discard(held.expired)
     for repair in REPAIRS:
         repair()
+    assign_tasks_after_restore(copy.backed_up_at)
     copy.delete()
     outbox.trigger_delivery_on_commit()

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import timedelta
 
 from django.db import DatabaseError, connection
-from django.db.models import Model
+from django.db.models import F, Model
 from django.utils import timezone
 
 from cluster_portal.base.models import NumberFloor
@@ -17,6 +17,8 @@ from cluster_portal.base.numbering import name_series, peek_next_number
 SKIPPED_KEYS = 10_000
 # People read and type numbers, so it skips only this many of them, and one more for each day.
 SKIPPED_NUMBERS = 100
+# It skips this many versions of each calendar entry, and one more for each minute.
+SKIPPED_VERSIONS = 1000
 # A notice can be for the debt of any year since this one.
 FIRST_YEAR = 2000
 
@@ -41,8 +43,10 @@ class Numbered:
         }
 
 
-# `contents.py` fills this list.
+# `contents.py` fills these lists.
 NUMBERED: list[Numbered] = []
+# In these models, `sequence` is the version of a calendar entry.
+IN_CALENDARS: list[type[Model]] = []
 
 
 def read_known_numbers() -> dict[str, int]:
@@ -61,6 +65,13 @@ def skip_lost_numbers(backup_age: timedelta, known_numbers: dict[str, int]) -> N
             gap += 2 * numbered.for_each._base_manager.count()
         for series, last in numbered.read_last_numbers().items():
             NumberFloor(series=series, number=max(last + gap, known_numbers.get(series, 0))).save()
+
+
+def skip_lost_calendar_versions(backup_age: timedelta) -> None:
+    """Keep people's calendars from ignoring a change or a cancellation as older than the entry that they have."""
+    gap = SKIPPED_VERSIONS + backup_age // timedelta(minutes=1)
+    for model in IN_CALENDARS:
+        model._base_manager.update(sequence=F("sequence") + gap)
 
 
 def read_known_keys() -> dict[str, int]:

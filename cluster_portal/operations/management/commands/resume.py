@@ -40,7 +40,10 @@ class Command(ServerCommand):
         self.stdout.write("When the portal resumes, these go out or are done:")
         for line in describe_backlog(copy):
             self.stdout.write(f"  {line}")
-        self.stdout.write("“Restore” in docs/operations.md lists what people must do again.")
+        self.stdout.write(
+            "Whoever was removed or erased after the backup is back, and will be emailed too: remove them again first."
+            " The coordinator gets tasks at the desk that say what else to repeat."
+        )
         if not yes:
             print("Resume? [y/N] ", end="", flush=True)
             yes = sys.stdin.readline().strip().lower() in ("y", "yes")

@@ -170,6 +170,17 @@ def test_a_new_record_does_not_inherit_the_links_of_a_lost_one(portal):
     assert factories.event("naujas").pk > lost.pk
 
 
+def test_a_calendar_entry_is_newer_than_its_lost_versions(portal):
+    event = factories.event("perkeltas")
+    backup = portal.back_up()
+    event.raise_sequence()
+    lost_version = event.sequence
+    call_command("restore", backup, "--replace")
+    event.refresh_from_db()
+    assert event.sequence > lost_version
+    assert event.events.count() == 1
+
+
 def test_only_a_restore_that_may_have_lost_records_skips_numbers(portal):
     call_command("restore", portal.archive, "--replace", "--stood-still")
     exact = max(Member.objects.values_list("number", flat=True)) + 1
