@@ -98,6 +98,9 @@ def amount_on_leaving(fee: Fee, choice: str, leaves_on: date) -> Decimal:
     months_charged = months_to_charge(fee.member.joined_on, fee.year)
     months_after_leaving = MONTHS - last_day.month
     earlier = _part_for_earlier_membership(fee)
+    if not earlier and (readmission := _first_return_since_charging(fee)):
+        # The earlier ending left the fee whole, so it is still for all the months for which it was charged.
+        months_charged = max(months_charged, months_to_charge(readmission.joined_on, fee.year))
     if months_charged <= months_after_leaving or leaves_on == fee.member.joined_on:
         return max(earlier, paid)
     latest = prorate_amount(fee.amount - earlier, months_charged - months_after_leaving, of=months_charged)
@@ -112,6 +115,15 @@ def _part_for_earlier_membership(fee: Fee) -> Decimal:
             _old_amount, new_amount = require_not_none(ending.lowered_fees)[str(fee.pk)]
             return min(Decimal(new_amount), fee.amount)
     return ZERO
+
+
+def _first_return_since_charging(fee: Fee) -> MembershipStep | None:
+    """Return the readmission that followed the fee's membership. A fee that was dropped and revived counts as new."""
+    joined_on = fee.member.joined_on
+    returns = MembershipStep.objects.filter(member=fee.member_id, kind=MembershipStep.Kind.READMIT)
+    if joined_on is None or not returns.exists() or fee.events.filter(amount=ZERO).exists():
+        return None
+    return returns.filter(day__lte=joined_on, made_at__gt=fee.created_at).order_by("pk").first()
 
 
 def _membership_endings(member_pk: int) -> QuerySet[MembershipStep]:
