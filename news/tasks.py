@@ -11,7 +11,7 @@ from news import pictures
 from news.calls.reminders import remind_staff_of_closing_calls
 from news.events import access
 from news.events.reminders import send_event_reminders
-from news.kinds import registered_kinds
+from news.kinds import NewsKind, registered_kinds
 from news.mail import audiences, confirmations, emails
 from news.models import Post
 from news.proposals.emails import notify_author_of_publication, notify_overlooked_authors
@@ -19,6 +19,8 @@ from news.proposals.reminders import remind_staff_of_near_proposals
 
 # A post with an older publication time was backdated or imported, and is not emailed.
 EMAILED_POST_AGE_MAX = timedelta(days=7)
+# Plain news that is older than this is no longer worth emailing by hand either.
+MISSED_NEWS_AGE_MAX = timedelta(days=30)
 
 
 def posts_to_mail() -> QuerySet[Post]:
@@ -32,8 +34,11 @@ def posts_to_mail() -> QuerySet[Post]:
 
 
 def has_missed_its_emails(post: Post) -> bool:
-    """Return whether the post was to be emailed, but grew too old before any task ran, and nobody has sent it since."""
+    """Return whether the post was to be emailed, grew too old before any task ran, and is still worth sending."""
     if post.mailed_at or not post.published_at or post.published_at > timezone.now() - EMAILED_POST_AGE_MAX:
+        return False
+    is_recent_news = isinstance(post.kind, NewsKind) and post.published_at > timezone.now() - MISSED_NEWS_AGE_MAX
+    if not post.kind.is_inviting and not is_recent_news:
         return False
     return (
         _posts_with_unqueued_emails().filter(pk=post.pk).exists() and not emails.emails_announcing_post(post).exists()

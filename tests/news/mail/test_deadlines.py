@@ -17,8 +17,9 @@ from news.events.emails import (
 )
 from news.mail.emails import queue_invitations
 from news.mail.inviting import summarise_sent_invitations
+from news.models import Post
 from news.respondents import Respondent
-from news.tasks import remind_of_calls, remind_of_proposals
+from news.tasks import has_missed_its_emails, remind_of_calls, remind_of_proposals
 from tests.support import factories
 from tests.support.news.clock import clock  # noqa: F401
 from tests.support.news.moments import at
@@ -104,3 +105,12 @@ def test_a_post_that_grew_too_old_to_be_emailed_says_so_until_it_is_sent(clock, 
         assert ("neišsiųsta el. paštu" in desk.get(url).text.lower()) == is_said
     queue_invitations(post, [Recipient("ona@example.org", "lt")], Announcement.NEWS)
     assert "neišsiųsta el. paštu" not in desk.get(url).text.lower()
+
+
+def test_old_news_is_not_marked_as_having_missed_its_emails(clock):  # noqa: F811
+    post = Post.objects.create(
+        slug="sena", title_lt="Sena", body_lt="Tekstas", status="published", published_at=at(1, 12)
+    )
+    for days, is_marked in [(8, True), (31, False)]:
+        clock(post.published_at + timedelta(days=days))
+        assert has_missed_its_emails(post) == is_marked
