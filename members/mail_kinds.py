@@ -27,6 +27,7 @@ from members.models import Invitation, Mailing, Member, MemberInvitation, Repres
 
 # An email shows at most this many characters of an old or new field value.
 MAX_VALUE_LENGTH = 600
+VOTERS_WAIT = _("A new voter may vote only 24 hours after the appointment, so that a mistake can be noticed.")
 # The desk shows these as the example values of placeholders.
 EXAMPLE_MOMENT = _("14 May 2027, 10:30")
 EXAMPLE_DEADLINE = _("17 May 2027, 10:30")
@@ -86,6 +87,13 @@ def _describe_voter_changes(context: Context) -> str:
             lines.append(str(_("Nobody can vote for it: the membership is suspended or has ended.")))
     lines += map(_describe_voter_change, context["changes"])
     return "\n".join([*lines, _describe_who_changed(context)])
+
+
+def _describe_voters_wait(context: Context) -> str:
+    """Return the sentence about a new voter's waiting period, or an empty string if nobody was appointed."""
+    if any(change.pgh_label == "appointed" for change in context["changes"]):
+        return str(VOTERS_WAIT)
+    return ""
 
 
 def _describe_voter_changes_by_founder(context: Context) -> str:
@@ -318,6 +326,7 @@ KINDS = [
         _("To founders: a founder’s voters have changed"),
         MEMBER,
         _voter_changes_placeholder(_describe_voter_changes),
+        Placeholder("waiting", _("if there is a new voter: that they must wait"), VOTERS_WAIT, _describe_voters_wait),
         CONTACTS,
     ),
     define_email_kind(

@@ -75,6 +75,12 @@ def round_to_two_significant_digits(value: int | Decimal) -> Decimal:
 
 def published_totals(year: int) -> list[PublishedTotal]:
     """Return the year's totals that are shown outside the desk, with one query that reads no answer."""
+    published = PublishedTotal.objects.filter(year=year, is_withdrawn=False)
+    return _totals_safe_to_show(published.exclude(counts_removed_record()))
+
+
+def standing_totals(year: int) -> list[PublishedTotal]:
+    """Return the year's published totals for the desk, including the miscounted ones that await their correction."""
     return _totals_safe_to_show(PublishedTotal.objects.filter(year=year, is_withdrawn=False))
 
 
@@ -100,8 +106,8 @@ def miscounted_totals() -> QuerySet[PublishedTotal]:
     return PublishedTotal.objects.filter(counts_removed_record(), is_withdrawn=False)
 
 
-def shown_miscounted_totals() -> list[PublishedTotal]:
-    """Return the miscounted totals that are shown outside the desk."""
+def totals_to_correct() -> list[PublishedTotal]:
+    """Return the totals that would be shown outside the desk if they were not miscounted."""
     return _totals_safe_to_show(miscounted_totals())
 
 

@@ -21,7 +21,7 @@ def describe_dropped_figures(kept: Member, other: Member) -> list[str]:
 def describe_double_counted_totals(kept: Member, other: Member) -> list[str]:
     """Return a sentence for each year with a published total that includes an answer of each of the two records."""
     message = _(
-        "The published totals for %(year)s count both records, and do not change by themselves. After the merge,"
+        "The published totals for %(year)s count both records. After the merge, they are hidden until you"
         " correct them under “Yearly figures”."
     )
     totals = PublishedTotal.objects.filter(is_withdrawn=False, checksums__has_keys=[str(kept.pk), str(other.pk)])

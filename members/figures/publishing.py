@@ -31,7 +31,8 @@ class TotalReview:
     is_outdated: bool
     changes: int
     exposes_late_answer: bool
-    # This tells whether the last publication counts a duplicate or a record entered by mistake.
+    # This tells whether the last publication counts a duplicate or a record entered by mistake. Only the desk
+    # sees `shown` then.
     is_miscounted: bool = False
 
     @property
@@ -64,7 +65,7 @@ def review_totals(year: int) -> list[TotalReview]:
     current = {total.name: total for total in calculate_totals(year)}
     snapshots = PublishedTotal.objects.filter(year=year).annotate(is_miscounted=disclosure.counts_removed_record())
     stored = {total.name: total for total in snapshots}
-    shown = {total.name: total for total in disclosure.published_totals(year)}
+    shown = {total.name: total for total in disclosure.standing_totals(year)}
     withdrawn = {total.name: total for total in disclosure.withdrawn_totals(year)}
     stating_employees = set(disclosure.members_with_public_headcount())
     reviews = []
@@ -107,7 +108,8 @@ def review_totals(year: int) -> list[TotalReview]:
 
 def preview_published_totals(year: int) -> list[PublishedTotal]:
     """Return what would be shown after publishing the year now. This is for previews at the desk only."""
-    outcomes = [review.draft if review.is_ready_to_publish else review.shown for review in review_totals(year)]
+    reviews = [review for review in review_totals(year) if review.is_ready_to_publish or not review.is_miscounted]
+    outcomes = [review.draft if review.is_ready_to_publish else review.shown for review in reviews]
     return [total for total in outcomes if total]
 
 

@@ -49,7 +49,7 @@ class RecordPayment(FeeStep):
 
     amount = AmountField(
         label=gettext_lazy("Amount received, €"),
-        help_text=gettext_lazy("If it is less, the rest stays owed. If it is more, it covers the member’s next fee."),
+        help_text=gettext_lazy("If it is less, the rest stays owed. If it is more, the rest is an overpayment."),
         least=CENT,
     )
     day = day_until_today_field(gettext_lazy("Received on"))

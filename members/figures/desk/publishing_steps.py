@@ -182,12 +182,12 @@ def _describe_publishing_outcome(review: TotalReview) -> str:
     if review.draft and review.is_ready_to_publish:
         message = _("%(figure)s: the rounded total %(total)s will be published.")
         return message % {"figure": label, "total": _describe_total(review.draft)}
+    if review.shown and review.is_miscounted:
+        reason = _("The published total is wrong and now hidden: it counts a duplicate or a mistaken record.")
+        return " ".join([f"{label}.", reason, _("Tick it below to correct it.")])
     if review.shown:
         message = _("%(figure)s: the published total stays %(total)s.")
         outcome = message % {"figure": label, "total": _describe_total(review.shown)}
-        if review.is_miscounted:
-            reason = _("The published total is wrong: it counts a duplicate or a record entered by mistake.")
-            return " ".join([outcome, reason, _("Tick it below to correct it.")])
     elif review.restorable_total:
         outcome = _("%(figure)s: a total is published only if you tick it below.") % {"figure": label}
     else:

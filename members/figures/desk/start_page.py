@@ -6,12 +6,12 @@ from django.utils.translation import pgettext_lazy
 
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source, Urgency
-from members.figures.disclosure import miscounted_totals, shown_miscounted_totals
+from members.figures.disclosure import miscounted_totals, totals_to_correct
 from members.models import PublishedTotal
 
 
 def _one_wrong_total_per_year() -> QuerySet[PublishedTotal]:
-    pk_by_year = {total.year: total.pk for total in shown_miscounted_totals()}
+    pk_by_year = {total.year: total.pk for total in totals_to_correct()}
     return PublishedTotal.objects.filter(pk__in=pk_by_year.values())
 
 

@@ -93,7 +93,7 @@ class Command(BaseCommand):
     def report_problems(self, importer: Importer) -> None:
         """Print the ignored rows and suspensions, the replaced contacts, the skipped cells and the errors to stderr."""
         for line, text in importer.left_out:
-            self.stderr.write(f"line {line}: left out, as it is not about a member: {_quote_and_truncate(text)}")
+            self.stderr.write(f"line {line}: left out, as it does not look like a member: {_quote_and_truncate(text)}")
         for member in importer.members_to_suspend:
             self.stderr.write(f"{member}: suspended in the file, but active in the portal. Suspend it at the desk.")
         # The command's own imports are not logged, so any of them may be a repeated one.

@@ -12,7 +12,9 @@ from members.desk.renaming import Rename
 from members.desk.reports import chapter
 from members.desk.steps import apply_step_by_kind
 from members.desk.steps.status import Readmission
-from members.figures.publishing import publish_totals, review_totals, withdraw_totals
+from members.figures import reports
+from members.figures.disclosure import published_totals
+from members.figures.publishing import preview_published_totals, publish_totals, review_totals, withdraw_totals
 from members.models import Member, MemberInvitation
 from members.people.access import access_loss_for_membership, describe_access_loss
 from members.people.invitations import save_and_send_invitation
@@ -163,6 +165,15 @@ def test_the_desk_calls_a_total_wrong_from_a_merge_until_its_correction(alfa, be
             assert "Paskelbta suma neteisinga" in client.get(page, follow=True).text
         publish_totals(YEAR, corrected=[name])
     assert url not in client.get("/admin/").text
+
+
+def test_a_miscounted_total_stays_at_the_desk_until_its_correction(alfa, beta, coordinator):
+    publish_with_four_others(alfa, beta)
+    merge_members(alfa, beta, {}, coordinator)
+    assert published_totals(YEAR) == preview_published_totals(YEAR) == []
+    assert reports.chapter(YEAR, coordinator) is None
+    publish_totals(YEAR, corrected=["turnover"])
+    assert [total.value for total in published_totals(YEAR)] == [2500]
 
 
 def test_a_total_with_only_one_of_two_merged_records_is_right(alfa, beta, coordinator):

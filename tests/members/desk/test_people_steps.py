@@ -144,6 +144,7 @@ def test_the_successor_takes_over_every_role_and_waits_to_vote(desk, alfa, addre
     assert roles_in(alfa) == {(JONAS, "owner"), (JONAS, "voter")}
     assert alfa.representatives.get(role="voter").waits_until
     assert OutgoingMail.objects.get(to=other_voter.email).kind == "voters_changed"
+    assert "24 valandoms" in OutgoingMail.objects.get(to=other_voter.email).content.text
     assert not members_represented_by(ONA)
 
 

@@ -124,7 +124,7 @@ def test_what_the_command_leaves_out_or_guesses_it_says(tmp_path):
     assert err.splitlines() == [
         "Columns left out, as they are unknown or repeated: Pastabos",
         "The file is not in UTF-8; it was read as windows-1257.",
-        "line 4: left out, as it is not about a member: “Iš viso:”",
+        "line 4: left out, as it does not look like a member: “Iš viso:”",
     ]
 
 
@@ -155,7 +155,7 @@ MEMBERS = "Alfa;301844044;Kaunas;5\nBeta;121215434;Kaunas;7\nGama;110053842;Viln
 def test_rows_about_no_member_are_left_out_and_named(tmp_path, row):
     out, err = load(tmp_path, f"name;company_code;municipality;employees\n{MEMBERS}{row}\n")
     assert out.splitlines()[-1] == "3 added, 0 updated, 0 unchanged."
-    assert err == f"line 5: left out, as it is not about a member: “{row.strip(';').partition(';')[0]}”\n"
+    assert err == f"line 5: left out, as it does not look like a member: “{row.strip(';').partition(';')[0]}”\n"
 
 
 def test_nothing_below_a_total_or_a_signature_is_a_member_but_the_next_ones(tmp_path):

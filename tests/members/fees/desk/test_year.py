@@ -234,3 +234,14 @@ def test_the_workbook_has_numbers_days_and_plain_text_and_is_logged(desk):
 
 def test_a_year_without_fees_offers_its_workbook(desk):
     assert reverse("admin:fees-workbook", args=[2026]) in desk.get("/admin/fees/?year=2026").text
+
+
+def test_a_former_members_overpayment_awaits_no_next_fee(desk):
+    overpaid = fee(factories.member(status="former"))
+    payment(overpaid, "700")
+    for url in (
+        reverse("admin:fees"),
+        reverse("admin:members_fee_overview", args=[overpaid.pk]),
+        reverse("admin:members_member_overview", args=[overpaid.member_id]),
+    ):
+        assert "there is no next fee" in desk.get(url).text
