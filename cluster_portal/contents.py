@@ -486,11 +486,15 @@ def register_account_hooks() -> None:
     }
     members.people.email_addresses.MOVED_ALONG += [
         applications.privacy.move_applicants_contact,
-        members.people.email_addresses.move_contact_entries,
+        members.people.email_addresses.move_and_log_contact_entries,
         Subscription.objects.move,
         members.fees.billing.replace_billing_email,
         news.events.registering.move_registrations_to_address,
         news.calls.answers.move_answers_to_address,
+    ]
+    members.people.email_addresses.MOVED_BACK += [
+        applications.privacy.restore_applicants_contact,
+        members.people.email_addresses.restore_contact_entries,
     ]
     members.people.access.PREVIEWS += [
         news.proposals.access.describe_affected_proposals,

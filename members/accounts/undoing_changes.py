@@ -4,7 +4,6 @@ Each such change ends the user's other sessions, and the previous email address 
 `AccountAdapter.send_notification_mail`).
 """
 
-from datetime import timedelta
 from typing import Any
 
 from allauth.account import app_settings
@@ -33,14 +32,14 @@ from cluster_portal.base.requests.emailed_links import (
 from cluster_portal.base.requests.sessions import end_sessions
 from members.models import AccountChange, Member, User
 from members.people.email_addresses import (
-    move_contact_entries,
+    MOVED_BACK,
+    RECORDING_DELAY,
     move_data_to_new_address,
     readdress_queued_emails,
     users_with_address,
 )
+from members.privacy import erasure
 
-# A change is recorded just after it is made, so a second factor can be slightly older than the record of its addition.
-RECORDING_DELAY = timedelta(minutes=1)
 signer = signing.Signer(salt="members.people.account_changes")
 
 
@@ -91,7 +90,9 @@ def _undo_account_change(change: AccountChange) -> None:
     email address.
     """
     with transaction.atomic():
-        # Contact entries may move back, and members are always locked before an account.
+        # Contact entries may move back, so lock applications, members and the account in the order of an erasure.
+        for hook in erasure.HOOKS:
+            hook.lock(change.user)
         lock_table(Member)
         user = User.objects.select_for_update().get(pk=change.user_id)
         change.refresh_from_db()
@@ -134,9 +135,11 @@ def _restore_previous_email(user: User, change: AccountChange) -> None:
         raise AddressTaken
     EmailAddress.objects.filter(user=user).delete()
     EmailAddress.objects.create(user=user, email=address, verified=True, primary=True)
+    later = user.account_changes.filter(changed_at__gt=change.changed_at).values_list("old_address", flat=True)
+    for abandoned in {user.email, *later} - {address}:
+        for move_back in MOVED_BACK:
+            move_back(change, abandoned)
     if user.email != address:
-        # Whoever took the account over may have changed its name too.
-        move_contact_entries(user.email, address, under_any_name=True)
         move_data_to_new_address(user.email, address)
         readdress_queued_emails(user.email, address)
     user.email = address

@@ -5,22 +5,31 @@ to their own account.
 """
 
 from collections.abc import Callable
+from datetime import timedelta
 
 from allauth.account.models import EmailAddress
+from django.contrib.admin.models import CHANGE, LogEntry
 from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.db.models.functions import Lower
 from django.utils import timezone
+from django.utils.translation import gettext_noop
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.cleaning import canonical_email_address
 from cluster_portal.mail.models import OutgoingMail
-from members.models import Member, MemberInvitation, Representative, User
-from members.people.names import names_somebody_else
+from members.models import AccountChange, Member, MemberInvitation, Representative, User
+from members.people.names import may_be_same_person, names_somebody_else
 
 # Hooks that move data stored by email address to a user's new address. Each is called with the old and the new address.
 # `contents.py` fills the list.
 MOVED_ALONG: list[Callable[[str, str], None]] = []
+# Hooks that move back what `MOVED_ALONG` finds only by the account's name, which an intruder may have changed too. Each
+# is called with the change that is being undone and an address that the account has had since.
+MOVED_BACK: list[Callable[[AccountChange, str], None]] = []
+CONTACT_FOLLOWED = gettext_noop("The contact person changed their email address.")
+# A change of an account is recorded just after it is made, so its effects can be slightly older than its record.
+RECORDING_DELAY = timedelta(minutes=1)
 # The emails of these topics prove that somebody reads a mailbox, or warn its reader, so they never go to another.
 MAILBOX_TOPICS = ("", "account", "subscription", "registration")
 
@@ -32,20 +41,38 @@ def move_data_to_new_address(old: str, new: str) -> None:
 
 
 @transaction.atomic
-def move_contact_entries(old: str, new: str, *, under_any_name: bool = False) -> None:
-    """Let contact entries and their invitations follow a representative, so that the old mailbox loses its access.
+def move_contact_entries(old: str, new: str) -> list[Representative]:
+    """Let contact entries follow a representative, and return one of the person's roles in each of those members.
 
     Only the coordinator changes the entry of a person without a role, because it would give the new address access.
     """
     lock_table(Member)
     roles = Representative.objects.filter(user__email__in=[old.lower(), new.lower()])
     listed = roles.filter(member__contact_email__iexact=old).select_related("member", "user")
-    member_pks = [
-        role.member_id
-        for role in listed
-        if under_any_name or not names_somebody_else(role.member.contact_name, role.user)
-    ]
-    members = Member.objects.filter(pk__in=member_pks)
+    own = {role.member_id: role for role in listed if not names_somebody_else(role.member.contact_name, role.user)}
+    readdress_contact_entries(list(own), old, new)
+    return list(own.values())
+
+
+@transaction.atomic
+def move_and_log_contact_entries(old: str, new: str) -> None:
+    """Move the contact entries of a person who has changed their own address, and say so in the members' timelines."""
+    for role in move_contact_entries(old, new):
+        LogEntry.objects.log_actions(role.user_id, [role.member], CHANGE, CONTACT_FOLLOWED)
+
+
+def restore_contact_entries(change: AccountChange, abandoned: str) -> None:
+    """Move back the contact entries that the log says have followed the account, whatever its name is by now."""
+    moves = LogEntry.objects.filter(
+        user=change.user_id, change_message=CONTACT_FOLLOWED, action_time__gte=change.changed_at - RECORDING_DELAY
+    )
+    member_pks = [int(pk) for pk in moves.values_list("object_id", flat=True) if pk]
+    readdress_contact_entries(member_pks, abandoned, change.old_address)
+
+
+def readdress_contact_entries(member_pks: list[int], old: str, new: str) -> None:
+    """Replace the address in these members' contact entries and invitations. The caller must lock the members."""
+    members = Member.objects.filter(pk__in=member_pks, contact_email__iexact=old)
     unanswered = MemberInvitation.objects.filter(organisation__in=members, accepted_at=None, revoked_at=None)
     mailbox = canonical_email_address(new)
     already_invited = unanswered.filter(mailbox=mailbox).exclude(email__iexact=old).values("organisation")
@@ -53,6 +80,14 @@ def move_contact_entries(old: str, new: str, *, under_any_name: bool = False) ->
     theirs.filter(organisation__in=already_invited).update(revoked_at=timezone.now())
     theirs.update(email=new, mailbox=mailbox)
     members.update(contact_email=new)
+
+
+def stays_at_mailbox(name: str, old: str, new: str) -> bool:
+    """Return whether the name is that of a contact person who still reads the mailbox that an account is leaving."""
+    contacts = Member.objects.filter(contact_email__iexact=old).values_list("contact_name", flat=True)
+    if not any(may_be_same_person(contact, name) for contact in contacts):
+        return False
+    return any(names_somebody_else(name, user) for user in User.objects.filter(email__in=[old.lower(), new.lower()]))
 
 
 def readdress_queued_emails(old: str, new: str) -> None:

@@ -7,6 +7,8 @@ from members.models import User
 
 # A pet name keeps what comes before this ending, as “Onutė” does for “Ona”.
 NAME_ENDING = re.compile(r"(?<=..)[aeiouy]+s?$")
+# An account that is made from a contact entry can have one of these as its first name.
+TITLES = {"doc", "dr", "habil", "prof"}
 
 
 def may_be_same_person(typed: str, full_name: str) -> bool:
@@ -14,10 +16,13 @@ def may_be_same_person(typed: str, full_name: str) -> bool:
 
     A surname alone decides nothing, because relatives share one and people change theirs.
     """
-    own = unaccented_lower_words(full_name)
-    words = set(unaccented_lower_words(typed))
+    own = [word for word in unaccented_lower_words(full_name) if word not in TITLES]
+    words = set(unaccented_lower_words(typed)) - TITLES
     if words.isdisjoint(own):
         return False
+    # A person with two first names may go by the second.
+    if len(words) > 1 and words.issubset(own):
+        return True
     first_name, *surnames = own
     return any(
         word.startswith(NAME_ENDING.sub("", first_name)) or first_name.startswith(NAME_ENDING.sub("", word))

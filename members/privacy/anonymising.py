@@ -72,11 +72,14 @@ def erase_from_log(user: User) -> None:
     They can occur in `object_repr` and in the JSON of `change_message`.
     """
     placeholder = f"person-{user.pk}"
-    LogEntry.objects.filter(records_about_user_q(user)).update(object_repr=placeholder)
+    about_user = LogEntry.objects.filter(records_about_user_q(user))
+    # These entries have the name that the account had at their time.
+    names = {user.get_full_name(), *about_user.exclude(object_repr__contains="@").values_list("object_repr", flat=True)}
+    about_user.update(object_repr=placeholder)
     # An entry about another account names its holder, who may be a namesake.
     about_others = Q(content_type=ContentType.objects.get_for_model(User)) & ~records_about_user_q(user)
-    entries = LogEntry.objects.exclude(about_others & Q(object_repr=user.get_full_name()))
-    for text in {user.get_full_name(), *current_and_past_addresses(user)}:
+    entries = LogEntry.objects.exclude(about_others & Q(object_repr__in=names))
+    for text in {*names, *current_and_past_addresses(user)}:
         # A single name could also be another person's.
         if " " not in text and "@" not in text:
             continue

@@ -92,7 +92,12 @@ def describe_erasure_effects(user: User) -> list[str]:
     for table in TABLES:
         if table.effects:
             sentences += table.effects(user)
-    sentences.append(_("This cannot be undone."))
+    not_found = _(
+        "An earlier surname, another spelling or a name inside a text may remain. The coordinator has to look for them"
+        " on the member’s page and in lists of participants, payments, notes and posts. They may also remain in the"
+        " log, which cannot be edited."
+    )
+    sentences += [not_found, _("This cannot be undone.")]
     return sentences
 
 

@@ -3,6 +3,7 @@
 from django.db.models import QuerySet
 from django.utils import timezone
 
+from members.people.email_addresses import stays_at_mailbox
 from news.calls import forwarding
 from news.models import CallAnswer
 
@@ -14,5 +15,7 @@ def withdraw(answers: QuerySet[CallAnswer]) -> None:
 
 
 def move_answers_to_address(old: str, new: str) -> None:
-    """Move the answers that were given from the email address `old` to `new`."""
-    CallAnswer.objects.filter(email=old.lower()).update(email=new.lower())
+    """Move the answers that were given from the email address `old` to `new`, except another reader's."""
+    answers = CallAnswer.objects.filter(email=old.lower())
+    staying_pks = [answer.pk for answer in answers if stays_at_mailbox(answer.name, old, new)]
+    answers.exclude(pk__in=staying_pks).update(email=new.lower())

@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.desk.steps import StepRefused
+from members.people.email_addresses import stays_at_mailbox
 from members.people.represented import members_represented_by, was_removed
 from news.events import emails
 from news.events.namesakes import deduplicate_names, find_duplicate_registration, is_same_name, is_same_organisation
@@ -316,6 +317,9 @@ def move_registrations_to_address(old: str, new: str, *, member_pk: int | None =
     rows = Registration.objects.filter(email=old.lower()).exclude(email=new.lower())
     if member_pk:
         rows = rows.filter(member=member_pk)
+    else:
+        names = set(rows.values_list("name", flat=True))
+        rows = rows.exclude(name__in=[name for name in names if stays_at_mailbox(name, old, new)])
     for post in lock_posts_of_registrations(rows):
         known = post.registrations.listed().filter(email=new.lower()).values_list("name", flat=True)
         twice = [row for row in rows.filter(post=post) if any(is_same_name(row.name, name) for name in known)]

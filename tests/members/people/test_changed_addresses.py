@@ -30,6 +30,12 @@ def member():
     return factories.member(contact_name="Ona Onaitė", contact_email="Ona@example.org")
 
 
+def undo_first_move(person: User) -> None:
+    client = Client()
+    change = person.account_changes.filter(what="email_changed").earliest("changed_at")
+    assert client.post(client.get(undo_change_url(change))["Location"]).status_code == 302
+
+
 def test_the_old_mailbox_loses_its_access_and_invitation_until_the_change_is_undone(member, coordinator):
     person = represent(member, "ona", **ONA)
     save_and_send_invitation(MemberInvitation(organisation=member, email=OLD, role="owner"), coordinator)
@@ -38,8 +44,7 @@ def test_the_old_mailbox_loses_its_access_and_invitation_until_the_change_is_und
     assert MemberInvitation.objects.get().email == NEW
 
     User.objects.filter(pk=person.pk).update(first_name="Kitas", last_name="Žmogus")
-    client = Client()
-    client.post(client.get(undo_change_url(person.account_changes.get(what="email_changed")))["Location"])
+    undo_first_move(person)
     assert with_access(member) == {"ona"}
     assert OutgoingMail.objects.get(kind="invitation").to == OLD
 
@@ -129,3 +134,38 @@ def test_an_event_link_for_the_old_address_says_where_the_registration_is(member
     register(event, "ona")
     move_account("ona", "nauja")
     assert "prisijungę nauju adresu" in client.get(link(event, "ona"), follow=True).text
+
+
+def test_undoing_brings_contacts_back_from_every_address_of_a_renamed_account(member):
+    person = represent(member, "ona", **ONA)
+    application = factories.submitted(person, contact_name="Ona Onaitė", contact_email=OLD)
+    move_account("ona", "nauja")
+    User.objects.filter(pk=person.pk).update(first_name="Kitas", last_name="Žmogus")
+    move_account("nauja", "kita")
+    undo_first_move(person)
+    application.refresh_from_db()
+    assert application.contact_email == OLD
+    assert with_access(member) == {"ona"}
+
+
+def test_undoing_a_move_onto_a_colleagues_mailbox_takes_nothing_of_hers():
+    rasa = {"contact_name": "Rasa Onaitė", "contact_email": NEW}
+    member = factories.member(**rasa)
+    person = represent(member, "ona", **ONA)
+    factories.submitted(person, **rasa)
+    event = factories.event()
+    register(event, "ona", "Ona Onaitė")
+    register(event, "nauja", "Rasa Onaitė")
+    CallAnswer.objects.create(post=factories.call(), member=member, name="Rasa Onaitė", email=NEW)
+    move_account("ona", "nauja")
+    undo_first_move(person)
+    assert with_access(member) == {"ona", "nauja"}
+    assert person.applications.get().contact_email == CallAnswer.objects.get().email == NEW
+    assert dict(event.registrations.values_list("name", "email")) == {"Ona Onaitė": OLD, "Rasa Onaitė": NEW}
+
+
+def test_the_timeline_says_that_the_contact_address_followed(member, client, coordinator):
+    represent(member, "ona", **ONA)
+    move_account("ona", "nauja")
+    client.force_login(coordinator)
+    assert "pakeitė savo el." in client.get(reverse("admin:members_member_overview", args=[member.pk])).text

@@ -16,3 +16,10 @@ def test_another_first_name_is_another_person(typed):
 @pytest.mark.parametrize("typed", ["Ona Jonienė", "ONAITE Ona, vadovė", "O. Onaitė", "Onutė Onaitė", "Biuras", ""])
 def test_another_surname_or_form_of_the_name_is_not(typed):
     assert not names_somebody_else(typed, ONA)
+
+
+@pytest.mark.parametrize("first_name", ["Dr. Ona", "Marija Ona"])
+def test_a_title_or_an_unused_first_name_decides_nothing(first_name):
+    user = User(first_name=first_name, last_name="Onaitė")
+    assert not names_somebody_else("Ona Onaitė", user)
+    assert names_somebody_else("Dr. Rasa Bitė", user)

@@ -81,3 +81,19 @@ def test_the_log_keeps_the_name_of_a_namesakes_account(coordinator):
 def test_the_preview_points_out_a_public_contact_that_may_have_an_earlier_surname():
     person = represent(factories.member(public_contact="Ona Onaitė"), "ona", first_name="Ona", last_name="Jonienė")
     assert "lieka įrašas „Ona Onaitė“" in " ".join(describe_erasure_effects(person))
+
+
+def test_the_log_loses_an_earlier_surname_that_it_knows(coordinator):
+    person = factories.person(first_name="Ona", last_name="Onaitė")
+    LogEntry.objects.log_actions(coordinator.pk, [person, factories.member()], 2, [{"added": {"object": str(person)}}])
+    person.last_name = "Jonienė"
+    person.save()
+    anonymise(person)
+    assert not LogEntry.objects.filter(change_message__contains="Onait").exists()
+
+
+def test_the_page_and_the_email_say_that_an_earlier_surname_may_remain():
+    person = factories.person()
+    emails.email_erasure_completed(person.pk, person.email, "lt")
+    assert "Ankstesnė, kitaip parašyta" in OutgoingMail.objects.get().content.text
+    assert "Ankstesnė, kitaip parašyta" in " ".join(describe_erasure_effects(person))
