@@ -51,7 +51,7 @@ EMPTY = {
         "rights go by the areas of the desk",
     ),
     "base_numberfloor": "only a restored portal has rows",
-    "base_restoredcopy": "only a restored portal has a row",
+    **dict.fromkeys(["base_numberfloor", "base_restoredcopy"], "only a restored portal has rows"),
     "mail_stoppage": "only while the mail server takes nothing",
 }
 # These are the texts expected by user and URL. They appear on any date, even after an event or a call has ended.
@@ -115,7 +115,19 @@ PAGES_1_2_0 = {
         "/admin/news/post/12/": ["Du nariai laimėjo metų užsakymą lentynoms.", "Galime dažyti."],
     },
 }
-PAGES = {"1.0.0": PAGES_1_0_0, "1.1.0": PAGES_1_1_0, "1.2.0": PAGES_1_2_0}
+PAGES_1_3_0 = {
+    "nobody": {"/en/": ["€25m"]},
+    "member": {
+        "/balsavimai/klausimai/1/": ["Parodos biudžetas", "Skirti parodai", "Biudžetas.pdf"],
+        "/balsavimai/klausimai/2/": ["Patvirtinti veiklos planą."],
+    },
+    "coordinator": {
+        "/admin/applications/question/1/change/": ["Prisidėsime stendu.", "Balsavimo lapai segtuve"],
+        "/admin/members/fee/19/": ["Atšaukta: rasta banko išraše"],
+        "/admin/members/fee/24/": ["MP-2027-001", "neatsakyta į klausimą apie banko išrašą"],
+    },
+}
+PAGES = {"1.0.0": PAGES_1_0_0, "1.1.0": PAGES_1_1_0, "1.2.0": PAGES_1_2_0, "1.3.0": PAGES_1_3_0}
 # These releases had no fees.
 BEFORE_FEES = {"1.0.0", "1.1.0"}
 # The payments of this bank statement are recorded in the archive of 1.2.0.
