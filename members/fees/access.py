@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from datetime import date, timedelta
 from decimal import Decimal
+from itertools import groupby
 
 from django.db.models import QuerySet
 
@@ -118,12 +119,19 @@ def _part_for_earlier_membership(fee: Fee) -> Decimal:
 
 
 def _first_return_since_charging(fee: Fee) -> MembershipStep | None:
-    """Return the readmission that followed the fee's membership. A fee that was dropped and revived counts as new."""
+    """Return the readmission that followed the membership for which the fee was charged, if there is one."""
     joined_on = fee.member.joined_on
     returns = MembershipStep.objects.filter(member=fee.member_id, kind=MembershipStep.Kind.READMIT)
-    if joined_on is None or not returns.exists() or fee.events.filter(amount=ZERO).exists():
+    if joined_on is None or not returns.exists() or _was_charged_anew(fee):
         return None
     return returns.filter(day__lte=joined_on, made_at__gt=fee.created_at).order_by("pk").first()
+
+
+def _was_charged_anew(fee: Fee) -> bool:
+    """Return whether the fee was dropped and then revived with another amount. An undo brings back the same one."""
+    amounts = [amount for amount, _rows in groupby(fee.events.order_by("pgh_id").values_list("amount", flat=True))]
+    changes = zip(amounts, amounts[1:], amounts[2:], strict=False)
+    return any(between == ZERO and after != before for before, between, after in changes)
 
 
 def _membership_endings(member_pk: int) -> QuerySet[MembershipStep]:

@@ -23,7 +23,7 @@ def test_a_second_ending_cuts_only_the_months_since_the_return(coordinator):
     assert amount_on_leaving(fee, "months", date(2025, 10, 1)) == 30
 
 
-@pytest.mark.parametrize(("later_amounts", "expected"), [([], 70), ([0, 40], 10)])
+@pytest.mark.parametrize(("later_amounts", "expected"), [([], 70), ([0, 100], 70), ([0, 40], 10)])
 def test_a_fee_that_the_first_ending_left_whole_loses_only_the_months_after_the_second(later_amounts, expected):
     member = factories.member(joined_on=date(2025, 3, 1))
     fee = fee_factories.fee(member, year=2025, amount=Decimal(100))
