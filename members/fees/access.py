@@ -122,12 +122,12 @@ def _first_return_since_charging(fee: Fee) -> MembershipStep | None:
     """Return the readmission that followed the membership for which the fee was charged, if there is one."""
     joined_on = fee.member.joined_on
     returns = MembershipStep.objects.filter(member=fee.member_id, kind=MembershipStep.Kind.READMIT)
-    if joined_on is None or not returns.exists() or _was_charged_anew(fee):
+    if joined_on is None or not returns.exists() or _was_charged_again(fee):
         return None
     return returns.filter(day__lte=joined_on, made_at__gt=fee.created_at).order_by("pk").first()
 
 
-def _was_charged_anew(fee: Fee) -> bool:
+def _was_charged_again(fee: Fee) -> bool:
     """Return whether the fee was dropped and then revived with another amount. An undo brings back the same one."""
     amounts = [amount for amount, _rows in groupby(fee.events.order_by("pgh_id").values_list("amount", flat=True))]
     changes = zip(amounts, amounts[1:], amounts[2:], strict=False)
