@@ -5,8 +5,9 @@ import re
 from cluster_portal.base.text.cleaning import unaccented_lower_words
 from members.models import User
 
-# A pet name keeps what comes before this ending, as “Onutė” does for “Ona”.
-NAME_ENDING = re.compile(r"(?<=..)[aeiouy]+s?$")
+# A pet name keeps what comes before this ending, as “Onutė” does for “Ona”. It also keeps the “i” of “-ius”, so
+# “Mariukas” is a form of “Marius”, and “Martynas” is not.
+NAME_ENDING = re.compile(r"(?<=..)(?!ia?u)[aeiouy]+s?$")
 # An account that is made from a contact entry can have one of these as its first name.
 TITLES = {"doc", "dr", "habil", "prof"}
 

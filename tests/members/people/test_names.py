@@ -23,3 +23,21 @@ def test_a_title_or_an_unused_first_name_decides_nothing(first_name):
     user = User(first_name=first_name, last_name="Onaitė")
     assert not names_somebody_else("Ona Onaitė", user)
     assert names_somebody_else("Dr. Rasa Bitė", user)
+
+
+@pytest.mark.parametrize(
+    ("one", "other", "differ"),
+    [
+        ("Marius", "Martynas", True),
+        ("Mariaus", "Markas", True),
+        ("Marius", "M.", False),
+        ("Marius", "Mariaus", False),
+        ("Marius", "Mariui", False),
+        ("Marius", "Mariukas", False),
+        ("Šarūnas", "Sarunui", False),
+        ("Vytautas", "Vytas", False),
+    ],
+)
+def test_first_names_that_begin_alike_are_compared_by_their_stems(one, other, differ):
+    for typed, own in [(one, other), (other, one)]:
+        assert names_somebody_else(f"{typed} Bitė", User(first_name=own, last_name="Bitė")) == differ
