@@ -2,7 +2,7 @@
 
 import ast
 import re
-from collections.abc import Iterator
+from functools import cache
 from graphlib import TopologicalSorter
 from pathlib import Path
 
@@ -40,8 +40,9 @@ def room(module: str) -> str | None:
     return next((name for name in SEES if module == name or module.startswith(f"{name}.")), None)
 
 
-def imports(path: Path) -> Iterator[tuple[int, str]]:
-    """Yield (line, module) for each import in a file, except those under TYPE_CHECKING, which never run."""
+@cache
+def imports(path: Path) -> list[tuple[int, str]]:
+    """Return (line, module) for each import in a file, except those under TYPE_CHECKING, which never run."""
     tree = ast.parse(path.read_text())
     for_types = {
         inner
@@ -49,13 +50,15 @@ def imports(path: Path) -> Iterator[tuple[int, str]]:
         if isinstance(node, ast.If) and ast.unparse(node.test) == "TYPE_CHECKING"
         for inner in ast.walk(node)
     }
+    found = []
     for node in ast.walk(tree):
         if node in for_types:
             continue
         if isinstance(node, ast.ImportFrom) and node.module:
-            yield from ((node.lineno, f"{node.module}.{alias.name}") for alias in node.names)
+            found += [(node.lineno, f"{node.module}.{alias.name}") for alias in node.names]
         elif isinstance(node, ast.Import):
-            yield from ((node.lineno, alias.name) for alias in node.names)
+            found += [(node.lineno, alias.name) for alias in node.names]
+    return found
 
 
 @pytest.mark.parametrize("name", SEES)
