@@ -122,7 +122,7 @@ PAGES_1_3_0 = {
         "/balsavimai/klausimai/2/": ["Patvirtinti veiklos planą."],
     },
     "coordinator": {
-        "/admin/applications/question/1/change/": ["Prisidėsime stendu.", "Balsavimo lapai segtuve"],
+        "/admin/applications/question/1/": ["Parodos biudžetas", "Prisidėsime stendu."],
         "/admin/members/fee/19/": ["Atšaukta: rasta banko išraše"],
         "/admin/members/fee/24/": ["MP-2027-001", "neatsakyta į klausimą apie banko išrašą"],
     },
@@ -198,6 +198,15 @@ def _expect_newer_wordings(before: list[dict], now: list[dict]) -> None:
         if tag.get("related"):
             assert set(" = ".join(tag["related"]).split(" = ")) <= set(" = ".join(related[tag["id"]]).split(" = "))
             tag["related"] = related[tag["id"]]
+
+
+def _expect_later_calendar_versions(before: list[dict], now: list[dict]) -> None:
+    """Let the posts skip the versions of their calendar entries that a restore may have lost."""
+    versions = {post["id"]: post["sequence"] for post in now}
+    for post in before:
+        if "sequence" in post:
+            assert versions[post["id"]] > post["sequence"]
+            post["sequence"] = versions[post["id"]]
 
 
 def _check_that_the_vocabulary_came(before: dict[str, list[dict]], now: dict[str, list[dict]]) -> None:
@@ -290,6 +299,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             if version in BEFORE_FEES:
                 _expect_fees_area(before["members_user"])
             _expect_newer_wordings(before["members_tag"], now["members_tag"])
+            _expect_later_calendar_versions(before["news_post"], now["news_post"])
             assert {table: rows for table in before if (rows := lost(before[table], now[table]))} == {}
             _check_that_the_vocabulary_came(before, now)
             files = {
