@@ -213,6 +213,8 @@ def create_records() -> World:
     )
     scan = factories.scanned_vote(on_ballot, person["former coordinator"], founders[0])
     decided = factories.approved(factories.person(), person["coordinator"], founders)
+    # This comes first, because a vote link from before a change of address needs a log-in.
+    change = AccountChange.objects.create(user=person["owner"], what="email_changed", old_address=person["owner"].email)
     about_questions = create_questions(person, member, scan)
 
     # Add a founder that joined after the ballots opened, and take the former users' roles away.
@@ -242,7 +244,6 @@ def create_records() -> World:
     fee_factories.payment(fee, "100", bank_entry=entry)
     member.unanswered_entries.create(key="b", day=entry.day, amount=100)
     Authenticator.objects.create(user=owner, type="totp", data={})
-    change = AccountChange.objects.create(user=owner, what="email_changed", old_address=owner.email)
     arguments: dict[str, list[Any]] = {
         "media": ["logos/narys.png"],
         "sitemap-file": [1],
