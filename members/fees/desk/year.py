@@ -188,5 +188,5 @@ def _overpayments() -> list[tuple[Member, Decimal, str]]:
     overpaid = {pk: -balance for pk, balance in ledger.balances(fee_by_member).items() if balance < 0}
     return [
         (member, overpaid[member.pk], reverse("admin:members_fee_overview", args=[fee_by_member[member.pk]]))
-        for member in Member.objects.filter(pk__in=overpaid).only("name")
+        for member in Member.objects.filter(pk__in=overpaid).only("name", "status")
     ]
