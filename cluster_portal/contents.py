@@ -487,7 +487,7 @@ def register_account_hooks() -> None:
     members.people.email_addresses.MOVED_ALONG += [
         applications.privacy.move_applicants_contact,
         members.people.email_addresses.move_and_log_contact_entries,
-        Subscription.objects.move,
+        members.people.email_addresses.move_subscriptions,
         members.fees.billing.replace_billing_email,
         news.events.registering.move_registrations_to_address,
         news.calls.answers.move_answers_to_address,

@@ -17,9 +17,9 @@ from django.utils.translation import gettext_noop
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.cleaning import canonical_email_address
-from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import AccountChange, Member, MemberInvitation, Representative, User
-from members.people.names import may_be_same_person, names_somebody_else
+from members.people.names import names_somebody_else
 
 # Hooks that move data stored by email address to a user's new address. Each is called with the old and the new address.
 # `contents.py` fills the list.
@@ -83,10 +83,27 @@ def readdress_contact_entries(member_pks: list[int], old: str, new: str) -> None
 
 
 def stays_at_mailbox(name: str, old: str, new: str) -> bool:
-    """Return whether the name is that of a contact person who still reads the mailbox that an account is leaving."""
+    """Return whether the name may be that of another reader of the shared mailbox that an account is leaving."""
+    return _leaves_shared_mailbox(old, new) and _names_another_person(name, old, new)
+
+
+def move_subscriptions(old: str, new: str) -> None:
+    """Give the new address the choices of emails. A shared mailbox keeps them too, as any reader may have made them."""
+    if not _leaves_shared_mailbox(old, new):
+        Subscription.objects.move(old, new)
+        return
+    for row in Subscription.objects.filter(address=old.lower()):
+        choice = {"wanted": row.wanted, "language": row.language}
+        Subscription.objects.get_or_create(address=new.lower(), announcement=row.announcement, defaults=choice)
+
+
+def _leaves_shared_mailbox(old: str, new: str) -> bool:
     contacts = Member.objects.filter(contact_email__iexact=old).values_list("contact_name", flat=True)
-    if not any(may_be_same_person(contact, name) for contact in contacts):
-        return False
+    return any(_names_another_person(contact, old, new) for contact in contacts)
+
+
+def _names_another_person(name: str, old: str, new: str) -> bool:
+    # The account has either address, because a change saves it before its data moves, and an undo afterwards.
     return any(names_somebody_else(name, user) for user in User.objects.filter(email__in=[old.lower(), new.lower()]))
 
 

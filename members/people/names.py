@@ -8,6 +8,9 @@ from members.models import User
 # A pet name keeps what comes before this ending, as “Onutė” does for “Ona”. It also keeps the “i” of “-ius”, so
 # “Mariukas” is a form of “Marius”, and “Martynas” is not.
 NAME_ENDING = re.compile(r"(?<=..)(?!ia?u)[aeiouy]+s?$")
+# Hardly any first name ends like this, so such a word is a surname even if it is typed first.
+SURNAME_ENDINGS = ("aite", "aitis", "iene", "iute", "auskas", "inskas", "icius", "ova")
+VOWELS = re.compile(r"[aeiouy]+")
 # An account that is made from a contact entry can have one of these as its first name.
 TITLES = {"doc", "dr", "habil", "prof"}
 
@@ -24,11 +27,24 @@ def may_be_same_person(typed: str, full_name: str) -> bool:
     # A person with two first names may go by the second.
     if len(words) > 1 and words.issubset(own):
         return True
-    first_name, *surnames = own
-    return any(
-        word.startswith(NAME_ENDING.sub("", first_name)) or first_name.startswith(NAME_ENDING.sub("", word))
-        for word in words.difference(surnames)
-    )
+    first_name, *surnames = sorted(own, key=lambda word: word.endswith(SURNAME_ENDINGS))
+    return any(_are_forms_of_one_name(word, first_name) for word in words.difference(surnames))
+
+
+def _are_forms_of_one_name(one: str, other: str) -> bool:
+    """Return whether two first names differ only as an initial, a grammatical case, a pet name or a short form does."""
+    short, long = sorted([one, other], key=len)
+    if len(short) == 1:
+        return long.startswith(short)
+    # “Lina” is a woman, and “Linas” is a man.
+    if short.endswith("a") and long == short + "s":
+        return False
+    stem = NAME_ENDING.sub("", short)
+    if not long.startswith(stem):
+        return False
+    # “Onutė” and “Vytautas” add a syllable to the stem. “Linda” adds only a consonant to that of “Lina”.
+    added = NAME_ENDING.sub("", long).removeprefix(stem)
+    return not added or bool(VOWELS.search(added))
 
 
 def names_somebody_else(typed: str, user: User) -> bool:

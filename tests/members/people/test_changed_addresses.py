@@ -5,7 +5,7 @@ from allauth.account.models import EmailAddress
 from django.test import Client
 from django.urls import reverse
 
-from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
 from members import emails
 from members.accounts.undoing_changes import undo_change_url
 from members.models import Billing, Member, MemberInvitation, User
@@ -108,6 +108,18 @@ def test_a_shared_mailbox_stays_with_the_colleague_whom_the_contact_entry_names(
     anonymise(person)
     assert Member.objects.values_list("contact_name", "email").get() == ("Rasa Rasaitė", OLD)
     assert with_access(member) == {"ona"}
+
+
+@pytest.mark.parametrize(("contact", "colleagues_address"), [("Rasa Rasaitė", OLD), ("Ona Onaitė", NEW)])
+def test_only_a_shared_mailbox_keeps_its_choices_and_other_peoples_registrations(contact, colleagues_address):
+    represent(factories.member(contact_name=contact, contact_email=OLD), "ona", **ONA)
+    event = factories.event()
+    register(event, "ona", "Ona Onaitė", "Jonas Bitė")
+    Subscription.objects.choose(OLD, Announcement.NEWS, False, "lt")
+    move_account("ona", "nauja")
+    addresses = dict(event.registrations.values_list("name", "email"))
+    assert addresses == {"Ona Onaitė": NEW, "Jonas Bitė": colleagues_address}
+    assert dict(Subscription.objects.values_list("address", "wanted")) == {NEW: False, colleagues_address: False}
 
 
 def test_an_applications_contact_under_another_name_stays():

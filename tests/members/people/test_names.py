@@ -30,6 +30,11 @@ def test_a_title_or_an_unused_first_name_decides_nothing(first_name):
     [
         ("Marius", "Martynas", True),
         ("Mariaus", "Markas", True),
+        ("Lina", "Linda", True),
+        ("Rasa", "Rasma", True),
+        ("Lina", "Linas", True),
+        ("Lina", "Linos", False),
+        ("Algis", "Algirdas", False),
         ("Marius", "M.", False),
         ("Marius", "Mariaus", False),
         ("Marius", "Mariui", False),
@@ -41,3 +46,10 @@ def test_a_title_or_an_unused_first_name_decides_nothing(first_name):
 def test_first_names_that_begin_alike_are_compared_by_their_stems(one, other, differ):
     for typed, own in [(one, other), (other, one)]:
         assert names_somebody_else(f"{typed} Bitė", User(first_name=own, last_name="Bitė")) == differ
+
+
+@pytest.mark.parametrize("surname", ["Onaitė", "Kazlauskienė", "Petrova"])
+def test_a_surname_in_the_place_of_the_first_name_decides_nothing(surname):
+    user = User(first_name=surname, last_name="Ona")
+    assert names_somebody_else(f"Rasa {surname}", user)
+    assert not names_somebody_else("Ona Jonienė", user)
