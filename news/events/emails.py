@@ -19,6 +19,7 @@ from django.utils.translation import pgettext
 from cluster_portal.mail.models import LETTER, REMINDER, OutgoingMail, OutgoingMailQuerySet
 from cluster_portal.mail.outbox import NEEDED, AttachedFile, Recipient, queue_mails, queue_notification
 from news.events.calendar import CANCELLED, CONFIRMED, ics_for_attendee
+from news.events.mail_kinds import registration_deadline
 from news.events.outsiders import addresses_of_outsiders
 from news.mail.confirmations import REGISTRATION_TOPIC
 from news.models import Post, Registration
@@ -48,13 +49,24 @@ def email_confirmation_link(post: Post, person: Respondent, language: str) -> No
     The name that was entered appears only in the signed link, so that strangers cannot put their text into our emails.
     """
     queue_mails(
-        key=f"{REGISTRATION_TOPIC}:{uuid4()}",
+        key=f"{REGISTRATION_TOPIC}:{post.pk}:{uuid4()}",
         recipients=[Recipient(person.email, language)],
         template="news/emails/confirm_registration",
         context={"post": post, "link": person.link(post)},
         topic=REGISTRATION_TOPIC,
         confidential=True,
     )
+
+
+def update_unsent_confirmation_links(post: Post) -> None:
+    """Let the emails that ask to confirm a registration expire when it now closes, or cancel them if it has closed."""
+    links = OutgoingMail.objects.filter(
+        topic=REGISTRATION_TOPIC, occasion__startswith=f"{REGISTRATION_TOPIC}:{post.pk}:", status__in=NEEDED
+    )
+    if post.is_open:
+        links.update(valid_for=Value(registration_deadline(post)) - F("created_at"))
+    else:
+        links.recall()
 
 
 def group_registrations_by_address(rows: Iterable[Registration]) -> dict[str, list[Registration]]:
@@ -247,4 +259,5 @@ def notify_event_cancelled(post: Post, reason: str) -> None:
     registration.
     """
     emails_to_participants(post).exclude(kind__in=_NEVER_REPLACED).recall()
+    update_unsent_confirmation_links(post)
     _notify_all_registered(post, "event_cancelled", CANCELLED, reason=reason)

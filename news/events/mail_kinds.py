@@ -11,7 +11,7 @@ from cluster_portal.mail.kinds import GAVE_ADDRESS, SUBSCRIBED, Context, EmailKi
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import link_placeholder, main_link_placeholder, text_placeholder
 from news.mail.mail_kinds import LINK, WHOLE_TEXT, post_url
-from news.models import Registration
+from news.models import Post, Registration
 
 REGISTERED = _("You received this email because this address was used to register for the event.")
 NEW_ENTRY = _("Open the attached file to update your calendar. If it then shows the event twice, delete the old entry.")
@@ -48,8 +48,12 @@ def _end_of_event(context: Context) -> datetime | None:
 
 
 def _end_of_registration(context: Context) -> datetime | None:
-    post = context["post"]
-    if post.last_day and post.is_open:
+    return registration_deadline(context["post"])
+
+
+def registration_deadline(post: Post) -> datetime | None:
+    """Return the time after which an email should no longer ask anybody to register."""
+    if post.starts_at and post.last_day and post.is_open:
         return min(post.starts_at, datetime.combine(post.last_day, time.max, timezone.get_default_timezone()))
     return post.starts_at
 

@@ -261,6 +261,7 @@ def notify_and_refill_after_edit(post: Post, before: Post) -> tuple[list[Registr
     place. The caller must hold the post's row lock.
     """
     post.raise_sequence()
+    emails.update_unsent_confirmation_links(post)
     concerned = []
     if before.is_event and not (post.cancelled_at or post.is_over):
         differences = emails.describe_event_changes(before, post)

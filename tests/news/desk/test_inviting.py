@@ -13,11 +13,10 @@ from news.tasks import mail_new_posts
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.news.answers import answer
-from tests.support.news.clock import clock  # noqa: F401
 from tests.support.news.moments import at
 from tests.support.news.registrations import edit, mails, register
 
-pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("members")]
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("clock", "members")]
 
 
 def page(post: Post) -> str:

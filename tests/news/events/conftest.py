@@ -1,3 +1,8 @@
 """The event tests run on a fixed clock."""
 
-from tests.support.news.clock import clock  # noqa: F401
+import pytest
+
+
+@pytest.fixture(autouse=True)
+def fixed_clock(clock):
+    """Stop the clock for every test in this folder."""

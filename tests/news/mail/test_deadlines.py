@@ -15,23 +15,23 @@ from news.events.emails import (
     notify_event_changed,
     notify_moved_off_waiting_list,
 )
+from news.events.registering import call_off, notify_and_refill_after_edit
 from news.mail.emails import queue_invitations
 from news.mail.inviting import summarise_sent_invitations
 from news.models import Post
 from news.respondents import Respondent
 from news.tasks import has_missed_its_emails, remind_of_calls, remind_of_proposals
 from tests.support import factories
-from tests.support.news.clock import clock  # noqa: F401
 from tests.support.news.moments import at
 from tests.support.news.proposals.factories import proposal
 from tests.support.news.proposals.proposing import editor_of
 from tests.support.news.registrations import register
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("clock")]
 
 
 @pytest.fixture
-def statuses_at(clock):  # noqa: F811
+def statuses_at(clock):
     def read(moment):
         clock(moment)
         withdraw_expired()
@@ -85,6 +85,26 @@ def test_a_guest_is_not_asked_to_confirm_after_the_last_day(statuses_at):
     assert list(statuses_at(at(9, 0)).values()) == ["discarded"]
 
 
+@pytest.mark.parametrize("day", [6, 10])
+def test_a_guests_link_waits_until_the_new_last_day(statuses_at, day):
+    event = factories.event(last_day=at(8, 12).date())
+    email_confirmation_link(event, Respondent("ona@example.org"), "lt")
+    before = copy(event)
+    event.last_day = at(day, 12).date()
+    event.save()
+    notify_and_refill_after_edit(event, before)
+    assert list(statuses_at(at(day, 23)).values()) == ["queued"]
+    assert list(statuses_at(at(day + 1, 0)).values()) == ["discarded"]
+
+
+def test_a_guest_is_not_asked_to_confirm_for_a_cancelled_event():
+    cancelled = factories.event()
+    email_confirmation_link(cancelled, Respondent("ona@example.org"), "lt")
+    email_confirmation_link(factories.event(slug="kitas"), Respondent("jonas@example.org"), "lt")
+    call_off(cancelled, "Susirgo lektorius.")
+    assert OutgoingMail.objects.get(status="queued").to == "jonas@example.org"
+
+
 def test_the_staff_are_not_reminded_of_a_day_that_has_passed(statuses_at, coordinator):
     member = factories.member()
     proposal(member, editor_of(member), "call", answer_by=at(24, 12).date())
@@ -96,7 +116,7 @@ def test_the_staff_are_not_reminded_of_a_day_that_has_passed(statuses_at, coordi
     assert statuses_at(at(25, 0)) == {"closes": "failed", "reminder": "discarded"}
 
 
-def test_a_post_that_grew_too_old_to_be_emailed_says_so_until_it_is_sent(clock, desk, coordinator):  # noqa: F811
+def test_a_post_that_grew_too_old_to_be_emailed_says_so_until_it_is_sent(clock, desk, coordinator):
     post = factories.call(mailed_at=None, published_at=at(1, 12), answer_by=at(24, 12).date())
     url = reverse("admin:news_post_overview", args=[post.pk])
     for day, is_said in [(7, False), (9, True)]:
@@ -107,7 +127,7 @@ def test_a_post_that_grew_too_old_to_be_emailed_says_so_until_it_is_sent(clock, 
     assert "neišsiųsta el. paštu" not in desk.get(url).text.lower()
 
 
-def test_old_news_is_not_marked_as_having_missed_its_emails(clock):  # noqa: F811
+def test_old_news_is_not_marked_as_having_missed_its_emails(clock):
     post = Post.objects.create(
         slug="sena", title_lt="Sena", body_lt="Tekstas", status="published", published_at=at(1, 12)
     )

@@ -7,11 +7,10 @@ from news import publishing
 from news.models import Post, Proposal
 from news.proposals.accepting import accept
 from tests.support import factories
-from tests.support.news.clock import clock  # noqa: F401
 from tests.support.news.moments import at
 from tests.support.news.proposals.proposing import NEW, NEWS, client_of, editor_of, form_data
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("clock")]
 LINK = "https://meet.example.org/slaptas"
 
 

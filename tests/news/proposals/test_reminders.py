@@ -7,16 +7,15 @@ from cluster_portal.mail.models import OutgoingMail
 from news.tasks import remind_of_proposals
 from tests.support import factories
 from tests.support.forms import filled_in
-from tests.support.news.clock import clock  # noqa: F401
 from tests.support.news.moments import at
 from tests.support.news.proposals.factories import proposal
 from tests.support.news.proposals.proposing import editor_of
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("clock")]
 
 
 @pytest.mark.parametrize("kind", ["event", "call"])
-def test_the_staff_hear_once_of_a_waiting_proposal_whose_day_is_near(kind, clock, coordinator, desk):  # noqa: F811
+def test_the_staff_hear_once_of_a_waiting_proposal_whose_day_is_near(kind, clock, coordinator, desk):
     member = factories.member()
     author = editor_of(member)
     near = proposal(member, author, kind)
