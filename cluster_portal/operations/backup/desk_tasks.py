@@ -22,8 +22,8 @@ TEXTS = (
     ),
     _(
         "Check the votes. Those open in the backup (%(moment)s) were extended, even if they had since ended or been"
-        " cancelled. If a result was announced, keep its email and minutes, and see that everybody votes again, or the"
-        " result may change. Open later votes again."
+        " cancelled. If a result was announced, keep its minutes and record the missing votes from them as paper votes,"
+        " or it may change. Open later votes again."
     ),
 )
 
