@@ -9,6 +9,7 @@ import io
 import os
 import shutil
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import django
@@ -44,6 +45,15 @@ def prepare(cluster: Path | None = None) -> None:
         refuse_unknown_migrations()
     print("Migrating the database …", flush=True)
     call_command("migrate", verbosity=0)
+    # Compressing the files needs no database and releases the GIL, so it uses a second core meanwhile.
+    with ThreadPoolExecutor() as background:
+        collecting = background.submit(collect_static_files)
+        seed_and_save_log_ins(cluster)
+        collecting.result()
+
+
+def seed_and_save_log_ins(cluster: Path | None) -> None:
+    """Load the initial data unless this is a trial, and write the ways to log in to their file."""
     if settings.TRIAL:
         log_ins = describe_trial()
     else:
@@ -51,9 +61,11 @@ def prepare(cluster: Path | None = None) -> None:
     # A trial's links are secrets.
     log_ins_file(settings.DATA_DIR).touch(0o600)
     log_ins_file(settings.DATA_DIR).write_text(log_ins)
-    # With DEBUG on, static files are served from their source folders.
+
+
+def collect_static_files() -> None:
+    """Collect the static files, unless DEBUG is on and they are served from their source folders."""
     if not settings.DEBUG:
-        print("Collecting the static files …", flush=True)
         call_command("collectstatic", interactive=False, verbosity=0)
 
 
