@@ -27,7 +27,7 @@ from tests.support.members.accounts import confirm_access
 from tests.support.paths import CASES, TESTS
 from tests.support.processes import Inbox, smtp_server
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
 
 def text(name: str) -> str:
@@ -159,7 +159,6 @@ def test_a_pasted_company_code_finds_its_member(client, desk, code):
     ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_a_name_of_a_mac_is_kept_and_found_as_any_other(client, desk, applicant, name):
     typed = unicodedata.normalize("NFD", name)

@@ -74,6 +74,8 @@ def start_postgres(data_dir: Path, logs: Path, *, durable: bool) -> Child:
     }
     if not durable:
         options |= {"fsync": "off", "synchronous_commit": "off", "full_page_writes": "off"}
+        # A table lock interrupts autovacuum only after this time, and the tests' rollbacks keep autovacuum busy.
+        options["deadlock_timeout"] = "100ms"
     command = [postgres, "-D", str(folder), *(f"--{name}={value}" for name, value in options.items())]
     # All processes of the server inherit this lock. If an earlier portal was killed, its server may still be writing,
     # so wait until the lock is free.

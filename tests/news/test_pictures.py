@@ -40,6 +40,7 @@ def send(desk, button="_continue", **fields):
     return desk.post(ADD, {"title_lt": "Parodoje", "body_lt": "Tekstas", button: "1", **described, **fields})
 
 
+@pytest.mark.slow
 def test_a_chosen_picture_goes_out_with_its_post_at_the_head_of_each_text(desk):
     answer = send(desk, "_publish", body_en="We were there.", picture_alt_en="Members at a stand")
     post = Post.objects.get()
@@ -99,6 +100,7 @@ def test_a_preview_says_that_the_chosen_picture_waits_and_keeps_nothing(desk):
     assert [Post.objects.count(), Picture.objects.count()] == [0, 0]
 
 
+@pytest.mark.slow
 def test_a_picture_need_not_be_chosen_again_when_its_form_is_refused(desk):
     page = markup(send(desk, title_lt=""))
     (kept,) = re.findall('name="picture-kept" value="([^"]+)"', page)

@@ -59,6 +59,7 @@ def test_the_overview_names_each_person_once_with_their_phones(desk, contact, ex
     assert 'href="tel:+37061234567"' in markup(page)
 
 
+@pytest.mark.slow
 def test_staff_for_applications_alone_get_no_link_that_is_closed_to_them(client, applicant, coordinator, founders):
     application = factories.in_status(Status.ADMITTED, applicant, coordinator, founders)
     factories.member(application.name)
@@ -216,6 +217,7 @@ def test_the_tally_is_asked_for_live_while_a_vote_is_open(desk, applicant, coord
     assert desk.get(reverse("admin:applications_application_tally", args=[0])).status_code == 404
 
 
+@pytest.mark.slow
 def test_the_timeline_tells_who_did_what_from_where(desk, applicant, coordinator, founders):
     # The test runs in one transaction, so the rows' timestamps are equal. The order comes from when each step held the
     # lock.
@@ -366,6 +368,7 @@ def test_the_list_of_rules_says_which_is_in_force(desk):
     assert row in markup(desk.get(address))
 
 
+@pytest.mark.slow
 def test_a_former_member_takes_up_its_record_again(desk, applicant, coordinator, founders):
     """Its former representatives and its founder's vote are not restored, because nobody decided on those."""
     former = factories.founder("Baltijos zona")

@@ -103,6 +103,7 @@ def test_an_application_without_a_vote_is_not_admitted_by_a_stale_page(desk, app
     assert application.status == Status.SUBMITTED
 
 
+@pytest.mark.slow
 def test_after_all_recused_the_decision_taken_elsewhere_is_asked_for(desk, approved, applicant, coordinator, founders):
     application = factories.voting(applicant, coordinator, name="Gama")
     for founder in founders:
@@ -135,6 +136,7 @@ def test_words_with_an_unknown_placeholder_admit_nobody_and_stay(desk, applicati
     assert application.status == Status.APPROVED
 
 
+@pytest.mark.slow
 def test_each_email_of_an_admission_can_be_looked_at_before_it(desk, application, applicant, coordinator, founders):
     page = desk.get(url(application, "admit"))
     letters = page.context["preview"].letters

@@ -748,6 +748,7 @@ def test_nobody_begins_with_anothers_data_or_with_an_untold_decision(signed_in, 
         assert application.name not in shown
 
 
+@pytest.mark.slow
 def test_an_admitted_one_may_apply_for_another_organisation(signed_in, applicant, coordinator, founders):
     admission.admit(factories.approved(applicant, coordinator, founders), coordinator)
     assert signed_in.post(NEW["lt"], code(company_code="121215434")).status_code == 302

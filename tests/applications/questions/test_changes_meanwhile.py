@@ -93,6 +93,7 @@ def test_a_mistaken_record_that_did_not_vote_is_removed_afterwards_and_stays_in_
     assert question.ballot.tally().entitled == 2
 
 
+@pytest.mark.slow
 def test_a_person_downloads_their_vote_and_it_stands_after_their_erasure(coordinator, client):
     person = factories.person(ADDRESS, last_name=NAME)
     member = member_with_owner("Alfa", person, contact_email=person.email)
@@ -132,6 +133,7 @@ def test_the_founder_status_stays_until_the_vote_is_over(coordinator, desk, step
     assert Member.objects.founders().contains(member) != is_founder
 
 
+@pytest.mark.slow
 def test_members_that_return_from_a_suspension_are_asked_again(coordinator):
     members = [member_with_owner(), factories.member(contact_email="info@alfa.example")]
     question = opened(coordinator)

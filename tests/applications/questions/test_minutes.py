@@ -40,6 +40,7 @@ def record(question, coordinator, choices):
     voting.record_votes(question, coordinator, choices, timezone.localdate(), "Raštas Nr. 1")
 
 
+@pytest.mark.slow
 def test_the_minutes_state_what_was_decided_by_whom_and_by_which_rule(coordinator, founders):
     question = opened(coordinator, text="1. Pritarti.\n\n2. #panic()", files=[pdf()], is_example=True)
     for founder, choice in zip(founders, ["for", "for", "against", "abstain"], strict=False):
@@ -59,6 +60,7 @@ def test_the_minutes_state_what_was_decided_by_whom_and_by_which_rule(coordinato
     assert re.findall("steigėj|prašym|nusišal|priėmim", lithuanian) == []
 
 
+@pytest.mark.slow
 def test_a_repeated_vote_cites_the_first_and_both_are_numbered_with_admissions(applicant, coordinator, founders):
     admission = factories.approved(applicant, coordinator, founders).minutes.get()
     first = opened(coordinator, files=[pdf()])
@@ -88,6 +90,7 @@ def test_equal_names_are_told_apart_and_a_member_that_has_left_is_marked(coordin
     ]
 
 
+@pytest.mark.slow
 def test_the_course_has_everything_by_which_the_desk_could_sway_the_vote(coordinator, founders):
     alfa, beta, gama = map(member_with_owner, ["Alfa", "Beta", "Gama"])
     question = opened(coordinator)
@@ -120,6 +123,7 @@ def test_the_course_has_everything_by_which_the_desk_could_sway_the_vote(coordin
     assert re.fullmatch(r"The member objected on .+: Ne mūsų raštas\.", lines[-1])
 
 
+@pytest.mark.slow
 def test_more_votes_need_no_more_queries(coordinator, founders):
     counts = []
     for voters in (founders[:1], founders):

@@ -196,6 +196,7 @@ def test_a_cancelled_vote_has_a_reason_and_no_minutes(coordinator, alfa):
     assert tasks.close_due_ballots() == 0
 
 
+@pytest.mark.slow
 def test_a_question_is_asked_again_with_the_same_text_and_majority_but_no_quorum(coordinator, alfa):
     factories.member()
     first = opened(coordinator, majority="two_thirds_of_cast", files=[pdf()])
@@ -279,6 +280,7 @@ def test_refusals_speak_of_neither_recusals_nor_founders(coordinator, alfa):
         balloting.extend_voting(question, coordinator, 1, " ")
 
 
+@pytest.mark.slow
 def test_opening_and_closing_need_no_query_for_each_representative(coordinator):
     def count_queries(more_members):
         for _each in range(more_members):

@@ -186,6 +186,7 @@ def test_the_database_itself_refuses_a_second_open_application(applicant, standi
         Application.objects.filter(pk=second.pk).update(status="submitted", submitted_at=timezone.now())
 
 
+@pytest.mark.slow
 def test_founders_decide_on_one_of_two_applications_for_an_organisation(standing, coordinator, founders):
     first = standing["voting"]
     second = factories.submitted(factories.person(), company_code=first.company_code)

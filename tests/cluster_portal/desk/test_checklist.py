@@ -51,6 +51,7 @@ def back_up() -> None:
         Backup.objects.create(made_at=timezone.now(), path=f"{folder}/a.tar", size=2_000_000, is_apart=is_apart)
 
 
+@pytest.mark.slow
 def test_each_item_is_done_when_the_data_say_so_and_the_list_goes_with_the_last(desk, coordinator):
     coordinator.set_unusable_password()
     coordinator.save()

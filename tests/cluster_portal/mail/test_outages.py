@@ -14,7 +14,7 @@ from cluster_portal.operations.checks import background_work
 from cluster_portal.operations.checks.finding import State
 from tests.support.mail.sink import desk_alarm, queued, state
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 FULL_MAILBOX = (
     "554 5.2.2 mailbox full; STOREDRV.Submission.Exception:QuotaExceededException.MapiExceptionShutoffQuotaExceeded"
 )
@@ -73,7 +73,6 @@ def test_emails_wait_and_the_cause_is_shown_until_they_leave(sink, settings, ans
     assert (statuses(), delivery_problems(), background_work.mail().state) == ({"sent": count}, {}, State.OK)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("count", [1, 4])
 @pytest.mark.parametrize(
     ("answer", "words"), [(FULL_MAILBOX, "Sent Items"), (LIMIT, "sending limit has"), (UNKNOWN, "has not accepted")]

@@ -90,6 +90,7 @@ def test_every_change_makes_another_generation(change, alfa):
     assert query_generation() != before
 
 
+@pytest.mark.slow
 def test_an_admission_and_its_decision_make_another_generation(founders, coordinator, applicant):
     approved = factories.approved(applicant, coordinator, founders)
     seen = [query_generation()]

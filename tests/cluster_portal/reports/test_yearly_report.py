@@ -154,6 +154,7 @@ def test_a_zero_is_shown_only_where_the_portal_could_have_counted(year):
     assert parts(year, "Members", BarChart) == []
 
 
+@pytest.mark.slow
 def test_the_charts_say_their_numbers_and_invent_none(year):
     [member] = members(1, since=year - 2)
     members(3, since=year)
@@ -180,6 +181,7 @@ def test_the_charts_say_their_numbers_and_invent_none(year):
     assert (before_the_portal.caveat.startswith("Fully recorded since"), months.caveat) == (True, "")
 
 
+@pytest.mark.slow
 def test_the_first_report_says_beside_each_figure_since_when_it_is_recorded(client, year, monkeypatch):
     monkeypatch.setattr("cluster_portal.reports.coverage.first_recorded_day", lambda: date(year, 6, 1))
     caveat = f"Fully recorded since 1 June {year}"
@@ -211,6 +213,7 @@ def test_records_are_full_only_since_the_upgrade_that_brought_events_and_a_demo_
     assert (report.key_figures[0].caveat, report.chapters[-1].notes) == ("", [])
 
 
+@pytest.mark.slow
 def test_a_year_that_lacks_undated_members_says_so_and_is_not_compared_at_the_top(client, year, monkeypatch):
     monkeypatch.setattr("cluster_portal.reports.coverage.first_recorded_day", lambda: date(year, 6, 1))
     members(1, since=year - 3)
@@ -253,6 +256,7 @@ def test_a_member_took_part_if_it_came_answered_or_joined_a_project(year):
     assert sentences(year, "Members")[0].startswith("3 of 6 members (50%) took part")
 
 
+@pytest.mark.slow
 def test_fees_are_summed_by_their_year_with_earlier_debts_apart(year, coordinator):
     fees.fee_settings()
     fees.payment(fees.fee(amount="600"), "700")
@@ -275,6 +279,7 @@ def test_fees_are_summed_by_their_year_with_earlier_debts_apart(year, coordinato
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("sees_fees", [True, False])
 def test_only_the_staff_of_fees_get_them_in_any_form(sees_fees, client, year, full_year):
     areas = [area for area in DeskArea.values if sees_fees or area != DeskArea.FEES]
@@ -288,6 +293,7 @@ def test_only_the_staff_of_fees_get_them_in_any_form(sees_fees, client, year, fu
     assert found == [sees_fees] * 3
 
 
+@pytest.mark.slow
 def test_totals_need_four_answers_and_say_when_the_years_differ_in_them(year):
     title = "Members’ figures in total"
     everybody = members(5, since=year - 3)

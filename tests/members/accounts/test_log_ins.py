@@ -51,6 +51,7 @@ def test_one_client_has_five_tries_at_an_account(applicant):
     assert log_in(factories.person("kita@example.org").email)
 
 
+@pytest.mark.slow
 def test_codes_that_strangers_ask_for_keep_none_from_the_owner(applicant):
     for number in range(1, 31):
         ask_for_code(applicant.email, f"203.0.113.{number}")

@@ -272,6 +272,7 @@ def test_a_persons_history_says_in_plain_words_where_a_change_came_from(desk):
 # Erasing a person
 
 
+@pytest.mark.slow
 def test_a_person_is_anonymised_and_the_record_stays(desk, coordinator, founders):
     voter = founders[0].voter
     User.objects.filter(pk=voter.pk).update(first_name="Vardas", last_name="Pavardė")

@@ -204,6 +204,7 @@ def press(desk, page, label: str, **typed):
     return desk.post(url, data, content_type="application/x-www-form-urlencoded", follow=True)
 
 
+@pytest.mark.slow
 def test_a_contact_person_is_replaced_in_five_presses_without_scripts(desk, alfa):
     page = press(desk, desk.get("/admin/"), "Members")
     page = press(desk, page, "Alfa")
@@ -244,6 +245,7 @@ def test_the_billing_email_stays_while_somebody_at_the_member_reads_it(desk, alf
     assert Billing.objects.get().email == ONA
 
 
+@pytest.mark.slow
 def test_a_mistyped_address_is_replaced_at_no_cost_to_the_person_who_was_meant(desk, alfa):
     typo = "ona@alfa.example.org"
     register_ona(alfa)

@@ -95,6 +95,7 @@ def test_a_name_that_a_member_has_is_refused_with_a_link_to_it(desk):
 # Merging
 
 
+@pytest.mark.slow
 def test_two_records_become_one_with_the_chosen_values_and_all_that_was_the_others(
     desk, applicant, django_capture_on_commit_callbacks
 ):
@@ -145,6 +146,7 @@ def test_of_two_contact_persons_one_stays_whole_and_a_record_without_one_gets_th
     assert (kept.contact_name, kept.contact_email, str(kept.contact_phone)) == ("Ona", "ona@a.example", "")
 
 
+@pytest.mark.slow
 def test_a_merge_of_two_that_apply_or_have_voted_is_refused_in_words(desk, coordinator, founders):
     factories.voting(factories.person(), coordinator)
     assert "Abu yra balsavę steigėjai" in merged(desk, founders[0], founders[1]).content.decode()

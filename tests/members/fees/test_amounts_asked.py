@@ -38,7 +38,7 @@ from tests.support import factories
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 NEW_YEAR = date(2025, 1, 1)
 APRIL = date(2024, 4, 1)
 JULY = date(2024, 7, 1)
@@ -106,7 +106,6 @@ def add_owner(member, **fields):
     return Representative.objects.create(member=member, user=factories.person(**fields), role="owner").user
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("history", ["seen", "added", "changed"])
 def test_a_leaving_member_gets_no_notice_for_a_dropped_year(desk, member, travel, history):
     if history == "added":
@@ -130,7 +129,6 @@ def test_a_leaving_member_gets_no_notice_for_a_dropped_year(desk, member, travel
     assert books(member) == [(0, 0)]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("choice", ["keep", "months", "waive", "all"])
 @pytest.mark.parametrize("day", [date(2024, 12, 2), NEW_YEAR, date(2025, 1, 2), date(2025, 12, 1), date(2025, 12, 2)])
 def test_exactly_the_fees_that_a_departure_leaves_alone_are_sent(desk, member, travel, choice, day):
@@ -221,7 +219,6 @@ def deliver():
     OutgoingMail.objects.filter(status="queued").update(status="sent", sent_at=timezone.now())
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("day", [date(2024, 12, 30), date(2025, 6, 1)])
 @pytest.mark.parametrize("cause", ["payment", "departure", "payment before the upgrade"])
 def test_a_cancelled_notice_that_goes_later_gives_the_whole_time_to_pay(desk, member, travel, cause, day):
@@ -343,7 +340,6 @@ def sums_asked_for():
     return [text.partition("Liko sumokėti: ")[2].partition(" €")[0] for text in waiting()]
 
 
-@pytest.mark.slow
 def test_the_waiting_email_about_a_debt_follows_the_books_until_it_has_left(desk, member, debt):
     fees.payment(debt, "200")
     assert sums_asked_for() == ["300"]
@@ -425,7 +421,6 @@ def test_a_payment_covers_the_sent_notices_first_and_a_later_notice_reopens_noth
     assert ledger.balance(member) == 499
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("first", ["keep", "months", "waive"])
 @pytest.mark.parametrize(("second", "amounts"), [("months", [300, 0]), ("all", [600, 600])])
 def test_ending_again_after_undoing_gives_the_books_of_ending_once(desk, member, first, second, amounts):
@@ -456,7 +451,6 @@ def test_an_undone_ending_can_be_repeated_with_an_earlier_day(desk, member, trav
     assert member.steps.count() == 4
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("first", ["all", "months", "waive"])
 @pytest.mark.parametrize("undoing", ["keep", "months", ""])
 @pytest.mark.parametrize("day", [APRIL, date(2024, 10, 1)])
@@ -510,7 +504,6 @@ def test_a_fee_that_an_ending_dropped_is_proposed_again_after_a_late_readmission
     assert member not in members_without_yearly_fee(2024)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("day", "owed"), [(date(2024, 4, 2), 0), (date(2024, 3, 1), 50)])
 def test_correcting_the_day_of_a_readmission_months_later_keeps_its_fees(desk, member, travel, day, owed):
     travel(APRIL)
@@ -605,7 +598,6 @@ def test_a_waiting_email_that_a_fee_is_paid_follows_the_payment(desk, member):
     assert half.fee.notices.first().number in waiting()[0]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("is_upgraded", [False, True])
 def test_an_old_failed_email_that_a_fee_is_paid_gives_no_new_last_day(desk, member, travel, is_upgraded):
     unreached, _other = add_owner(member), add_owner(member)
@@ -763,7 +755,6 @@ def upgrade():
         emit_post_migrate_signal(verbosity=0, interactive=False, db="default")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("status", ["queued", "failed"])
 def test_the_upgrade_cancels_the_waiting_notice_of_a_paid_fee(member, coordinator, status):
     fee = fees.fee(member)
@@ -778,7 +769,6 @@ def test_the_upgrade_cancels_the_waiting_notice_of_a_paid_fee(member, coordinato
     assert ["Mokėtina suma: 150 €" in text for text in waiting()] == [True]
 
 
-@pytest.mark.slow
 def test_waiving_after_the_upgrade_invents_no_overpayment(desk, member):
     debt = fees.fee(member, "500", year=2023, kind="debt")
     yearly, entry = fees.fee(member, year=2024), fees.fee(member, "150", year=2024, kind="entry")
@@ -839,7 +829,6 @@ def test_the_clusters_own_sentence_does_not_hide_the_entry_fee(desk, applicant, 
     assert "77\N{NO-BREAK SPACE}€" in text
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("status", ["queued", "failed", "uncertain"])
 def test_the_upgrade_replaces_only_a_notice_that_still_waits_and_keeps_its_age(member, travel, status):
     part_paid = fees.fee(member)

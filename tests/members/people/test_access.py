@@ -38,7 +38,7 @@ from tests.support.fees import factories as fees
 from tests.support.members.access import account, browser_of, edit_member, edit_person, represent, save
 from tests.support.members.import_export import choose, press
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
 
 def removal_page(member: Member) -> str:

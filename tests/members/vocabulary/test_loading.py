@@ -188,6 +188,7 @@ def test_a_corrected_file_corrects_its_idle_terms(food):
     assert (english(), TagGroup.objects.get().name_en) == ({"sūriai": "cheeses"}, "Dairy")
 
 
+@pytest.mark.slow
 def test_the_command_without_a_file_returns_to_the_default_vocabulary(food):
     call_command("load_vocabulary", food)
     call_command("load_vocabulary")

@@ -80,6 +80,7 @@ def test_too_many_files_are_refused(desk, settings):
     assert list(preview(desk).context["form"].errors) == ["files"]
 
 
+@pytest.mark.slow
 def test_a_vote_without_a_quorum_is_asked_again_once_and_both_link_to_each_other(desk, question):
     closed(question)
     assert waits(desk)["questions-inquorate"] == [question.title]

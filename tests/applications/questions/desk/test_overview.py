@@ -1,5 +1,6 @@
 """A written vote on its overview, and on the desk's shared pages."""
 
+import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
@@ -21,6 +22,7 @@ def overview(desk, question, **query):
     return desk.get(reverse("admin:question", args=[question.pk]), query)
 
 
+@pytest.mark.slow
 def test_comments_objections_and_missing_votes_can_be_listed(desk, coordinator, question, members):
     alfa, beta, gama = members
     cast_vote(question, alfa.owner, "for", "<i>Pritariame</i>")
@@ -55,6 +57,7 @@ def test_the_start_page_leads_to_the_minutes_for_a_month(desk, coordinator, ques
     assert "questions-decided" not in waits(desk)
 
 
+@pytest.mark.slow
 def test_more_members_need_no_more_queries(desk, coordinator, members):
     def count_queries():
         question = opened(coordinator)
@@ -71,6 +74,7 @@ def test_more_members_need_no_more_queries(desk, coordinator, members):
     assert count_queries() == few
 
 
+@pytest.mark.slow
 def test_only_staff_who_work_on_applications_find_a_question(desk, question, members):
     cast_vote(question, members[0].owner, "for")
     pages = ["/admin/", "/admin/log/", "/admin/search/?q=biudzet", "/admin/questions/", "/admin/mail/outgoingmail/"]

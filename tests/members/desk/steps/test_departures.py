@@ -43,6 +43,7 @@ def announce(client, person, days: int = 0, reason: str = "Keičiame veiklą."):
     return signed(client, person).post(LEAVE, {"day": day.isoformat(), "reason": reason})
 
 
+@pytest.mark.slow
 def test_an_owner_announces_it_everybody_is_told_and_the_coordinator_ends_the_membership(
     client, member, people, coordinator
 ):
@@ -82,6 +83,7 @@ def let_the_day_come():
     Departure.objects.update(confirmed_day=timezone.localdate())
 
 
+@pytest.mark.slow
 def test_a_day_ahead_is_confirmed_everybody_told_once_and_the_membership_ends_on_it(
     client, member, people, coordinator
 ):

@@ -54,6 +54,7 @@ def test_the_overview_and_the_email_say_how_it_ended_but_not_the_report(take, co
     assert list(OutgoingMail.objects.values_list("to", "subject")) == [("ona@example.org", subject)]
 
 
+@pytest.mark.slow
 def test_a_wrong_exclusion_is_undone_and_corrected(take, coordinator):
     take(ending="excluded")
     assert "Pašalintas iš klasterio – atšaukta" in markup(take("readmit"))
@@ -62,6 +63,7 @@ def test_a_wrong_exclusion_is_undone_and_corrected(take, coordinator):
     assert reported(coordinator) == ["Pasibaigusios narystės (1)"]
 
 
+@pytest.mark.slow
 def test_an_undone_readmission_leaves_the_exclusion_in_force(take):
     take(ending="excluded")
     assert take("readmit", day="2025-01-10").context["ending"] is None
@@ -87,6 +89,7 @@ def test_only_a_notice_preselects_leaving_and_ends_a_membership_in_advance(clien
     assert (end_due_memberships(), MembershipStep.objects.get().ending) == (1, "left")
 
 
+@pytest.mark.slow
 def test_the_joining_date_follows_a_readmission_that_is_undone_and_restored(take, alfa):
     take()
     for kind, joined_on in [("readmit", date(2025, 1, 10)), ("end", date(2021, 3, 1))] * 2:
@@ -96,6 +99,7 @@ def test_the_joining_date_follows_a_readmission_that_is_undone_and_restored(take
         assert bool(reports.joined_member_rows(2025)) == (kind == "readmit")
 
 
+@pytest.mark.slow
 def test_an_ending_may_be_dated_before_one_that_was_undone(take):
     take()
     take("readmit")

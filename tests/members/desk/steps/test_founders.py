@@ -40,6 +40,7 @@ def history(desk: Client, member: Member) -> str:
     return desk.get(record(member)).content.decode().split('id="timeline"')[1]
 
 
+@pytest.mark.slow
 def test_a_new_founder_votes_on_what_is_put_to_the_vote_later(desk, coordinator, founders):
     member = factories.member("Naujoji")
     opened = factories.voting(factories.person(), coordinator)
@@ -64,6 +65,7 @@ def test_a_new_founder_votes_on_what_is_put_to_the_vote_later(desk, coordinator,
     assert "narys jau yra steigėjas" in desk.post(address, follow=True).content.decode()
 
 
+@pytest.mark.slow
 def test_who_is_no_founder_any_more_has_no_vote_and_what_it_cast_stays(desk, coordinator, founders):
     leaving = founders[0]
     opened = factories.voting(factories.person(), coordinator)
@@ -113,6 +115,7 @@ def test_the_coordinator_is_always_a_founder_and_always_one(desk, founders):
     assert Member.objects.get(pk=coordinator.pk).is_founder is False
 
 
+@pytest.mark.slow
 def test_the_pages_and_the_open_data_name_founders_and_coordinator_as_they_are_now(desk, founders):
     member = factories.member("Naujoji")
     present = founders[2]

@@ -134,6 +134,7 @@ def test_staff_who_work_only_on_fees_reach_them_and_meet_no_closed_door(client, 
     assert set(expected) <= {urlsplit(path).path for path in pages}
 
 
+@pytest.mark.slow
 def test_a_cluster_without_fees_sees_only_where_to_set_them(client):
     Identity.objects.update(fee_lt="Nemokama")  # Until then, “First steps” asks for the fee.
     client.force_login(factories.person(is_staff=True, language="en"))

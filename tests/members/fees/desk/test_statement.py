@@ -165,6 +165,7 @@ def test_leaving_a_credit_out_and_choosing_its_fee_saves_nothing(desk, fees, ans
     assert not Payment.objects.exists()
 
 
+@pytest.mark.slow
 def test_twenty_members_that_pay_their_own_notices_need_no_answer(desk):
     notices = [notice(fee(factories.member(f"Įmonė {number}"), year=2024)) for number in range(20)]
     page = upload(desk, *[ExampleEntry(DAY, one.to_pay, one.number, f"UAB {one.member_name}") for one in notices])
