@@ -19,7 +19,7 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.cleaning import canonical_email_address
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import AccountChange, Member, MemberInvitation, Representative, User
-from members.people.names import names_somebody_else
+from members.people.names import may_be_same_person, names_somebody_else
 
 # Hooks that move data stored by email address to a user's new address. Each is called with the old and the new address.
 # `contents.py` fills the list.
@@ -84,26 +84,42 @@ def readdress_contact_entries(member_pks: list[int], old: str, new: str) -> None
 
 def stays_at_mailbox(name: str, old: str, new: str) -> bool:
     """Return whether the name may be that of another reader of the shared mailbox that an account is leaving."""
-    return _leaves_shared_mailbox(old, new) and _names_another_person(name, old, new)
+    if not _names_another_person(name, old, new):
+        return False
+    readers = _other_readers(old, new)
+    if _is_undo(old):
+        # The account has brought its colleagues' registrations along, and an intruder may have renamed it.
+        return any(may_be_same_person(reader, name) for reader in readers)
+    return bool(readers)
 
 
 def move_subscriptions(old: str, new: str) -> None:
     """Give the new address the choices of emails. A shared mailbox keeps them too, as any reader may have made them."""
-    if not _leaves_shared_mailbox(old, new):
+    choices = Subscription.objects.filter(address=old.lower())
+    for refusal in choices.filter(wanted=False):
+        # The new address's own choices take priority, but not over a later refusal.
+        older = Subscription.objects.filter(announcement=refusal.announcement, changed_at__lt=refusal.changed_at)
+        older.filter(address=new.lower(), wanted=True).delete()
+    if _is_undo(old) or not _other_readers(old, new):
         Subscription.objects.move(old, new)
         return
-    for row in Subscription.objects.filter(address=old.lower()):
-        choice = {"wanted": row.wanted, "language": row.language}
-        Subscription.objects.get_or_create(address=new.lower(), announcement=row.announcement, defaults=choice)
+    for choice in choices:
+        values = {"wanted": choice.wanted, "language": choice.language}
+        Subscription.objects.get_or_create(address=new.lower(), announcement=choice.announcement, defaults=values)
 
 
-def _leaves_shared_mailbox(old: str, new: str) -> bool:
+def _is_undo(old: str) -> bool:
+    # A change saves the account's new address before its data moves, and an undo saves it afterwards.
+    return User.objects.filter(email=old.lower()).exists()
+
+
+def _other_readers(old: str, new: str) -> list[str]:
+    """Return the names of the contact persons who share the old mailbox with the account."""
     contacts = Member.objects.filter(contact_email__iexact=old).values_list("contact_name", flat=True)
-    return any(_names_another_person(contact, old, new) for contact in contacts)
+    return [contact for contact in contacts if _names_another_person(contact, old, new)]
 
 
 def _names_another_person(name: str, old: str, new: str) -> bool:
-    # The account has either address, because a change saves it before its data moves, and an undo afterwards.
     return any(names_somebody_else(name, user) for user in User.objects.filter(email__in=[old.lower(), new.lower()]))
 
 

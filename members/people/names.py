@@ -9,7 +9,8 @@ from members.models import User
 # “Mariukas” is a form of “Marius”, and “Martynas” is not.
 NAME_ENDING = re.compile(r"(?<=..)(?!ia?u)[aeiouy]+s?$")
 # Hardly any first name ends like this, so such a word is a surname even if it is typed first.
-SURNAME_ENDINGS = ("aite", "aitis", "iene", "iute", "auskas", "inskas", "icius", "ova")
+SURNAME_ENDING = re.compile(r"..(aite|aitis|iene|auskas|inskas|icius|ova)$")
+DOUBLED_LETTER = re.compile(r"(.)\1")
 VOWELS = re.compile(r"[aeiouy]+")
 # An account that is made from a contact entry can have one of these as its first name.
 TITLES = {"doc", "dr", "habil", "prof"}
@@ -27,13 +28,14 @@ def may_be_same_person(typed: str, full_name: str) -> bool:
     # A person with two first names may go by the second.
     if len(words) > 1 and words.issubset(own):
         return True
-    first_name, *surnames = sorted(own, key=lambda word: word.endswith(SURNAME_ENDINGS))
+    first_name = next((word for word in own if not SURNAME_ENDING.search(word)), own[0])
+    surnames = set(own) - {first_name}
     return any(_are_forms_of_one_name(word, first_name) for word in words.difference(surnames))
 
 
 def _are_forms_of_one_name(one: str, other: str) -> bool:
     """Return whether two first names differ only as an initial, a grammatical case, a pet name or a short form does."""
-    short, long = sorted([one, other], key=len)
+    short, long = sorted([_simplify_spelling(one), _simplify_spelling(other)], key=len)
     if len(short) == 1:
         return long.startswith(short)
     # “Lina” is a woman, and “Linas” is a man.
@@ -45,6 +47,11 @@ def _are_forms_of_one_name(one: str, other: str) -> bool:
     # “Onutė” and “Vytautas” add a syllable to the stem. “Linda” adds only a consonant to that of “Lina”.
     added = NAME_ENDING.sub("", long).removeprefix(stem)
     return not added or bool(VOWELS.search(added))
+
+
+def _simplify_spelling(name: str) -> str:
+    """Spell “Anna” like “Ana”, and “Sergej” like “Sergei”."""
+    return DOUBLED_LETTER.sub(r"\1", name[0] + name[1:].replace("j", "i"))
 
 
 def names_somebody_else(typed: str, user: User) -> bool:

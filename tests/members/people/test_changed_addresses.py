@@ -177,6 +177,26 @@ def test_undoing_a_move_onto_a_colleagues_mailbox_takes_nothing_of_hers():
     assert dict(event.registrations.values_list("name", "email")) == {"Ona Onaitė": OLD, "Rasa Onaitė": NEW}
 
 
+def test_undoing_a_move_onto_a_colleagues_mailbox_leaves_nothing_there():
+    person = represent(factories.member(contact_name="Rasa Onaitė", contact_email=NEW), "ona", **ONA)
+    event = factories.event()
+    register(event, "ona", "Ona Onaitė", "Jonas Bitė")
+    Subscription.objects.choose(OLD, Announcement.NEWS, False, "lt")
+    move_account("ona", "nauja")
+    User.objects.filter(pk=person.pk).update(first_name="Kitas", last_name="Žmogus")
+    undo_first_move(person)
+    assert [row.email for row in event.registrations.all()] == [OLD, OLD]
+    assert Subscription.objects.get().address == OLD
+
+
+def test_unsubscribing_outlasts_an_older_choice_of_the_new_address():
+    factories.person(OLD)
+    Subscription.objects.choose(NEW, Announcement.NEWS, True, "lt")
+    Subscription.objects.choose(OLD, Announcement.NEWS, False, "lt")
+    move_account("ona", "nauja")
+    assert Subscription.objects.values_list("address", "wanted").get() == (NEW, False)
+
+
 def test_the_timeline_says_that_the_contact_address_followed(member, client, coordinator):
     represent(member, "ona", **ONA)
     move_account("ona", "nauja")
