@@ -9,6 +9,7 @@ from django.utils import timezone
 
 from members.models import User
 from news.mail import emails
+from news.mail.confirmations import registration_confirmations
 from news.models import Post, PostQuerySet
 from news.proposals.emails import cancel_publication_email
 
@@ -68,6 +69,7 @@ def take_back(posts: PostQuerySet) -> tuple[list[Post], int]:
         post.mailed_at = None
         post.to_members_by = None
         post.save()
+        registration_confirmations(post.pk).recall()
     return drafts, sum(emails.cancel_unsent_announcements(post) + cancel_publication_email(post) for post in drafts)
 
 

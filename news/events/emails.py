@@ -21,7 +21,7 @@ from cluster_portal.mail.outbox import NEEDED, AttachedFile, Recipient, queue_ma
 from news.events.calendar import CANCELLED, CONFIRMED, ics_for_attendee
 from news.events.mail_kinds import registration_deadline
 from news.events.outsiders import addresses_of_outsiders
-from news.mail.confirmations import REGISTRATION_TOPIC
+from news.mail.confirmations import REGISTRATION_TOPIC, registration_confirmations
 from news.models import Post, Registration
 from news.respondents import Respondent
 
@@ -47,6 +47,7 @@ def email_confirmation_link(post: Post, person: Respondent, language: str) -> No
     """Email the link that confirms a registration to the email address that a visitor entered.
 
     The name that was entered appears only in the signed link, so that strangers cannot put their text into our emails.
+    The email cannot be written again if the event moves, so it leaves the time and venue to the link's page.
     """
     queue_mails(
         key=f"{REGISTRATION_TOPIC}:{post.pk}:{uuid4()}",
@@ -60,9 +61,7 @@ def email_confirmation_link(post: Post, person: Respondent, language: str) -> No
 
 def update_unsent_confirmation_links(post: Post) -> None:
     """Let the emails that ask to confirm a registration expire when it now closes, or cancel them if it has closed."""
-    links = OutgoingMail.objects.filter(
-        topic=REGISTRATION_TOPIC, occasion__startswith=f"{REGISTRATION_TOPIC}:{post.pk}:", status__in=NEEDED
-    )
+    links = registration_confirmations(post.pk).filter(status__in=NEEDED)
     if post.is_open:
         links.update(valid_for=Value(registration_deadline(post)) - F("created_at"))
     else:

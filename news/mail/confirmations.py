@@ -36,6 +36,11 @@ def confirmation_mails() -> OutgoingMailQuerySet:
     return OutgoingMail.objects.filter(topic__in=[SUBSCRIPTION_TOPIC, REGISTRATION_TOPIC])
 
 
+def registration_confirmations(post_pk: int) -> OutgoingMailQuerySet:
+    """Return the emails that ask to confirm a registration for this event."""
+    return confirmation_mails().filter(occasion__startswith=f"{REGISTRATION_TOPIC}:{post_pk}:")
+
+
 def count_and_allow_confirmation(client: str) -> bool:
     """Return whether a visitor may be sent another email that confirms a subscription or registration.
 

@@ -50,7 +50,6 @@ EMPTY = {
         ["auth_group", "auth_group_permissions", "members_user_groups", "members_user_user_permissions"],
         "rights go by the areas of the desk",
     ),
-    "base_numberfloor": "only a restored portal has rows",
     **dict.fromkeys(["base_numberfloor", "base_restoredcopy"], "only a restored portal has rows"),
     "mail_stoppage": "only while the mail server takes nothing",
 }

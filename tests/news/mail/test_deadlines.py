@@ -19,6 +19,7 @@ from news.events.registering import call_off, notify_and_refill_after_edit
 from news.mail.emails import queue_invitations
 from news.mail.inviting import summarise_sent_invitations
 from news.models import Post
+from news.publishing import take_back
 from news.respondents import Respondent
 from news.tasks import has_missed_its_emails, remind_of_calls, remind_of_proposals
 from tests.support import factories
@@ -97,12 +98,14 @@ def test_a_guests_link_waits_until_the_new_last_day(statuses_at, day):
     assert list(statuses_at(at(day + 1, 0)).values()) == ["discarded"]
 
 
-def test_a_guest_is_not_asked_to_confirm_for_a_cancelled_event():
+def test_a_guest_is_not_asked_to_confirm_for_a_cancelled_or_unpublished_event():
     cancelled = factories.event()
     email_confirmation_link(cancelled, Respondent("ona@example.org"), "lt")
     email_confirmation_link(factories.event(slug="kitas"), Respondent("jonas@example.org"), "lt")
     call_off(cancelled, "Susirgo lektorius.")
     assert OutgoingMail.objects.get(status="queued").to == "jonas@example.org"
+    take_back(Post.objects.filter(slug="kitas"))
+    assert not OutgoingMail.objects.filter(status="queued").exists()
 
 
 def test_the_staff_are_not_reminded_of_a_day_that_has_passed(statuses_at, coordinator):
