@@ -29,7 +29,7 @@ def refuse_ended_link(request: HttpRequest, paper: BallotPaper, link: VoteLink) 
     question = require_not_none(ballot.question)
     context: dict[str, object] = {"question": question, "founder": paper.founder}
     if not paper.is_open:
-        context["why"] = describe_outcome(question) or _("The time to vote is over; the votes are being counted.")
+        context["why"] = describe_outcome(question) or _("The time to vote is over; the result is not here yet.")
         if ballot.closed_at:
             context["tally"] = ballot.tally()
         repetitions = question.repetitions.exclude(status=Question.Status.CANCELLED)

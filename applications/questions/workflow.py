@@ -22,7 +22,7 @@ from applications.questions.electorate import members_of_electorate
 from applications.questions.permissions import may_manage_questions
 from applications.questions.roll import draw_up_roll
 from applications.questions.rules import NamedRule, build_rule
-from applications.workflow.balloting import being_counted_message
+from applications.workflow.balloting import being_counted_message, votes_lost_since
 from applications.workflow.transitions import (
     Actor,
     allow_ballot_writes,
@@ -158,12 +158,19 @@ def _why_too_late(question: Question) -> str:
     return being_counted_message(question.ballot)
 
 
+def _why_cannot_cancel(question: Question) -> str:
+    # The lost portal may have announced a result. Cancelling keeps the restored one from announcing another.
+    if votes_lost_since(question.ballot):
+        return ""
+    return _why_too_late(question)
+
+
 @verb(
     Actor.COORDINATOR,
     sources=(Status.VOTING,),
     targets=(Status.CLOSED,),
     subjects=(Question,),
-    obstacle=_why_too_late,
+    obstacle=_why_cannot_cancel,
 )
 def cancel_question(question: Question, by: User, reason: str) -> Question:
     """End the vote without a decision or minutes, and email the `reason` to the electorate."""

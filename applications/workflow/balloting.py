@@ -39,6 +39,9 @@ STATUS_BY_OUTCOME = {
 }
 OUTCOME_STATUSES = tuple(STATUS_BY_OUTCOME.values())
 DAYS_ADDED_AFTER_RESTORE = 7
+AWAITS_RESUMING = gettext_lazy(
+    "Votes may have been lost in the restore. The vote will be extended when the portal resumes."
+)
 
 
 def votes_lost_since(ballot: Ballot) -> datetime | None:
@@ -50,13 +53,15 @@ def votes_lost_since(ballot: Ballot) -> datetime | None:
 
 
 def being_counted_message(ballot: Ballot) -> str:
-    """Return a "votes are being counted" message if the time to vote is over, or else an empty string.
+    """Return why there is no result yet if the time to vote is over, or else an empty string.
 
     The coordinator sees it between the end of voting and the scheduled task that closes the ballot.
     """
-    if ballot.is_over:
-        return _("The deadline has passed and the votes are being counted. Try again in a minute.")
-    return ""
+    if not ballot.is_over:
+        return ""
+    if votes_lost_since(ballot):
+        return str(AWAITS_RESUMING)
+    return _("The deadline has passed and the votes are being counted. Try again in a minute.")
 
 
 def update_early_closing(subject: Subject, ballot: Ballot) -> None:
@@ -320,7 +325,7 @@ def why_cannot_close_voting(subject: Subject) -> str:
     """Return why the coordinator cannot close the ballot yet, or an empty string if it can be closed."""
     ballot = subject.ballot
     if votes_lost_since(ballot):
-        return _("Votes may have been lost in the restore. The vote will be extended when the portal resumes.")
+        return str(AWAITS_RESUMING)
     if ballot.is_over:
         return ""
     if not procedure_of(subject).closes_early:

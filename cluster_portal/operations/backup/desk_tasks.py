@@ -21,9 +21,9 @@ TEXTS = (
         " and passwords. Nobody needs to pay twice."
     ),
     _(
-        "Check the votes. Those open in the backup (%(moment)s) were extended, even if they had since ended or been"
-        " cancelled. If a result was announced, keep its minutes and record the missing votes from them as paper votes,"
-        " or it may change. Open later votes again."
+        "Check the votes. Those open in the backup (%(moment)s) were extended, and can end differently. If a written"
+        " vote had already ended, cancel it and give its result as the reason. Ask the founders to vote on"
+        " applications again. Open later votes again."
     ),
 )
 

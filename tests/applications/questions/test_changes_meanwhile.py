@@ -10,6 +10,7 @@ from django.utils import timezone
 from applications import tasks
 from applications.exceptions import NotEntitled
 from applications.questions.permissions import may_read_question
+from applications.questions.workflow import cancel_question
 from applications.workflow import voting
 from cluster_portal.base.restored import mark_database_as_restored
 from cluster_portal.mail import delivery, outbox
@@ -185,6 +186,23 @@ def test_a_restored_portal_asks_for_the_lost_votes_before_it_counts(coordinator,
     assert question.ballot.last_day == in_days(7)
     assert recipients(question, "voting_extended") == [member.owner.email]
     assert "atsarginės kopijos" in emails(question, "voting_extended").get().content.text
+
+
+def test_a_vote_whose_result_was_lost_can_be_cancelled_before_anybody_is_asked_again(client, coordinator, monkeypatch):
+    member = member_with_owner()
+    question = opened(coordinator)
+    later = question.ballot.closes_at + timedelta(days=3)
+    monkeypatch.setattr(timezone, "now", lambda: later)
+    mark_database_as_restored(question.ballot.opened_at, is_drill=False)
+    client.force_login(coordinator)
+    page = client.get(f"/admin/questions/{question.pk}/").text
+    assert "galėjo būti prarasta balsų" in page
+    assert "Atšaukti balsavimą" in page
+    cancel_question(question, coordinator, "Sprendimas jau priimtas.")
+    call_command("resume", "--yes", "--discard-mail")
+    assert tasks.close_due_ballots() == 0
+    assert recipients(question, "voting_extended") == []
+    assert emails(question, "voting_cancelled").get(status="queued").to == member.owner.email
 
 
 def test_a_contact_who_is_invited_later_gets_the_question_and_hears_of_the_wait(coordinator):

@@ -137,7 +137,7 @@ def test_an_objection_to_a_paper_vote_may_be_sent_twice(client, question, alfa, 
 
 
 ENDINGS = {
-    "skaičiuojami": lambda question, by: questions.reach_deadline(question),
+    "rezultato čia dar nėra": lambda question, by: questions.reach_deadline(question),
     "Sprendimas nepriimtas": lambda question, by: questions.closed(question),
     "Balsavimas atšauktas": lambda question, by: cancel_question(question, by, "Klaida"),
     "nebegalite balsuoti": lambda question, by: Member.objects.update(status="suspended"),
