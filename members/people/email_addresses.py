@@ -100,7 +100,7 @@ def move_subscriptions(old: str, new: str) -> None:
         # The new address's own choices take priority, but not over a later refusal.
         older = Subscription.objects.filter(announcement=refusal.announcement, changed_at__lt=refusal.changed_at)
         older.filter(address=new.lower(), wanted=True).delete()
-    if _is_undo(old) or not _other_readers(old, new):
+    if not _other_readers(old, new):
         Subscription.objects.move(old, new)
         return
     for choice in choices:

@@ -9,7 +9,7 @@ from members.models import User
 # “Mariukas” is a form of “Marius”, and “Martynas” is not.
 NAME_ENDING = re.compile(r"(?<=..)(?!ia?u)[aeiouy]+s?$")
 # Hardly any first name ends like this, so such a word is a surname even if it is typed first.
-SURNAME_ENDING = re.compile(r"..(aite|aitis|iene|auskas|inskas|icius|ova)$")
+SURNAME_ENDING = re.compile(r"..(aite|aitis|ciute|iene|auskas|inskas|icius|ova)$")
 DOUBLED_LETTER = re.compile(r"(.)\1")
 VOWELS = re.compile(r"[aeiouy]+")
 # An account that is made from a contact entry can have one of these as its first name.
@@ -35,7 +35,9 @@ def may_be_same_person(typed: str, full_name: str) -> bool:
 
 def _are_forms_of_one_name(one: str, other: str) -> bool:
     """Return whether two first names differ only as an initial, a grammatical case, a pet name or a short form does."""
-    short, long = sorted([_simplify_spelling(one), _simplify_spelling(other)], key=len)
+    if _simplify_spelling(one) == _simplify_spelling(other):
+        return True
+    short, long = sorted([one, other], key=len)
     if len(short) == 1:
         return long.startswith(short)
     # “Lina” is a woman, and “Linas” is a man.
@@ -51,7 +53,7 @@ def _are_forms_of_one_name(one: str, other: str) -> bool:
 
 def _simplify_spelling(name: str) -> str:
     """Spell “Anna” like “Ana”, and “Sergej” like “Sergei”."""
-    return DOUBLED_LETTER.sub(r"\1", name[0] + name[1:].replace("j", "i"))
+    return DOUBLED_LETTER.sub(r"\1", name.replace("j", "i"))
 
 
 def names_somebody_else(typed: str, user: User) -> bool:

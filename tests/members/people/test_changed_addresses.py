@@ -177,7 +177,7 @@ def test_undoing_a_move_onto_a_colleagues_mailbox_takes_nothing_of_hers():
     assert dict(event.registrations.values_list("name", "email")) == {"Ona Onaitė": OLD, "Rasa Onaitė": NEW}
 
 
-def test_undoing_a_move_onto_a_colleagues_mailbox_leaves_nothing_there():
+def test_undoing_a_move_onto_a_colleagues_mailbox_brings_back_what_the_account_took_there():
     person = represent(factories.member(contact_name="Rasa Onaitė", contact_email=NEW), "ona", **ONA)
     event = factories.event()
     register(event, "ona", "Ona Onaitė", "Jonas Bitė")
@@ -186,7 +186,7 @@ def test_undoing_a_move_onto_a_colleagues_mailbox_leaves_nothing_there():
     User.objects.filter(pk=person.pk).update(first_name="Kitas", last_name="Žmogus")
     undo_first_move(person)
     assert [row.email for row in event.registrations.all()] == [OLD, OLD]
-    assert Subscription.objects.get().address == OLD
+    assert dict(Subscription.objects.values_list("address", "wanted")) == {OLD: False, NEW: False}
 
 
 def test_unsubscribing_outlasts_an_older_choice_of_the_new_address():

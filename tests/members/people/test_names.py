@@ -34,6 +34,8 @@ def test_a_title_or_an_unused_first_name_decides_nothing(first_name):
         ("Rasa", "Rasma", True),
         ("Lina", "Linas", True),
         ("Mariutė", "Rasa", True),
+        ("Marija", "Marius", True),
+        ("Anna", "Andrius", True),
         ("Maite", "Rasa", True),
         ("Lina", "Linos", False),
         ("Ana", "Anna", False),
@@ -55,7 +57,7 @@ def test_first_names_that_begin_alike_are_compared_by_their_stems(one, other, di
         assert names_somebody_else(f"{typed} Bitė", User(first_name=own, last_name="Bitė")) == differ
 
 
-@pytest.mark.parametrize("surname", ["Onaitė", "Kazlauskienė", "Petrova"])
+@pytest.mark.parametrize("surname", ["Onaitė", "Kazlauskienė", "Stankevičiūtė", "Petrova"])
 def test_a_surname_in_the_place_of_the_first_name_decides_nothing(surname):
     user = User(first_name=surname, last_name="Ona")
     assert names_somebody_else(f"Rasa {surname}", user)
