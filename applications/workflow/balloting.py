@@ -53,7 +53,7 @@ def votes_lost_since(ballot: Ballot) -> datetime | None:
 
 
 def being_counted_message(ballot: Ballot) -> str:
-    """Return why there is no result yet if the time to vote is over, or else an empty string.
+    """Explain why a ballot that is past its deadline has no result yet. Before that, return an empty string.
 
     The coordinator sees it between the end of voting and the scheduled task that closes the ballot.
     """

@@ -60,7 +60,7 @@ def email_confirmation_link(post: Post, person: Respondent, language: str) -> No
 
 
 def update_unsent_confirmation_links(post: Post) -> None:
-    """Let the emails that ask to confirm a registration expire when it now closes, or cancel them if it has closed."""
+    """Give guests' unsent confirmation emails the event's new deadline, or cancel them if registration has closed."""
     links = registration_confirmations(post.pk).filter(status__in=NEEDED)
     if post.is_open:
         links.update(valid_for=Value(registration_deadline(post)) - F("created_at"))

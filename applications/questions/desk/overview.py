@@ -1,7 +1,6 @@
 """A written vote's overview at the desk."""
 
 from dataclasses import replace
-from functools import partial
 
 from django.http import HttpRequest, HttpResponse
 from django.utils.translation import get_language
@@ -15,7 +14,7 @@ from applications.questions.desk.reach import present_reach_context
 from applications.questions.desk.votes_card import load_member_rows, tally_rows, votes_card_context
 from applications.questions.wording import describe_outcome, describe_what_it_takes
 from applications.questions.workflow import why_cannot_ask_again
-from applications.workflow.balloting import being_counted_message
+from applications.workflow.balloting import votes_lost_since
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.timeline import Timeline
 
@@ -34,7 +33,6 @@ def show_overview(desk: DeskAdmin, request: HttpRequest, pk: int) -> HttpRespons
         "ballot": ballot,
         "outcome": describe_outcome(question),
         "forecast": _describe_forecast(tally),
-        "why_no_result": partial(being_counted_message, ballot),
         "figures": figures,
         "what_it_takes": describe_what_it_takes(ballot.rule, tally.entitled, has_ended=not question.is_open),
         "timeline": Timeline(request, question, timeline_entries(history_entries(question))),
@@ -43,6 +41,8 @@ def show_overview(desk: DeskAdmin, request: HttpRequest, pk: int) -> HttpRespons
     }
     if ballot.closed_at:
         context |= _result_context(question)
+    if question.status == question.Status.VOTING and not question.is_open:
+        context["is_interrupted"] = votes_lost_since(ballot) is not None
     if question.is_open and "reach" in request.GET:
         context |= present_reach_context(question)
     return desk.show(request, "admin/applications/question/overview.html", question.title, **context)

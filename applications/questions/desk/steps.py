@@ -100,7 +100,7 @@ class CancelQuestion(QuestionStep):
         """Say what is lost, and who is told."""
         return Preview(
             [
-                gettext("The vote ends without a decision or minutes. This cannot be undone."),
+                gettext("The portal will not count the votes or issue minutes. This cannot be undone."),
                 gettext("Votes that will not count: %(count)d.") % {"count": self.record.ballot.tally().voted},
                 gettext("Those who vote get an email with your reason."),
             ]
