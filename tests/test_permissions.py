@@ -503,6 +503,7 @@ def test_the_desk_is_the_coordinators(client, world, blank_pages):
     assert {without_key(path) for path in refused if client.get(path).status_code == 403} == nobodys
 
 
+@pytest.mark.slow
 def test_a_coordinator_sees_only_what_they_work_on(client, world):
     """This checks every desk URL, and every link on the pages that the user may see."""
     Note.objects.create(

@@ -241,6 +241,7 @@ def test_queued_invitations_are_renewed_only_for_those_who_may_read_it(desk, alf
     assert (emailed_the_secret(), mails("svecias")) == (["alfa", "kontaktas"], [])
 
 
+@pytest.mark.slow
 def test_the_outgoing_emails_show_neither_its_invitation_nor_a_test_of_it(desk, alfa, coordinator):
     event = factories.event(members_only=True, admits_guests=False, body_lt=AGENDA, status="draft")
     page = f"/admin/news/post/publish/?post={event.pk}"

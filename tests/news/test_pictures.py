@@ -225,6 +225,7 @@ def test_the_editor_is_told_why_an_upload_is_refused(desk):
     assert not Picture.objects.exists()
 
 
+@pytest.mark.slow
 def test_a_portal_that_is_too_busy_for_the_small_copy_says_so_and_keeps_the_text(desk, monkeypatch):
     redrawn = photos.reencode_in_sandbox
 

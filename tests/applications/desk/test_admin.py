@@ -141,6 +141,7 @@ def test_the_index_counts_the_votes_under_way_as_the_tally_does(desk, applicant,
     assert shown(desk.get("/admin/").context["dates"]) == [("Balsavimas baigiasi", "Alfa · balsavo 1 iš 4")]
 
 
+@pytest.mark.slow
 def test_the_index_tells_a_vote_without_a_quorum_from_one_that_all_founders_left(desk, coordinator, founders):
     lapsed = [factories.voting(factories.person(), coordinator, name=name) for name in ("Alfa", "Beta")]
     for founder in founders:
@@ -196,6 +197,7 @@ def test_staff_without_further_rights_reach_every_list(desk, founders):
         assert desk.get(reverse(f"admin:{name}")).status_code == 200, name
 
 
+@pytest.mark.slow
 def test_staff_edit_members_posts_and_people(desk, founders):
     post = Post.objects.create(slug="a", title_lt="A", body_lt="a")
     for kind, thing in (("members_member", founders[0]), ("news_post", post), ("members_user", founders[0].voter)):

@@ -153,6 +153,7 @@ def test_each_email_of_an_admission_can_be_looked_at_before_it(desk, application
     assert Member.objects.filter(is_founder=False).count() == 1
 
 
+@pytest.mark.slow
 def test_the_emails_shown_before_an_admission_are_those_that_it_sends(desk, application, founders):
     english = factories.person("english@example.org", language="en")
     founders[0].representatives.create(user=english, role="editor")

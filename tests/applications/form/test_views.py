@@ -393,6 +393,7 @@ class TestAKnownCode:
         assert draft.status == "draft"
 
 
+@pytest.mark.slow
 def test_who_tries_all_codes_learns_of_few_applications(signed_in, draft):
     answers = []
     for _number in range(7):
@@ -716,6 +717,7 @@ def test_a_closed_application_can_be_begun_again_with_what_it_held(signed_in, ap
     assert signed_in.get(f"/prasymai/{draft.pk}/review/").context["missing"] == []
 
 
+@pytest.mark.slow
 def test_a_decision_that_was_reopened_is_never_told(signed_in, applicant, coordinator, founders):
     application = factories.rejected(applicant, coordinator, founders)
     url = f"/prasymai/{application.pk}/"
@@ -853,6 +855,7 @@ def test_two_open_applications_that_take_the_same_code_at_once_end_with_one_of_i
     assert Application.objects.filter(company_code=data["company_code"]).count() == 1
 
 
+@pytest.mark.slow
 def test_the_list_asks_the_same_of_the_database_however_many_there_are(
     signed_in, applicant, draft, django_assert_num_queries
 ):

@@ -65,6 +65,7 @@ def test_a_removed_person_loses_the_link_and_the_email_of_that_member_only(coord
     assert link_in(emails(question, "please_vote").get()) == for_beta
 
 
+@pytest.mark.slow
 def test_two_members_are_merged_once_the_vote_is_over_and_both_votes_stay(coordinator):
     kept, other = member_with_owner("Alfa"), member_with_owner("Alfa")
     question = opened(coordinator)

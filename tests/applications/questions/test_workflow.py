@@ -132,6 +132,7 @@ def test_a_question_never_closes_early_and_nobody_recuses(coordinator, alfa):
     assert Question.objects.get().is_open
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("days", [1, 2, 40])
 def test_those_who_have_not_voted_are_reminded_once_even_after_an_extension(coordinator, alfa, clock, days):
     clock.set(2040, 3, 1, 12)

@@ -288,6 +288,7 @@ def test_when_all_have_recused_themselves_the_portal_cannot_decide(application, 
         balloting.reopen_voting(rejected, coordinator, 7, "Bandome dar kartą.")
 
 
+@pytest.mark.slow
 def test_what_was_decided_outside_the_portal_leads_to_admission(application, coordinator, founders):
     for founder in founders:
         voting.recuse(application, founder.voter, "competitor")

@@ -234,6 +234,7 @@ def test_an_organisation_does_not_apply_again_while_the_decision_against_it_may_
     assert joining.submit(second, applicant).status == Status.SUBMITTED
 
 
+@pytest.mark.slow
 def test_admission_makes_the_member_its_owner_and_the_post_at_once(applicant, coordinator, founders):
     application = factories.approved(
         applicant, coordinator, founders, name="Marijampolės LEZ", offers=["sklypai"], seeks=["gamintojai"]

@@ -31,6 +31,7 @@ def desk(client, coordinator) -> Client:
     return client
 
 
+@pytest.mark.slow
 def test_what_is_saved_is_on_every_page_at_once_and_in_the_history(desk):
     names = {"name_lt": "Upės klasteris", "name_genitive_lt": "Upės klasterio", "name_en": "River cluster"}
     assert save(desk, "names", **names, contact_email="labas@upe.example").url == page("names")

@@ -220,6 +220,7 @@ def test_what_is_not_the_addresss_fault_flags_none(sink, trouble):
     assert BadAddress.objects.count() == 0
 
 
+@pytest.mark.slow
 def test_many_emails_share_one_connection_and_one_content(sink, django_assert_max_num_queries):
     content = Content.objects.create(text="Laba diena\n", html="<p>Laba diena</p>")
     for number in range(60):

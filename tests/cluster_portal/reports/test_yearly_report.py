@@ -315,6 +315,7 @@ def test_totals_need_four_answers_and_say_when_the_years_differ_in_them(year):
     assert warning.startswith("The members that answered differ")
 
 
+@pytest.mark.slow
 def test_it_names_no_applicant_debtor_participant_or_vote(client, year, applicant, coordinator, founders):
     application = factories.approved(applicant, coordinator, founders)
     members(30, since=year - 1)

@@ -31,6 +31,7 @@ def ask_for_code(address: str, ip: str, client: Client | None = None) -> bool:
     return OutgoingMail.objects.exists()
 
 
+@pytest.mark.slow
 def test_wrong_passwords_of_strangers_shut_nobody_out_and_are_slowed_down(applicant, monkeypatch):
     monkeypatch.setattr("members.accounts.attempts.ATTEMPTS_PER_ACCOUNT", 6)
     for number in range(1, 6):  # Five strangers guess once each, from different IP addresses.

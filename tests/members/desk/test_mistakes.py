@@ -77,6 +77,7 @@ def test_the_reports_are_as_if_it_had_never_been_entered(desk, coordinator, was_
     assert reports() == before
 
 
+@pytest.mark.slow
 def test_it_leaves_every_list(client, desk, coordinator, firm):
     other = factories.member("Svetimas vardas")
     draft = create_draft_mailing(Member.objects.all(), coordinator)

@@ -105,6 +105,7 @@ def test_the_administrators_hear_of_staff_who_add_themselves(desk, alfa, coordin
     assert OutgoingMail.objects.get(kind="own_access").to == superuser.email
 
 
+@pytest.mark.slow
 def test_a_contact_without_an_account_is_replaced_once(desk, alfa, coordinator):
     register_ona(alfa)
     invite(alfa, ONA, coordinator)
@@ -215,6 +216,7 @@ def test_a_contact_person_is_replaced_in_five_presses_without_scripts(desk, alfa
     assert (alfa.contact_name, alfa.contact_email) == ("Jonas", JONAS)
 
 
+@pytest.mark.slow
 def test_a_person_is_added_and_a_role_changed_without_scripts(desk, alfa):
     page = press(desk, desk.get(reverse("admin:members_member_overview", args=[alfa.pk])), "Add a person")
     page = press(desk, page, "Show what will happen", name="Jonas", email=JONAS, roles=["editor"])
@@ -328,6 +330,7 @@ def test_a_job_title_stays_out_of_a_new_accounts_name(desk, alfa, typed, name, t
     assert (account.get_full_name(), account.job_title) == (name, title)
 
 
+@pytest.mark.slow
 def test_the_timeline_says_that_the_contact_changed_without_keeping_the_address(desk, alfa):
     desk.post(admin_forms.page("member_change", alfa.pk), admin_forms.record(desk, alfa, contact_email="o@example.org"))
     take(desk, alfa, "add_person", name="Jonas Jonaitis", email=JONAS, roles=["contact"])

@@ -136,6 +136,7 @@ def test_two_records_become_one_with_the_chosen_values_and_all_that_was_the_othe
     assert "Pakeitimai neišsaugoti: įrašas „Alfa UAB“ tuo metu prijungtas prie šio" in markup(stale)
 
 
+@pytest.mark.slow
 def test_of_two_contact_persons_one_stays_whole_and_a_record_without_one_gets_the_others(desk):
     kept = factories.member("Alfa")
     ona = factories.member("Alfa 2", contact_name="Ona", contact_email="ona@a.example")

@@ -63,6 +63,7 @@ def test_a_suspended_members_main_representative_sees_the_balance_without_propos
     assert client.get(reverse("organisation-notice", args=[member.slug, foreign.pk])).status_code == 404
 
 
+@pytest.mark.slow
 def test_only_main_representatives_are_told_of_fees_and_only_if_there_are_any(client, member):
     def organisations_page():
         return markup(client.get(reverse("edit-organisation", args=[member.slug])))

@@ -344,6 +344,7 @@ def waits_at_the_desk() -> bool:
     return "members-access" in waiting()
 
 
+@pytest.mark.slow
 def test_the_coordinator_answers_where_there_is_no_owner_or_none_has_answered(alfa, owner, coordinator):
     asked = request_member_access(factories.person("petras@example.org"), alfa, "Alfa")
     assert not waits_at_the_desk()
@@ -383,6 +384,7 @@ def test_a_change_of_roles_at_the_desk_is_told_as_one_of_the_members_own(alfa, o
     assert "petras@example.org: nebeturi prieigos" in notices("petras@example.org")[1]
 
 
+@pytest.mark.slow
 def test_the_released_form_invites_the_contact_of_every_member_without_a_main_representative(alfa, owner, coordinator):
     """The daily invitation limit does not apply, and nobody is invited twice.
 

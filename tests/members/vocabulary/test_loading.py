@@ -83,6 +83,7 @@ def rows() -> list[list[dict]]:
     return [list(model.objects.order_by("pk").values()) for model in models]
 
 
+@pytest.mark.slow
 def test_migrate_adds_the_vocabulary_once_the_portal_has_members():
     call_command("migrate", verbosity=0)
     assert english() == {}

@@ -57,6 +57,7 @@ def invited(desk):
     return event
 
 
+@pytest.mark.slow
 def test_an_event_published_in_silence_is_sent_later_to_those_who_have_not_registered(desk):
     subscribe("alfa", "svecias", "ateis")
     event = factories.event(is_mailed=False)

@@ -231,6 +231,7 @@ def test_a_replaced_contact_person_loses_the_place(way, beta, meeting, desk, coo
     assert statuses(meeting) == {"Benas": "cancelled"}
 
 
+@pytest.mark.slow
 def test_a_contact_person_whose_address_is_corrected_keeps_the_place(beta, meeting, desk):
     Member.objects.update(contact_name="Benas Benaitis")
     register(meeting, "benas")

@@ -56,6 +56,7 @@ def test_a_changed_electorate_is_shown_before_the_vote_opens(desk):
     assert Question.objects.get().ballot.entitled.count() == 4
 
 
+@pytest.mark.slow
 def test_a_used_form_with_another_text_says_so_and_can_open_a_second_vote(desk):
     confirmed = filled_in(preview(desk))
     desk.post(NEW, confirmed)

@@ -46,6 +46,7 @@ def test_a_member_that_lost_its_representative_is_unreachable_unless_it_has_vote
     assert list(overview(desk, question, reach="").context["reach"].unreachable.values()) == [[members[1]]]
 
 
+@pytest.mark.slow
 def test_the_start_page_leads_to_the_minutes_for_a_month(desk, coordinator, question, members, clock):
     clock.move(seconds=1)
     record_votes(question, coordinator, dict.fromkeys(members, "for"), in_days(0), "Raštas")
@@ -90,6 +91,7 @@ def test_only_staff_who_work_on_applications_find_a_question(desk, question, mem
     assert {ask(f"/admin/questions/{path}/").status_code for path in paths for ask in (desk.get, desk.post)} == {403}
 
 
+@pytest.mark.slow
 def test_a_question_is_neither_an_admission_nor_a_change_of_their_rule(desk, coordinator, members):
     DecisionRule.objects.create(voting_days=10)
     question = opened(coordinator, majority="unanimity")

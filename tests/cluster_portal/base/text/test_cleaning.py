@@ -168,6 +168,7 @@ def test_a_website_has_one_form(typed, kept):
     assert clean_website(typed) == kept == clean_website(kept)
 
 
+@pytest.mark.slow
 @pytest.mark.django_db
 def test_people_read_a_domain_in_its_own_letters(client, coordinator, applicant):
     name = "info@xn--algiris-cxb.lt"

@@ -83,6 +83,7 @@ def page_of(client, user):
 # What waits
 
 
+@pytest.mark.slow
 def test_each_waiting_item_is_shown_only_to_those_who_can_do_it_and_leads_to_a_page_that_opens(client, member, owner):
     fee_factories.fee_settings()
     editor = representative(member, "editor")

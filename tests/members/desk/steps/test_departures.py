@@ -125,6 +125,7 @@ def test_of_two_who_confirm_it_the_second_is_told_of_the_first(client, member, p
     assert Departure.objects.get().confirmed_day == day
 
 
+@pytest.mark.slow
 def test_what_was_confirmed_ahead_is_taken_back_until_its_day(client, member, people, coordinator):
     announce(client, people[0], days=30)
     confirm(client, coordinator, member, timezone.localdate() + timedelta(days=30))
@@ -134,6 +135,7 @@ def test_what_was_confirmed_ahead_is_taken_back_until_its_day(client, member, pe
     assert (end_memberships(), Member.objects.get().status) == (0, "active")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("days", [0, 30])
 def test_a_member_that_stays_while_the_coordinators_page_is_open_is_not_ended(
     days, client, member, people, coordinator
@@ -155,6 +157,7 @@ def test_a_member_that_stays_while_the_coordinators_page_is_open_is_not_ended(
     assert Departure.objects.filter(confirmed_day=None).count() == 2
 
 
+@pytest.mark.slow
 def test_a_member_that_coordinates_by_then_waits_at_the_desk(client, member, people, coordinator):
     announce(client, people[0], days=30)
     confirm(client, coordinator, member, timezone.localdate() + timedelta(days=30))
@@ -164,6 +167,7 @@ def test_a_member_that_coordinates_by_then_waits_at_the_desk(client, member, peo
     assert "departures" in waits(signed(client, coordinator))
 
 
+@pytest.mark.slow
 def test_a_member_whose_leaving_is_confirmed_is_merged_away_once_it_has_left(client, member, people, coordinator):
     other = factories.member("Alfa plius")
     announce(client, people[0], days=30)

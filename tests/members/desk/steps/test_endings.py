@@ -77,6 +77,7 @@ def test_a_removed_person_is_not_told_as_the_contact(take, alfa):
     assert OutgoingMail.objects.count() == 0
 
 
+@pytest.mark.slow
 def test_only_a_notice_preselects_leaving_and_ends_a_membership_in_advance(client, take, alfa, applicant):
     url = reverse("admin:members_member_end", args=[alfa.pk])
     assert client.get(url).context["step"]["ending"].value() is None

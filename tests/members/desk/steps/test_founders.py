@@ -91,6 +91,7 @@ def test_who_is_no_founder_any_more_has_no_vote_and_what_it_cast_stays(desk, coo
     assert "narys nėra steigėjas" in desk.post(address, follow=True).content.decode()
 
 
+@pytest.mark.slow
 def test_the_coordinator_is_always_a_founder_and_always_one(desk, founders):
     coordinator = founders[2]
     other = founders[0]

@@ -49,6 +49,7 @@ def test_a_fault_is_named_at_its_field(desk, changes, field):
     assert field in edit(desk, call, **changes).context["adminform"].form.errors
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("offers", "ticked", "expected"),
     [
@@ -182,6 +183,7 @@ def test_it_waits_at_the_desk_after_each_answer_and_its_last_day_until_it_has_an
     assert not waits(17)
 
 
+@pytest.mark.slow
 def test_what_came_of_it_closes_it_and_is_in_both_reports_and_another_day_opens_it(desk):
     call = factories.call(members_only=True)
     factories.call("tuscias")
