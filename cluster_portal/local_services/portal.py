@@ -12,6 +12,7 @@ from pathlib import Path
 from cluster_portal.base.environment import ON
 from cluster_portal.base.folders import COMMAND
 from cluster_portal.local_services.backing import BackingServices
+from cluster_portal.local_services.bytecode import compiling_in_background
 from cluster_portal.local_services.environment import build_local_environment
 from cluster_portal.local_services.folder import LocalServiceError, command_for_folder, lock, log_ins_file, update_state
 from cluster_portal.local_services.processes import Child, die_with_parent, stop, wait_until
@@ -100,9 +101,9 @@ def start(
     preparing = [sys.executable, "-m", "cluster_portal.local_services.prepare"]
     if cluster:
         preparing.append(str(cluster))
-    Child("prepare", preparing, services.logs, orphan=signal.SIGKILL, env=env, stdout=None).wait_for_success(
-        seconds=600
-    )
+    with compiling_in_background(services.logs):
+        preparer = Child("prepare", preparing, services.logs, orphan=signal.SIGKILL, env=env, stdout=None)
+        preparer.wait_for_success(seconds=600)
     print("Starting web, worker and beat …", flush=True)
     # One process is enough for one visitor. With --preload, it shares the loaded code with gunicorn's master process.
     web = (
