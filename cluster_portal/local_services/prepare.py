@@ -174,3 +174,5 @@ if __name__ == "__main__":
         # Invalid settings also raise SystemExit. On EX_CONFIG, the supervisor shows only this message to the user.
         print(refusal, file=sys.stderr)
         sys.exit(os.EX_CONFIG)
+    # Python would search all loaded code for garbage before it exits.
+    gc.freeze()

@@ -36,6 +36,12 @@ def drawing_as_photo_files(name: str) -> PhotoFiles:
     return PhotoFiles(large, ContentFile(rendering.small, name=small_copy_name(file_name)))
 
 
+def render_all_drawings() -> None:
+    """Fill the cache of renderings. Typst and Pillow release the GIL, so a thread can do this on a second core."""
+    for path in FOLDER.glob("*.svg"):
+        _render_svg_to_webp(path.stem)
+
+
 @cache
 def _render_svg_to_webp(name: str) -> _Rendering:
     """Render the SVG file with this name."""

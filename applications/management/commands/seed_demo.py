@@ -6,6 +6,7 @@ The data is created only once, so running the command again keeps what users hav
 
 import tomllib
 from argparse import ArgumentParser
+from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 from pathlib import Path
 from typing import Any
@@ -34,7 +35,7 @@ from cluster_portal.identity.cluster_file import OWN_FILE, File, loaded_record_p
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.reports.models import ReportIntroduction
-from members.demo_drawings import drawing_as_photo_files
+from members.demo_drawings import drawing_as_photo_files, render_all_drawings
 from members.fees.demo import create_example_fees
 from members.figures.demo import create_example_figures
 from members.figures.disclosure import published_totals
@@ -79,8 +80,11 @@ class Command(BaseCommand):
         """
         if not settings.DEMO:
             raise CommandError("Demo accounts exist only where DEMO=1 is set.")
-        # Send the output of `load_cluster` to stderr, so that stdout has only the log-ins.
-        call_command("load_cluster", file, stdout=self.stderr, stderr=self.stderr)
+        with ThreadPoolExecutor() as background:
+            if not User.objects.filter(is_demo=True).exists():
+                background.submit(render_all_drawings)
+            # Send the output of `load_cluster` to stderr, so that stdout has only the log-ins.
+            call_command("load_cluster", file, stdout=self.stderr, stderr=self.stderr)
         with transaction.atomic():
             if not User.objects.filter(is_demo=True).exists():
                 _create_demo_data(read_file(file))
