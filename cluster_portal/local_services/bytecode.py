@@ -1,4 +1,4 @@
-"""Compiles code on a second core during the first start, because packages are installed without bytecode."""
+"""Compiles any missing bytecode on a second core while the portal starts, because uv installs packages without it."""
 
 import signal
 import sys

@@ -43,6 +43,9 @@ def _are_forms_of_one_name(one: str, other: str) -> bool:
     # “Lina” is a woman, and “Linas” is a man.
     if short.endswith("a") and long == short + "s":
         return False
+    # “Marytė” drops the “ij” of “Marija”.
+    if one.replace("ija", "yte") == other.replace("ija", "yte"):
+        return True
     stem = NAME_ENDING.sub("", short)
     if not long.startswith(stem):
         return False

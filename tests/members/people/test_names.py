@@ -42,6 +42,7 @@ def test_a_title_or_an_unused_first_name_decides_nothing(first_name):
         ("Sergej", "Sergei", False),
         ("Sergej", "Sergejus", False),
         ("Marija", "Maria", False),
+        ("Marija", "Marytė", False),
         ("Jonas", "J.", False),
         ("Algis", "Algirdas", False),
         ("Marius", "M.", False),

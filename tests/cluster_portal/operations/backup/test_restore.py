@@ -171,7 +171,7 @@ def test_a_new_record_does_not_inherit_the_links_of_a_lost_one(portal):
 
 
 def test_a_calendar_entry_is_newer_than_its_lost_versions(portal):
-    event = factories.event("perkeltas")
+    event = factories.event(f"perkeltas-{next(factories.numbers)}")
     backup = portal.back_up()
     event.raise_sequence()
     lost_version = event.sequence
