@@ -7,9 +7,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, Colleague, Question, RecusalHistory, Revision, Status, VoteHistory
-from members.models import AccountChange, User
-from members.people.email_addresses import readdress_contact_entries
-from members.people.names import names_somebody_else
+from members.models import User
 from members.privacy.erasure import ErasureHook
 from members.privacy.table_types import (
     BY_NUMBER,
@@ -44,22 +42,6 @@ def _erase_user_from_applications(user: User) -> None:
     """Delete the user's drafts with their files, and clear the contact person in their submitted applications."""
     user.applications.filter(submitted_at=None).delete()
     user.applications.update(**NO_CONTACT)
-
-
-def move_applicants_contact(old: str, new: str) -> None:
-    """Let an application's contact email follow its applicant, because it gets copies and passes to the member."""
-    theirs = Application.objects.filter(applicant__email__in=[old.lower(), new.lower()], contact_email__iexact=old)
-    shared_pks = [one.pk for one in theirs if names_somebody_else(one.contact_name, one.applicant)]
-    theirs.exclude(pk__in=shared_pks).update(contact_email=new)
-
-
-def restore_applicants_contact(change: AccountChange, abandoned: str) -> None:
-    """Move an application's contact email back, unless it was submitted with that address before the change."""
-    before = Revision.objects.filter(submitted_at__lt=change.changed_at, answers__contact_email__iexact=abandoned)
-    theirs = change.user.applications.filter(contact_email__iexact=abandoned).exclude(revisions__in=before)
-    # An admission since the change has copied the address.
-    readdress_contact_entries([one.member_id for one in theirs if one.member_id], abandoned, change.old_address)
-    theirs.update(contact_email=change.old_address)
 
 
 def erase_contact(address: str) -> int:

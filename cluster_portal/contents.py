@@ -12,6 +12,7 @@ from django.db.models.signals import post_migrate
 from django.utils.translation import gettext_lazy as _
 
 import applications.access
+import applications.addressed_tables
 import applications.ballot.waiting
 import applications.desk.admin
 import applications.desk.log
@@ -98,7 +99,8 @@ import members.mailings
 import members.models.invitations
 import members.organisation.views
 import members.people.access
-import members.people.email_addresses
+import members.people.addressed_tables
+import members.people.moving
 import members.privacy.anonymising
 import members.privacy.erasure
 import members.privacy.import_results
@@ -106,8 +108,8 @@ import members.privacy.member_tables
 import members.privacy.tables
 import members.retention
 import members.vocabulary.loading
+import news.addressed_tables
 import news.calls.access
-import news.calls.answers
 import news.calls.desk.start_page
 import news.calls.mail_kinds
 import news.calls.merging
@@ -123,7 +125,6 @@ import news.events.desk.admin
 import news.events.desk.start_page
 import news.events.mail_kinds
 import news.events.merging
-import news.events.registering
 import news.events.reports
 import news.mail.access
 import news.mail.mail_kinds
@@ -484,17 +485,13 @@ def register_account_hooks() -> None:
         "ballots:list": lambda user: bool(applications.ballot.waiting.applications_awaiting_vote(user)),
         "for-members": lambda user: roles_of(user).has_start_page,
     }
-    members.people.email_addresses.MOVED_ALONG += [
-        applications.privacy.move_applicants_contact,
-        members.people.email_addresses.move_and_log_contact_entries,
-        members.people.email_addresses.move_subscriptions,
-        members.fees.billing.replace_billing_email,
-        news.events.registering.move_registrations_to_address,
-        news.calls.answers.move_answers_to_address,
-    ]
-    members.people.email_addresses.MOVED_BACK += [
-        applications.privacy.restore_applicants_contact,
-        members.people.email_addresses.restore_contact_entries,
+    members.people.moving.TABLES += [
+        applications.addressed_tables.ApplicationContacts(),
+        members.people.addressed_tables.ContactEntries(),
+        members.fees.billing.BillingEmails(),
+        news.addressed_tables.Registrations(),
+        news.addressed_tables.Answers(),
+        members.people.addressed_tables.QueuedEmails(),
     ]
     members.people.access.PREVIEWS += [
         news.proposals.access.describe_affected_proposals,

@@ -90,6 +90,8 @@ def forget_account_changes() -> None:
     The record of a changed email address is not deleted while a member still lists the old address. The portal needs it
     to recognise whose address that was, so that a removed person cannot regain access through it.
     """
+    final = AccountChange.objects.filter(changed_at__lt=timezone.now() - AccountChange.STOPPABLE)
+    final.filter(move_record__isnull=False).update(move_record=None)
     old = AccountChange.objects.filter(changed_at__lt=timezone.now() - AccountChange.KEPT)
     members_with_address = Member.objects.filter(
         Q(contact_email__iexact=OuterRef("old_address")) | Q(email__iexact=OuterRef("old_address"))

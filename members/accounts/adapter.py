@@ -13,13 +13,11 @@ from allauth.account import app_settings
 from allauth.account.adapter import DefaultAccountAdapter
 from allauth.account.authentication import get_authentication_records
 from allauth.account.models import EmailAddress
-from allauth.account.signals import email_changed
 from allauth.core.exceptions import ReauthenticationRequired
 from django.conf import settings
 from django.contrib import messages
 from django.contrib.auth.models import AnonymousUser
 from django.db import transaction
-from django.dispatch import receiver
 from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.urls import reverse, translate_url
 from django.utils import translation
@@ -35,7 +33,7 @@ from members.accounts.log_ins import authentication_methods_used, record_log_in_
 from members.accounts.one_time_link import has_logged_in_by_link
 from members.accounts.undoing_changes import earlier_undoable_email_changes, undo_change_url
 from members.models import AccountChange, LogIn, User
-from members.people.email_addresses import move_data_to_new_address, readdress_queued_emails
+from members.people.moving import move_data_to_new_address
 from members.people.represented import members_represented_by
 from members.permissions import logged_in_user_or_403
 
@@ -89,12 +87,19 @@ class AccountAdapter(DefaultAccountAdapter):
         The email goes to the address that the account had before the change. If the account's address was changed
         recently, its earlier addresses get the email too, so that the real owner learns of every step of a takeover.
         """
+        old_address = email or user.email
+        new_address = (context or {}).get("to_email")
         # allauth also calls this when the primary address is made primary again, which changes nothing.
-        if email and (context or {}).get("to_email") == email:
+        if new_address == old_address:
             return
         with transaction.atomic():
+            move_record = None
+            if new_address:
+                # The data moves here, and not on allauth's signal, so that it never moves without its record.
+                move_record = move_data_to_new_address(user, old_address, new_address)
+                _warn_of_access_left_behind(self.request, old_address, new_address)
             change = AccountChange.objects.create(
-                user=user, what=template_prefix.rpartition("/")[2], old_address=email or user.email
+                user=user, what=template_prefix.rpartition("/")[2], old_address=old_address, move_record=move_record
             )
             end_sessions(user, keep=self.request.session.session_key or "")
             for undoable in (change, *earlier_undoable_email_changes(change)):
@@ -213,18 +218,12 @@ def _rebase_on_site_url(url: str) -> str:
     return settings.SITE_URL + urlunsplit(("", "", parts.path, parts.query, parts.fragment))
 
 
-@receiver(email_changed)
-def _move_data_on_email_change(
-    request: HttpRequest, from_email_address: EmailAddress, to_email_address: EmailAddress, **_context: Any
-) -> None:
-    """Move the user's data and queued emails to their new email address, and say which access stays behind."""
-    move_data_to_new_address(from_email_address.email, to_email_address.email)
-    readdress_queued_emails(from_email_address.email, to_email_address.email)
+def _warn_of_access_left_behind(request: HttpRequest, old: str, new: str) -> None:
     message = _(
         "“%(member)s” still has the contact address %(email)s. Ask the coordinator to change it. Until then, your new"
         " address gets neither this member’s emails nor its access."
     )
-    kept = members_represented_by(to_email_address.email).values("pk")
-    left_behind = members_represented_by(from_email_address.email).exclude(pk__in=kept)
+    kept = members_represented_by(new).values("pk")
+    left_behind = members_represented_by(old).exclude(pk__in=kept)
     for member in left_behind:
-        messages.warning(request, message % {"member": member, "email": from_email_address.email})
+        messages.warning(request, message % {"member": member, "email": old})

@@ -4,6 +4,7 @@ Each such change ends the user's other sessions, and the previous email address 
 `AccountAdapter.send_notification_mail`).
 """
 
+from datetime import timedelta
 from typing import Any
 
 from allauth.account import app_settings
@@ -31,15 +32,12 @@ from cluster_portal.base.requests.emailed_links import (
 )
 from cluster_portal.base.requests.sessions import end_sessions
 from members.models import AccountChange, Member, User
-from members.people.email_addresses import (
-    MOVED_BACK,
-    RECORDING_DELAY,
-    move_data_to_new_address,
-    readdress_queued_emails,
-    users_with_address,
-)
+from members.people.email_addresses import users_with_address
+from members.people.moving import move_data_back
 from members.privacy import erasure
 
+# A change of an account is recorded just after it is made, so its effects can be slightly older than its record.
+RECORDING_DELAY = timedelta(minutes=1)
 signer = signing.Signer(salt="members.people.account_changes")
 
 
@@ -114,8 +112,8 @@ def _undo_account_change(change: AccountChange) -> None:
 def _restore_previous_email(user: User, change: AccountChange) -> None:
     """Make the address from before the change the account's only email address, and remove the password.
 
-    All other addresses are deleted, because an attacker may have added one long before. Subscriptions and event
-    registrations move back to the old address.
+    All other addresses are deleted, because an attacker may have added one long before. What followed the account to
+    another address moves back.
 
     If an unused account was created with the old address since the change, that account is deleted. Raises AddressTaken
     if the address belongs to any other account.
@@ -135,13 +133,7 @@ def _restore_previous_email(user: User, change: AccountChange) -> None:
         raise AddressTaken
     EmailAddress.objects.filter(user=user).delete()
     EmailAddress.objects.create(user=user, email=address, verified=True, primary=True)
-    later = user.account_changes.filter(changed_at__gt=change.changed_at).values_list("old_address", flat=True)
-    for abandoned in {user.email, *later} - {address}:
-        for move_back in MOVED_BACK:
-            move_back(change, abandoned)
-    if user.email != address:
-        move_data_to_new_address(user.email, address)
-        readdress_queued_emails(user.email, address)
+    move_data_back(user, change)
     user.email = address
     user.set_unusable_password()
     user.save(update_fields=["email", "password"])

@@ -2,16 +2,19 @@
 
 from typing import ClassVar
 
+from django.db.models import Q, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.history import acting_user_pk
 from members.fees.mail.access import redirect_unsent_emails
+from members.fees.mail.lookups import fee_topic
 from members.fees.permissions import sees_fees
-from members.models import Billing, BillingEvent, Member, Representative
+from members.models import Billing, BillingEvent, Fee, Member, Representative, User
 from members.people.access import AccessLoss
 from members.people.email_addresses import users_with_address
+from members.people.moving import AddressedTable
 from members.people.represented import listed_access_address
 from members.permissions import is_owner
 
@@ -36,9 +39,18 @@ class BillingEmailForm(EditForm):
         }
 
 
-def replace_billing_email(old: str, new: str) -> None:
-    """Let billing emails follow an account to its new email address, unless the old one remains the contact address."""
-    Billing.objects.filter(email__iexact=old).exclude(member__contact_email__iexact=old).update(email=new)
+class BillingEmails(AddressedTable[Billing]):
+    """The billing emails, which follow an account to its new email address."""
+
+    model = Billing
+
+    def own_rows(self, user: User, address: str) -> list[Billing]:
+        """Leave out the members for which the address remains the contact address."""
+        return list(self.rows_at(address).exclude(member__contact_email__iexact=address))
+
+    def emails_about(self, rows: QuerySet[Billing]) -> Q:
+        """Match the emails about these members' fees."""
+        return Q(topic__in=[fee_topic(fee.pk) for fee in Fee.objects.filter(member__in=rows.values("member"))])
 
 
 def describe_billing_email_clearing(loss: AccessLoss) -> list[str]:

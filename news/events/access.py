@@ -91,7 +91,8 @@ def _move_registrations_to_corrected_address(loss: AccessLoss) -> None:
     Other registrations stay, because the previous address may be right for another member, or be a stranger's.
     """
     for address in loss.addresses:
-        registering.move_registrations_to_address(address, loss.new_address, member_pk=loss.member.pk)
+        theirs = Registration.objects.filter(member=loss.member, email=address.lower())
+        registering.move_registrations_to_address(theirs, loss.new_address)
     moved = Registration.objects.active().filter(member=loss.member, email=loss.new_address)
     upcoming = moved.filter(post__cancelled_at=None, post__starts_at__gt=timezone.now())
     for post in registering.lock_posts_of_registrations(upcoming):

@@ -5,6 +5,7 @@ twice, and nobody waits while a place is free.
 """
 
 from collections.abc import Sequence
+from itertools import product
 
 from django.db import transaction
 from django.db.models import QuerySet
@@ -13,7 +14,6 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.desk.steps import StepRefused
-from members.people.email_addresses import stays_at_mailbox
 from members.people.represented import members_represented_by, was_removed
 from news.events import emails
 from news.events.namesakes import deduplicate_names, find_duplicate_registration, is_same_name, is_same_organisation
@@ -309,21 +309,18 @@ def anonymise_registrations(rows: QuerySet[Registration]) -> int:
 
 
 @transaction.atomic
-def move_registrations_to_address(old: str, new: str, *, member_pk: int | None = None) -> None:
-    """Move the event registrations of the email address `old` to `new`, or only those for one member.
+def move_registrations_to_address(rows: QuerySet[Registration], new: str) -> None:
+    """Move these registrations to the email address `new`.
 
-    If `new` has already registered the same name for an event, the duplicate from `old` is cancelled, and its place
-    goes to the waiting list.
+    If `new` has already registered the same name for an event, the person keeps the better of the two registrations.
+    The other is cancelled, and its place goes to the waiting list.
     """
-    rows = Registration.objects.filter(email=old.lower()).exclude(email=new.lower())
-    if member_pk:
-        rows = rows.filter(member=member_pk)
-    else:
-        names = set(rows.values_list("name", flat=True))
-        rows = rows.exclude(name__in=[name for name in names if stays_at_mailbox(name, old, new)])
+    rows = rows.exclude(email=new.lower())
     for post in lock_posts_of_registrations(rows):
-        known = post.registrations.listed().filter(email=new.lower()).values_list("name", flat=True)
-        twice = [row for row in rows.filter(post=post) if any(is_same_name(row.name, name) for name in known)]
-        set_status(twice, State.CANCELLED)
+        known = post.registrations.listed().filter(email=new.lower())
+        for row, other in product(rows.filter(post=post).exclude(status=State.CANCELLED), known):
+            if is_same_name(row.name, other.name):
+                worse = min(row, other, key=lambda one: (one.attended, one.has_place, -one.pk))
+                set_status([worse], State.CANCELLED)
         rows.filter(post=post).update(email=new.lower())
         fill_places_from_waiting_list(post)

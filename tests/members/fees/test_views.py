@@ -12,7 +12,7 @@ from members.fees.account import load_member_account
 from members.fees.classes import PublicFees
 from members.models import Billing, BillingEvent, FeeClass, Member, Payment, Representative
 from members.people.access import clean_up_replaced_contact, cleaning_up_lost_roles
-from members.people.email_addresses import move_data_to_new_address
+from members.people.moving import move_data_to_new_address
 from tests.support import factories
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
@@ -162,7 +162,7 @@ def test_the_billing_email_follows_its_person_and_goes_when_they_are_removed(cli
     person = log_in(client, member, "editor", email="new@example.org")
     Billing.objects.create(member=member, email="Old@example.org")
     clean_up_replaced_contact(member, "old@example.org", "Ona")
-    move_data_to_new_address("old@example.org", person.email)
+    move_data_to_new_address(person, "old@example.org", person.email)
     assert Billing.objects.get().email == "new@example.org"
 
     with cleaning_up_lost_roles(member.representatives.all()):

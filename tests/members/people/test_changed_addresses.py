@@ -2,12 +2,10 @@
 
 import pytest
 from allauth.account.models import EmailAddress
-from django.test import Client
 from django.urls import reverse
 
 from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
 from members import emails
-from members.accounts.undoing_changes import undo_change_url
 from members.models import Billing, Member, MemberInvitation, User
 from members.people.access import clean_up_replaced_contact, cleaning_up_lost_roles
 from members.people.invitations import save_and_send_invitation
@@ -15,7 +13,7 @@ from members.privacy.erasure import anonymise, describe_erasure_effects
 from news.models import CallAnswer
 from tests.support import factories
 from tests.support.forms import filled_in
-from tests.support.news.access import move_account, represent, with_access
+from tests.support.news.access import move_account, represent, undo_move, with_access
 from tests.support.news.answers import link
 from tests.support.news.registrations import register
 
@@ -30,12 +28,6 @@ def member():
     return factories.member(contact_name="Ona Onaitė", contact_email="Ona@example.org")
 
 
-def undo_first_move(person: User) -> None:
-    client = Client()
-    change = person.account_changes.filter(what="email_changed").earliest("changed_at")
-    assert client.post(client.get(undo_change_url(change))["Location"]).status_code == 302
-
-
 def test_the_old_mailbox_loses_its_access_and_invitation_until_the_change_is_undone(member, coordinator):
     person = represent(member, "ona", **ONA)
     save_and_send_invitation(MemberInvitation(organisation=member, email=OLD, role="owner"), coordinator)
@@ -44,7 +36,7 @@ def test_the_old_mailbox_loses_its_access_and_invitation_until_the_change_is_und
     assert MemberInvitation.objects.get().email == NEW
 
     User.objects.filter(pk=person.pk).update(first_name="Kitas", last_name="Žmogus")
-    undo_first_move(person)
+    undo_move(person)
     assert with_access(member) == {"ona"}
     assert OutgoingMail.objects.get(kind="invitation").to == OLD
 
@@ -149,46 +141,6 @@ def test_an_event_link_for_the_old_address_says_where_the_registration_is(member
     assert "prisijungę nauju adresu" in client.get(link(event, "ona"), follow=True).text
 
 
-def test_undoing_brings_contacts_back_from_every_address_of_a_renamed_account(member):
-    person = represent(member, "ona", **ONA)
-    application = factories.submitted(person, contact_name="Ona Onaitė", contact_email=OLD)
-    move_account("ona", "nauja")
-    User.objects.filter(pk=person.pk).update(first_name="Kitas", last_name="Žmogus")
-    move_account("nauja", "kita")
-    undo_first_move(person)
-    application.refresh_from_db()
-    assert application.contact_email == OLD
-    assert with_access(member) == {"ona"}
-
-
-def test_undoing_a_move_onto_a_colleagues_mailbox_takes_nothing_of_hers():
-    rasa = {"contact_name": "Rasa Onaitė", "contact_email": NEW}
-    member = factories.member(**rasa)
-    person = represent(member, "ona", **ONA)
-    factories.submitted(person, **rasa)
-    event = factories.event()
-    register(event, "ona", "Ona Onaitė")
-    register(event, "nauja", "Rasa Onaitė")
-    CallAnswer.objects.create(post=factories.call(), member=member, name="Rasa Onaitė", email=NEW)
-    move_account("ona", "nauja")
-    undo_first_move(person)
-    assert with_access(member) == {"ona", "nauja"}
-    assert person.applications.get().contact_email == CallAnswer.objects.get().email == NEW
-    assert dict(event.registrations.values_list("name", "email")) == {"Ona Onaitė": OLD, "Rasa Onaitė": NEW}
-
-
-def test_undoing_a_move_onto_a_colleagues_mailbox_brings_back_what_the_account_took_there():
-    person = represent(factories.member(contact_name="Rasa Onaitė", contact_email=NEW), "ona", **ONA)
-    event = factories.event()
-    register(event, "ona", "Ona Onaitė", "Jonas Bitė")
-    Subscription.objects.choose(OLD, Announcement.NEWS, False, "lt")
-    move_account("ona", "nauja")
-    User.objects.filter(pk=person.pk).update(first_name="Kitas", last_name="Žmogus")
-    undo_first_move(person)
-    assert [row.email for row in event.registrations.all()] == [OLD, OLD]
-    assert dict(Subscription.objects.values_list("address", "wanted")) == {OLD: False, NEW: False}
-
-
 def test_unsubscribing_outlasts_an_older_choice_of_the_new_address():
     factories.person(OLD)
     Subscription.objects.choose(NEW, Announcement.NEWS, True, "lt")
@@ -202,3 +154,11 @@ def test_the_timeline_says_that_the_contact_address_followed(member, client, coo
     move_account("ona", "nauja")
     client.force_login(coordinator)
     assert "pakeitė savo el." in client.get(reverse("admin:members_member_overview", args=[member.pk])).text
+
+
+def test_making_the_primary_address_primary_again_keeps_its_choices(client):
+    factories.person(OLD)
+    Subscription.objects.choose(OLD, Announcement.NEWS, False, "lt")
+    client.post(reverse("account_login"), {"login": OLD, "password": factories.PASSWORD})
+    assert client.post(reverse("account_email"), {"action_primary": "", "email": OLD}).url == reverse("account_email")
+    assert Subscription.objects.refused(Announcement.NEWS) == {OLD}

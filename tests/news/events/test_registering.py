@@ -14,7 +14,7 @@ from icalendar import Calendar
 from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import Announcement, Content, OutgoingMail, Subscription
 from members.models import Representative
-from members.people.email_addresses import move_data_to_new_address
+from members.people.moving import move_data_to_new_address
 from news.events import registering
 from news.events.registering import RegistrationRefused
 from news.models import Post, Registration
@@ -229,10 +229,10 @@ def test_registrations_follow_their_person_to_a_new_address():
     register(event, "ona", "Ona", "Kolegė")
     register(event, "nauja", "Ona")
     register(event, "jonas")
-    move_data_to_new_address("Ona@example.org", "nauja@example.org")
+    move_data_to_new_address(factories.person("nauja@example.org"), "Ona@example.org", "nauja@example.org")
     assert list(event.registrations.coming().values_list("name", "email")) == [
-        ("Kolegė", "nauja@example.org"),
         ("Ona", "nauja@example.org"),
+        ("Kolegė", "nauja@example.org"),
         ("Jonas", "jonas@example.org"),
     ]
 

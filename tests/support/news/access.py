@@ -4,6 +4,7 @@ from allauth.account.models import EmailAddress
 from django.test import Client
 from django.urls import reverse
 
+from members.accounts.undoing_changes import undo_change_url
 from members.mailings import member_recipients
 from members.models import Member, Representative, User
 from members.people.represented import addresses_with_member_access, members_of_address, members_represented_by
@@ -26,6 +27,13 @@ def with_access(member: Member) -> set[str]:
     assert {address.lower() for address in known if member in members_of_address(address).active} == emailed
     assert addresses_with_member_access() == emailed
     return {address.partition("@")[0] for address in emailed}
+
+
+def undo_move(person: User, index: int = 0) -> None:
+    """Undo a change of the person's address, by default the first, through its emailed link."""
+    client = Client()
+    change = person.account_changes.filter(what="email_changed").order_by("pk")[index]
+    assert client.post(client.get(undo_change_url(change))["Location"]).status_code == 302
 
 
 def move_account(who: str, to: str) -> None:

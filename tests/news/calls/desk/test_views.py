@@ -12,7 +12,6 @@ from members.desk.merging import merge_members
 from members.models import Representative, Tag, User
 from members.privacy.erasure import anonymise
 from news import privacy
-from news.calls import answers
 from news.models import Post
 from news.tasks import mail_new_posts, remind_of_calls
 from tests.support import desk_pages, factories
@@ -155,7 +154,7 @@ def test_the_coordinator_writes_to_whoever_answered_or_has_taken_their_place(des
     for name, who in (("Alfa", "kolega"), ("Beta", "naujas")):
         Representative.objects.create(member=members[name], user=factories.person(f"{who}@example.org"), role="editor")
         answer(call, name.lower())
-    answers.move_answers_to_address("alfa@example.org", "kolega@example.org")
+    call.answers.filter(email="alfa@example.org").update(email="kolega@example.org")
     Representative.objects.filter(user__email="beta@example.org").delete()
     desk.post(step(call, "write-to-interested/"), {"text": "Susitinkame."})
     assert subjects("kolega") == subjects("naujas") == ["Dėl partnerių paieškos „Stendas“"]

@@ -1,0 +1,57 @@
+"""Moves the choices of emails to an account's new address, and restores them when that change is undone."""
+
+from datetime import datetime
+from typing import TypedDict
+
+from cluster_portal.mail.models import Subscription
+
+
+class SavedChoice(TypedDict):
+    """A subscription without its address, in a form that can be stored as JSON."""
+
+    announcement: str
+    wanted: bool
+    language: str
+    changed_at: str
+
+
+def saved_choices(address: str) -> list[SavedChoice]:
+    """Return the address's present choices, for `restore_choices`."""
+    return [
+        SavedChoice(
+            announcement=row.announcement,
+            wanted=row.wanted,
+            language=row.language,
+            changed_at=row.changed_at.isoformat(),
+        )
+        for row in Subscription.objects.filter(address=address.lower())
+    ]
+
+
+def move_choices(old: str, new: str, *, old_keeps_them: bool) -> None:
+    """Give the new address the old one's choices. Its own choices take priority, but not over a later refusal."""
+    for refusal in Subscription.objects.filter(address=old.lower(), wanted=False):
+        older = Subscription.objects.filter(announcement=refusal.announcement, changed_at__lt=refusal.changed_at)
+        older.filter(address=new.lower(), wanted=True).delete()
+    if old_keeps_them:
+        _add_missing_choices(new, saved_choices(old))
+    else:
+        Subscription.objects.move(old, new)
+
+
+def restore_choices(address: str, choices: list[SavedChoice], saved_at: datetime) -> None:
+    """Give the address the choices that it had at `saved_at`, except where its reader has chosen again since."""
+    Subscription.objects.filter(address=address.lower(), changed_at__lte=saved_at).delete()
+    _add_missing_choices(address, choices)
+
+
+def _add_missing_choices(address: str, choices: list[SavedChoice]) -> None:
+    for choice in choices:
+        row, is_new = Subscription.objects.get_or_create(
+            address=address.lower(),
+            announcement=choice["announcement"],
+            defaults={"wanted": choice["wanted"], "language": choice["language"]},
+        )
+        if is_new:
+            # Saving has set the present time, which would make the copy look like a new choice.
+            Subscription.objects.filter(pk=row.pk).update(changed_at=choice["changed_at"])

@@ -1,0 +1,152 @@
+"""Moves what is stored under an account's email address to its new address, and back when that change is undone.
+
+Several people may read one mailbox, and an intruder can rename an account. So a move records which rows it took along
+and which it found at the new address, and an undo goes by that record. Names decide only about rows added since.
+"""
+
+from collections.abc import Collection
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Generic, TypedDict, TypeVar
+
+from django.db import models, transaction
+from django.db.models import Q, QuerySet
+
+from cluster_portal.mail.moving_choices import SavedChoice, move_choices, restore_choices, saved_choices
+from members.models import AccountChange, Member, User
+from members.people.names import may_be_same_person
+
+Row = TypeVar("Row", bound=models.Model)
+
+
+class RecordedRows(TypedDict):
+    """The primary keys of the rows of one table that moved, were left at the old address, or were found at the new."""
+
+    moved: list[int]
+    left: list[int]
+    found: list[int]
+
+
+class MoveRecord(TypedDict):
+    """The rows by their model's label, and both addresses' choices of emails before the move."""
+
+    rows: dict[str, RecordedRows]
+    old_choices: list[SavedChoice]
+    new_choices: list[SavedChoice]
+
+
+@dataclass(frozen=True)
+class Move:
+    """A past change of an account's address. Versions before 1.3.0 stored no record."""
+
+    user: User
+    old: str
+    new: str
+    made_at: datetime
+    record: MoveRecord | None
+
+    def rows_of(self, model: type[models.Model]) -> RecordedRows:
+        """Return what the move recorded about the model's rows."""
+        tables = self.record["rows"] if self.record else {}
+        return tables.get(model._meta.label, RecordedRows(moved=[], left=[], found=[]))
+
+
+class AddressedTable(Generic[Row]):
+    """A table whose rows belong to an email address, and follow an account that changes its address."""
+
+    model: type[Row]
+    address_field = "email"
+
+    def rows_at(self, address: str) -> QuerySet[Row]:
+        """Return the rows of all readers of this mailbox."""
+        return self.model._default_manager.filter(**{f"{self.address_field}__iexact": address})
+
+    def own_rows(self, user: User, address: str) -> Collection[Row]:
+        """Return the rows at this address that seem to be the user's."""
+        raise NotImplementedError
+
+    def move(self, user: User, pks: Collection[int], old: str, new: str) -> None:
+        """Give the new address to those of the rows that still have the old one."""
+        self.rows_at(old).filter(pk__in=pks).update(**{self.address_field: new})
+
+    def move_back(self, move: Move, pks: Collection[int]) -> None:
+        """Return these rows, which the move took along, to the address from before it."""
+        self.move(move.user, pks, move.new, move.old)
+
+    def pks_rewritten_since(self, move: Move) -> set[int]:
+        """Return the rows that may have passed to another reader since the move, and therefore count as added."""
+        return set()
+
+    def emails_about(self, rows: QuerySet[Row]) -> Q:
+        """Return the condition for the queued emails that a mailbox keeps because it keeps these rows."""
+        return Q(pk__in=[])
+
+
+# `contents.py` fills the list. Its order is that of the locks, and each table's rule may read the tables before it.
+TABLES: list[AddressedTable] = []
+
+
+def is_shared_mailbox(user: User, address: str) -> bool:
+    """Return whether a member lists the address for a contact person other than the user."""
+    contacts = Member.objects.filter(contact_email__iexact=address).values_list("contact_name", flat=True)
+    return any(not may_be_same_person(contact, user.get_full_name()) for contact in contacts)
+
+
+def may_be_another_reader(name: str, user: User, address: str) -> bool:
+    """Return whether the name may be that of somebody who shares the mailbox with the user."""
+    return not may_be_same_person(name, user.get_full_name() or address) and is_shared_mailbox(user, address)
+
+
+@transaction.atomic
+def move_data_to_new_address(user: User, old: str, new: str) -> MoveRecord:
+    """Move the user's rows and choices of emails to their new address, and return the record that an undo needs."""
+    record = MoveRecord(rows={}, old_choices=saved_choices(old), new_choices=saved_choices(new))
+    for table in TABLES:
+        found = [row.pk for row in table.rows_at(new)]
+        moved = [row.pk for row in table.own_rows(user, old)]
+        table.move(user, moved, old, new)
+        left = [row.pk for row in table.rows_at(old)]
+        record["rows"][table.model._meta.label] = RecordedRows(moved=moved, left=left, found=found)
+    move_choices(old, new, old_keeps_them=is_shared_mailbox(user, old))
+    return record
+
+
+@transaction.atomic
+def move_data_back(user: User, change: AccountChange) -> None:
+    """Reverse the user's moves since this change, the latest first. The user must still have the latest address."""
+    next_move = None
+    for move in _moves_since(user, change):
+        for table in TABLES:
+            table.move_back(move, set(move.rows_of(table.model)["moved"]) - table.pks_rewritten_since(move))
+        if move.new != change.old_address:
+            _move_added_rows(move, next_move, change.old_address)
+        if move.record:
+            restore_choices(move.old, move.record["old_choices"], move.made_at)
+            restore_choices(move.new, move.record["new_choices"], move.made_at)
+        else:
+            move_choices(move.new, move.old, old_keeps_them=is_shared_mailbox(user, move.new))
+        next_move = move
+
+
+def _moves_since(user: User, change: AccountChange) -> list[Move]:
+    """Return the moves that led from the address before this change to the user's present one, the latest first."""
+    changes = user.account_changes.filter(changed_at__gte=change.changed_at, stopped_at=None)
+    moves = []
+    address = user.email
+    for later in changes.order_by("-changed_at", "-pk"):
+        if later.old_address != address:
+            moves.append(Move(user, later.old_address, address, later.changed_at, later.move_record))
+            address = later.old_address
+    return moves
+
+
+def _move_added_rows(move: Move, next_move: Move | None, restored_address: str) -> None:
+    """Move the rows that the user added while their account had the address to which this move led."""
+    for table in TABLES:
+        found = set(move.rows_of(table.model)["found"]) - table.pks_rewritten_since(move)
+        added = {row.pk for row in table.own_rows(move.user, move.new)} - found
+        if next_move:
+            # What came to a mailbox after the account had left it is somebody else's.
+            on_leaving = next_move.rows_of(table.model)
+            added &= {*on_leaving["moved"], *on_leaving["left"]}
+        table.move(move.user, added, move.new, restored_address)
