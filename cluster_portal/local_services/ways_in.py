@@ -1,4 +1,4 @@
-"""What a local portal without demo accounts prints about logging in."""
+"""What a local portal prints about logging in without demo accounts, and about running its commands."""
 
 import io
 import os
@@ -33,8 +33,13 @@ def describe_first_log_in() -> str:
         return ""
     if get_user_model().objects.filter(is_staff=True, is_active=True, is_demo=False).exists():
         return ""
+    command = local_command("create_coordinator you@example.org")
+    return f"To log in, run this in another terminal, with your own email address:\n  {command}\n"
+
+
+def local_command(arguments: str) -> str:
+    """Return the shell command that runs a management command on this local portal."""
     manage = COMMAND
     if not IS_INSTALLED:
         manage = shlex.join([sys.executable, str(ROOT / "manage.py")])
-    command = command_for_folder(settings.DATA_DIR, f"{manage} create_coordinator you@example.org")
-    return f"To log in, run this in another terminal, with your own email address:\n  {command}\n"
+    return command_for_folder(settings.DATA_DIR, f"{manage} {arguments}")

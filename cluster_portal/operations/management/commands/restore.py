@@ -9,6 +9,8 @@ from django.conf import settings
 from django.core.management import CommandError
 
 from cluster_portal.base.database import connect_as_table_owner
+from cluster_portal.local_services.folder import is_running
+from cluster_portal.local_services.ways_in import local_command
 from cluster_portal.operations.backup.restoring import KEEP_REPLACED_FOR, restore
 from cluster_portal.operations.command import ServerCommand
 
@@ -53,14 +55,20 @@ class Command(ServerCommand):
                 stood_still=options["stood_still"],
                 report=self.print_progress,
             )
+        how_to_delete = f"; to delete that now: runuser -u portal-owner -- dropdb {replaced_name}"
+        resume = "portal resume"
+        if is_running(settings.DATA_DIR):
+            # A portal on the user's own computer has neither the server's command nor its system users.
+            how_to_delete = "."
+            resume = local_command("resume")
         self.print_progress(
             f"The portal is restored. What it had before is kept for {KEEP_REPLACED_FOR.days} days as the database"
-            f" “{replaced_name}”; to delete that now: runuser -u portal-owner -- dropdb {replaced_name}"
+            f" “{replaced_name}”{how_to_delete}"
         )
         if options["drill"]:
             self.print_progress("This copy is for a drill: it emails nobody and does nothing by the clock, for ever.")
         elif not options["stood_still"]:
-            self.print_progress("It emails nobody and does nothing by the clock yet. Look at it, then: portal resume")
+            self.print_progress(f"It emails nobody and does nothing by the clock yet. Look at it, then: {resume}")
 
     def print_progress(self, message: str) -> None:
         """Print a progress message and flush it, because the next stage may take minutes."""

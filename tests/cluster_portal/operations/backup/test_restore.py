@@ -1,6 +1,7 @@
 """Tests of interrupted restores, and that a restored portal stays paused until it is resumed."""
 
 import asyncio
+import fcntl
 import multiprocessing
 import os
 import threading
@@ -105,6 +106,16 @@ def test_a_killed_restore_changes_nothing_and_can_be_repeated(portal):
     call_command("restore", portal.archive, "--replace")
     assert state() == portal.state
     assert new not in portal.databases()
+
+
+def test_a_local_restore_names_no_commands_of_a_server(portal, settings, tmp_path, capsys):
+    settings.DATA_DIR = tmp_path
+    with (tmp_path / "lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        call_command("restore", portal.archive, "--replace")
+    said = capsys.readouterr().out
+    assert f"then: DATA_DIR={tmp_path} " in said
+    assert "runuser" not in said
 
 
 class SlowServer(Inbox):
