@@ -572,6 +572,7 @@ def register_personal_data() -> None:
         news.privacy.erase_responses_of_address,
         members.fees.privacy.erase_billing_email,
         members.privacy.import_results.erase_address,
+        members.people.moving.erase_recorded_choices,
         applications.privacy.erase_contact,
         # This comes last, because the others recognise the person by the contact entry.
         members.privacy.anonymising.erase_contact,

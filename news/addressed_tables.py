@@ -5,7 +5,7 @@ from collections.abc import Collection
 from django.db.models import Q, QuerySet
 
 from members.models import User
-from members.people.moving import AddressedTable, Move, may_be_another_reader
+from members.people.moving import AddressedTable, may_be_another_reader
 from news.calls.emails import call_series_key
 from news.events.emails import event_series_key
 from news.events.namesakes import is_same_name
@@ -26,14 +26,14 @@ class Registrations(AddressedTable[Registration]):
         """Also merge the registrations of a person whom both addresses have registered."""
         move_registrations_to_address(self.rows_at(old).filter(pk__in=pks), new)
 
-    def move_back(self, move: Move, pks: Collection[int]) -> None:
-        """Also bring back the registration into which one of these was merged, because it holds the person's place."""
-        rows = self.rows_at(move.new)
-        with_merged = set(pks)
-        for cancelled in rows.filter(pk__in=pks, status=Registration.State.CANCELLED):
-            same_event = rows.filter(post=cancelled.post_id)
-            with_merged.update(row.pk for row in same_event if is_same_name(row.name, cancelled.name))
-        super().move_back(move, with_merged)
+    def duplicates_at(self, address: str, rows: Collection[Registration]) -> list[Registration]:
+        """Return the address's registrations of the same people for the same events, which may hold their places."""
+        listed = [row for row in rows if row.status != Registration.State.CANCELLED]
+        return [
+            other
+            for other in self.rows_at(address).exclude(status=Registration.State.CANCELLED)
+            if any(row.post_id == other.post_id and is_same_name(row.name, other.name) for row in listed)
+        ]
 
     def emails_about(self, rows: QuerySet[Registration]) -> Q:
         """Match the emails to these events' participants."""
@@ -48,10 +48,6 @@ class Answers(AddressedTable[CallAnswer]):
     def own_rows(self, user: User, address: str) -> list[CallAnswer]:
         """Leave out what another reader of a shared mailbox wrote."""
         return [row for row in self.rows_at(address) if not may_be_another_reader(row.name, user, address)]
-
-    def pks_rewritten_since(self, move: Move) -> set[int]:
-        """Return the answers that were written again, which any of the member's people may do."""
-        return {row.pk for row in self.rows_at(move.new).filter(changed_at__gt=move.made_at, is_withdrawn=False)}
 
     def emails_about(self, rows: QuerySet[CallAnswer]) -> Q:
         """Match the emails to those who answered these calls."""

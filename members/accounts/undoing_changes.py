@@ -77,6 +77,14 @@ class AddressTaken(Exception):
     """The email address from before the change belongs to another account."""
 
 
+def lock_account_for_move(user: User) -> User:
+    """Lock applications, members and the account, in the order of an erasure, and return the reloaded user."""
+    for hook in erasure.HOOKS:
+        hook.lock(user)
+    lock_table(Member)
+    return User.objects.select_for_update().get(pk=user.pk)
+
+
 def _undo_account_change(change: AccountChange) -> None:
     """Undo a change of an account's credentials and all later ones, to recover the account from an attacker.
 
@@ -88,11 +96,7 @@ def _undo_account_change(change: AccountChange) -> None:
     email address.
     """
     with transaction.atomic():
-        # Contact entries may move back, so lock applications, members and the account in the order of an erasure.
-        for hook in erasure.HOOKS:
-            hook.lock(change.user)
-        lock_table(Member)
-        user = User.objects.select_for_update().get(pk=change.user_id)
+        user = lock_account_for_move(change.user)
         change.refresh_from_db()
         if not change.can_be_stopped:
             return
@@ -102,7 +106,7 @@ def _undo_account_change(change: AccountChange) -> None:
         if not factors.exclude(type=Authenticator.Type.RECOVERY_CODES).exists():
             factors.delete()
         since = user.account_changes.filter(changed_at__gte=change.changed_at, stopped_at=None)
-        since.update(stopped_at=timezone.now())
+        since.update(stopped_at=timezone.now(), move_record=None)
         end_sessions(user)
         key = f"{user_pk_to_url_str(user)}-{app_settings.PASSWORD_RESET_TOKEN_GENERATOR().make_token(user)}"
         context = {"user": user, "password_reset_url": get_adapter().get_reset_password_from_key_url(key)}

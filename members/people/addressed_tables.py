@@ -12,10 +12,11 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.cleaning import canonical_email_address
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, MemberInvitation, User
-from members.people.moving import TABLES, AddressedTable
+from members.people.moving import TABLES, AddressedTable, Move
 from members.people.names import names_somebody_else
 
 CONTACT_FOLLOWED = gettext_noop("The contact person changed their email address.")
+CONTACT_RESTORED = gettext_noop("The contact person undid the change of their email address.")
 # The emails of these topics prove that somebody reads a mailbox, or warn its reader, so they never go to another.
 MAILBOX_TOPICS = ("", "account", "subscription", "registration")
 
@@ -33,10 +34,17 @@ class ContactEntries(AddressedTable[Member]):
 
     def move(self, user: User, pks: Collection[int], old: str, new: str) -> None:
         """Also move their invitations, and say so in the members' timelines."""
+        self._move_and_log(user, pks, old, new, CONTACT_FOLLOWED)
+
+    def move_back(self, move: Move, pks: Collection[int]) -> None:
+        """Say in the members' timelines that this is an undo."""
+        self._move_and_log(move.user, pks, move.new, move.old, CONTACT_RESTORED)
+
+    def _move_and_log(self, user: User, pks: Collection[int], old: str, new: str, message: str) -> None:
         members = list(self.rows_at(old).filter(pk__in=pks))
         if members:
             readdress_contact_entries(members, old, new)
-            LogEntry.objects.log_actions(user.pk, members, CHANGE, CONTACT_FOLLOWED)
+            LogEntry.objects.log_actions(user.pk, members, CHANGE, message)
 
     def emails_about(self, rows: QuerySet[Member]) -> Q:
         """Match all emails, because any of them may be meant for the contact person."""

@@ -28,11 +28,10 @@ class RecordedRows(TypedDict):
 
 
 class MoveRecord(TypedDict):
-    """The rows by their model's label, and both addresses' choices of emails before the move."""
+    """The rows by their model's label, and the choices of emails before the move by their address."""
 
     rows: dict[str, RecordedRows]
-    old_choices: list[SavedChoice]
-    new_choices: list[SavedChoice]
+    choices: dict[str, list[SavedChoice]]
 
 
 @dataclass(frozen=True)
@@ -73,9 +72,9 @@ class AddressedTable(Generic[Row]):
         """Return these rows, which the move took along, to the address from before it."""
         self.move(move.user, pks, move.new, move.old)
 
-    def pks_rewritten_since(self, move: Move) -> set[int]:
-        """Return the rows that may have passed to another reader since the move, and therefore count as added."""
-        return set()
+    def duplicates_at(self, address: str, rows: Collection[Row]) -> list[Row]:
+        """Return the rows at this address with which a move merges these. An undo takes them back too."""
+        return []
 
     def emails_about(self, rows: QuerySet[Row]) -> Q:
         """Return the condition for the queued emails that a mailbox keeps because it keeps these rows."""
@@ -87,23 +86,24 @@ TABLES: list[AddressedTable] = []
 
 
 def is_shared_mailbox(user: User, address: str) -> bool:
-    """Return whether a member lists the address for a contact person other than the user."""
+    """Return whether the address remains a member's contact address, under a name not known to be the user's."""
     contacts = Member.objects.filter(contact_email__iexact=address).values_list("contact_name", flat=True)
     return any(not may_be_same_person(contact, user.get_full_name()) for contact in contacts)
 
 
 def may_be_another_reader(name: str, user: User, address: str) -> bool:
     """Return whether the name may be that of somebody who shares the mailbox with the user."""
-    return not may_be_same_person(name, user.get_full_name() or address) and is_shared_mailbox(user, address)
+    return not may_be_same_person(name, user.get_full_name()) and is_shared_mailbox(user, address)
 
 
 @transaction.atomic
 def move_data_to_new_address(user: User, old: str, new: str) -> MoveRecord:
     """Move the user's rows and choices of emails to their new address, and return the record that an undo needs."""
-    record = MoveRecord(rows={}, old_choices=saved_choices(old), new_choices=saved_choices(new))
+    record = MoveRecord(rows={}, choices={address: saved_choices(address) for address in (old, new)})
     for table in TABLES:
         found = [row.pk for row in table.rows_at(new)]
-        moved = [row.pk for row in table.own_rows(user, old)]
+        own = table.own_rows(user, old)
+        moved = [row.pk for row in (*own, *table.duplicates_at(new, own))]
         table.move(user, moved, old, new)
         left = [row.pk for row in table.rows_at(old)]
         record["rows"][table.model._meta.label] = RecordedRows(moved=moved, left=left, found=found)
@@ -117,12 +117,12 @@ def move_data_back(user: User, change: AccountChange) -> None:
     next_move = None
     for move in _moves_since(user, change):
         for table in TABLES:
-            table.move_back(move, set(move.rows_of(table.model)["moved"]) - table.pks_rewritten_since(move))
+            table.move_back(move, move.rows_of(table.model)["moved"])
         if move.new != change.old_address:
             _move_added_rows(move, next_move, change.old_address)
         if move.record:
-            restore_choices(move.old, move.record["old_choices"], move.made_at)
-            restore_choices(move.new, move.record["new_choices"], move.made_at)
+            for address, choices in move.record["choices"].items():
+                restore_choices(address, choices, move.made_at)
         else:
             move_choices(move.new, move.old, old_keeps_them=is_shared_mailbox(user, move.new))
         next_move = move
@@ -143,10 +143,23 @@ def _moves_since(user: User, change: AccountChange) -> list[Move]:
 def _move_added_rows(move: Move, next_move: Move | None, restored_address: str) -> None:
     """Move the rows that the user added while their account had the address to which this move led."""
     for table in TABLES:
-        found = set(move.rows_of(table.model)["found"]) - table.pks_rewritten_since(move)
+        if table.model is Member and move.record is None:
+            # The versions that stored no record moved no contact entries either.
+            continue
+        found = set(move.rows_of(table.model)["found"])
         added = {row.pk for row in table.own_rows(move.user, move.new)} - found
         if next_move:
             # What came to a mailbox after the account had left it is somebody else's.
             on_leaving = next_move.rows_of(table.model)
             added &= {*on_leaving["moved"], *on_leaving["left"]}
         table.move(move.user, added, move.new, restored_address)
+
+
+def erase_recorded_choices(address: str) -> int:
+    """Erase the address's choices from the records of moves, so that no undo restores them. Return from how many."""
+    changes = list(AccountChange.objects.filter(move_record__choices__has_key=address.lower()))
+    for change in changes:
+        if change.move_record:
+            del change.move_record["choices"][address.lower()]
+            change.save(update_fields=["move_record"])
+    return len(changes)

@@ -312,8 +312,8 @@ def anonymise_registrations(rows: QuerySet[Registration]) -> int:
 def move_registrations_to_address(rows: QuerySet[Registration], new: str) -> None:
     """Move these registrations to the email address `new`.
 
-    If `new` has already registered the same name for an event, the person keeps the better of the two registrations.
-    The other is cancelled, and its place goes to the waiting list.
+    If `new` has already registered the same name for an event, the person keeps the registration that has an attendance
+    or a place, or else the earlier one. The other is cancelled, and its place goes to the waiting list.
     """
     rows = rows.exclude(email=new.lower())
     for post in lock_posts_of_registrations(rows):

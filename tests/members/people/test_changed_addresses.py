@@ -153,7 +153,10 @@ def test_the_timeline_says_that_the_contact_address_followed(member, client, coo
     represent(member, "ona", **ONA)
     move_account("ona", "nauja")
     client.force_login(coordinator)
-    assert "pakeitė savo el." in client.get(reverse("admin:members_member_overview", args=[member.pk])).text
+    url = reverse("admin:members_member_overview", args=[member.pk])
+    assert "pakeitė savo el." in client.get(url).text
+    undo_move(User.objects.get(email=NEW))
+    assert "atšaukė savo el." in client.get(url).text
 
 
 def test_making_the_primary_address_primary_again_keeps_its_choices(client):

@@ -1,8 +1,8 @@
 """Tests of what goes back, and what stays, when a change of an email address is undone."""
 
 import pytest
+from django.core.management import call_command
 from django.db.models import F
-from django.utils import timezone
 
 from applications.workflow.admission import admit
 from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
@@ -104,10 +104,9 @@ def test_what_was_added_under_another_name_stays_only_at_a_shared_mailbox(member
     event = factories.event()
     move_account("ona", "nauja")
     register(event, "nauja", "Ona Onaitė", "Jonas")
-    CallAnswer.objects.update(name="Jonas", changed_at=timezone.now())
     undo_move(person)
     assert addresses(event) == {"Ona Onaitė": OLD, "Jonas": others_address}
-    assert CallAnswer.objects.get().email == others_address
+    assert CallAnswer.objects.get().email == OLD
 
 
 @pytest.mark.parametrize("undone", [[0], [1, 0]])
@@ -173,15 +172,38 @@ def test_a_member_that_was_admitted_since_gets_the_old_contact_address(coordinat
     assert admitted.contact_email == OLD
 
 
-def test_a_move_from_before_an_upgrade_is_undone_without_a_record(member):
-    person = represent(member, "ona", **ONA)
+def test_a_colleague_keeps_the_registration_that_she_made_in_place_of_a_cancelled_one():
+    person = factories.person(OLD, **ONA)
     event = factories.event()
-    register(event, "ona", "Jonas Bitė")
-    Subscription.objects.choose(OLD, Announcement.NEWS, False, "lt")
+    register(event, "ona", "Rasa Rasaitė")
+    event.registrations.update(status="cancelled")
+    register(event, "nauja", "Rasa Rasaitė")
     move_account("ona", "nauja")
-    person.account_changes.update(move_record=None)
     undo_move(person)
-    assert (addresses(event), choices()) == ({"Jonas Bitė": OLD}, {(OLD, "news", False)})
+    assert addresses(event) == {"Rasa Rasaitė": NEW}
+
+
+@pytest.mark.parametrize(("contact_email", "colleagues_address"), [(NEW, NEW), ("", OLD)])
+def test_a_move_from_before_an_upgrade_is_undone_without_a_record(contact_email, colleagues_address):
+    person = represent(factories.member(contact_name="Administracija", contact_email=contact_email), "nauja", **ONA)
+    person.account_changes.create(what="email_changed", old_address=OLD)
+    event = factories.event()
+    register(event, "nauja", "Ona Onaitė", "Jonas Bitė")
+    Subscription.objects.choose(NEW, Announcement.NEWS, False, "lt")
+    undo_move(person)
+    assert addresses(event) == {"Ona Onaitė": OLD, "Jonas Bitė": colleagues_address}
+    assert Subscription.objects.refused(Announcement.NEWS) == {OLD, colleagues_address}
+    assert person.representations.get().member.contact_email == contact_email
+
+
+def test_a_forgotten_address_does_not_get_its_subscription_back():
+    person = factories.person(OLD)
+    Subscription.objects.choose(NEW, Announcement.NEWS, True, "lt")
+    move_account("ona", "nauja")
+    move_account("nauja", "kita")
+    call_command("forget", NEW)
+    undo_move(person)
+    assert choices() == set()
 
 
 def test_the_record_is_kept_only_while_the_move_can_be_undone():
