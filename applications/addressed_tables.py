@@ -16,11 +16,16 @@ class ApplicationContacts(AddressedTable[Application]):
 
     model = Application
     address_field = "contact_email"
+    moved_without_record = False
 
     def own_rows(self, user: User, address: str) -> list[Application]:
         """Return the user's applications that name nobody else as the contact person."""
         theirs = self.rows_at(address).filter(applicant=user)
         return [application for application in theirs if not names_somebody_else(application.contact_name, user)]
+
+    def own_rows_on_undo(self, user: User, address: str) -> list[Application]:
+        """Ignore the name, because an intruder may have submitted the application, and its owner cannot edit it."""
+        return list(self.rows_at(address).filter(applicant=user))
 
     def move_back(self, move: Move, pks: Collection[int]) -> None:
         """Also move back the contact entry of a member to which an admission has copied the address since."""

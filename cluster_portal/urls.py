@@ -30,7 +30,13 @@ from members.accounts.one_time_link import one_time_log_in_view
 from members.accounts.second_factor import dismiss_setup_prompt_view
 from members.accounts.set_up_link import set_up_link_view
 from members.accounts.undoing_changes import undo_change_view
-from members.accounts.views import confirm_email_view, log_in_again, my_details, sessions_and_log_ins_view
+from members.accounts.views import (
+    EmailAddressesView,
+    confirm_email_view,
+    log_in_again,
+    my_details,
+    sessions_and_log_ins_view,
+)
 from members.certificates import certificate_pdf_view, verify_certificate_view
 from members.contacts.opt_in import answer_opt_in_view
 from members.contacts.views import contact_list
@@ -178,6 +184,7 @@ urlpatterns = [
             reauthentication_required(password_set, app="allauth.account"),
             name="account_set_password",
         ),
+        path(pgettext_lazy("url", "account/email/"), EmailAddressesView.as_view(), name="account_email"),
         path(pgettext_lazy("url", "account/"), include("allauth.urls")),
         prefix_default_language=False,
     ),

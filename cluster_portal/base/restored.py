@@ -6,6 +6,9 @@ emails or reminders and closes no ballots while the original portal may still be
 
 from datetime import datetime
 
+from django.conf import settings
+
+from cluster_portal.base.folders import is_running, local_command
 from cluster_portal.base.models import RestoredCopy
 
 
@@ -23,3 +26,10 @@ def mark_database_as_restored(backed_up_at: datetime, is_drill: bool) -> None:
     if earlier := restored_copy():
         backed_up_at = min(backed_up_at, earlier.backed_up_at)
     RestoredCopy.objects.update_or_create(pk=1, defaults={"backed_up_at": backed_up_at, "is_drill": is_drill})
+
+
+def resume_command() -> str:
+    """Return the shell command that ends the pause, on a server or on the user's own computer."""
+    if is_running(settings.DATA_DIR):
+        return local_command(settings.DATA_DIR, "resume")
+    return "portal resume"

@@ -5,12 +5,11 @@ import os
 import secrets
 
 from cluster_portal.base.environment import OFF, ON
-from cluster_portal.base.folders import COMMAND, ENV_FILE
+from cluster_portal.base.folders import COMMAND, ENV_FILE, is_running
 from cluster_portal.local_services.backing import BackingServices
 from cluster_portal.local_services.folder import (
     LocalServiceError,
     default_data_dir,
-    is_running,
     read_state,
     update_state,
 )

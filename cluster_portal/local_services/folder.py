@@ -3,11 +3,10 @@
 import fcntl
 import json
 import os
-import shlex
 from pathlib import Path
 from typing import Any, TextIO
 
-from cluster_portal.base.folders import COMMAND, DATA_DIR
+from cluster_portal.base.folders import COMMAND, DATA_DIR, command_for_folder
 from cluster_portal.base.folders import ROOT as ROOT
 
 
@@ -21,13 +20,6 @@ class LocalServiceError(SystemExit):
 def default_data_dir() -> Path:
     """Return the local data folder, which the environment variable DATA_DIR can override."""
     return Path(os.environ.get("DATA_DIR") or DATA_DIR).absolute()
-
-
-def command_for_folder(data_dir: Path, command: str) -> str:
-    """Return the shell command, preceded by the DATA_DIR that makes it use this folder unless that is the default."""
-    if data_dir == DATA_DIR:
-        return command
-    return f"DATA_DIR={shlex.quote(str(data_dir))} {command}"
 
 
 def reset_command(data_dir: Path) -> str:
@@ -80,16 +72,6 @@ def lock(data_dir: Path) -> TextIO:
     file.write(str(os.getpid()))
     file.flush()
     return file
-
-
-def is_running(data_dir: Path) -> bool:
-    """Return whether a running process has locked this data folder."""
-    try:
-        with (data_dir / "lock").open() as file:
-            fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
-    except OSError as error:
-        return isinstance(error, BlockingIOError)
-    return False
 
 
 def log_ins_file(data_dir: Path) -> Path:

@@ -10,11 +10,11 @@ from functools import partial
 from pathlib import Path
 
 from cluster_portal.base.environment import ON
-from cluster_portal.base.folders import COMMAND
+from cluster_portal.base.folders import COMMAND, command_for_folder
 from cluster_portal.local_services.backing import BackingServices
 from cluster_portal.local_services.bytecode import compiling_in_background
 from cluster_portal.local_services.environment import build_local_environment
-from cluster_portal.local_services.folder import LocalServiceError, command_for_folder, lock, log_ins_file, update_state
+from cluster_portal.local_services.folder import LocalServiceError, lock, log_ins_file, update_state
 from cluster_portal.local_services.processes import Child, die_with_parent, stop, wait_until
 from cluster_portal.local_services.trial import holds_trial
 

@@ -2,10 +2,9 @@
 
 from pathlib import Path
 
-from cluster_portal.base.folders import COMMAND, IS_INSTALLED
+from cluster_portal.base.folders import COMMAND, IS_INSTALLED, command_for_folder
 from cluster_portal.local_services.folder import (
     LocalServiceError,
-    command_for_folder,
     lock,
     log_ins_file,
     read_state,

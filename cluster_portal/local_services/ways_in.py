@@ -1,18 +1,15 @@
-"""What a local portal prints about logging in without demo accounts, and about running its commands."""
+"""What a local portal without demo accounts prints about logging in."""
 
 import io
 import os
-import shlex
-import sys
 
 from django.apps import apps
 from django.conf import settings
 from django.contrib.auth import get_user_model
 from django.core.management import call_command
 
-from cluster_portal.base.folders import COMMAND, IS_INSTALLED, ROOT
+from cluster_portal.base.folders import COMMAND, command_for_folder, local_command
 from cluster_portal.local_services.environment import DEFAULT_PORT
-from cluster_portal.local_services.folder import command_for_folder
 
 
 def describe_trial() -> str:
@@ -33,13 +30,5 @@ def describe_first_log_in() -> str:
         return ""
     if get_user_model().objects.filter(is_staff=True, is_active=True, is_demo=False).exists():
         return ""
-    command = local_command("create_coordinator you@example.org")
+    command = local_command(settings.DATA_DIR, "create_coordinator you@example.org")
     return f"To log in, run this in another terminal, with your own email address:\n  {command}\n"
-
-
-def local_command(arguments: str) -> str:
-    """Return the shell command that runs a management command on this local portal."""
-    manage = COMMAND
-    if not IS_INSTALLED:
-        manage = shlex.join([sys.executable, str(ROOT / "manage.py")])
-    return command_for_folder(settings.DATA_DIR, f"{manage} {arguments}")

@@ -31,7 +31,7 @@ from cluster_portal.mail.outbox import Recipient, queue_mails
 from members.accounts import attempts
 from members.accounts.log_ins import authentication_methods_used, record_log_in_attempt
 from members.accounts.one_time_link import has_logged_in_by_link
-from members.accounts.undoing_changes import earlier_undoable_email_changes, lock_account_for_move, undo_change_url
+from members.accounts.undoing_changes import earlier_undoable_email_changes, undo_change_url
 from members.models import AccountChange, LogIn, User
 from members.people.moving import move_data_to_new_address
 from members.people.represented import members_represented_by
@@ -94,8 +94,7 @@ class AccountAdapter(DefaultAccountAdapter):
             return
         with transaction.atomic():
             move_record = None
-            # allauth has saved the new address already, but an undo may have replaced it before the lock is taken.
-            if new_address and lock_account_for_move(user).email == new_address:
+            if new_address:
                 # The data moves here, and not on allauth's signal, so that it never moves without its record.
                 move_record = move_data_to_new_address(user, old_address, new_address)
                 _warn_of_access_left_behind(self.request, old_address, new_address)

@@ -78,7 +78,7 @@ class AddressTaken(Exception):
 
 
 def lock_account_for_move(user: User) -> User:
-    """Lock applications, members and the account, in the order of an erasure, and return the reloaded user."""
+    """Take the locks of an erasure in its order, ending with the members and the account, and return it reloaded."""
     for hook in erasure.HOOKS:
         hook.lock(user)
     lock_table(Member)

@@ -1,11 +1,11 @@
-"""Account pages: personal details, the list of log-ins, email verification and logging in again."""
+"""Account pages: personal details, the list of log-ins, email addresses and logging in again."""
 
 from collections import Counter
 from typing import Any
 
 from allauth.account.models import EmailConfirmationHMAC
 from allauth.account.utils import get_next_redirect_url, has_verified_email
-from allauth.account.views import ConfirmEmailView
+from allauth.account.views import ConfirmEmailView, EmailView
 from allauth.mfa.models import Authenticator
 from allauth.usersessions.models import UserSession
 from django.contrib import messages
@@ -25,6 +25,7 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.requests.emailed_links import OPEN_AGAIN, moves_url_token_to_cookie, refuse_other_user
 from cluster_portal.base.requests.sessions import end_sessions
 from members.accounts.log_ins import describe_user_agent
+from members.accounts.undoing_changes import lock_account_for_move
 from members.contacts.forms import DetailsAndListingForm
 from members.models import User
 from members.permissions import logged_in_user_or_403
@@ -125,3 +126,15 @@ def log_in_again(request: HttpRequest) -> HttpResponse:
         logout(request)
         return redirect_to_login(after, reverse("account_request_login_code"))
     return render(request, "members/log_in_again.html", {"after": after, "field": REDIRECT_FIELD_NAME})
+
+
+class EmailAddressesView(EmailView):
+    """allauth's page of an account's email addresses."""
+
+    def post(self, request: HttpRequest, *args: object, **kwargs: object) -> HttpResponse:
+        """Change the primary address, move its data and record that in one transaction, for which an undo waits."""
+        if "action_primary" not in request.POST:
+            return super().post(request, *args, **kwargs)
+        with transaction.atomic():
+            lock_account_for_move(logged_in_user_or_403(request))
+            return super().post(request, *args, **kwargs)

@@ -21,7 +21,7 @@ from cluster_portal.base.text.cleaning import unaccented_lower_words
 from cluster_portal.mail.models import OutgoingMail
 from members.emails import invitation_outbox_key
 from members.models import Billing, Member, MemberInvitation, Representative, User
-from members.people.addressed_tables import ContactEntries, readdress_contact_entries
+from members.people.addressed_tables import correct_contact_entries
 from members.people.email_addresses import current_and_past_addresses
 from members.people.named_fields import (
     clear_person_from_member_fields,
@@ -261,7 +261,7 @@ def clean_up_corrected_address(person: User, old_address: str) -> None:
 
     The wrong address may be a stranger's, so its subscriptions and whatever it has through other members stay.
     """
-    readdress_contact_entries(ContactEntries().own_rows(person, old_address), old_address, person.email)
+    correct_contact_entries(person, old_address)
     for member in Member.objects.filter(pk__in=person.representations.values("member")):
         if _still_has_access_via_member(member, old_address):
             stop_emails(AccessLoss(member, {old_address}))

@@ -1,4 +1,4 @@
-"""The contact entries and queued emails that follow an account to a new email address (see `moving.py`)."""
+"""The contact entries, invitations and queued emails that follow an account to a new address (see `moving.py`)."""
 
 from collections.abc import Collection
 
@@ -11,6 +11,7 @@ from django.utils.translation import gettext_noop
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.cleaning import canonical_email_address
 from cluster_portal.mail.models import OutgoingMail
+from members.emails import invitation_outbox_key
 from members.models import Member, MemberInvitation, User
 from members.people.moving import TABLES, AddressedTable, Move
 from members.people.names import names_somebody_else
@@ -26,6 +27,7 @@ class ContactEntries(AddressedTable[Member]):
 
     model = Member
     address_field = "contact_email"
+    moved_without_record = False
 
     def own_rows(self, user: User, address: str) -> list[Member]:
         """Leave out members in which the user has no role, because the entry would give the new address access."""
@@ -33,7 +35,7 @@ class ContactEntries(AddressedTable[Member]):
         return [member for member in represented if not names_somebody_else(member.contact_name, user)]
 
     def move(self, user: User, pks: Collection[int], old: str, new: str) -> None:
-        """Also move their invitations, and say so in the members' timelines."""
+        """Also say so in the members' timelines."""
         self._move_and_log(user, pks, old, new, CONTACT_FOLLOWED)
 
     def move_back(self, move: Move, pks: Collection[int]) -> None:
@@ -43,7 +45,7 @@ class ContactEntries(AddressedTable[Member]):
     def _move_and_log(self, user: User, pks: Collection[int], old: str, new: str, message: str) -> None:
         members = list(self.rows_at(old).filter(pk__in=pks))
         if members:
-            readdress_contact_entries(members, old, new)
+            super().move(user, pks, old, new)
             LogEntry.objects.log_actions(user.pk, members, CHANGE, message)
 
     def emails_about(self, rows: QuerySet[Member]) -> Q:
@@ -51,18 +53,43 @@ class ContactEntries(AddressedTable[Member]):
         return Q(pk__isnull=False)
 
 
+class Invitations(AddressedTable[MemberInvitation]):
+    """The unanswered invitations to a role in a member."""
+
+    model = MemberInvitation
+    moved_without_record = False
+
+    def rows_at(self, address: str) -> QuerySet[MemberInvitation]:
+        """Return only the unanswered invitations."""
+        return super().rows_at(address).filter(accepted_at=None, revoked_at=None)
+
+    def own_rows(self, user: User, address: str) -> list[MemberInvitation]:
+        """Return those of the user's own members, unless the address remains the member's contact address."""
+        represented = self.rows_at(address).filter(organisation__in=user.representations.values("member"))
+        return list(represented.exclude(organisation__contact_email__iexact=address))
+
+    def move(self, user: User, pks: Collection[int], old: str, new: str) -> None:
+        """Revoke an invitation instead if the new mailbox already has one from the same member."""
+        mailbox = canonical_email_address(new)
+        unanswered = MemberInvitation.objects.filter(accepted_at=None, revoked_at=None)
+        already_invited = unanswered.filter(mailbox=mailbox).exclude(email__iexact=old).values("organisation")
+        theirs = self.rows_at(old).filter(pk__in=pks)
+        theirs.filter(organisation__in=already_invited).update(revoked_at=timezone.now())
+        theirs.update(email=new, mailbox=mailbox)
+
+    def emails_about(self, rows: QuerySet[MemberInvitation]) -> Q:
+        """Match the emails with these invitations' links."""
+        return Q(series__in=[invitation_outbox_key(invitation) for invitation in rows])
+
+
 @transaction.atomic
-def readdress_contact_entries(members: list[Member], old: str, new: str) -> None:
-    """Replace the address in these members' contact entries and unanswered invitations."""
+def correct_contact_entries(user: User, wrong_address: str) -> None:
+    """Give the user's contact entries, and those members' invitations, the address that staff have corrected."""
     lock_table(Member)
-    listing_old = Member.objects.filter(pk__in=[member.pk for member in members], contact_email__iexact=old)
-    unanswered = MemberInvitation.objects.filter(organisation__in=listing_old, accepted_at=None, revoked_at=None)
-    mailbox = canonical_email_address(new)
-    already_invited = unanswered.filter(mailbox=mailbox).exclude(email__iexact=old).values("organisation")
-    theirs = unanswered.filter(email__iexact=old)
-    theirs.filter(organisation__in=already_invited).update(revoked_at=timezone.now())
-    theirs.update(email=new, mailbox=mailbox)
-    listing_old.update(contact_email=new)
+    member_pks = [member.pk for member in ContactEntries().own_rows(user, wrong_address)]
+    Member.objects.filter(pk__in=member_pks).update(contact_email=user.email)
+    invitations = Invitations().rows_at(wrong_address).filter(organisation__in=member_pks)
+    Invitations().move(user, [invitation.pk for invitation in invitations], wrong_address, user.email)
 
 
 class QueuedEmails(AddressedTable[OutgoingMail]):

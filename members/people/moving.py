@@ -5,7 +5,7 @@ and which it found at the new address, and an undo goes by that record. Names de
 """
 
 from collections.abc import Collection
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Generic, TypedDict, TypeVar
 
@@ -20,7 +20,10 @@ Row = TypeVar("Row", bound=models.Model)
 
 
 class RecordedRows(TypedDict):
-    """The primary keys of the rows of one table that moved, were left at the old address, or were found at the new."""
+    """The primary keys of the rows of one table that moved, were left at the old address, or were found at the new.
+
+    A found row with which a moved one was merged is in `moved` too, so that an undo takes it back.
+    """
 
     moved: list[int]
     left: list[int]
@@ -28,7 +31,7 @@ class RecordedRows(TypedDict):
 
 
 class MoveRecord(TypedDict):
-    """The rows by their model's label, and the choices of emails before the move by their address."""
+    """The rows by their model's label, and each address's choices of emails before the move."""
 
     rows: dict[str, RecordedRows]
     choices: dict[str, list[SavedChoice]]
@@ -55,6 +58,8 @@ class AddressedTable(Generic[Row]):
 
     model: type[Row]
     address_field = "email"
+    # Whether the versions that stored no record moved these rows. If not, the undo of such a move leaves them alone.
+    moved_without_record = True
 
     def rows_at(self, address: str) -> QuerySet[Row]:
         """Return the rows of all readers of this mailbox."""
@@ -64,12 +69,16 @@ class AddressedTable(Generic[Row]):
         """Return the rows at this address that seem to be the user's."""
         raise NotImplementedError
 
+    def own_rows_on_undo(self, user: User, address: str) -> Collection[Row]:
+        """Return the rows at this address that an undo takes along if they were added after the move."""
+        return self.own_rows(user, address)
+
     def move(self, user: User, pks: Collection[int], old: str, new: str) -> None:
         """Give the new address to those of the rows that still have the old one."""
         self.rows_at(old).filter(pk__in=pks).update(**{self.address_field: new})
 
     def move_back(self, move: Move, pks: Collection[int]) -> None:
-        """Return these rows, which the move took along, to the address from before it."""
+        """Return these rows to the address from before the move."""
         self.move(move.user, pks, move.new, move.old)
 
     def duplicates_at(self, address: str, rows: Collection[Row]) -> list[Row]:
@@ -143,16 +152,15 @@ def _moves_since(user: User, change: AccountChange) -> list[Move]:
 def _move_added_rows(move: Move, next_move: Move | None, restored_address: str) -> None:
     """Move the rows that the user added while their account had the address to which this move led."""
     for table in TABLES:
-        if table.model is Member and move.record is None:
-            # The versions that stored no record moved no contact entries either.
+        if move.record is None and not table.moved_without_record:
             continue
         found = set(move.rows_of(table.model)["found"])
-        added = {row.pk for row in table.own_rows(move.user, move.new)} - found
+        added = {row.pk for row in table.own_rows_on_undo(move.user, move.new)} - found
         if next_move:
             # What came to a mailbox after the account had left it is somebody else's.
             on_leaving = next_move.rows_of(table.model)
             added &= {*on_leaving["moved"], *on_leaving["left"]}
-        table.move(move.user, added, move.new, restored_address)
+        table.move_back(replace(move, old=restored_address), added)
 
 
 def erase_recorded_choices(address: str) -> int:

@@ -6,7 +6,7 @@ from functools import wraps
 
 from django.utils import timezone
 
-from cluster_portal.base.restored import restored_copy
+from cluster_portal.base.restored import restored_copy, resume_command
 from cluster_portal.mail.claims import queue_age
 from cluster_portal.mail.models import OutgoingMail, Stoppage
 from cluster_portal.mail.outages import MANY_RECIPIENTS, count_refused_recipients
@@ -30,7 +30,7 @@ def restored() -> Finding:
             f"paused since it was restored, with the state of {timezone.localtime(copy.backed_up_at):%Y-%m-%d %H:%M}:"
             " no email leaves"
         )
-        return warning_finding(found, "look whether all is there, then “portal resume”")
+        return warning_finding(found, f"look whether all is there, then “{resume_command()}”")
     if copy:
         return ok_finding("a copy for a drill, quiet for ever")
     return ok_finding("the portal is not paused")

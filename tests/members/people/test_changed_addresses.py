@@ -1,5 +1,7 @@
 """Tests of what follows a person to a new email address."""
 
+from unittest.mock import Mock
+
 import pytest
 from allauth.account.models import EmailAddress
 from django.urls import reverse
@@ -165,3 +167,27 @@ def test_making_the_primary_address_primary_again_keeps_its_choices(client):
     client.post(reverse("account_login"), {"login": OLD, "password": factories.PASSWORD})
     assert client.post(reverse("account_email"), {"action_primary": "", "email": OLD}).url == reverse("account_email")
     assert Subscription.objects.refused(Announcement.NEWS) == {OLD}
+
+
+def test_a_move_that_fails_leaves_the_account_at_its_address(member, monkeypatch):
+    represent(member, "ona", **ONA)
+    monkeypatch.setattr("members.people.moving.move_choices", Mock(side_effect=RuntimeError))
+    with pytest.raises(RuntimeError):
+        move_account("ona", "nauja")
+    assert member.representatives.get().user.email == OLD
+
+
+def test_of_two_registrations_the_one_with_an_attendance_is_kept():
+    factories.person(OLD)
+    event = factories.event()
+    register(event, "nauja", "Ona")
+    event.registrations.create(name="Ona", email=OLD, language="lt", status="coming", attended=True)
+    move_account("ona", "nauja")
+    assert event.registrations.listed().values_list("email", "attended").get() == (NEW, True)
+
+
+def test_another_members_invitation_stays_with_its_email(coordinator):
+    factories.person(OLD)
+    save_and_send_invitation(MemberInvitation(organisation=factories.member(), email=OLD, role="owner"), coordinator)
+    move_account("ona", "nauja")
+    assert MemberInvitation.objects.get().email == OutgoingMail.objects.get(kind="invitation").to == OLD

@@ -6,7 +6,8 @@ from django.db.models import F
 
 from applications.workflow.admission import admit
 from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
-from members.models import AccountChange, Billing, User
+from members.models import AccountChange, Billing, MemberInvitation, User
+from members.people.invitations import save_and_send_invitation
 from members.tasks import forget_account_changes
 from news.events.emails import notify_of_registration
 from news.models import CallAnswer
@@ -187,6 +188,7 @@ def test_a_colleague_keeps_the_registration_that_she_made_in_place_of_a_cancelle
 def test_a_move_from_before_an_upgrade_is_undone_without_a_record(contact_email, colleagues_address):
     person = represent(factories.member(contact_name="Administracija", contact_email=contact_email), "nauja", **ONA)
     person.account_changes.create(what="email_changed", old_address=OLD)
+    Billing.objects.create(member=factories.member(), email=NEW)
     event = factories.event()
     register(event, "nauja", "Ona Onaitė", "Jonas Bitė")
     Subscription.objects.choose(NEW, Announcement.NEWS, False, "lt")
@@ -194,6 +196,7 @@ def test_a_move_from_before_an_upgrade_is_undone_without_a_record(contact_email,
     assert addresses(event) == {"Ona Onaitė": OLD, "Jonas Bitė": colleagues_address}
     assert Subscription.objects.refused(Announcement.NEWS) == {OLD, colleagues_address}
     assert person.representations.get().member.contact_email == contact_email
+    assert Billing.objects.get().email == OLD
 
 
 def test_a_forgotten_address_does_not_get_its_subscription_back():
@@ -213,3 +216,21 @@ def test_the_record_is_kept_only_while_the_move_can_be_undone():
     move_account("nauja", "kita")
     forget_account_changes()
     assert person.account_changes.get(move_record__isnull=False).old_address == NEW
+    undo_move(person, 1)
+    assert not person.account_changes.filter(move_record__isnull=False).exists()
+
+
+def test_an_application_that_was_submitted_since_goes_back_under_any_name():
+    person = factories.person(OLD, **ONA)
+    move_account("ona", "nauja")
+    factories.submitted(person, contact_name="Kitas Žmogus", contact_email=NEW)
+    undo_move(person)
+    assert person.applications.get().contact_email == OLD
+
+
+def test_an_invitation_that_the_mailbox_had_stays_there(member, coordinator):
+    person = represent(member, "ona", **ONA)
+    save_and_send_invitation(MemberInvitation(organisation=member, email=NEW, role="owner"), coordinator)
+    move_account("ona", "nauja")
+    undo_move(person)
+    assert MemberInvitation.objects.get().email == OutgoingMail.objects.get(kind="invitation").to == NEW

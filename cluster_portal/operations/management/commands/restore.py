@@ -9,8 +9,8 @@ from django.conf import settings
 from django.core.management import CommandError
 
 from cluster_portal.base.database import connect_as_table_owner
-from cluster_portal.local_services.folder import is_running
-from cluster_portal.local_services.ways_in import local_command
+from cluster_portal.base.folders import is_running
+from cluster_portal.base.restored import resume_command
 from cluster_portal.operations.backup.restoring import KEEP_REPLACED_FOR, restore
 from cluster_portal.operations.command import ServerCommand
 
@@ -56,11 +56,9 @@ class Command(ServerCommand):
                 report=self.print_progress,
             )
         how_to_delete = f"; to delete that now: runuser -u portal-owner -- dropdb {replaced_name}"
-        resume = "portal resume"
         if is_running(settings.DATA_DIR):
-            # A portal on the user's own computer has neither the server's command nor its system users.
+            # A portal on the user's own computer has no system users.
             how_to_delete = "."
-            resume = local_command("resume")
         self.print_progress(
             f"The portal is restored. What it had before is kept for {KEEP_REPLACED_FOR.days} days as the database"
             f" “{replaced_name}”{how_to_delete}"
@@ -68,7 +66,9 @@ class Command(ServerCommand):
         if options["drill"]:
             self.print_progress("This copy is for a drill: it emails nobody and does nothing by the clock, for ever.")
         elif not options["stood_still"]:
-            self.print_progress(f"It emails nobody and does nothing by the clock yet. Look at it, then: {resume}")
+            self.print_progress(
+                f"It emails nobody and does nothing by the clock yet. Look at it, then: {resume_command()}"
+            )
 
     def print_progress(self, message: str) -> None:
         """Print a progress message and flush it, because the next stage may take minutes."""
