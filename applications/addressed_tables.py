@@ -16,7 +16,7 @@ class ApplicationContacts(AddressedTable[Application]):
 
     model = Application
     address_field = "contact_email"
-    moved_without_record = False
+    gives_access = True
 
     def own_rows(self, user: User, address: str) -> list[Application]:
         """Return the user's applications that name nobody else as the contact person."""

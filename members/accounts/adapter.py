@@ -33,7 +33,7 @@ from members.accounts.log_ins import authentication_methods_used, record_log_in_
 from members.accounts.one_time_link import has_logged_in_by_link
 from members.accounts.undoing_changes import earlier_undoable_email_changes, undo_change_url
 from members.models import AccountChange, LogIn, User
-from members.people.moving import move_data_to_new_address
+from members.people.moving import is_shared_mailbox, move_data_to_new_address
 from members.people.represented import members_represented_by
 from members.permissions import logged_in_user_or_403
 
@@ -95,6 +95,7 @@ class AccountAdapter(DefaultAccountAdapter):
         with transaction.atomic():
             move_record = None
             if new_address:
+                _warn_of_shared_mailbox(self.request, user, new_address)
                 # The data moves here, and not on allauth's signal, so that it never moves without its record.
                 move_record = move_data_to_new_address(user, old_address, new_address)
                 _warn_of_access_left_behind(self.request, old_address, new_address)
@@ -216,6 +217,15 @@ def _rebase_on_site_url(url: str) -> str:
     """
     parts = urlsplit(url)
     return settings.SITE_URL + urlunsplit(("", "", parts.path, parts.query, parts.fragment))
+
+
+def _warn_of_shared_mailbox(request: HttpRequest, user: User, address: str) -> None:
+    if is_shared_mailbox(user, address):
+        message = _(
+            "%(email)s is a member’s contact address, which other people may read. They would also get your log-in"
+            " codes and links. This mailbox’s choices of emails now apply instead of yours."
+        )
+        messages.warning(request, message % {"email": address})
 
 
 def _warn_of_access_left_behind(request: HttpRequest, old: str, new: str) -> None:

@@ -27,7 +27,7 @@ class ContactEntries(AddressedTable[Member]):
 
     model = Member
     address_field = "contact_email"
-    moved_without_record = False
+    gives_access = True
 
     def own_rows(self, user: User, address: str) -> list[Member]:
         """Leave out members in which the user has no role, because the entry would give the new address access."""
@@ -57,7 +57,7 @@ class Invitations(AddressedTable[MemberInvitation]):
     """The unanswered invitations to a role in a member."""
 
     model = MemberInvitation
-    moved_without_record = False
+    gives_access = True
 
     def rows_at(self, address: str) -> QuerySet[MemberInvitation]:
         """Return only the unanswered invitations."""

@@ -12,6 +12,7 @@ from typing import Generic, TypedDict, TypeVar
 from django.db import models, transaction
 from django.db.models import Q, QuerySet
 
+from cluster_portal.mail.models import Subscription
 from cluster_portal.mail.moving_choices import SavedChoice, move_choices, restore_choices, saved_choices
 from members.models import AccountChange, Member, User
 from members.people.names import may_be_same_person
@@ -58,8 +59,8 @@ class AddressedTable(Generic[Row]):
 
     model: type[Row]
     address_field = "email"
-    # Whether the versions that stored no record moved these rows. If not, the undo of such a move leaves them alone.
-    moved_without_record = True
+    # Rows that give their address access follow only an undo or their own rule. Versions before 1.3.0 moved none.
+    gives_access = False
 
     def rows_at(self, address: str) -> QuerySet[Row]:
         """Return the rows of all readers of this mailbox."""
@@ -95,7 +96,7 @@ TABLES: list[AddressedTable] = []
 
 
 def is_shared_mailbox(user: User, address: str) -> bool:
-    """Return whether the address remains a member's contact address, under a name not known to be the user's."""
+    """Return whether the address is a member's contact address, under a name not known to be the user's."""
     contacts = Member.objects.filter(contact_email__iexact=address).values_list("contact_name", flat=True)
     return any(not may_be_same_person(contact, user.get_full_name()) for contact in contacts)
 
@@ -109,15 +110,48 @@ def may_be_another_reader(name: str, user: User, address: str) -> bool:
 def move_data_to_new_address(user: User, old: str, new: str) -> MoveRecord:
     """Move the user's rows and choices of emails to their new address, and return the record that an undo needs."""
     record = MoveRecord(rows={}, choices={address: saved_choices(address) for address in (old, new)})
+    # This is decided first, because the user's own contact entries will arrive there.
+    joins_shared_mailbox = is_shared_mailbox(user, new)
+    way_there = _last_move_between(user, new, old)
     for table in TABLES:
         found = [row.pk for row in table.rows_at(new)]
         own = table.own_rows(user, old)
+        if way_there:
+            own = _rows_that_return(table, own, way_there)
         moved = [row.pk for row in (*own, *table.duplicates_at(new, own))]
         table.move(user, moved, old, new)
         left = [row.pk for row in table.rows_at(old)]
         record["rows"][table.model._meta.label] = RecordedRows(moved=moved, left=left, found=found)
-    move_choices(old, new, old_keeps_them=is_shared_mailbox(user, old))
+    _move_choices(user, old, new, way_there, joins_shared_mailbox)
     return record
+
+
+def _last_move_between(user: User, old: str, new: str) -> Move | None:
+    """Return the move that led the account to `new`, if it came from `old` and still has its record."""
+    last = user.account_changes.filter(what=AccountChange.What.EMAIL_CHANGED, stopped_at=None).first()
+    if last and last.move_record and last.old_address == old:
+        return Move(user, old, new, last.changed_at, last.move_record)
+    return None
+
+
+def _rows_that_return(table: AddressedTable[Row], own: Collection[Row], way_there: Move) -> set[Row]:
+    """Return the rows that follow a user who goes back: what they brought or added, but not what they found."""
+    recorded = way_there.rows_of(table.model)
+    rows = {row for row in own if row.pk not in recorded["found"]}
+    if not table.gives_access:
+        rows.update(table.rows_at(way_there.new).filter(pk__in=recorded["moved"]))
+    return rows
+
+
+def _move_choices(user: User, old: str, new: str, way_there: Move | None, joins_shared_mailbox: bool) -> None:
+    """Let the choices of emails follow, without changing those of a shared mailbox, which its readers rely on."""
+    leaves_shared_mailbox = is_shared_mailbox(user, old)
+    if leaves_shared_mailbox and way_there and way_there.record:
+        restore_choices(new, way_there.record["choices"].get(new, []), way_there.made_at)
+    elif not joins_shared_mailbox:
+        move_choices(old, new, old_keeps_them=leaves_shared_mailbox)
+    elif not leaves_shared_mailbox:
+        Subscription.objects.filter(address=old.lower()).delete()
 
 
 @transaction.atomic
@@ -152,7 +186,7 @@ def _moves_since(user: User, change: AccountChange) -> list[Move]:
 def _move_added_rows(move: Move, next_move: Move | None, restored_address: str) -> None:
     """Move the rows that the user added while their account had the address to which this move led."""
     for table in TABLES:
-        if move.record is None and not table.moved_without_record:
+        if move.record is None and table.gives_access:
             continue
         found = set(move.rows_of(table.model)["found"])
         added = {row.pk for row in table.own_rows_on_undo(move.user, move.new)} - found

@@ -191,3 +191,23 @@ def test_another_members_invitation_stays_with_its_email(coordinator):
     save_and_send_invitation(MemberInvitation(organisation=factories.member(), email=OLD, role="owner"), coordinator)
     move_account("ona", "nauja")
     assert MemberInvitation.objects.get().email == OutgoingMail.objects.get(kind="invitation").to == OLD
+
+
+def test_a_visit_to_a_shared_mailbox_and_back_changes_nothing_for_either_reader(client):
+    member = factories.member(contact_name="Rasa Rasaitė", contact_email=NEW)
+    EmailAddress.objects.create(user=represent(member, "ona", **ONA), email=NEW, verified=True)
+    Billing.objects.create(member=member, email=OLD)
+    event = factories.event()
+    register(event, "ona", "Jonas Bitė")
+    register(event, "nauja", "Tomas Tomaitis")
+    Subscription.objects.choose(NEW, Announcement.NEWS, True, "lt")
+    Subscription.objects.choose(OLD, Announcement.NEWS, False, "lt")
+    client.post(reverse("account_login"), {"login": OLD, "password": factories.PASSWORD})
+    page = client.post(reverse("account_email"), {"action_primary": "", "email": NEW}, follow=True)
+    assert "gali skaityti ir kiti" in page.text
+    assert dict(Subscription.objects.values_list("address", "wanted")) == {NEW: True}
+
+    client.post(reverse("account_email"), {"action_primary": "", "email": OLD})
+    assert dict(Subscription.objects.values_list("address", "wanted")) == {OLD: False, NEW: True}
+    assert dict(event.registrations.values_list("name", "email")) == {"Jonas Bitė": OLD, "Tomas Tomaitis": NEW}
+    assert Billing.objects.get().email == OLD
