@@ -205,6 +205,7 @@ def django_db_setup(request, django_db_blocker):
     with django_db_blocker.unblock():
         request.getfixturevalue("django_db_setup")
         install_history_guards(RUNTIME_ROLE)
+        database.let_seals_outwait_autovacuum()
         database.put_back_quickly()
     yield
     with django_db_blocker.unblock():

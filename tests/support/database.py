@@ -25,6 +25,12 @@ def load_the_cluster(sender, **details):
         cluster_file.load_table(cluster_file.TABLES[table], file, loaded)
 
 
+def let_seals_outwait_autovacuum():
+    """Let a seal wait until PostgreSQL interrupts autovacuum for it. The portal tries again, but a test cannot."""
+    with connection.cursor() as cursor:
+        cursor.execute("ALTER FUNCTION make_seal SET lock_timeout = '2s'")
+
+
 def put_back_quickly():
     """Make transactional tests restore the freshly migrated rows from copies instead of flushing.
 
