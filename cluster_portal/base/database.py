@@ -15,6 +15,8 @@ from cluster_portal.base.required import require_not_none
 
 # The value of a placeholder in an SQL statement.
 Parameter = str | int | Decimal | date | None
+# An SQL statement with the values for its placeholders.
+Statement = tuple[str, tuple[Parameter, ...]]
 
 
 @contextmanager

@@ -7,6 +7,7 @@ unsaved identity.
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
+from functools import cache
 from typing import Any
 
 from django.db import connection
@@ -14,6 +15,7 @@ from django.db.models import Func, TextField
 from django.db.models.signals import post_save
 from django.dispatch import receiver
 
+from cluster_portal.base.database import Statement
 from cluster_portal.identity.models import Identity
 from cluster_portal.page_cache.parts import cached_part
 
@@ -43,11 +45,17 @@ def identity() -> Identity:
 @cached_part
 def _read() -> Identity:
     """Query the cluster's `Identity` row, or return a placeholder if the portal has not been set up."""
+    return next(iter(Identity.objects.raw(*_identity_sql())), None) or Identity.unnamed()
+
+
+@cache
+def _identity_sql() -> Statement:
+    """Build the query once, because building its long list of columns takes longer than running it."""
     # Every update gives a PostgreSQL row a new location (ctid) or a new transaction ID (xmin).
     version = Func(template="concat(ctid, xmin)", output_field=TextField())
     # The type checker objects because the model defines `row_version` too, as the default for an unsaved identity.
     rows = Identity.objects.annotate(row_version=version)  # type: ignore[no-redef]
-    return rows.first() or Identity.unnamed()
+    return rows.query.sql_with_params()
 
 
 def last_known_identity() -> Identity:

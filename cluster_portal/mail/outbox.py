@@ -17,6 +17,7 @@ from django.db.models import CharField, Exists, OuterRef, QuerySet, Value
 from django.db.models.functions import Cast, Concat, Lower, Now
 from django.utils import timezone
 
+from cluster_portal.base.database import Statement
 from cluster_portal.base.text.cleaning import punycode_email_address
 from cluster_portal.identity.current import caching_identity, identity
 from cluster_portal.mail.files import delete_unused_files
@@ -76,9 +77,17 @@ def deduplicate_recipients(recipients: Iterable[Recipient]) -> list[Recipient]:
 
 def deactivated_account_addresses() -> set[str]:
     """Return the lower-case email addresses of deactivated accounts, which get no emails."""
+    with connection.cursor() as cursor:
+        cursor.execute(*_deactivated_addresses_sql())
+        return {address for (address,) in cursor}
+
+
+@cache
+def _deactivated_addresses_sql() -> Statement:
+    """Build the query once, because every email needs it and building it takes longer than running it."""
     accounts = get_user_model().objects.filter(is_active=False).values_list(Lower("email"))
     others = EmailAddress.objects.filter(user__is_active=False, verified=True).values_list(Lower("email"))
-    return {address for (address,) in accounts.union(others)}
+    return accounts.union(others).query.sql_with_params()
 
 
 def deliverable_recipients(announcement: str, recipients: Iterable[Recipient]) -> list[Recipient]:

@@ -125,6 +125,8 @@ def has_contacts_to_invite() -> bool:
 def classify_contacts(members: QuerySet[Member]) -> Contacts:
     """Sort those of the members that are active and have no main representative, in a fixed number of queries."""
     members = Member.objects.public().lacking("owner").filter(pk__in=members.values("pk"))
+    if not members.exists():
+        return Contacts()
     usable_pks = set(with_invitable_contact(members).values_list("pk", flat=True))
     closed_addresses = deactivated_account_addresses()
     bad_addresses = set(BadAddress.objects.values_list("address", flat=True))

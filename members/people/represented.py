@@ -114,9 +114,16 @@ def listed_access_addresses(members: QuerySet[Member]) -> dict[int, str]:
     """Return `{member's primary key: email address}` with each member's address for members-only access.
 
     Besides a member's representatives, its contact address or else its public address can have access to members-only
-    pages. Members where neither has are left out. This is `listed_access_address` for many members in one query.
+    pages. Members where neither has are left out. This is `listed_access_address` for many members.
     """
-    return {key: address for key, address in members.values_list("pk", _listed_address_expression()) if address}
+    addresses = dict(members.values_list("pk", Case(*_cases_without_public_address(), output_field=TextField())))
+    # Few members depend on their public address, and its rule takes far longer to build and plan than the rest.
+    undecided_pks = [pk for pk, address in addresses.items() if address is None]
+    if undecided_pks:
+        addresses.update(
+            Member.with_mistakes.filter(pk__in=undecided_pks).values_list("pk", _listed_address_expression())
+        )
+    return {pk: address for pk, address in addresses.items() if address}
 
 
 def listed_access_address(member: Member) -> str:
@@ -186,11 +193,20 @@ def _listed_address_expression() -> Case:
     The expression is cached for the same reason as `removed_or_closed_account_q`.
     """
     return Case(
-        When(~Q(contact_email="") & ~removed_or_closed_account_q("contact_email"), then="contact_email"),
-        When(Exists(_roles_of_active_users().filter(member=OuterRef("pk"))), then=Value("")),
-        When(~Q(email="") & ~removed_or_closed_account_q("email") & ~_email_set_by_representative_q(), then="email"),
+        *_cases_without_public_address(),
+        When(~removed_or_closed_account_q("email") & ~_email_set_by_representative_q(), then="email"),
         default=Value(""),
         output_field=TextField(),
+    )
+
+
+@cache
+def _cases_without_public_address() -> tuple[When, ...]:
+    """Return the first cases of `_listed_address_expression`, in which the public address is not used."""
+    return (
+        When(~Q(contact_email="") & ~removed_or_closed_account_q("contact_email"), then="contact_email"),
+        When(Exists(_roles_of_active_users().filter(member=OuterRef("pk"))), then=Value("")),
+        When(email="", then=Value("")),
     )
 
 

@@ -1,6 +1,5 @@
 """Notices slow work on a text while the portal holds a database lock."""
 
-import re
 import traceback
 from contextlib import contextmanager
 
@@ -13,7 +12,7 @@ from news import text
 from news.mail import mail_kinds
 from news.proposals import forms
 
-LOCKING = re.compile(r"^LOCK TABLE| FOR (NO KEY )?UPDATE")
+LOCKING = ("LOCK TABLE ", " FOR UPDATE", " FOR NO KEY UPDATE")
 CACHES = (
     text._render_with_oversize_fallback,
     editor._html_to_markdown,
@@ -42,7 +41,7 @@ def watching_locks(monkeypatch):
     with_locks = set()
 
     def note_lock(execute, sql, *arguments):
-        if LOCKING.search(str(sql)) and portal_transaction():
+        if portal_transaction() and any(words in str(sql) for words in LOCKING):
             with_locks.add(portal_transaction())
         return execute(sql, *arguments)
 
