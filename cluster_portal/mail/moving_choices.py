@@ -34,7 +34,7 @@ def move_choices(old: str, new: str, *, old_keeps_them: bool) -> None:
         older = Subscription.objects.filter(announcement=refusal.announcement, changed_at__lt=refusal.changed_at)
         older.filter(address=new.lower(), wanted=True).delete()
     if old_keeps_them:
-        _add_missing_choices(new, saved_choices(old))
+        add_missing_choices(new, saved_choices(old))
     else:
         Subscription.objects.move(old, new)
 
@@ -42,10 +42,11 @@ def move_choices(old: str, new: str, *, old_keeps_them: bool) -> None:
 def restore_choices(address: str, choices: list[SavedChoice], saved_at: datetime) -> None:
     """Give the address the choices that it had at `saved_at`, except where its reader has chosen again since."""
     Subscription.objects.filter(address=address.lower(), changed_at__lte=saved_at).delete()
-    _add_missing_choices(address, choices)
+    add_missing_choices(address, choices)
 
 
-def _add_missing_choices(address: str, choices: list[SavedChoice]) -> None:
+def add_missing_choices(address: str, choices: list[SavedChoice]) -> None:
+    """Give the address those of the choices about which it has made none of its own."""
     for choice in choices:
         row, is_new = Subscription.objects.get_or_create(
             address=address.lower(),

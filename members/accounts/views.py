@@ -135,6 +135,11 @@ class EmailAddressesView(EmailView):
         """Change the primary address, move its data and record that in one transaction, for which an undo waits."""
         if "action_primary" not in request.POST:
             return super().post(request, *args, **kwargs)
-        with transaction.atomic():
-            lock_account_for_move(logged_in_user_or_403(request))
-            return super().post(request, *args, **kwargs)
+        try:
+            with transaction.atomic():
+                lock_account_for_move(logged_in_user_or_403(request))
+                return super().post(request, *args, **kwargs)
+        except Exception:
+            # allauth has already queued its message of success. Reading the messages discards them.
+            list(messages.get_messages(request))
+            raise

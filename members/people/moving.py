@@ -1,7 +1,7 @@
 """Moves what is stored under an account's email address to its new address, and back when that change is undone.
 
 Several people may read one mailbox, and an intruder can rename an account. So a move records which rows it took along
-and which it found at the new address, and an undo goes by that record. Names decide only about rows added since.
+and which it found at the new address, and an undo goes by that record. Names matter only for rows added since.
 """
 
 from collections.abc import Collection
@@ -13,9 +13,15 @@ from django.db import models, transaction
 from django.db.models import Q, QuerySet
 
 from cluster_portal.mail.models import Subscription
-from cluster_portal.mail.moving_choices import SavedChoice, move_choices, restore_choices, saved_choices
+from cluster_portal.mail.moving_choices import (
+    SavedChoice,
+    add_missing_choices,
+    move_choices,
+    restore_choices,
+    saved_choices,
+)
 from members.models import AccountChange, Member, User
-from members.people.names import may_be_same_person
+from members.people.names import may_be_same_person, names_somebody_else
 
 Row = TypeVar("Row", bound=models.Model)
 
@@ -36,6 +42,8 @@ class MoveRecord(TypedDict):
 
     rows: dict[str, RecordedRows]
     choices: dict[str, list[SavedChoice]]
+    # The new address was another person's contact address, so the account's choices were not applied to it.
+    joined_colleague: bool
 
 
 @dataclass(frozen=True)
@@ -59,7 +67,8 @@ class AddressedTable(Generic[Row]):
 
     model: type[Row]
     address_field = "email"
-    # Rows that give their address access follow only an undo or their own rule. Versions before 1.3.0 moved none.
+    # Whether a row gives its address access. Versions before 1.3.0 moved no such rows, and a user who goes back to
+    # their previous address takes one only if `own_rows` includes it.
     gives_access = False
 
     def rows_at(self, address: str) -> QuerySet[Row]:
@@ -97,8 +106,11 @@ TABLES: list[AddressedTable] = []
 
 def is_shared_mailbox(user: User, address: str) -> bool:
     """Return whether the address is a member's contact address, under a name not known to be the user's."""
-    contacts = Member.objects.filter(contact_email__iexact=address).values_list("contact_name", flat=True)
-    return any(not may_be_same_person(contact, user.get_full_name()) for contact in contacts)
+    return any(not may_be_same_person(contact, user.get_full_name()) for contact in _contact_names(address))
+
+
+def _contact_names(address: str) -> list[str]:
+    return list(Member.objects.filter(contact_email__iexact=address).values_list("contact_name", flat=True))
 
 
 def may_be_another_reader(name: str, user: User, address: str) -> bool:
@@ -109,49 +121,55 @@ def may_be_another_reader(name: str, user: User, address: str) -> bool:
 @transaction.atomic
 def move_data_to_new_address(user: User, old: str, new: str) -> MoveRecord:
     """Move the user's rows and choices of emails to their new address, and return the record that an undo needs."""
-    record = MoveRecord(rows={}, choices={address: saved_choices(address) for address in (old, new)})
-    # This is decided first, because the user's own contact entries will arrive there.
-    joins_shared_mailbox = is_shared_mailbox(user, new)
-    way_there = _last_move_between(user, new, old)
+    record = MoveRecord(
+        rows={},
+        choices={address: saved_choices(address) for address in (old, new)},
+        joined_colleague=any(names_somebody_else(contact, user) for contact in _contact_names(new)),
+    )
+    previous = _undoable_move_to(user, old)
     for table in TABLES:
         found = [row.pk for row in table.rows_at(new)]
         own = table.own_rows(user, old)
-        if way_there:
-            own = _rows_that_return(table, own, way_there)
+        if previous and previous.old == new:
+            own = _rows_that_return(table, own, previous)
+        elif previous and not user.get_full_name():
+            # Without a name, only the record tells the user's rows from those of the mailbox's other readers.
+            own = [row for row in own if row.pk not in previous.rows_of(table.model)["found"]]
         moved = [row.pk for row in (*own, *table.duplicates_at(new, own))]
         table.move(user, moved, old, new)
         left = [row.pk for row in table.rows_at(old)]
         record["rows"][table.model._meta.label] = RecordedRows(moved=moved, left=left, found=found)
-    _move_choices(user, old, new, way_there, joins_shared_mailbox)
+    _move_choices(user, old, new, previous, joins_colleague=record["joined_colleague"])
     return record
 
 
-def _last_move_between(user: User, old: str, new: str) -> Move | None:
-    """Return the move that led the account to `new`, if it came from `old` and still has its record."""
+def _undoable_move_to(user: User, address: str) -> Move | None:
+    """Return the user's latest move, which led to this address, if it can still be undone."""
     last = user.account_changes.filter(what=AccountChange.What.EMAIL_CHANGED, stopped_at=None).first()
-    if last and last.move_record and last.old_address == old:
-        return Move(user, old, new, last.changed_at, last.move_record)
+    if last and last.can_be_stopped:
+        return Move(user, last.old_address, address, last.changed_at, last.move_record)
     return None
 
 
-def _rows_that_return(table: AddressedTable[Row], own: Collection[Row], way_there: Move) -> set[Row]:
+def _rows_that_return(table: AddressedTable[Row], own: Collection[Row], previous: Move) -> set[Row]:
     """Return the rows that follow a user who goes back: what they brought or added, but not what they found."""
-    recorded = way_there.rows_of(table.model)
+    recorded = previous.rows_of(table.model)
     rows = {row for row in own if row.pk not in recorded["found"]}
     if not table.gives_access:
-        rows.update(table.rows_at(way_there.new).filter(pk__in=recorded["moved"]))
+        rows.update(table.rows_at(previous.new).filter(pk__in=recorded["moved"]))
     return rows
 
 
-def _move_choices(user: User, old: str, new: str, way_there: Move | None, joins_shared_mailbox: bool) -> None:
-    """Let the choices of emails follow, without changing those of a shared mailbox, which its readers rely on."""
+def _move_choices(user: User, old: str, new: str, previous: Move | None, *, joins_colleague: bool) -> None:
+    """Let the choices of emails follow, without changing those of a colleague's mailbox."""
     leaves_shared_mailbox = is_shared_mailbox(user, old)
-    if leaves_shared_mailbox and way_there and way_there.record:
-        restore_choices(new, way_there.record["choices"].get(new, []), way_there.made_at)
-    elif not joins_shared_mailbox:
+    if joins_colleague:
+        if not leaves_shared_mailbox:
+            Subscription.objects.filter(address=old.lower()).delete()
+    elif previous and previous.record and previous.record["joined_colleague"]:
+        add_missing_choices(new, previous.record["choices"].get(previous.old, []))
+    else:
         move_choices(old, new, old_keeps_them=leaves_shared_mailbox)
-    elif not leaves_shared_mailbox:
-        Subscription.objects.filter(address=old.lower()).delete()
 
 
 @transaction.atomic

@@ -28,6 +28,8 @@ def load_the_cluster(sender, **details):
 def let_seals_outwait_autovacuum():
     """Let a seal wait until PostgreSQL interrupts autovacuum for it. The portal tries again, but a test cannot."""
     with connection.cursor() as cursor:
+        cursor.execute("SELECT proconfig FROM pg_proc WHERE proname = 'make_seal'")
+        assert "lock_timeout=50ms" in cursor.fetchone()[0]
         cursor.execute("ALTER FUNCTION make_seal SET lock_timeout = '2s'")
 
 

@@ -4,6 +4,7 @@ from unittest.mock import Mock
 
 import pytest
 from allauth.account.models import EmailAddress
+from django.test import Client
 from django.urls import reverse
 
 from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
@@ -169,12 +170,25 @@ def test_making_the_primary_address_primary_again_keeps_its_choices(client):
     assert Subscription.objects.refused(Announcement.NEWS) == {OLD}
 
 
-def test_a_move_that_fails_leaves_the_account_at_its_address(member, monkeypatch):
-    represent(member, "ona", **ONA)
+def test_a_move_that_fails_leaves_the_account_at_its_address_and_reports_no_success(monkeypatch):
+    person = factories.person(OLD)
+    EmailAddress.objects.create(user=person, email=NEW, verified=True)
+    client = Client(raise_request_exception=False)
+    client.post(reverse("account_login"), {"login": OLD, "password": factories.PASSWORD})
     monkeypatch.setattr("members.people.moving.move_choices", Mock(side_effect=RuntimeError))
-    with pytest.raises(RuntimeError):
-        move_account("ona", "nauja")
-    assert member.representatives.get().user.email == OLD
+    assert client.post(reverse("account_email"), {"action_primary": "", "email": NEW}).status_code == 500
+    assert User.objects.get(pk=person.pk).email == OLD
+    assert not list(client.get(reverse("account_email")).context["messages"])
+
+
+@pytest.mark.parametrize("name", [ONA, {}])
+def test_a_refusal_outlasts_a_stay_at_a_contact_address(name):
+    represent(factories.member(contact_name="Rasa Rasaitė", contact_email=NEW), "ona", **name)
+    Subscription.objects.choose(OLD, Announcement.MAILINGS, False, "lt")
+    move_account("ona", "nauja")
+    move_account("nauja", "kita")
+    assert "kita@example.org" in Subscription.objects.refused(Announcement.MAILINGS)
+    assert Member.objects.get().contact_email == NEW
 
 
 def test_of_two_registrations_the_one_with_an_attendance_is_kept():
@@ -199,7 +213,7 @@ def test_a_visit_to_a_shared_mailbox_and_back_changes_nothing_for_either_reader(
     Billing.objects.create(member=member, email=OLD)
     event = factories.event()
     register(event, "ona", "Jonas Bitė")
-    register(event, "nauja", "Tomas Tomaitis")
+    register(event, "nauja", "Ona Tomaitė")
     Subscription.objects.choose(NEW, Announcement.NEWS, True, "lt")
     Subscription.objects.choose(OLD, Announcement.NEWS, False, "lt")
     client.post(reverse("account_login"), {"login": OLD, "password": factories.PASSWORD})
@@ -209,5 +223,5 @@ def test_a_visit_to_a_shared_mailbox_and_back_changes_nothing_for_either_reader(
 
     client.post(reverse("account_email"), {"action_primary": "", "email": OLD})
     assert dict(Subscription.objects.values_list("address", "wanted")) == {OLD: False, NEW: True}
-    assert dict(event.registrations.values_list("name", "email")) == {"Jonas Bitė": OLD, "Tomas Tomaitis": NEW}
+    assert dict(event.registrations.values_list("name", "email")) == {"Jonas Bitė": OLD, "Ona Tomaitė": NEW}
     assert Billing.objects.get().email == OLD
