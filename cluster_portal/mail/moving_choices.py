@@ -16,7 +16,7 @@ class SavedChoice(TypedDict):
 
 
 def saved_choices(address: str) -> list[SavedChoice]:
-    """Return the address's present choices, for `restore_choices`."""
+    """Return the address's present choices."""
     return [
         SavedChoice(
             announcement=row.announcement,
@@ -28,24 +28,31 @@ def saved_choices(address: str) -> list[SavedChoice]:
     ]
 
 
-def move_choices(old: str, new: str, *, old_keeps_them: bool) -> None:
-    """Give the new address the old one's choices. Its own choices take priority, but not over a later refusal."""
-    for refusal in Subscription.objects.filter(address=old.lower(), wanted=False):
-        older = Subscription.objects.filter(announcement=refusal.announcement, changed_at__lt=refusal.changed_at)
-        older.filter(address=new.lower(), wanted=True).delete()
-    if old_keeps_them:
-        add_missing_choices(new, saved_choices(old))
-    else:
-        Subscription.objects.move(old, new)
+def merge_choices(address: str, choices: list[SavedChoice]) -> None:
+    """Give the address these choices. Its own take priority, but not over a later refusal."""
+    opt_ins = Subscription.objects.filter(address=address.lower(), wanted=True)
+    for choice in choices:
+        if not choice["wanted"]:
+            opt_ins.filter(announcement=choice["announcement"], changed_at__lt=choice["changed_at"]).delete()
+    _add_missing_choices(address, choices)
+
+
+def with_later_refusals(choices: list[SavedChoice], address: str, since: datetime) -> list[SavedChoice]:
+    """Return the choices, overridden by the refusals that were made at the address after `since`."""
+    by_announcement = {choice["announcement"]: choice for choice in choices}
+    for choice in saved_choices(address):
+        if not choice["wanted"] and datetime.fromisoformat(choice["changed_at"]) > since:
+            by_announcement[choice["announcement"]] = choice
+    return list(by_announcement.values())
 
 
 def restore_choices(address: str, choices: list[SavedChoice], saved_at: datetime) -> None:
     """Give the address the choices that it had at `saved_at`, except where its reader has chosen again since."""
     Subscription.objects.filter(address=address.lower(), changed_at__lte=saved_at).delete()
-    add_missing_choices(address, choices)
+    _add_missing_choices(address, choices)
 
 
-def add_missing_choices(address: str, choices: list[SavedChoice]) -> None:
+def _add_missing_choices(address: str, choices: list[SavedChoice]) -> None:
     """Give the address those of the choices about which it has made none of its own."""
     for choice in choices:
         row, is_new = Subscription.objects.get_or_create(

@@ -223,7 +223,7 @@ def _warn_of_shared_mailbox(request: HttpRequest, user: User, address: str) -> N
     if is_shared_mailbox(user, address):
         message = _(
             "%(email)s is a member’s contact address, which other people may read. They would also get your log-in"
-            " codes and links. All its readers share one set of subscriptions, so check which emails you now get."
+            " codes and links. Your subscription settings were not moved there, so check which emails you get."
         )
         messages.warning(request, message % {"email": address})
 

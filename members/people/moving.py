@@ -15,13 +15,13 @@ from django.db.models import Q, QuerySet
 from cluster_portal.mail.models import Subscription
 from cluster_portal.mail.moving_choices import (
     SavedChoice,
-    add_missing_choices,
-    move_choices,
+    merge_choices,
     restore_choices,
     saved_choices,
+    with_later_refusals,
 )
 from members.models import AccountChange, Member, User
-from members.people.names import may_be_same_person, names_somebody_else
+from members.people.names import may_be_same_person
 
 Row = TypeVar("Row", bound=models.Model)
 
@@ -42,8 +42,8 @@ class MoveRecord(TypedDict):
 
     rows: dict[str, RecordedRows]
     choices: dict[str, list[SavedChoice]]
-    # The new address was another person's contact address, so the account's choices were not applied to it.
-    joined_colleague: bool
+    # The account's own choices, if they were not applied because the new mailbox is shared.
+    set_aside: list[SavedChoice] | None
 
 
 @dataclass(frozen=True)
@@ -55,6 +55,11 @@ class Move:
     new: str
     made_at: datetime
     record: MoveRecord | None
+
+    @property
+    def set_aside(self) -> list[SavedChoice] | None:
+        """The account's own choices of emails if the move led to a shared mailbox, or else None."""
+        return self.record["set_aside"] if self.record else None
 
     def rows_of(self, model: type[models.Model]) -> RecordedRows:
         """Return what the move recorded about the model's rows."""
@@ -106,11 +111,8 @@ TABLES: list[AddressedTable] = []
 
 def is_shared_mailbox(user: User, address: str) -> bool:
     """Return whether the address is a member's contact address, under a name not known to be the user's."""
-    return any(not may_be_same_person(contact, user.get_full_name()) for contact in _contact_names(address))
-
-
-def _contact_names(address: str) -> list[str]:
-    return list(Member.objects.filter(contact_email__iexact=address).values_list("contact_name", flat=True))
+    contacts = Member.objects.filter(contact_email__iexact=address).values_list("contact_name", flat=True)
+    return any(not may_be_same_person(contact, user.get_full_name()) for contact in contacts)
 
 
 def may_be_another_reader(name: str, user: User, address: str) -> bool:
@@ -121,25 +123,27 @@ def may_be_another_reader(name: str, user: User, address: str) -> bool:
 @transaction.atomic
 def move_data_to_new_address(user: User, old: str, new: str) -> MoveRecord:
     """Move the user's rows and choices of emails to their new address, and return the record that an undo needs."""
-    record = MoveRecord(
-        rows={},
-        choices={address: saved_choices(address) for address in (old, new)},
-        joined_colleague=any(names_somebody_else(contact, user) for contact in _contact_names(new)),
-    )
+    record = MoveRecord(rows={}, choices={address: saved_choices(address) for address in (old, new)}, set_aside=None)
+    # This is decided first, because the user's own contact entries will arrive there.
+    joins_shared_mailbox = is_shared_mailbox(user, new)
     previous = _undoable_move_to(user, old)
     for table in TABLES:
         found = [row.pk for row in table.rows_at(new)]
         own = table.own_rows(user, old)
         if previous and previous.old == new:
             own = _rows_that_return(table, own, previous)
-        elif previous and not user.get_full_name():
+        elif previous and previous.set_aside is not None and not user.get_full_name():
             # Without a name, only the record tells the user's rows from those of the mailbox's other readers.
             own = [row for row in own if row.pk not in previous.rows_of(table.model)["found"]]
         moved = [row.pk for row in (*own, *table.duplicates_at(new, own))]
         table.move(user, moved, old, new)
         left = [row.pk for row in table.rows_at(old)]
         record["rows"][table.model._meta.label] = RecordedRows(moved=moved, left=left, found=found)
-    _move_choices(user, old, new, previous, joins_colleague=record["joined_colleague"])
+    choices = _take_own_choices(user, old, previous)
+    if joins_shared_mailbox:
+        record["set_aside"] = choices
+    else:
+        merge_choices(new, choices)
     return record
 
 
@@ -160,16 +164,14 @@ def _rows_that_return(table: AddressedTable[Row], own: Collection[Row], previous
     return rows
 
 
-def _move_choices(user: User, old: str, new: str, previous: Move | None, *, joins_colleague: bool) -> None:
-    """Let the choices of emails follow, without changing those of a colleague's mailbox."""
-    leaves_shared_mailbox = is_shared_mailbox(user, old)
-    if joins_colleague:
-        if not leaves_shared_mailbox:
-            Subscription.objects.filter(address=old.lower()).delete()
-    elif previous and previous.record and previous.record["joined_colleague"]:
-        add_missing_choices(new, previous.record["choices"].get(previous.old, []))
-    else:
-        move_choices(old, new, old_keeps_them=leaves_shared_mailbox)
+def _take_own_choices(user: User, old: str, previous: Move | None) -> list[SavedChoice]:
+    """Return the account's choices of emails, and remove them from the old address unless others read it."""
+    if previous and previous.set_aside is not None:
+        return with_later_refusals(previous.set_aside, old, previous.made_at)
+    choices = saved_choices(old)
+    if not is_shared_mailbox(user, old):
+        Subscription.objects.filter(address=old.lower()).delete()
+    return choices
 
 
 @transaction.atomic
@@ -184,8 +186,10 @@ def move_data_back(user: User, change: AccountChange) -> None:
         if move.record:
             for address, choices in move.record["choices"].items():
                 restore_choices(address, choices, move.made_at)
+        elif is_shared_mailbox(user, move.new):
+            merge_choices(move.old, saved_choices(move.new))
         else:
-            move_choices(move.new, move.old, old_keeps_them=is_shared_mailbox(user, move.new))
+            Subscription.objects.move(move.new, move.old)
         next_move = move
 
 

@@ -175,20 +175,27 @@ def test_a_move_that_fails_leaves_the_account_at_its_address_and_reports_no_succ
     EmailAddress.objects.create(user=person, email=NEW, verified=True)
     client = Client(raise_request_exception=False)
     client.post(reverse("account_login"), {"login": OLD, "password": factories.PASSWORD})
-    monkeypatch.setattr("members.people.moving.move_choices", Mock(side_effect=RuntimeError))
+    monkeypatch.setattr("members.people.moving.merge_choices", Mock(side_effect=RuntimeError))
     assert client.post(reverse("account_email"), {"action_primary": "", "email": NEW}).status_code == 500
     assert User.objects.get(pk=person.pk).email == OLD
     assert not list(client.get(reverse("account_email")).context["messages"])
 
 
 @pytest.mark.parametrize("name", [ONA, {}])
-def test_a_refusal_outlasts_a_stay_at_a_contact_address(name):
-    represent(factories.member(contact_name="Rasa Rasaitė", contact_email=NEW), "ona", **name)
+def test_refusals_outlast_stays_at_shared_mailboxes_without_unsubscribing_their_readers(name):
+    member = factories.member(contact_name="Rasa Rasaitė", contact_email=NEW)
+    represent(member, "ona", **name)
+    factories.member(contact_name="Administracija", contact_email="biuras@example.org")
+    Subscription.objects.choose("kita@example.org", Announcement.MAILINGS, True, "lt")
     Subscription.objects.choose(OLD, Announcement.MAILINGS, False, "lt")
+    Subscription.objects.choose(OLD, Announcement.NEWS, True, "lt")
     move_account("ona", "nauja")
-    move_account("nauja", "kita")
-    assert "kita@example.org" in Subscription.objects.refused(Announcement.MAILINGS)
-    assert Member.objects.get().contact_email == NEW
+    Subscription.objects.choose(NEW, Announcement.NEWS, False, "lt")
+    move_account("nauja", "biuras")
+    move_account("biuras", "kita")
+    assert Subscription.objects.refused(Announcement.MAILINGS) == {"kita@example.org"}
+    assert Subscription.objects.refused(Announcement.NEWS) == {NEW, "kita@example.org"}
+    assert Member.objects.get(pk=member.pk).contact_email == NEW
 
 
 def test_of_two_registrations_the_one_with_an_attendance_is_kept():
