@@ -132,8 +132,8 @@ def move_data_to_new_address(user: User, old: str, new: str) -> MoveRecord:
         own = table.own_rows(user, old)
         if previous and previous.old == new:
             own = _rows_that_return(table, own, previous)
-        elif previous and previous.set_aside is not None and not user.get_full_name():
-            # Without a name, only the record tells the user's rows from those of the mailbox's other readers.
+        elif previous and previous.set_aside is not None:
+            # What the account found at a shared mailbox stays there, whatever its name suggests.
             own = [row for row in own if row.pk not in previous.rows_of(table.model)["found"]]
         moved = [row.pk for row in (*own, *table.duplicates_at(new, own))]
         table.move(user, moved, old, new)
@@ -166,8 +166,8 @@ def _rows_that_return(table: AddressedTable[Row], own: Collection[Row], previous
 
 def _take_own_choices(user: User, old: str, previous: Move | None) -> list[SavedChoice]:
     """Return the account's choices of emails, and remove them from the old address unless others read it."""
-    if previous and previous.set_aside is not None:
-        return with_later_refusals(previous.set_aside, old, previous.made_at)
+    if previous and previous.record and previous.set_aside is not None:
+        return with_later_refusals(previous.set_aside, old, previous.record["choices"].get(old, []))
     choices = saved_choices(old)
     if not is_shared_mailbox(user, old):
         Subscription.objects.filter(address=old.lower()).delete()

@@ -183,8 +183,9 @@ def test_a_move_that_fails_leaves_the_account_at_its_address_and_reports_no_succ
 
 @pytest.mark.parametrize("name", [ONA, {}])
 def test_refusals_outlast_stays_at_shared_mailboxes_without_unsubscribing_their_readers(name):
-    member = factories.member(contact_name="Rasa Rasaitė", contact_email=NEW)
+    member = factories.member(contact_name="Rasa", contact_email=NEW)
     represent(member, "ona", **name)
+    Subscription.objects.choose(NEW, Announcement.NEWS, True, "lt")
     factories.member(contact_name="Administracija", contact_email="biuras@example.org")
     Subscription.objects.choose("kita@example.org", Announcement.MAILINGS, True, "lt")
     Subscription.objects.choose(OLD, Announcement.MAILINGS, False, "lt")
@@ -232,3 +233,19 @@ def test_a_visit_to_a_shared_mailbox_and_back_changes_nothing_for_either_reader(
     assert dict(Subscription.objects.values_list("address", "wanted")) == {OLD: False, NEW: True}
     assert dict(event.registrations.values_list("name", "email")) == {"Jonas Bitė": OLD, "Ona Tomaitė": NEW}
     assert Billing.objects.get().email == OLD
+
+
+def test_saving_a_shared_mailboxs_unchanged_choices_keeps_the_accounts_subscription():
+    represent(factories.member(contact_name="Rasa Rasaitė", contact_email=NEW), "ona", **ONA)
+    Subscription.objects.choose(OLD, Announcement.NEWS, True, "lt")
+    move_account("ona", "nauja")
+    Subscription.objects.choose(NEW, Announcement.NEWS, False, "lt")
+    move_account("nauja", "ona")
+    assert Subscription.objects.wanting(Announcement.NEWS).get().address == OLD
+
+
+def test_the_page_says_that_the_contact_address_followed(member, client):
+    EmailAddress.objects.create(user=represent(member, "ona", **ONA), email=NEW, verified=True)
+    client.post(reverse("account_login"), {"login": OLD, "password": factories.PASSWORD})
+    page = client.post(reverse("account_email"), {"action_primary": "", "email": NEW}, follow=True)
+    assert f"Pakeistas ir organizacijos „{member}“ kontaktinis adresas" in page.text
