@@ -1,4 +1,7 @@
-"""Needs and descriptions are read with the vocabulary, and words that only share a stem are told apart."""
+"""Needs and descriptions are read with the vocabulary, and words that only share a stem are told apart.
+
+Migration 0032 recomputes the stored tags, because the functions here cannot store every phrase.
+"""
 
 from pathlib import Path
 
@@ -8,11 +11,6 @@ import django.contrib.postgres.search
 from django.db import migrations, models
 
 ROOT = Path(__file__).parent.parent.parent
-RECOMPUTE = """
-    UPDATE members_tagname SET key = key WHERE stems <> name_stems(key);
-    UPDATE members_tag SET related = related WHERE related_stems <> stems_of_names(related);
-    SELECT lay_out_tags(ARRAY(SELECT id FROM members_tag)) WHERE EXISTS (SELECT FROM members_tag);
-"""
 
 
 def run_file(path):
@@ -61,5 +59,4 @@ class Migration(migrations.Migration):
         run_file("members/sql/needs.sql"),
         run_file("members/sql/descriptions.sql"),
         run_file("members/sql/coverage.sql"),
-        migrations.RunSQL(RECOMPUTE, migrations.RunSQL.noop),
     ]

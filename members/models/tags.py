@@ -1,7 +1,7 @@
 """Tags for members' offers and needs, their groups, and the word list for correcting typos in searches.
 
 A tag with a group is a term of the vocabulary. An offer covers its own tag, the terms that it names in other words, and
-their broader terms. `members/sql/wordings.sql` holds that rule, and `needs.sql` says which offers meet a need.
+their broader terms. `members/sql/wordings.sql` holds that rule, and `linear_needs.sql` says which offers meet a need.
 """
 
 from collections.abc import Iterable
@@ -322,7 +322,7 @@ class TagCoverage(models.Model):
     )
     # The primary keys of the groups under which the offer is listed.
     groups = ArrayField(models.BigIntegerField(), db_default=[])
-    # English pages show these names of terms beside a tag that has no English name.
+    # English pages show this beside a tag that has no English name. It is empty unless the vocabulary has an exact one.
     english_terms = models.TextField(db_default="")
     # An offer meets a need if `as_offer @@ as_need`.
     as_offer = SearchVectorField(null=True)

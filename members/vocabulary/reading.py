@@ -12,7 +12,7 @@ from lucide import IconDoesNotExist
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk.templatetags.components import icon
 from cluster_portal.identity.cluster_file import OWN_FILE, Fault, File, FileRefused, Table, as_list, read_file
-from members.models import Tag, TagGroup, TagName
+from members.models import Tag, TagGroup
 from members.models.organisation import TAG_LENGTH
 
 DEFAULT_FILE = OWN_FILE.with_name("vocabulary.toml")
@@ -105,7 +105,7 @@ def read_vocabulary(path: Path) -> Vocabulary:
         raise FileRefused(*faults)
     groups = {key: _parse_group(entry) for key, entry in file["groups"].items()}
     terms = {key: _parse_term(entry) for key, entry in file["terms"].items()}
-    if faults := list(_duplicate_or_long_name_errors(terms)):
+    if faults := list(_duplicate_name_errors(terms)):
         raise FileRefused(*faults)
     return Vocabulary(groups, terms)
 
@@ -135,8 +135,8 @@ def _parse_term(entry: File) -> TermEntry:
     )
 
 
-def _duplicate_or_long_name_errors(terms: dict[str, TermEntry]) -> Iterator[Fault]:
-    """Yield an error for each name that an earlier term has too, or that grows too long without its diacritics."""
+def _duplicate_name_errors(terms: dict[str, TermEntry]) -> Iterator[Fault]:
+    """Yield an error for each name that an earlier term has too."""
     keys = normalise_term_names(terms.values())
     owners: dict[str, str] = {}
     for key, term in terms.items():
@@ -145,5 +145,3 @@ def _duplicate_or_long_name_errors(terms: dict[str, TermEntry]) -> Iterator[Faul
             if owner != key:
                 message = _("“%(name)s” is already a name of the term “%(key)s”.")
                 yield Fault(f"terms.{key}", message % {"name": name, "key": owner})
-            if len(keys[name]) > TagName.KEY_LENGTH:
-                yield Fault(f"terms.{key}", _("“%(name)s” has too many special characters.") % {"name": name})

@@ -205,7 +205,7 @@ def test_the_upgrade_keeps_the_broader_terms_that_the_coordinator_chose():
     packaging = TagGroup.objects.get(slug="pakuotes-ir-spauda")
     Tag.objects.get(name_lt="medaus statinaitės").place(packaging, [Tag.objects.get(name_lt="mediena")])
     with connection.cursor() as cursor:
-        cursor.execute(import_module("members.migrations.0027_own_words").RECOMPUTE)
+        cursor.execute(import_module("members.migrations.0032_any_phrase").RECOMPUTE)
     assert Tag.objects.get(name_lt="medaus statinaitės").broader == ["mediena"]
     assert list(TagGroup.objects.with_members()) == [packaging]
 

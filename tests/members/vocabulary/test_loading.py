@@ -233,7 +233,6 @@ def test_a_cluster_file_with_a_wrong_vocabulary_is_refused(bare, tmp_path, capsy
         ('name_en = "Metal"', "", "groups.metalas.name_en: This field is required."),
         ('"milling"', f'"{"m" * 61}"', "terms.frezavimas.name_en: A name needs"),
         ('["pjaustymas lazeriu"]', '[" "]', "terms.lazeris.same: A name needs"),
-        ('["pjaustymas lazeriu"]', f'["{"½" * 60}"]', "has too many special characters"),
         ('["pjaustymas lazeriu"]', '"a"', "terms.lazeris.same: Must be a list"),
         ('["pjaustymas lazeriu"]', '["Tėkinimas"]', "terms.lazeris: “Tėkinimas” is already a name of the term “tekin"),
         ('["apdirbimas"]', '["nera"]', "terms.frezavimas.broader: There is no “nera” in [terms]."),
