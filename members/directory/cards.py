@@ -192,7 +192,7 @@ class CardMaker:
 
     def _english_tag_name(self, name: str) -> str:
         """Return the English name of a tag, which may be empty."""
-        name_en, _terms = self.english.get(name, ("", ""))
+        name_en, _term = self.english.get(name, ("", ""))
         return name_en
 
     def _search_words_outside_tags(self, member: Member) -> set[str]:
@@ -256,9 +256,7 @@ class CardMaker:
             note = format_html('<span lang="{}">{}</span>', other_field.removeprefix("name_"), other_name)
             return marked._replace(note=note).html
         terms = [term for term in self._matched_terms_not_in_tag_name(name, lacking) if term not in tag.note]
-        if tag.note:
-            terms.insert(0, tag.note)
-        return marked._replace(note=", ".join(dict.fromkeys(terms))).html
+        return marked.with_reason(", ".join(dict.fromkeys(terms))).html
 
     def _matched_terms_not_in_tag_name(self, name: str, words: set[str]) -> list[str]:
         """Return the names of the terms through which these words found a tag, unless the tag's name shows them."""

@@ -6,12 +6,12 @@ from typing import NamedTuple
 from urllib.parse import quote, urlencode
 
 from django.db.models import F, Func, IntegerField, Q, QuerySet
-from django.utils.html import format_html, format_html_join
+from django.utils.html import format_html_join
 from django.utils.safestring import SafeString
 
 from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.country.lt.search import text_array_expression
-from members.directory.tags import ShownTag, join_html, translate_tags
+from members.directory.tags import ShownTag, join_html, translate_tags, without_redundant_tags
 from members.models import Member, Tag
 
 # What one member has in common with another: each of its offers or needs that fits, with the other's tags that it fits.
@@ -141,9 +141,17 @@ def _as_partner(member: Member, side: str, fits: _Fits, tags: dict[str, ShownTag
     if exact:
         reasons.append(join_html(exact))
     for names, fitting in by_counterparts.items():
-        reasons.append(format_html("{} ({})", join_html(fitting), join_html(tags[name] for name in names)))
+        reasons.append(_join_with_counterparts(fitting, [tags[name] for name in names]))
     shared_tags = format_html_join("; ", "{}", ([reason] for reason in reasons))
     return Partner(member, shared_tags, message_form_url(member, side, list(fits)))
+
+
+def _join_with_counterparts(fitting: list[ShownTag], counterparts: list[ShownTag]) -> SafeString:
+    """Return a partner's tags, and in one pair of brackets those of their counterparts that read differently."""
+    *others, last = without_redundant_tags(fitting)
+    shown = {text.casefold() for tag in fitting for text in (tag.name, tag.note)}
+    different = [tag._replace(note="") for tag in counterparts if tag.name.casefold() not in shown]
+    return join_html([*others, last.with_reason(join_html(different))])
 
 
 def _tags_query_string(side: str, names: list[str]) -> str:

@@ -18,7 +18,7 @@ class ShownTag(NamedTuple):
     """A tag for display. `value` is its Lithuanian name, which members store, and `name` is the text to show.
 
     `language` is "lt" on an English page if the tag has no English name. Otherwise it is empty. A `note` is shown in
-    brackets after the name, such as the English terms that an untranslated tag covers.
+    brackets after the name, such as the vocabulary's English name for an untranslated tag.
     """
 
     value: str
@@ -36,8 +36,19 @@ class ShownTag(NamedTuple):
             html = format_html("{} ({})", html, self.note)
         return html
 
+    def with_reason(self, reason: str) -> "ShownTag":
+        """Return the tag with the `reason` why it was found or matched in its note."""
+        if not reason:
+            return self
+        # Only English pages have untranslated tags. Their readers would take a bare reason for the translation.
+        if self.language:
+            reason = format_html("related to {}", reason)
+        if self.note:
+            reason = format_html("{}; {}", self.note, reason)
+        return self._replace(note=reason)
 
-# Each Lithuanian name of a tag has its English name and the English terms that it covers. Either may be empty.
+
+# Each Lithuanian name of a tag has its own English name and the one that the vocabulary gives it. Either may be empty.
 EnglishNames = dict[str, tuple[str, str]]
 
 
@@ -45,7 +56,7 @@ EnglishNames = dict[str, tuple[str, str]]
 def english_names() -> EnglishNames:
     """Return what English pages know of every tag."""
     rows = TagCoverage.objects.values_list("tag__name_lt", "tag__name_en", "english_terms")
-    return {name_lt: (name_en, terms) for name_lt, name_en, terms in rows}
+    return {name_lt: (name_en, term) for name_lt, name_en, term in rows}
 
 
 def translate_tags(names: Iterable[str], english: EnglishNames | None = None) -> list[ShownTag]:
@@ -60,12 +71,13 @@ def translate_tags(names: Iterable[str], english: EnglishNames | None = None) ->
         english = {name: (tag.name_en, tag.english_terms or "") for name, tag in Tag.meant_by(names).items()}
     tags = []
     for name in names:
-        name_en, terms = english.get(name, ("", ""))
+        name_en, note = english.get(name, ("", ""))
         if name_en:
             tags.append(ShownTag(value=name, name=name_en))
             continue
-        # An offer that was typed in English may show its terms already.
-        note = ", ".join(term for term in terms.split(", ") if f" {term.lower()} " not in f" {name.lower()} ")
+        # An offer that was typed in English may show its term already.
+        if f" {note.lower()} " in f" {name.lower()} ":
+            note = ""
         tags.append(ShownTag(value=name, name=name, language=settings.LANGUAGE_CODE, note=note))
     return tags
 
@@ -79,11 +91,9 @@ def deduplicate_by_name(tags: Iterable[ShownTag]) -> list[ShownTag]:
 
 
 def without_redundant_tags(tags: Iterable[ShownTag]) -> list[ShownTag]:
-    """Return one member's tags for a list that shows their notes. A tag takes the place of the terms in its note."""
+    """Return one member's tags for a list that shows their notes. A tag takes the place of the term in its note."""
     tags = list(tags)
-    # Equipment for some work does not stand for the work.
-    noted = [tag for tag in tags if tag.note and not tag.note.startswith("equipment for ")]
-    by_term = {term.casefold(): tag for tag in reversed(noted) for term in tag.note.split(", ")}
+    by_term = {tag.note.casefold(): tag for tag in reversed(tags) if tag.note}
     return deduplicate_by_name(by_term.get(tag.name.casefold(), tag) for tag in tags)
 
 

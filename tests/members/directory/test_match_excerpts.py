@@ -91,7 +91,7 @@ def test_an_offer_names_the_term_that_found_it_unless_it_shows_that_name(client,
     factories.member("Alfa", offers=["Aliuminio detalių anodavimas"])
     marked = "<mark>Aliuminio detalių anodavimas</mark>"
     for path, offers in (
-        ("/en/members/?q=anodizing", f'<span lang="lt">{marked}</span> (anodising)'),
+        ("/en/members/?q=anodizing", f'<span lang="lt">{marked}</span> (related to anodising)'),
         ("/nariai/?q=anodizing", marked),
     ):
         [card] = client.get(path).context["cards"]
