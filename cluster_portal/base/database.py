@@ -1,4 +1,4 @@
-"""PostgreSQL helpers that the ORM lacks: switching roles, locks, keys, counting subqueries and constraints' names."""
+"""PostgreSQL helpers that the ORM lacks: switching roles, locks, keys, counting subqueries and reading errors."""
 
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
@@ -8,7 +8,7 @@ from typing import Any
 
 from django.conf import settings
 from django.core.exceptions import EmptyResultSet
-from django.db import IntegrityError, connection, models, transaction
+from django.db import IntegrityError, InterfaceError, OperationalError, connection, models, transaction
 from environ import Env
 
 from cluster_portal.base.required import require_not_none
@@ -17,6 +17,9 @@ from cluster_portal.base.required import require_not_none
 Parameter = str | int | Decimal | date | None
 # An SQL statement with the values for its placeholders.
 Statement = tuple[str, tuple[Parameter, ...]]
+# These classes of PostgreSQL's error codes are about the server: its connections, its resources, a shutdown or a
+# time-out, and its operating system.
+OUTAGE_CLASSES = ("08", "53", "57", "58")
 
 
 @contextmanager
@@ -92,6 +95,18 @@ def violated_constraint(error: IntegrityError) -> str:
     """
     diagnostics = getattr(error.__cause__, "diag", None)
     return getattr(diagnostics, "constraint_name", None) or ""
+
+
+def is_database_outage(error: BaseException | None) -> bool:
+    """Return whether the error means that the database is unavailable, so that trying again later can help.
+
+    psycopg2 also raises OperationalError for faults of one statement, such as a row that is too big.
+    """
+    if not isinstance(error, OperationalError | InterfaceError):
+        return False
+    # An error has no code if the server did not answer.
+    code = getattr(error.__cause__, "pgcode", None)
+    return not code or code.startswith(OUTAGE_CLASSES)
 
 
 def fetch_union(queries: Sequence[models.QuerySet]) -> list[tuple]:

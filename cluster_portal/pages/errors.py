@@ -5,13 +5,13 @@ import sys
 
 from django.conf import settings
 from django.contrib import messages
-from django.db import InterfaceError, OperationalError
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.template.loader import render_to_string
 from django.utils.translation import gettext as _
 from django.views import csrf
 
+from cluster_portal.base.database import is_database_outage
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.uploads.files import NoStorage
 
@@ -22,7 +22,7 @@ DISK_ERRORS = {errno.ENOSPC, errno.EDQUOT, errno.EROFS}
 def server_error(request: HttpRequest) -> HttpResponse:
     """Render the error page without the database: 503 if the database or file storage is unavailable, or else 500."""
     error = sys.exc_info()[1]
-    if isinstance(error, OperationalError | InterfaceError):
+    if is_database_outage(error):
         return HttpResponse(render_to_string("503.html"), status=503, headers={"Retry-After": "10"})
     if isinstance(error, NoStorage) or (isinstance(error, OSError) and error.errno in DISK_ERRORS):
         return HttpResponse(render_to_string("503_files.html"), status=503, headers={"Retry-After": "600"})

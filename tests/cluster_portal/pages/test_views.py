@@ -9,7 +9,7 @@ from unittest.mock import Mock
 import pytest
 from django.contrib.auth.models import AnonymousUser
 from django.core.exceptions import PermissionDenied
-from django.db import OperationalError
+from django.db import OperationalError, connection, transaction
 from django.shortcuts import render
 from django.utils import timezone, translation
 from django.views.csrf import csrf_failure
@@ -319,6 +319,24 @@ def test_a_database_that_is_away_is_told_as_such(anonymous):
         response = server_error(anonymous)
     assert response.status_code == 503
     assert "<h1>Portalas trumpam neveikia</h1>" in markup(response)
+
+
+@pytest.mark.parametrize(
+    ("condition", "status"),
+    [("program_limit_exceeded", 500), ("deadlock_detected", 500), ("disk_full", 503), ("query_canceled", 503)],
+)
+def test_an_error_of_one_statement_is_logged_and_not_called_an_outage(
+    client, db, monkeypatch, caplog, condition, status
+):
+    def fail():
+        with transaction.atomic(), connection.cursor() as cursor:
+            cursor.execute(f"DO $$ BEGIN RAISE {condition}; END $$")
+
+    monkeypatch.setattr("cluster_portal.pages.menus._load_linked_posts", fail)
+    client.raise_request_exception = False
+    response = client.get("/apie/")
+    assert (response.status_code, "Ji užfiksuota" in markup(response)) == (status, status == 500)
+    assert any(record.levelname == "ERROR" and condition in str(record.exc_info) for record in caplog.records)
 
 
 def test_the_demos_banner_does_not_say_that_email_stays_where_it_leaves(client, db, settings):
