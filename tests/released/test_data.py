@@ -30,7 +30,7 @@ from cluster_portal.operations.checks.finding import State
 from cluster_portal.operations.seals import broken_seal_times
 from members.accounts.second_factor import SecondFactorAdapter
 from members.fees.statements.matching import match_entries
-from members.models import Member, Tag, User
+from members.models import Member, Tag, TagCoverage, User
 from members.vocabulary.reading import DEFAULT_FILE, read_vocabulary
 from news.calls import emails as call_emails
 from news.events.emails import emails_to_participants
@@ -39,6 +39,7 @@ from news.models import Post
 from tests.support.applications import questions
 from tests.support.fees import factories as fees
 from tests.support.fees.camt_files import read
+from tests.support.members.phrases import LISTS, add_member_in_any_release
 from tests.support.restorable_portal import restorable
 
 pytestmark = pytest.mark.slow
@@ -132,7 +133,26 @@ BEFORE_FEES = {"1.0.0", "1.1.0"}
 # The payments of this bank statement are recorded in the archive of 1.2.0.
 STATEMENT = Path(__file__).with_name("statement.xml")
 # The database derives these columns for the search, and an upgrade may work them out differently.
-DERIVED = ["search_vector", "stems", "related_stems", "direct_words", "all_words"]
+DERIVED = [
+    "search_vector",
+    "stems",
+    "related_stems",
+    "direct_words",
+    "all_words",
+    "as_offer",
+    "as_need",
+    "english_terms",
+]
+# This lists the functions, columns, indexes and triggers in a form that a dump and a restore do not change. The tests
+# have their own `make_seal`.
+SCHEMA = """
+    SELECT pg_get_functiondef(oid) FROM pg_proc
+        WHERE pronamespace = 'public'::regnamespace AND prokind = 'f' AND proname <> 'make_seal'
+    UNION SELECT concat_ws(' ', table_name, column_name, udt_name, character_maximum_length, is_nullable)
+        FROM information_schema.columns WHERE table_schema = 'public'
+    UNION SELECT indexname FROM pg_indexes WHERE schemaname = 'public'
+    UNION SELECT tgrelid::regclass || ' ' || tgname FROM pg_trigger WHERE NOT tgisinternal
+"""
 
 
 def contents() -> dict[str, list[dict]]:
@@ -143,6 +163,12 @@ def contents() -> dict[str, list[dict]]:
             cursor.execute(f"SELECT to_jsonb(t) - %s::text[] FROM {table} t", [DERIVED])
             found[table] = [json.loads(row) for (row,) in cursor.fetchall()]
     return found
+
+
+def schema() -> set[str]:
+    with connection.cursor() as cursor:
+        cursor.execute(SCHEMA)
+        return {line for (line,) in cursor.fetchall()}
 
 
 def lost(before: list[dict], now: list[dict]) -> list[dict]:
@@ -283,6 +309,8 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
 
     def load_and_look(*arguments):
         load(*arguments)
+        if version != "1.3.0":  # That release could not store these phrases.
+            add_member_in_any_release("Langai", LISTS)
         before.update(contents())
 
     monkeypatch.setattr(restoring, "load_database_dump", load_and_look)
@@ -291,7 +319,9 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
     with django_db_blocker.unblock():
         if manifest.postgres > postgres_major():
             pytest.skip(f"the backup is of PostgreSQL {manifest.postgres}")
+        new_schema = schema()
         with restorable(tmp_path, archive) as _portal:
+            assert schema() == new_schema
             now = contents()
             # Restoring updates the heartbeat, and any migration that writes data changes `public_mark`.
             del before["operations_heartbeat"], before["public_mark"]
@@ -301,6 +331,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             _expect_later_calendar_versions(before["news_post"], now["news_post"])
             assert {table: rows for table in before if (rows := lost(before[table], now[table]))} == {}
             _check_that_the_vocabulary_came(before, now)
+            assert not TagCoverage.objects.filter(as_offer=None).exists()
             files = {
                 name: sha256(upload_storages().read(name) or b"").hexdigest() for name in manifest.parts if name != DUMP
             }

@@ -7,3 +7,6 @@ ROOT = TESTS.parent
 CASES = TESTS / "cases"
 SECOND_CLUSTER = TESTS / "support" / "identity" / "baltijos-mediena.toml"
 TINY_VOCABULARY = TESTS / "support" / "tiny_vocabulary.toml"
+# Public data that are not ours to distribute may lie beside the checkout.
+REAL_PHRASES = ROOT.parent / "shared" / "phrases" / "activities.tsv"
+REAL_NAMES = ROOT.parent / "shared" / "register" / "jar_rows.csv"
