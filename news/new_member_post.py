@@ -7,6 +7,8 @@ from django.template.loader import render_to_string
 from django.utils import formats, timezone, translation
 
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.forms.changes import get_forward_field
+from cluster_portal.base.text.shortening import shorten
 from cluster_portal.base.text.typed_lists import listed
 from cluster_portal.country.lt.names import collapse_whitespace, gendered_word_for_member, quoted_name
 from cluster_portal.identity.current import identity
@@ -52,7 +54,9 @@ def new_member_post_titles(member: Member) -> tuple[str, str]:
     name, noun = lithuanian_name_and_noun(member)
     title_lt = f"{name} tapo {cluster.name_genitive_lt} {noun}"
     title_en = f"{collapse_whitespace(member.name)} joins the {cluster.name_en}"
-    return title_lt, title_en
+    # The two names together can be longer than a title. The post's text has both of them whole.
+    length = get_forward_field(Post, "title_lt").max_length or 0
+    return shorten(title_lt, length), shorten(title_en, length)
 
 
 def lithuanian_name_and_noun(member: Member) -> tuple[str, str]:

@@ -1,15 +1,18 @@
 """Tests of the announcement of a new member: grammatical gender, quotation marks and facts."""
 
+from random import Random
+
 import pytest
 from django.db import transaction
 from django.utils import translation
 from django.utils.html import escape
 
 from cluster_portal.base.required import require_not_none
+from cluster_portal.identity.models import Identity
 from members.models import Area, Member, Tag
 from news.models import Post
 from news.new_member_post import new_member_post_titles, publish_new_member_post
-from tests.support import factories
+from tests.support import factories, longest_values
 
 pytestmark = pytest.mark.django_db
 
@@ -144,3 +147,12 @@ def test_an_announcement_goes_with_the_transaction_that_made_it(db):
         publish_new_member_post(factories.member("Aedilis"))
         transaction.set_rollback(True)
     assert Post.objects.count() == 0
+
+
+def test_long_names_are_shortened_to_fit_the_titles(db):
+    random = Random(1)
+    Identity.objects.update(**longest_values.texts(random, Identity, "name_genitive_lt", "name_en"))
+    member = factories.member(longest_values.texts(random, Member, "name")["name"])
+    post = publish_new_member_post(member)
+    assert post.title_lt.startswith(f"„{member.name}“ tapo ")
+    assert post.title_en.startswith(f"{member.name} joins the ")
