@@ -18,6 +18,7 @@ from cluster_portal.base.forms.changes import get_forward_field, normalise_for_c
 from cluster_portal.base.forms.editing import OptimisticLockModelForm
 from cluster_portal.base.requests.rate_limits import DAY, count_and_check_limit
 from cluster_portal.base.text.bilingual import fields_current_language_first
+from cluster_portal.base.text.shortening import shorten
 from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
 from members.fees.classes import depends_on_size
 from members.figures.forms import EmployeesField
@@ -259,7 +260,10 @@ class CompanyCodeForm(CodeForm):
                 setattr(person, name, typed)
         if names:
             User.objects.filter(pk=person.pk).update(**names)
-        self.instance.contact_name = self.instance.contact_name or person.get_full_name()
+        if not self.instance.contact_name:
+            # An account's name can be longer than the field.
+            length = get_forward_field(Application, "contact_name").max_length or 0
+            self.instance.contact_name = shorten(person.get_full_name(), length)
 
 
 class OrganisationForm(CodeForm):

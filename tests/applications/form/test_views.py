@@ -879,3 +879,8 @@ def test_one_person_begins_few_applications_a_day(client, applicant):
     assert 'value="121215434"' in page(answer)
     applicant.applications.update(created_at=timezone.now() - timedelta(days=1))
     assert client.post(NEW["lt"], code()).status_code == 302
+
+
+def test_a_long_name_of_the_account_is_shortened_for_the_contact_person(signed_in):
+    signed_in.post(NEW["lt"], code(last_name="Vadovė " * 20))
+    assert Application.objects.get().contact_name == "Rasa" + " Vadovė" * 16 + "…"
