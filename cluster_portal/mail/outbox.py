@@ -29,6 +29,8 @@ logger = logging.getLogger(__name__)
 Status = OutgoingMail.Status
 # An email with one of these statuses may still be sent, so its content must be kept.
 NEEDED = [Status.QUEUED, Status.SENDING, Status.FAILED, Status.UNCERTAIN]
+# A Message-ID must fit its column of 200 characters, so it keeps only the end of a longer domain.
+MESSAGE_ID_DOMAIN_LENGTH = 160
 
 
 class AttachedFile(NamedTuple):
@@ -160,6 +162,7 @@ def queue_mails(
         return
     with caching_identity():
         domain = punycode_email_address(identity().sender_email).rpartition("@")[2] or "localhost"
+        domain = domain[-MESSAGE_ID_DOMAIN_LENGTH:].lstrip(".-")
         letters = render_letters(email_kind, addressed, context, words)
         attachment_for = cache(attach or pdf or _no_attachment)
         contents = Content.objects.bulk_create(

@@ -7,10 +7,11 @@ import pytest
 from django.db import transaction
 
 from cluster_portal.celery import app
+from cluster_portal.identity.models import Identity
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import AttachedPdf, Recipient, queue_mails
-from tests.support import factories
+from tests.support import factories, longest_values
 from tests.support.broker import Broker, waits_for_broker
 from tests.support.processes import broker_at, eventually
 
@@ -121,3 +122,9 @@ def test_a_forgotten_address_leaves_only_the_line(application, applicant):
     mail = OutgoingMail.objects.get()
     assert (mail.to, mail.status, mail.text) == ("person-1@anonymised.invalid", "discarded", "")
     assert [model.objects.count() for model in (Content, Subscription, BadAddress)] == [0, 0, 0]
+
+
+def test_an_email_is_queued_from_the_longest_address_that_a_sender_may_have(application):
+    Identity.objects.update(sender_address=longest_values.email("info"))
+    welcome(application, Recipient("a@example.org", "lt"))
+    assert OutgoingMail.objects.get().message_id.endswith(".example.org>")
