@@ -12,7 +12,7 @@ from django import forms
 from django.http import HttpRequest, HttpResponse
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.forms.prompts import AtMost, Prompts
 from cluster_portal.base.requests.sessions import ENDS_WITH_BROWSER
 from members.accounts.attempts import count_attempt_or_refuse
 from members.models import LogIn
@@ -43,6 +43,9 @@ class AccountPrompts(Prompts):
         """
         self.fields.pop("password2", None)
         super().prompt_fields()
+        if "email" in self.fields:
+            # allauth accepts 320 characters, which is more than an account or the outbox can store.
+            self.fields["email"].validators.append(AtMost(254))
         for field in self.fields.values():
             if isinstance(field.widget, forms.PasswordInput):
                 field.widget.attrs.update({"data-show": _("Show the password"), "data-hide": _("Hide the password")})

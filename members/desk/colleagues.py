@@ -42,7 +42,7 @@ class DeskColleagueForm(Prompts, forms.Form):
         "last_day": gettext_lazy("Choose a day from today on, or leave it empty."),
     }
 
-    email = forms.EmailField(label=gettext_lazy("Email address"))
+    email = forms.EmailField(label=gettext_lazy("Email address"), max_length=254)
     last_day = forms.DateField(
         label=gettext_lazy("Last day"),
         required=False,

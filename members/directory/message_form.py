@@ -77,7 +77,9 @@ class MessageForm(Prompts, forms.Form):
         label=gettext_lazy("Your name"), max_length=150, widget=forms.TextInput(attrs={"autocomplete": "name"})
     )
     email = forms.EmailField(
-        label=gettext_lazy("Your email address"), widget=forms.EmailInput(attrs={"autocomplete": "email"})
+        label=gettext_lazy("Your email address"),
+        max_length=254,
+        widget=forms.EmailInput(attrs={"autocomplete": "email"}),
     )
     sender = forms.ModelChoiceField(Member.objects.none(), label=gettext_lazy("You write for"))
     subject = forms.CharField(label=gettext_lazy("Subject"), max_length=200)

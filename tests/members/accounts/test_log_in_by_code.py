@@ -17,7 +17,7 @@ from django.utils.translation import override
 from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 from members.models import LogIn, User
-from tests.support import factories
+from tests.support import factories, longest_values
 from tests.support.markup import markup
 from tests.support.members.accounts import ASK, ENTER, NEW, by_code, code_for
 
@@ -177,3 +177,11 @@ def test_one_client_cannot_flood_a_mailbox_by_asking_for_codes_or_passwords():
     assert OutgoingMail.objects.count() == 5
     Client().post(ASK, {"email": "auka@example.org"}, REMOTE_ADDR="203.0.113.2")
     assert OutgoingMail.objects.filter(to="auka@example.org").count() == 1
+
+
+@pytest.mark.parametrize("url_name", ["account_request_login_code", "account_reset_password", "account_email"])
+def test_an_address_that_is_too_long_for_an_account_is_refused(client, url_name):
+    if url_name == "account_email":
+        by_code("ona@example.org", client)
+    response = client.post(reverse(url_name), {"email": longest_values.email("ona", 255), "action_add": ""})
+    assert list(response.context["form"].errors) == ["email"]

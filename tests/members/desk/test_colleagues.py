@@ -13,7 +13,7 @@ from cluster_portal.desk.permissions import DeskArea, staff_with_access
 from cluster_portal.mail.models import OutgoingMail
 from members.models import LogIn, User
 from members.tasks import end_colleagues
-from tests.support import factories
+from tests.support import factories, longest_values
 from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
@@ -94,3 +94,7 @@ def test_a_right_that_is_not_the_leads_to_give_is_refused_in_words(coordinator):
     assert "nuo šios dienos" in invite(coordinator, last_day=localdate() - timedelta(days=1)).content.decode()
     assert browser(coordinator).post(PAGE, {"end": boss.pk}).status_code == 404
     assert User.objects.filter(desk_areas=["news"]).count() == 0
+
+
+def test_an_address_that_is_too_long_for_an_account_is_refused(coordinator):
+    assert list(invite(coordinator, longest_values.email("ona", 255)).context["form"].errors) == ["email"]

@@ -13,7 +13,7 @@ from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail
 from members.directory import message_form
 from members.models import Member, ReceivedMessage, Representative, Tag, User
-from tests.support import factories
+from tests.support import factories, longest_values
 from tests.support.mail.sink import mail_server
 from tests.support.markup import markup
 from tests.support.members.accounts import code_for
@@ -290,3 +290,8 @@ def test_how_many_came_is_seen_by_its_people_and_in_the_reports(client, member, 
     assert "gavo 2 žinutes" in markup(signed(client, owner).get("/mano-organizacija/alfa/"))
     report = markup(signed(client, coordinator).get(reverse("admin:report-year")))
     assert re.search(r"Žinutės per portalą.*?>2<", report, re.DOTALL)
+
+
+def test_an_address_that_is_too_long_for_the_outbox_is_refused(client, member):
+    response = client.post(WRITE, typed(name="Ona", email=longest_values.email("ona", 255)))
+    assert list(response.context["form"].errors) == ["email"]
