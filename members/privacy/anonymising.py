@@ -14,6 +14,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.erased import placeholder_email_address
 from cluster_portal.base.requests.sessions import end_sessions
+from cluster_portal.base.text.shortening import shorten
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members.models import Member, MemberInvitation, User
@@ -87,7 +88,11 @@ def erase_from_log(user: User) -> None:
         for column, stored in (("object_repr", text), ("change_message", json_escaped)):
             mention = re.compile(rf"{WORD_START}{re.escape(stored)}(?![.-]?\w)")
             for pk, value in entries.filter(**{f"{column}__contains": stored}).values_list("pk", column):
-                LogEntry.objects.filter(pk=pk).update(**{column: mention.sub(placeholder, value)})
+                erased = mention.sub(placeholder, value)
+                if column == "object_repr":
+                    # The placeholder can be longer than the name, and Django's column holds 200 characters.
+                    erased = shorten(erased, 200)
+                LogEntry.objects.filter(pk=pk).update(**{column: erased})
 
 
 def erase_from_member_contacts(user: User) -> None:

@@ -97,3 +97,12 @@ def test_the_page_and_the_email_say_that_an_earlier_surname_may_remain():
     emails.email_erasure_completed(person.pk, person.email, "lt")
     assert "Ankstesnė, kitaip parašyta" in OutgoingMail.objects.get().content.text
     assert "Ankstesnė, kitaip parašyta" in " ".join(describe_erasure_effects(person))
+
+
+def test_a_short_name_is_erased_from_a_title_that_fills_its_column_in_the_log(coordinator):
+    title = "Li Wu " + "ą" * 194
+    entry = LogEntry.objects.create(user=coordinator, object_repr=title, action_flag=1)
+    person = factories.person(first_name="Li", last_name="Wu")
+    anonymise(person)
+    entry.refresh_from_db()
+    assert entry.object_repr.startswith(f"person-{person.pk} ąą")
