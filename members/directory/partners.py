@@ -10,6 +10,7 @@ from django.utils.html import format_html_join
 from django.utils.safestring import SafeString
 
 from cluster_portal.base.cached_urls import cached_reverse
+from cluster_portal.base.text.typed_lists import separator
 from cluster_portal.country.lt.search import text_array_expression
 from members.directory.tags import ShownTag, join_html, translate_tags, without_redundant_tags
 from members.models import Member, Tag
@@ -151,7 +152,10 @@ def _join_with_counterparts(fitting: list[ShownTag], counterparts: list[ShownTag
     *others, last = without_redundant_tags(fitting)
     shown = {text.casefold() for tag in fitting for text in (tag.name, tag.note)}
     different = [tag._replace(note="") for tag in counterparts if tag.name.casefold() not in shown]
-    return join_html([*others, last.with_reason(join_html(different))])
+    tags = [*others, last.with_reason(join_html(different))]
+    # The commas within the brackets do not call for semicolons between the tags.
+    mark = separator(tag.name for tag in fitting)
+    return format_html_join(f"{mark} ", "{}", ([tag.html] for tag in tags))
 
 
 def _tags_query_string(side: str, names: list[str]) -> str:

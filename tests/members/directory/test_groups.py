@@ -86,6 +86,13 @@ def test_offers_that_meet_the_same_need_name_it_once(db):
     assert supplier.shared_tags == "mechaninis apdirbimas; CNC frezavimas, tekinimas (mechaninis apdirbimas)"
 
 
+def test_offers_that_meet_the_same_two_needs_share_their_brackets(db):
+    factories.member(offers=["varpų derinimas", "bokšto varpų derinimas"])
+    buyer = factories.member(seeks=["senų bokšto varpų derinimas", "didelių bokšto varpų derinimas"])
+    [supplier] = find_potential_partners(buyer, 5).suppliers
+    assert supplier.shared_tags.startswith("varpų derinimas, bokšto varpų derinimas (senų bokšto varpų derinimas, ")
+
+
 def test_a_need_in_other_words_is_met_and_only_the_partners_that_are_shown_are_loaded(members):
     factories.member("Zeta", seeks=["frezavimo CNC darbai", "dažymas milteliais", "žvakės"])
     with patch.object(Member, "from_db", wraps=Member.from_db) as loading:
