@@ -8,12 +8,16 @@ DECLARE
     typed text[] := public.name_stems(array_to_string(public.telling_words(phrase), ' '));
 BEGIN
     RETURN (
-        SELECT english
-        FROM public.wordings_in(phrase), coalesce(
-            (SELECT name_en FROM public.members_tag WHERE id = term_id AND is_name),
+        SELECT english FROM public.wordings_in(phrase) AS contained, LATERAL (
+            SELECT key::text, name_en FROM public.members_tagname JOIN public.members_tag ON id = tag_id
+            WHERE tag_id = term_id AND members_tagname.stems = contained.stems
+            UNION ALL
             -- An abbreviation may be followed by its Lithuanian wording.
-            substring(kind FROM '^[^=]*[[:lower:]] = ([^=]+)$')) AS english
+            SELECT split_part(kind, ' = ', 1), substring(kind FROM '^[^=]*[[:lower:]] = ([^=]+)$')
+        ) AS translated (wording, english)
         WHERE term_id = ANY (terms) AND stems @> typed AND english <> ''
+            -- „Įrangos plovimas“ has the stems of „plovimo įranga“, but it is about something else.
+            AND public.joined_stems(public.main_words(wording)) = public.joined_stems(public.main_words(phrase))
         ORDER BY is_name DESC, english LIMIT 1);
 END $$;
 
@@ -26,14 +30,20 @@ DECLARE
     english text := public.exact_english_name(phrase, named);
     without_object text := regexp_replace(phrase, '^(\w+(ų|o|[oė]s|aus) )+', '');
 BEGIN
-    IF english IS NULL AND public.is_equipment(phrase) THEN
+    -- „Darbai“ adds nothing to the name of a process, but „stiklo darbai“ is not glass.
+    IF phrase ~* '(?<![iy]mo) darbai$' THEN
+        RETURN '';
+    ELSIF english IS NULL AND public.is_equipment(phrase) THEN
         english := 'equipment for ' || public.exact_english_name(regexp_replace(phrase, ' \S+$', ''), named);
     -- Work with a method is the same whatever it is done on, as in „lakštų pjovimas lazeriu“. One word is not: the
     -- „dažymas“ of hair is no painting.
     ELSIF english IS NULL AND without_object ~ '[iy]mas\M'
         AND public.joined_stems(public.telling_words(without_object)) LIKE '% %'
+        AND NOT public.needs_an_object((public.main_words(phrase))[1])
     THEN
-        english := public.exact_english_name(without_object, named);
+        -- A kind is too special for this, because its English name may imply the material.
+        SELECT name_en INTO english FROM public.members_tag
+            WHERE id = ANY (named) AND name_en = public.exact_english_name(without_object, named);
     END IF;
     RETURN coalesce(english, '');
 END $$;

@@ -23,6 +23,11 @@ NOTES = {
     "Pavojingų atliekų tvarkymas": "",
     "Baldų gamyba ir montavimas": "",
     "PVC": "",
+    "Įrangos plovimas": "",
+    "Stiklo darbai": "",
+    "Cinkavimo darbai": "zinc coating",
+    "Fasadų valymas vandeniu": "",
+    "Plastiko tikslusis liejimas": "",
 }
 
 
