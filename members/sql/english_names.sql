@@ -28,22 +28,13 @@ LANGUAGE plpgsql STABLE
 AS $$
 DECLARE
     english text := public.exact_english_name(phrase, named);
-    without_object text := regexp_replace(phrase, '^(\w+(ų|o|[oė]s|aus) )+', '');
 BEGIN
     -- „Darbai“ adds nothing to the name of a process, but „stiklo darbai“ is not glass.
     IF phrase ~* '(?<![iy]mo) darbai$' THEN
         RETURN '';
-    ELSIF english IS NULL AND public.is_equipment(phrase) THEN
+    END IF;
+    IF english IS NULL AND public.is_equipment(phrase) THEN
         english := 'equipment for ' || public.exact_english_name(regexp_replace(phrase, ' \S+$', ''), named);
-    -- Work with a method is the same whatever it is done on, as in „lakštų pjovimas lazeriu“. One word is not: the
-    -- „dažymas“ of hair is no painting.
-    ELSIF english IS NULL AND without_object ~ '[iy]mas\M'
-        AND public.joined_stems(public.telling_words(without_object)) LIKE '% %'
-        AND NOT public.needs_an_object((public.main_words(phrase))[1])
-    THEN
-        -- A kind is too special for this, because its English name may imply the material.
-        SELECT name_en INTO english FROM public.members_tag
-            WHERE id = ANY (named) AND name_en = public.exact_english_name(without_object, named);
     END IF;
     RETURN coalesce(english, '');
 END $$;

@@ -12,11 +12,11 @@ pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("vocabulary")]
 NOTES = {
     "Plastikinių pakuočių gamyba": "plastic packaging",
     "Čiužinių gamyba": "mattresses",
-    "Rėmų miltelinis dažymas": "powder coating",
     "miltelinio dažymo įranga": "equipment for powder coating",
     "Keleivių vežimas jūra": "",
     "Valčių gamyba": "",
     "Ąžuoliniai laiptai": "",
+    "Audinių pjovimas lazeriu": "",
     "varžtai": "",
     "plaukų dažymas": "",
     "plaukų dažymo įranga": "",
@@ -26,8 +26,6 @@ NOTES = {
     "Įrangos plovimas": "",
     "Stiklo darbai": "",
     "Cinkavimo darbai": "zinc coating",
-    "Fasadų valymas vandeniu": "",
-    "Plastiko tikslusis liejimas": "",
 }
 
 

@@ -217,11 +217,11 @@ def test_an_english_page_does_not_present_equipment_as_the_work_that_it_does(cli
 
 
 def test_an_english_page_has_the_term_beside_an_untranslated_offer(client):
-    factories.member("Alfa", offers=["Lakštų pjovimas lazeriu"])
+    factories.member("Alfa", offers=["Lazerinio pjovimo paslaugos"])
     for path in ("/en/members/alfa/", "/en/members/", "/en/"):
-        assert '<span lang="lt">Lakštų pjovimas lazeriu</span> (laser cutting)' in markup(client.get(path)), path
+        assert '<span lang="lt">Lazerinio pjovimo paslaugos</span> (laser cutting)' in markup(client.get(path)), path
     assert "laser cutting" not in client.get("/nariai/alfa/").text
-    assert client.get("/api/v1/members/alfa?lang=en").json()["offers"] == ["Lakštų pjovimas lazeriu"]
+    assert client.get("/api/v1/members/alfa?lang=en").json()["offers"] == ["Lazerinio pjovimo paslaugos"]
 
 
 def test_two_wordings_with_one_english_name_are_shown_once(client):
@@ -275,12 +275,12 @@ def test_filler_words_and_matched_verbs_are_not_called_missing(client):
 
 
 def test_a_term_that_stands_beside_an_untranslated_offer_is_not_listed_again(client):
-    offers = ["lazerinis pjovimas", "Lakštų pjovimas lazeriu"]
+    offers = ["lazerinis pjovimas", "Lazerinio pjovimo paslaugos"]
     factories.member("Alfa", offers=offers)
     factories.member("Beta", offers=offers[::-1])
     for query in ("", "laser cutting"):
         cards = client.get("/en/members/", {"q": query}).context["cards"]
-        assert [strip_tags(card.offers) for card in cards] == ["Lakštų pjovimas lazeriu (laser cutting)"] * 2
+        assert [strip_tags(card.offers) for card in cards] == ["Lazerinio pjovimo paslaugos (laser cutting)"] * 2
     assert client.get("/api/v1/members/alfa?lang=en").json()["offers"] == ["laser cutting", offers[1]]
 
 
