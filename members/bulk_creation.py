@@ -8,6 +8,8 @@ from cluster_portal.base.numbering import lock_and_get_next_number
 from members.models import Area, Member, MemberAddress
 
 BATCH_SIZE = 200
+# A trigger takes about 10 ms for each new offer or need, and a statement of the web server must end within its timeout.
+MEMBERS_PER_STATEMENT = 20
 
 
 class NewMember(NamedTuple):
@@ -37,4 +39,4 @@ def bulk_create_members(new_members: list[NewMember]) -> None:
     through.objects.bulk_create(links)
     # The trigger `address_kept` could add these, but it would plan for a small table and scan it for every member.
     MemberAddress.objects.bulk_create(MemberAddress(slug=member.slug, member_id=member.pk) for member in members)
-    Member.objects.bulk_create(members, batch_size=BATCH_SIZE)
+    Member.objects.bulk_create(members, batch_size=MEMBERS_PER_STATEMENT)

@@ -14,7 +14,7 @@ from cluster_portal.country.lt.codes import clean_code
 from cluster_portal.country.lt.date_parsing import months_come_first
 from cluster_portal.country.lt.names import short_and_legal_names, split_legal_form, with_lithuanian_quotes
 from cluster_portal.country.lt.search import normalised_name_words
-from members.bulk_creation import BATCH_SIZE, NewMember, bulk_create_members
+from members.bulk_creation import BATCH_SIZE, MEMBERS_PER_STATEMENT, NewMember, bulk_create_members
 from members.fees.mail.access import redirect_unsent_emails
 from members.import_export.billing_emails import BILLING_EMAIL, load_billing_emails, save_billing_emails
 from members.import_export.matching import Lookalikes, MemberIndex, all_names, bare_name
@@ -383,7 +383,7 @@ class Importer:
                 columns.update(effect.changes)
                 effect.member.updated_at = now
         columns -= {"areas", BILLING_EMAIL}
-        Member.objects.bulk_update(self.updated_members, [*columns, "updated_at"], batch_size=BATCH_SIZE)
+        Member.objects.bulk_update(self.updated_members, [*columns, "updated_at"], batch_size=MEMBERS_PER_STATEMENT)
 
     def _replace_billing_emails(self) -> None:
         """Save the changed billing emails, and move the waiting emails about fees to them."""
