@@ -37,7 +37,7 @@ class ShownTag(NamedTuple):
         return html
 
     def with_reason(self, reason: str) -> "ShownTag":
-        """Return the tag with the `reason` why it was found or matched in its note."""
+        """Return the tag with `reason` added to its note. The reason names what a search or a partner matched."""
         if not reason:
             return self
         # Only English pages have untranslated tags. Their readers would take a bare reason for the translation.
