@@ -35,7 +35,7 @@ PYTEST = $(BIN)/python -m pytest -n auto --maxprocesses 4 --dist worksteal --dur
 test: $(VENV)/dev.stamp catalogue packages  ## run the quick tests (PYTEST_ARGS="-k ballot" or a path chooses among all tests)
 	@exec $(PYTEST) --tier quick $(PYTEST_ARGS)
 
-test-slow: $(VENV)/dev.stamp catalogue packages  ## run the slow tests: journeys, fuzzing, sweeps over all pages, outages, backups and the package
+test-slow: $(VENV)/dev.stamp catalogue packages  ## run all tests that `make test` leaves out
 	@exec $(PYTEST) --tier slow $(PYTEST_ARGS)
 
 snapshot: $(VENV)/dev.stamp catalogue  ## write the snapshot of the released migrations, from which demo and test databases start
@@ -106,7 +106,8 @@ python:
 # configured with an index that uv does not know.
 install = { $(UV) pip install --quiet --python $(BIN)/python $(1) || $(call pip,$(1)) || { $(NOT_INSTALLED); }; }
 pip = { { $(BIN)/python -m pip --version >/dev/null 2>&1 || $(BIN)/python -m ensurepip >/dev/null; } && $(BIN)/python -m pip install -qq --disable-pip-version-check $(1); }
-NOT_INSTALLED = echo "The packages could not be installed: see above, and try again. On Debian Python needs python3-venv." >&2; exit 1
+HAS_APT := $(shell command -v apt-get)
+NOT_INSTALLED = echo "The packages could not be installed: see above, and try again.$(if $(HAS_APT), On Debian and Ubuntu Python needs python3-venv.)" >&2; exit 1
 # The system's pip installs uv if possible, because adding pip to the virtualenv takes as long as all of uv's work.
 $(UV): | python
 	@echo "Installing the packages into $(VENV) (once) …"
@@ -151,11 +152,12 @@ DEBIAN := chromium chromium-headless-shell hunspell-lt gettext age
 ifdef CI
 DEBIAN += systemd-container dbus git python3-venv postgresql redis-server nginx openssl ca-certificates
 endif
+OTHER_SYSTEMS_ADVICE := Some checks need Chromium, gettext, age and a Lithuanian dictionary for hunspell.
 packages:
 	@[ "$$(dpkg-query --show --showformat='$${db:Status-Status}\n' $(DEBIAN) 2>/dev/null | grep -cx installed)" = $(words $(DEBIAN)) ] && exit 0; \
-	if [ "$$(id -u)" = 0 ] && command -v apt-get >/dev/null; then \
+	if [ "$$(id -u)" = 0 ] && [ -n "$(HAS_APT)" ]; then \
 		echo "Installing Debian's packages for the tests …"; \
 		export DEBIAN_FRONTEND=noninteractive; \
 		{ apt-get update -q && apt-get install -qy --no-install-recommends $(DEBIAN); } </dev/null >/dev/null && exit 0; \
 	fi; \
-	echo "Some checks need programs that are not installed. To get them: sudo apt-get install $(DEBIAN)"
+	echo "$(if $(HAS_APT),Some checks need programs that are not installed. To get them: sudo apt-get install $(DEBIAN),$(OTHER_SYSTEMS_ADVICE))"

@@ -3,6 +3,10 @@
 import os
 import sys
 
+# This comes before the imports below, because they need modules that Windows lacks.
+if sys.platform == "win32":
+    sys.exit("The portal does not run on Windows itself: set up WSL with `wsl --install`, and install it there.")
+
 from cluster_portal.base.encoding import use_utf8
 from cluster_portal.local_services.__main__ import main as local_services_main
 from cluster_portal.local_services.environment import use_local_environment

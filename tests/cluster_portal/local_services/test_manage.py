@@ -71,3 +71,15 @@ def test_members_are_imported_in_an_ascii_terminal(tmp_path):
     output = subprocess.check_output(command, cwd=ROOT, env=variables, encoding="utf-8")
     assert not output.isascii()
     assert Member.objects.get().name == "Žalioji gija"
+
+
+def test_on_windows_the_command_points_to_wsl_before_it_imports_what_windows_lacks():
+    program = """
+import runpy, sys
+sys.platform = "win32"
+sys.modules.update(fcntl=None, pwd=None)
+runpy.run_module("cluster_portal", run_name="__main__")
+"""
+    result = subprocess.run([sys.executable, "-c", program, "run", "--help"], cwd=ROOT, capture_output=True, text=True)
+    (sentence,) = result.stderr.splitlines()
+    assert (result.returncode, "WSL" in sentence) == (1, True)
