@@ -181,6 +181,11 @@ class Roles:
         """Return whether the user may edit the page of at least one member."""
         return any(held.role in _EDITING_ROLES for held in self._current_roles)
 
+    @property
+    def active_member_pks(self) -> set[int]:
+        """Return the primary keys of the active members in which the user has any role."""
+        return {held.member_pk for held in self._current_roles if held.member_status == Member.Status.ACTIVE}
+
     def may_edit(self, member: Member) -> bool:
         """Return whether the user may edit the member's page, as its main representative or an editor."""
         return any(held.member_pk == member.pk and held.role in _EDITING_ROLES for held in self._current_roles)

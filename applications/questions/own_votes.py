@@ -42,9 +42,9 @@ class AwaitedVote:
 
 
 @cache_per_request
-def first_question_of(user: User) -> Question | None:
-    """Return one question that the user reads as a representative. It is an open one if there is any."""
-    return questions_of_representative(user).select_related("ballot").order_by(*OPEN_FIRST).first()
+def own_questions(user: User) -> list[Question]:
+    """Return the questions that the user reads as a representative, the open ones first, without their texts."""
+    return list(questions_of_representative(user).select_related("ballot").defer("text").order_by(*OPEN_FIRST))
 
 
 def own_stands(user: User, questions: Sequence[Question]) -> dict[Question, list[FoundersVote]]:

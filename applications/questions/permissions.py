@@ -5,7 +5,8 @@ from django.db.models import Q, QuerySet
 
 from applications.models import Ballot, Question
 from cluster_portal.desk.permissions import Account, DeskArea, works_on
-from members.models import Member, Representative, User
+from members.models import Member, User
+from members.permissions import roles_of
 
 
 def may_manage_questions(user: Account) -> bool:
@@ -15,15 +16,12 @@ def may_manage_questions(user: Account) -> bool:
 
 def active_members_of(user: User) -> QuerySet[Member]:
     """Return the active members in which the user has any role now, in directory order."""
-    roles = Representative.objects.filter(user=user, user__is_active=True)
-    return Member.objects.filter(status=Member.Status.ACTIVE, pk__in=roles.values("member"))
+    return Member.objects.filter(pk__in=roles_of(user).active_member_pks)
 
 
 def questions_of_representative(user: User | AnonymousUser) -> QuerySet[Question]:
     """Return the questions put to an active member in which the user has any role now, or to its merged duplicate."""
-    if not user.is_authenticated:
-        return Question.objects.none()
-    members = active_members_of(user)
+    members = roles_of(user).active_member_pks
     entitlements = Ballot.entitled.through.objects.filter(Q(member__in=members) | Q(member__merged_into__in=members))
     return Question.objects.filter(ballot__in=entitlements.values("ballot"))
 

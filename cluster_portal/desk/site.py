@@ -160,6 +160,9 @@ class CoordinatorSite(admin.AdminSite):
         waiting = to_do.ToDoList(person, self.visible_sources(start_page.WAITING, request))
         is_unfolded = request.GET.get("show") == Urgency.HOUSEKEEPING
         sections = to_do.group_into_sections(waiting.groups(with_housekeeping=is_unfolded))
+        checklist = []
+        if not waiting.is_checklist_snoozed:
+            checklist = start_page.open_setup_items(person)
         return self.show(
             request,
             "admin/desk.html",
@@ -175,7 +178,7 @@ class CoordinatorSite(admin.AdminSite):
             has_folded_housekeeping=not is_unfolded and waiting.has_housekeeping(),
             snoozed=waiting.snoozed_count,
             snooze_until=to_do.default_snooze_date(),
-            checklist=start_page.open_setup_items(person),
+            checklist=checklist,
             dates=start_page.earliest_rows(person, self.visible_sources(start_page.DATES, request)),
         )
 

@@ -9,14 +9,12 @@ from operator import attrgetter
 from typing import Any
 
 from django.contrib.auth import get_user_model
-from django.db.models import Exists, OuterRef
 from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext
 
 from cluster_portal.base.locality import is_local_trial
 from cluster_portal.desk.figures import Figure
-from cluster_portal.desk.models import Snooze
 from cluster_portal.desk.permissions import Account, works_on
 from cluster_portal.desk.rows import Row, Source, fetch_rows_by_source, non_empty_sources, reverse_with_query
 
@@ -111,15 +109,11 @@ def greeting() -> str:
 
 
 def open_setup_items(person: Account) -> list[Item]:
-    """Return the items of the portal's setup checklist that the person has yet to complete, using one query.
-
-    The list is empty while the person has snoozed the checklist.
-    """
+    """Return the items of the portal's setup checklist that the person has yet to complete."""
     items = [item for item in CHECKLIST if not item.area or works_on(person, item.area)]
     if is_local_trial():
         items = [item for item in items if not item.is_for_servers]
-    snoozed = Snooze.objects.filter(person=OuterRef("pk"), source=CHECKLIST_SNOOZED, until__gt=timezone.localdate())
-    account = get_user_model()._base_manager.filter(~Exists(snoozed), pk=person.pk)
+    account = get_user_model()._base_manager.filter(pk=person.pk)
     done = account.values_list(*(item.is_done() for item in items)).first() or ()
     return [item for item, is_done in zip(items, done, strict=False) if not is_done]
 

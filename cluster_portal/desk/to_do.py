@@ -131,6 +131,11 @@ class ToDoList:
         """Return how many items the person has put off until a day that has not come yet."""
         return sum(self._snoozes.values())
 
+    @property
+    def is_checklist_snoozed(self) -> bool:
+        """Return whether the person has put the setup checklist off until a day that has not come yet."""
+        return bool(self._snoozes.get(CHECKLIST_SNOOZED))
+
     def groups(self, most: int = ROWS_SHOWN, with_housekeeping: bool = True) -> list[Group]:
         """Return the oldest `most` records of each source that has any."""
         sources = [source for source in self.sources if with_housekeeping or source.urgency != Urgency.HOUSEKEEPING]

@@ -40,9 +40,13 @@ def _not_asked_again(person: Account) -> QuerySet[Question]:
 
 def _uninvited_to_vote(person: Account) -> QuerySet[Member]:
     """Return the members whose vote is missing, and whose contact person hears nothing until they are invited."""
+    uninvited = uninvited_members_without_owner().exclude(contact_email="").filter(is_founder=False)
+    # Usually there is nobody, and the rest of the query is slow to build.
+    if not uninvited.exists():
+        return Member.objects.none()
     votes = Vote.objects.filter(ballot=OuterRef("ballot"), founder=OuterRef(OuterRef("pk")), objected_at=None)
     awaiting = _open_questions().filter(~Exists(votes), ballot__entitled=OuterRef("pk"))
-    return with_invitable_contact(uninvited_members_without_owner()).filter(Exists(awaiting), is_founder=False)
+    return with_invitable_contact(uninvited).filter(Exists(awaiting))
 
 
 def _describe_result(row: Row) -> str:

@@ -4,7 +4,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_safe
 
-from applications.questions.own_votes import first_question_of
+from applications.questions.own_votes import own_questions
 from cluster_portal.desk.permissions import is_coordinator
 from cluster_portal.pages.for_members.coordinator import coordinator_card
 from cluster_portal.pages.for_members.demand import demand_card
@@ -57,7 +57,7 @@ def _cards_context(user: User, members: list[Member]) -> dict[str, object]:
     """Return the template variables of the cards for a user who has access on behalf of these active members."""
     return {
         "waiting": to_do_items_for(user),
-        "first_question": first_question_of(user),
+        "first_question": next(iter(own_questions(user)), None),
         "coming_events": labelled_coming_events(user),
         "open_calls": open_calls_for(user, members),
         "demand_card": demand_card(tuple(member.pk for member in members)),

@@ -13,9 +13,8 @@ from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
 from applications.ballot.waiting import applications_awaiting_vote
-from applications.models import Ballot, Question
-from applications.questions.own_votes import awaited_votes, first_question_of, own_stands
-from applications.questions.permissions import questions_of_representative
+from applications.models import Ballot
+from applications.questions.own_votes import awaited_votes, own_questions, own_stands
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import ZERO, euros
 from cluster_portal.base.text.shortening import shorten
@@ -57,7 +56,8 @@ def to_do_items_for(user: User) -> list[WaitingItem]:
 def unpaid_fee_items(user: User) -> list[WaitingItem]:
     """Return one item for each member that has something to pay and whose main representative the user is."""
     owned = _members_owned_by(user)
-    if not owned:
+    # For most of the year nothing is unpaid, and the query of the payable fees is slow to build.
+    if not Fee.objects.filter(member__in=owned).unpaid().exists():
         return []
     fees_by_member: dict[int, list[Fee]] = {}
     for fee in payable_fees().filter(member__in=owned).order_by("year", "pk"):
@@ -109,10 +109,9 @@ def _pending_ballot_items(user: User) -> list[WaitingItem]:
 
 def _written_vote_items(user: User) -> list[WaitingItem]:
     """Return one item for each question and member that has yet to vote. A newcomer is told from when they may."""
-    first = first_question_of(user)
-    if first is None or first.status != Question.Status.VOTING:
+    under_way = [question for question in own_questions(user) if question.is_open]
+    if not under_way:
         return []
-    under_way = questions_of_representative(user).filter(status=Question.Status.VOTING).select_related("ballot")
     return [
         WaitingItem(
             icon="vote",
@@ -122,7 +121,7 @@ def _written_vote_items(user: User) -> list[WaitingItem]:
             action=vote.action,
             member=vote.member,
         )
-        for vote in awaited_votes(user, own_stands(user, list(under_way)))
+        for vote in awaited_votes(user, own_stands(user, under_way))
     ]
 
 
