@@ -1,8 +1,58 @@
 """A pytest plugin that chooses the quick or the slow tier, and says in one line what was skipped."""
 
 from collections import Counter
+from pathlib import Path
 
 import pytest
+
+TESTS = Path(__file__).parent
+# The quick tier: the main job, the table of permissions, the released surface and the core rules of each feature.
+QUICK = [
+    TESTS / name
+    for name in (
+        "journeys/test_story.py",
+        "applications/ballot",
+        "applications/desk/test_admission.py",
+        "applications/form/test_views.py",
+        "applications/workflow",
+        "applications/test_counting.py",
+        "applications/test_emails.py",
+        "applications/test_minutes.py",
+        "applications/test_rules.py",
+        "applications/test_vote_links.py",
+        "applications/questions/test_workflow.py",
+        "test_permissions.py",
+        "test_migrations.py",
+        "released",
+        "cluster_portal/base/text",
+        "cluster_portal/identity/test_cluster_file.py",
+        "cluster_portal/mail/test_delivery.py",
+        "cluster_portal/mail/test_outbox.py",
+        "cluster_portal/operations/test_seals.py",
+        "cluster_portal/page_cache/test_generation.py",
+        "cluster_portal/reports/test_reports.py",
+        "members/accounts/test_log_in_by_code.py",
+        "members/desk/steps",
+        "members/directory/test_api.py",
+        "members/directory/test_search.py",
+        "members/fees/statements",
+        "members/fees/test_ledger.py",
+        "members/fees/test_notices.py",
+        "members/fees/test_yearly_amounts.py",
+        "members/figures/test_totals.py",
+        "members/import_export/test_importing.py",
+        "members/organisation/test_editing.py",
+        "members/people/test_representatives.py",
+        "members/privacy/test_download_and_erasure.py",
+        "members/test_fields.py",
+        "news/calls/test_views.py",
+        "news/desk/test_publishing.py",
+        "news/events/test_registering.py",
+        "news/proposals/test_proposing.py",
+        "news/test_members_only.py",
+        "news/test_post_queries.py",
+    )
+]
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -17,6 +67,24 @@ def pytest_configure(config: pytest.Config) -> None:
     has_choice = has_paths or options.keyword or options.markexpr or config.getoption("lf", False)
     if options.tier and not has_choice:
         options.markexpr = {"quick": "not slow", "slow": "slow"}[options.tier]
+
+
+def is_listed_as_quick(path: Path) -> bool:
+    return any(path.is_relative_to(listed) for listed in QUICK)
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """Spare the quick tier from importing the files of the slow one."""
+    is_quick_run = config.option.tier == "quick" and config.option.markexpr == "not slow"
+    if is_quick_run and collection_path.is_file() and not is_listed_as_quick(collection_path):
+        return True
+    return None
+
+
+def pytest_itemcollected(item: pytest.Item) -> None:
+    """Give every test that is not listed to the slow tier, so that the two tiers together run all tests."""
+    if not is_listed_as_quick(item.path):
+        item.add_marker(pytest.mark.slow)
 
 
 @pytest.hookimpl(wrapper=True)
