@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from applications.models.vote import workflow_only_write_trigger
+from cluster_portal.base.examples import MayBeExample
 from cluster_portal.base.text.cleaning import AddressField, LineField, LongTextField
 from cluster_portal.base.uploads.kept import KeptFile
 from members.models import Member
@@ -33,7 +34,7 @@ TEXT_LENGTH = 5000
     obj_field=pghistory.ObjForeignKey(related_name="history"),
     model_name="QuestionHistory",
 )
-class Question(models.Model):
+class Question(MayBeExample, models.Model):
     """The subject of a written vote. It has no draft: the row is made when its ballot opens, and its text is final."""
 
     class Electorate(models.TextChoices):

@@ -115,7 +115,6 @@ class CardMaker:
         self.members = members
         self.marker = marker
         self.chosen = chosen
-        self.example = gettext("example")
         names = {name for member in members for name in (*member.offers, *member.seeks)}
         self.english: EnglishNames = {}
         # A search matches the English names, and English pages show them.
@@ -166,7 +165,7 @@ class CardMaker:
             former_name=mark(former),
             summary=mark(member.summary),
             place=mark(place),
-            is_unmarked_example=member.is_example and self.example not in member.name,
+            is_unmarked_example=member.is_unmarked_example,
             offers=_join_html(self._tag_html(name, found_offers.get(name)) for name in offers),
             more_offers=len(all_offers) - len(offers),
             seeks=_join_html(self._tag_html(name, found_needs.get(name)) for name in needs),

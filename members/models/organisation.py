@@ -15,6 +15,7 @@ from django.utils.translation import gettext_lazy as _
 from phonenumber_field.modelfields import PhoneNumberField
 
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.examples import MayBeExample
 from cluster_portal.base.forms.editor import FormattedField
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import AddressField, LineField, LongTextField, WebsiteField
@@ -103,7 +104,7 @@ class Area(models.Model):
         return dict.fromkeys(in_use, gettext("Another interest has this name."))
 
 
-class Organisation(models.Model):
+class Organisation(MayBeExample, models.Model):
     """The abstract base of `Application` and `Member`.
 
     On admission, `admit` copies the fields in COPIED from the application to the new member.
