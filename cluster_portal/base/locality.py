@@ -34,9 +34,14 @@ def is_local_trial() -> bool:
     return settings.TRIAL and is_local_site()
 
 
+def is_trial_without_email() -> bool:
+    """Return whether this is a local trial whose emails do not leave, so that nobody else takes part in it."""
+    return is_local_trial() and not settings.EMAIL_URL
+
+
 def has_mailbox() -> bool:
-    """Return whether the portal shows its emails at /demo/mail/. A trial does so only while it sends none."""
-    return settings.DEMO or (is_local_trial() and not settings.EMAIL_URL)
+    """Return whether the portal shows its emails at /demo/mail/."""
+    return settings.DEMO or is_trial_without_email()
 
 
 def may_open_mailbox(request: HttpRequest) -> bool:

@@ -17,7 +17,7 @@ from members.models import Member, MemberInvitation, Representative, User
 from members.people.entered import EnteredPerson
 from members.people.own_access import alerting_on_self_granted_access
 from members.people.represented import was_removed
-from members.people.voters import notify_of_voter_changes
+from members.people.voters import describe_voters_wait, notify_of_voter_changes
 
 VOTER = Representative.Role.VOTER
 
@@ -94,10 +94,7 @@ class AppointVoters(Step):
             [
                 _("Each person below becomes a voter, and gets an account if they have none."),
                 _("Whoever uses these mailboxes can open members-only pages at once."),
-                _(
-                    "They can vote 24 hours from now, so that a mistake can be noticed. If you open a vote sooner,"
-                    " they get its link when that time is up."
-                ),
+                describe_voters_wait(),
                 _("All voters and these founders’ representatives are told of the appointments by email."),
             ]
         )

@@ -17,6 +17,7 @@ from members.people.named_fields import (
     describe_email_staying_public,
     describe_retained_fields,
 )
+from members.people.voters import describe_voters_wait
 
 Role = Representative.Role
 
@@ -75,7 +76,7 @@ def _describe_roles(change: PeopleChange, person: EnteredPerson, roles: set[str]
 def _describe_right_to_vote(change: PeopleChange, person: EnteredPerson, gained: set[str]) -> Iterator[str]:
     """Say whether and from when the new roles let the person vote, as `applications/questions/roll.py` decides."""
     if Role.VOTER in gained:
-        yield _("The new voter can vote 24 hours from now, so that a mistake can be noticed.")
+        yield describe_voters_wait()
     voting_role = Role.VOTER if change.member.is_founder else Role.OWNER
     if voting_role not in gained:
         return

@@ -9,16 +9,35 @@ from datetime import UTC, datetime
 from django.core.exceptions import ValidationError
 from django.db import transaction
 from django.db.models import Exists, OuterRef, QuerySet
+from django.db.models.signals import pre_save
+from django.dispatch import receiver
+from django.utils import timezone
 from django.utils.datastructures import MultiValueDict
 from django.utils.html import format_html, format_html_join
 from django.utils.translation import gettext
 
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.locality import is_trial_without_email
 from members.models import Member, Representative, User, VoterEvent, VoterNotice
 from members.people.voter_emails import email_voters_changed
 
 # The `votes_from` of a voter who has no waiting period.
 AT_ONCE = datetime(1970, 1, 1, tzinfo=UTC)
+
+
+@receiver(pre_save, sender=Representative)
+def skip_wait_in_trial(instance: Representative, **_context: object) -> None:
+    """Let a new voter vote at once where no email leaves, because nobody there could object during the wait."""
+    if instance.votes_from is None and is_trial_without_email():
+        # The trigger `voter_waits` keeps this time for a new voter, and drops it for any other role.
+        instance.votes_from = timezone.now()
+
+
+def describe_voters_wait() -> str:
+    """Return the sentence that tells the coordinator from when new voters can vote."""
+    if is_trial_without_email():
+        return gettext("In this trial a new voter can vote at once. On a server this takes 24 hours.")
+    return gettext("A new voter can vote 24 hours from now, so that a mistake can be noticed.")
 
 
 @transaction.atomic

@@ -14,7 +14,7 @@ from django.utils import timezone, translation
 
 from applications.exceptions import NotEntitled
 from applications.minutes_text import build_minutes_text
-from applications.models import Vote
+from applications.models import DecisionRule, Vote
 from applications.vote_links import VoteLink
 from applications.workflow import voting
 from cluster_portal.base.required import require_not_none
@@ -258,3 +258,27 @@ def test_the_minutes_name_whoever_was_appointed_or_removed_during_the_ballot(fou
         assert expected in course
         assert founders[1].voter.email in course
         assert "Pašalinė" not in course
+
+
+@pytest.mark.parametrize(
+    ("changes", "is_skipped"),
+    [
+        ({}, True),
+        ({"EMAIL_URL": "smtp://mail.example.org"}, False),
+        ({"SITE_URL": "https://klasteris.example.org"}, False),
+        ({"TRIAL": False}, False),
+    ],
+)
+def test_only_a_local_trial_without_email_skips_the_wait_and_says_how_to_skip_the_other(
+    trial, settings, client, applicant, coordinator, changes, is_skipped
+):
+    for name, value in changes.items():
+        setattr(settings, name, value)
+    person = factories.person()
+    appoint(Member.objects.founders().first(), person)
+    assert waits(person) != is_skipped
+    client.force_login(coordinator)
+    opening = reverse("admin:applications_application_open_voting", args=[factories.submitted(applicant).pk])
+    assert ("decisionrule/add/#id_objection_hours" in client.get(opening).text) == is_skipped
+    DecisionRule.objects.create(objection_hours=0)
+    assert "#id_objection_hours" not in client.get(opening).text

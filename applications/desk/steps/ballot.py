@@ -16,6 +16,7 @@ from applications.desk.waiting_voters import describe_waiting_voters, vote_link_
 from applications.models import Ballot, DecisionRule, Status
 from applications.workflow import balloting
 from applications.workflow.transitions import Verb
+from cluster_portal.base.locality import is_trial_without_email
 from cluster_portal.desk.permissions import Account, DeskArea, works_on
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import deduplicate_recipients
@@ -68,9 +69,18 @@ class OpenVoting(StepForVoters):
                 *describe_waiting_voters(founders),
                 *rule.in_words(len(founders)),
                 _("Voting ends on %(day)s.") % {"day": formats.date_format(closes, "DATE_FORMAT")},
+                *self.describe_skipping_objections(rule),
             ],
             vote_link_recipients(founders),
         )
+
+    def describe_skipping_objections(self, rule: DecisionRule) -> list[str]:
+        """Return a trial's advice on how to get the result at once. A ballot keeps its rule, so later is too late."""
+        if not (rule.objection_hours and is_trial_without_email()):
+            return []
+        advice = gettext("To get the result at once in this trial, first set the hours to object to 0:")
+        url = reverse("admin:applications_decisionrule_add", fragment="id_objection_hours")
+        return [format_html('{} <a href="{}">{}</a>', advice, url, gettext("Change the rule"))]
 
     def take(self, by: User) -> str:
         """Open the vote. The message says that the founders are being notified only if any of them is."""
