@@ -6,6 +6,7 @@ A proposal is the desk's business. The member sees a fee once it has a notice, a
 from dataclasses import dataclass
 from datetime import date
 from decimal import Decimal
+from operator import attrgetter
 
 from django.db.models import F, Q, QuerySet, Sum
 
@@ -44,6 +45,11 @@ class MemberAccount:
     def to_pay(self) -> Decimal:
         """Return what is left to pay of those fees."""
         return sum((fee.left for fee in self.unpaid), ZERO)
+
+    @property
+    def first_due(self) -> Fee | None:
+        """Return the unpaid fee whose last day comes first, or None if none has a last day."""
+        return min((fee for fee in self.unpaid if fee.due_on), key=attrgetter("due_on"), default=None)
 
     @property
     def overpaid(self) -> Decimal:

@@ -1,5 +1,6 @@
 """Tests of a member's own page of fees, and of its billing details."""
 
+from datetime import date
 from decimal import Decimal
 
 import pytest
@@ -10,7 +11,7 @@ from django.utils import timezone
 from members.fees import ledger
 from members.fees.account import load_member_account
 from members.fees.classes import PublicFees
-from members.models import Billing, BillingEvent, FeeClass, Member, Payment, Representative
+from members.models import Billing, BillingEvent, Fee, FeeClass, Member, Payment, Representative
 from members.people.access import clean_up_replaced_contact, cleaning_up_lost_roles
 from members.people.moving import move_data_to_new_address
 from tests.support import factories
@@ -61,6 +62,16 @@ def test_a_suspended_members_main_representative_sees_the_balance_without_propos
     assert client.get(pdf_url).content.startswith(b"%PDF")
     foreign = fees.notice(fees.fee())
     assert client.get(reverse("organisation-notice", args=[member.slug, foreign.pk])).status_code == 404
+
+
+def test_the_payment_card_names_the_earliest_last_day(client, member):
+    fees.fee_settings()
+    for year, last_day in ((2030, date(2031, 5, 1)), (2031, date(2031, 3, 2))):
+        fees.notice(fees.fee(member, year=year))
+        Fee.objects.filter(year=year).update(due_on=last_day)
+    log_in(client, member)
+    card = markup(client.get(page_of(member))).partition('id="balance"')[2].partition("</section>")[0]
+    assert "2031 m. kovo 2 d." in card.partition("Sumokėti iki")[2]
 
 
 @pytest.mark.slow
