@@ -16,7 +16,8 @@ from django.views.generic import RedirectView
 from applications.urls import ballot_urls
 from cluster_portal.identity.middleware import allow_before_setup
 from cluster_portal.identity.views import favicon_view, logo_svg_view, style_sheet
-from cluster_portal.mail.views import demo_inbox_view, email_preferences_view, unsubscribe_view
+from cluster_portal.mail.mailbox import demo_inbox_view
+from cluster_portal.mail.views import email_preferences_view, unsubscribe_view
 from cluster_portal.operations.health import urlpatterns as monitoring_urls
 from cluster_portal.pages import open_data, search, views
 from cluster_portal.pages.api import api
@@ -24,6 +25,7 @@ from cluster_portal.pages.for_members.views import members_start_page
 from cluster_portal.pages.home import home
 from cluster_portal.pages.media import serve_picture
 from cluster_portal.pages.sitemaps import sitemap
+from members.accounts.demo_roles import try_as_view
 from members.accounts.log_in_by_code import AddressView, CodeView
 from members.accounts.lost_factor import reset_second_factor_view
 from members.accounts.one_time_link import one_time_log_in_view
@@ -109,6 +111,7 @@ urlpatterns = [
     *i18n_patterns(
         path("", home, name="home"),
         path("share.png", social_image_view, name="picture"),
+        path("demo/", try_as_view, name="try-as"),
         path(pgettext_lazy("url", "search/"), search.search, name="search"),
         path(pgettext_lazy("url", "about/"), views.about, name="about"),
         path(pgettext_lazy("url", "how-to-join/"), views.how_to_join, name="how-to-join"),

@@ -164,10 +164,12 @@ def _create_demo_event(slug: str, entry: dict[str, Any], members: list[Member], 
     cancelled = entry.pop("cancelled", 0)
     present = entry.pop("present", 0)
     in_days = entry.pop("in_days")
-    start = timezone.localtime().replace(minute=0, second=0, microsecond=0)
-    # Today's event starts at the present hour, so that it is under way whenever the demo is created.
-    if in_days:
-        start = start.replace(hour=10) + timedelta(days=in_days)
+    now = timezone.localtime()
+    hour = 10
+    if not in_days:
+        # Today's event is under way if the demo is created in office hours.
+        hour = min(max(now.hour, 9), 15)
+    start = now.replace(hour=hour, minute=0, second=0, microsecond=0) + timedelta(days=in_days)
     post = _create_demo_post(slug=slug, is_event=True, starts_at=start, ends_at=start + timedelta(hours=3), **entry)
     registrations = []
     for position, name in enumerate(ATTENDEES[: registered + cancelled]):
@@ -177,7 +179,7 @@ def _create_demo_event(slug: str, entry: dict[str, Any], members: list[Member], 
             email=f"dalyvis{position}@example.org",
             language="lt",
             status=Registration.State.COMING,
-            attended=position < present,
+            attended=position < present and start <= now,
             created_at=post.published_at,
             changed_at=post.published_at,
         )

@@ -430,6 +430,7 @@ def test_what_a_stranger_may_see_sets_no_cookie_and_may_be_stored_unless_it_is_p
     private = {
         "healthz",
         "demo-mail",
+        "try-as",
         "ballots:link",
         "ballots:link-attachment",
         "ballots:link-scan",

@@ -168,6 +168,7 @@ def queue_mails(
         contents = Content.objects.bulk_create(
             Content(
                 subject=_subject_with_suffix(letter.subject, about),
+                template=template,
                 text=letter.text,
                 html=letter.html,
                 reply_to=reply_to,

@@ -1,4 +1,4 @@
-"""Views for unsubscribing, choosing announcements, reading a demo's emails and showing an email in an iframe."""
+"""Views for unsubscribing, choosing announcements and showing an email in an iframe."""
 
 from collections.abc import Iterable
 from typing import Any
@@ -6,23 +6,19 @@ from typing import Any
 from csp.constants import NONE, SELF, UNSAFE_INLINE
 from csp.decorators import csp_replace
 from django.contrib import messages
-from django.contrib.auth.decorators import login_not_required
 from django.core import signing
 from django.core.exceptions import PermissionDenied
-from django.core.paginator import Paginator
 from django.db import transaction
 from django.forms import BaseForm
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase, HttpResponseRedirect
-from django.shortcuts import get_object_or_404, redirect, render
+from django.shortcuts import redirect, render
 from django.utils import translation
 from django.utils.html import format_html, format_html_join
 from django.utils.translation import gettext as _
-from django.views.decorators.cache import never_cache
 from django.views.decorators.clickjacking import xframe_options_sameorigin
 from django.views.decorators.csrf import csrf_exempt
 from django.views.decorators.http import require_http_methods
 
-from cluster_portal.base.locality import may_open_mailbox
 from cluster_portal.base.requests.emailed_links import NOT_VALID, OPEN_AGAIN, moves_url_token_to_cookie
 from cluster_portal.base.uploads.kept import attachment_response
 from cluster_portal.mail.forms import AnnouncementsForm
@@ -30,46 +26,9 @@ from cluster_portal.mail.models import (
     LEAVE_SALT,
     Announcement,
     BadAddress,
-    Content,
     MailFile,
-    OutgoingMail,
     Subscription,
 )
-
-DEMO_PAGE_SIZE = 30
-# A number with more digits might not fit into PostgreSQL's bigint.
-MAX_PK_DIGITS = 17
-
-
-@login_not_required
-@never_cache
-def demo_inbox_view(request: HttpRequest) -> HttpResponseBase:
-    """List the emails of a demo or a trial as their recipients see them, newest first. Elsewhere answer 404.
-
-    `?mail=<id>` opens one email. Adding `&part=html` serves only its HTML for the iframe, `&part=pdf` serves its
-    generated attachment, and `&file=<id>` an uploaded one. The URL has no language prefix, so `?lang=en` selects
-    English.
-    """
-    if not may_open_mailbox(request):
-        raise Http404
-    if request.GET.get("part") == "html":
-        mail = _requested_email_or_404(request)
-        return iframe_response(request, mail.html if mail else "")
-    if request.GET.get("part") == "pdf":
-        mail = _requested_email_or_404(request)
-        content = Content()
-        if mail and mail.content:
-            content = mail.content
-        return HttpResponse(bytes(content.file or b""), content_type=content.file_type)
-    if "file" in request.GET:
-        mail = _requested_email_or_404(request)
-        return file_response(request, mail.files if mail else [], request.GET["file"])
-    mails = OutgoingMail.objects.exclude(status=OutgoingMail.Status.DISCARDED)
-    page = Paginator(mails, per_page=DEMO_PAGE_SIZE).get_page(request.GET.get("page"))
-    language = "en" if request.GET.get("lang") == "en" else "lt"
-    return render_in_language(
-        language, request, "mail/demo.html", {"page_obj": page, "mail": _requested_email_or_404(request)}
-    )
 
 
 def file_response(request: HttpRequest, files: Iterable[MailFile], pk: int | str) -> HttpResponseBase:
@@ -114,14 +73,6 @@ def iframe_errors_response(request: HttpRequest, form: BaseForm) -> HttpResponse
             label = _("Words")
         faults += [(label, error) for error in errors]
     return iframe_response(request, format_html("<ul>{}</ul>", format_html_join("", "<li>{}: {}</li>", faults)))
-
-
-def _requested_email_or_404(request: HttpRequest) -> OutgoingMail | None:
-    """Return the email that `?mail=` names, or None without a valid number. Raise Http404 if it does not exist."""
-    pk = request.GET.get("mail", "")
-    if not pk.isdecimal() or len(pk) > MAX_PK_DIGITS:
-        return None
-    return get_object_or_404(OutgoingMail.objects.select_related("content"), pk=int(pk))
 
 
 # The signed token authorises the request, and email clients post here without a cookie (RFC 8058).

@@ -50,7 +50,6 @@ def take_pictures(url: str) -> None:
 
         page = new_page(browser, url, README_WIDTH)
         page.goto("/en/")
-        page.locator(".demo").evaluate("banner => banner.remove()")
         save(page, "docs/home.png", height=1055)
         Coordinator(page, "en").follow()
         save(page, "docs/desk.png", height=766)
@@ -85,6 +84,10 @@ def new_page(browser: Browser, url: str, width: int) -> Page:
 
 def save(page: Page, name: str, height: int) -> None:
     """Save the top of the page to the project's file `name`. A palette makes the file about a third as large."""
+    # The pictures show a portal in use, which has no banner of a demo.
+    page.locator(".demo, .trial-notice").filter(has=page.locator(".demo-links")).evaluate_all(
+        "banners => banners.forEach((banner) => banner.remove())"
+    )
     page.mouse.move(0, 0)
     page.wait_for_load_state("networkidle")
     screenshot = Image.open(io.BytesIO(page.screenshot())).convert("RGB")

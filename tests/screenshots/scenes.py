@@ -18,12 +18,9 @@ class Coordinator:
         self.page = page
         self.hand = Hand(page)
         self.catalogue = gettext.translation("django", ROOT / "cluster_portal" / "locale", [language])
-        page.goto("/en/account/my-details/")
-        page.fill("[name=login]", "coordinator@example.org")
-        page.fill("[name=password]", "klasteris-2020")
-        self.hand.press("button", "Log in")
-        page.select_option("[name=language]", language)
-        self.hand.press("button", "Save my details")
+        page.goto("/en/demo/" if language == "en" else "/demo/")
+        page.click("[value='coordinator@example.org']")
+        page.wait_for_url("/admin/")
 
     def follow(self, *links: str) -> None:
         """Go to the desk's start page and follow these links, one after the other."""

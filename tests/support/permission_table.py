@@ -87,6 +87,7 @@ TABLE = {
     "sitemap-file": ALL,
     "media": ALL,
     "demo-mail": ALL,
+    "try-as": ALL,  # Only a demo has it (see tests/members/accounts).
     "members:list": ALL,
     "members:detail": ALL,
     "members:picture": ALL,

@@ -20,7 +20,7 @@ from django.core.management.base import BaseCommand, CommandError
 from django.db import transaction
 from django.utils import timezone
 
-from applications.models import Application, Ballot
+from applications.models import Application, Ballot, DecisionRule
 from applications.questions.demo import create_example_questions
 from applications.vote_links import VoteLink
 from applications.workflow import balloting, closing, joining, voting
@@ -35,6 +35,7 @@ from cluster_portal.identity.cluster_file import OWN_FILE, File, loaded_record_p
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.reports.models import ReportIntroduction
+from members.accounts.demo_roles import PASSWORD
 from members.demo_drawings import drawing_as_photo_files, render_all_drawings
 from members.fees.demo import create_example_fees
 from members.figures.demo import create_example_figures
@@ -45,7 +46,6 @@ from members.people.voters import create_voter
 from members.permissions import founder_user_votes_for
 from news.demo import create_demo_news, send_demo_mailing
 
-PASSWORD = "klasteris-2020"
 # The phone number of the example people. The voters of the real founders get none.
 PHONE = "+370 600 00000"
 # In the approved example one founder recuses itself and one objects, and the application must still pass.
@@ -104,7 +104,7 @@ def _create_demo_data(file: File) -> None:
         )
     # Hashing is slow by design, so all accounts share one hash.
     hashed = make_password(PASSWORD)
-    coordinator = _build_demo_user("coordinator", hashed, "Koordinatorė", is_staff=True, desk_areas=DeskArea.values)
+    coordinator = _build_demo_user("coordinator", hashed, "Rasa", is_staff=True, desk_areas=DeskArea.values)
     founders = [Member.objects.get(pk=require_not_none(loaded_record_pk("founders", key))) for key in accounts]
     voters = []
     for number, (local_part, founder) in enumerate(zip(accounts.values(), founders, strict=True), start=1):
@@ -115,7 +115,7 @@ def _create_demo_data(file: File) -> None:
         _build_demo_user(f"example{number}", hashed, "Tadas", job_title="Direktorius", phone=PHONE)
         for number in range(1, len(EXAMPLES) + 1)
     ]
-    people = [coordinator, _build_demo_user("applicant", hashed, "Pareiškėja"), *voters, owner, *applicants]
+    people = [coordinator, _build_demo_user("applicant", hashed, "Lina"), *voters, owner, *applicants]
     User.objects.bulk_create(people)
     EmailAddress.objects.bulk_create(
         EmailAddress(user=each, email=each.email, verified=True, primary=True) for each in people
@@ -126,10 +126,27 @@ def _create_demo_data(file: File) -> None:
     _create_demo_members(examples, owner, coordinator)
     fill_demo_home_page(examples)
     create_example_questions(coordinator, still_to_vote=[owner, voters[0]])
-    for (stage, (name, code)), applicant in zip(EXAMPLES.items(), applicants, strict=True):
-        application = _create_demo_application(applicant, name, code)
-        for step in _verbs_to_reach_stage(stage, applicant, coordinator, voters):
-            _run_workflow_verb(application, *step)
+    _create_demo_applications(applicants, coordinator, voters)
+
+
+def _create_demo_applications(applicants: list[User], coordinator: User, voters: list[User]) -> None:
+    """Create an example application at each stage, and adopt a rule under which a visitor waits for nothing."""
+    drafts = {
+        stage: _create_demo_application(applicant, name, code)
+        for (stage, (name, code)), applicant in zip(EXAMPLES.items(), applicants, strict=True)
+    }
+
+    def bring_to_stage(stage: str) -> None:
+        draft = drafts[stage]
+        for step in _verbs_to_reach_stage(stage, draft.applicant, coordinator, voters):
+            _run_workflow_verb(draft, *step)
+
+    # The finished ballots show objections and withdrawn votes, so they run under the default rule.
+    for stage in EXAMPLES:
+        if stage != "voting":
+            bring_to_stage(stage)
+    DecisionRule.objects.create(objection_hours=0)
+    bring_to_stage("voting")
 
 
 def _describe_demo_accounts() -> str:
@@ -267,7 +284,9 @@ def _create_demo_application(applicant: User, name: str, code: str) -> Applicati
         company_code_confirmed=not company_code_is_valid(code),
         municipality_id="LT-25",
         summary_lt="Pavyzdinis prašymas, skirtas portalui išbandyti.",
+        summary_en="An example application for trying the portal out.",
         description_lt="Tai pavyzdys, o ne tikra organizacija.",
+        description_en="This is an example, not a real organisation.",
         motivation="Norime bendrų projektų su kitomis gamybos įmonėmis.",
         contact_name=str(applicant),
         contact_email=applicant.email,

@@ -1,9 +1,14 @@
 """Tests of the demo's email page and of the coordinator's view of the outbox."""
 
 import pytest
-from django.utils import timezone
+from django.utils import timezone, translation
+from lxml import html
 
+from cluster_portal.mail import mailbox
+from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import Content, OutgoingMail
+from members.models import User
+from tests.support import factories
 from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
@@ -52,6 +57,30 @@ def test_a_broken_link_of_an_email_says_what_may_be_wrong_with_it(client):
             language[:2],
             True,
         )
+
+
+def test_the_copies_of_an_email_are_one_row_with_its_kind_in_the_readers_language(client, applicant, coordinator):
+    founders = factories.founders()
+    User.objects.filter(pk=founders[2].voter.pk).update(language="en")
+    factories.voting(applicant, coordinator)
+    calls = OutgoingMail.objects.filter(kind="please_vote")
+    for language in ("lt", "en"):
+        rows = html.fromstring(client.get("/demo/mail/", {"lang": language}).text).xpath("//main//li")
+        assert len(rows) == 3  # The applicant's confirmation and the desk's notice came earlier.
+        with translation.override(language):
+            assert rows[0].xpath(".//p")[0].text == str(KINDS["applications/emails/please_vote"].title)
+        subject, *recipients = rows[0].xpath(".//a")
+        assert subject.get("lang") == language
+        opened = {link.text: int(link.get("href").rpartition("=")[2]) for link in recipients}
+        assert opened == dict(calls.values_list("to", "pk"))
+
+
+def test_the_mailbox_counts_emails_and_not_copies_for_its_pages(client, mail, monkeypatch):
+    monkeypatch.setattr(mailbox, "PAGE_SIZE", 2)
+    for key, occasion in [("a", "one"), ("b", "one"), ("c", "one"), ("d", "")]:
+        OutgoingMail.objects.create(key=key, occasion=occasion, to=f"{key}@example.org", due_at=timezone.now())
+    pages = [client.get("/demo/mail/", {"page": page}).context["rows"] for page in (1, 2)]
+    assert [[len(row.copies) for row in rows] for rows in pages] == [[1, 3], [1]]
 
 
 def test_the_demo_without_emails_helps_on(client):

@@ -9,10 +9,12 @@ from django.core.files.images import get_image_dimensions
 from django.core.management import call_command
 from django.test import override_settings
 from django.urls import reverse
+from django.utils import timezone
 from lxml import html
 
 from applications.management.commands import seed_demo
 from applications.models import Application, Question, Status
+from applications.workflow import voting
 from cluster_portal.base.uploads.photos import SMALL_BYTES, dimensions_from_name, small_copy_name
 from cluster_portal.identity.models import Identity
 from cluster_portal.local_services.folder import log_ins_file
@@ -20,6 +22,7 @@ from cluster_portal.local_services.prepare import seed
 from cluster_portal.mail.models import OutgoingMail
 from members.demo_drawings import FOLDER, drawing_as_photo_files
 from members.models import Member, MemberPhoto, Representative, Tag, TagGroup, User
+from news.demo import _create_demo_event
 from news.models import Picture, Post, Proposal
 from news.tasks import mail_new_posts
 from tests.support.markup import markup, visible_words
@@ -91,6 +94,7 @@ def test_the_demo_has_an_example_at_each_stage():
         assert {("voting_closed", words), ("ballot_result", words)} <= results
     assert ("voting_closed", "Nusišalino visi steigėjai") in results
     assert set(OutgoingMail.objects.values_list("language", flat=True)) == {"lt", "en"}
+    assert not Application.objects.filter(summary_en="").exists()
     assert all(item.is_example and item.name.endswith("(pavyzdys)") for item in Application.objects.all())
 
 
@@ -171,9 +175,31 @@ def test_the_menu_leads_to_a_project_with_its_funder_and_the_footer_to_contacts(
     assert 'href="tel:+37060000120"' in client.get(contacts).text
 
 
-def test_an_event_is_under_way_with_people_present_and_waiting():
-    event = Post.objects.held().upcoming().get()
-    assert (event.registrations.filter(attended=True).count(), event.registrations.waiting().count()) == (6, 3)
+@pytest.mark.parametrize(("hour", "start", "present"), [(0, 9, 0), (11, 11, 6), (23, 15, 6)])
+def test_todays_event_is_in_office_hours_and_has_people_present_once_it_has_begun(monkeypatch, hour, start, present):
+    now = timezone.localtime().replace(hour=hour, minute=30)
+    monkeypatch.setattr(timezone, "now", lambda: now)
+    role = Representative.objects.get(user__email="member@example.org")
+    _create_demo_event("today", dict(EXAMPLES["events"]["suvirinimas-robotu"]), [role.member], role)
+    event = Post.objects.get(slug="today")
+    assert timezone.localtime(event.starts_at) == now.replace(hour=start, minute=0, second=0, microsecond=0)
+    assert (event.registrations.filter(attended=True).count(), event.registrations.waiting().count()) == (present, 3)
+
+
+def test_the_open_example_is_approved_as_soon_as_its_result_is_clear():
+    application = Application.objects.get(status=Status.VOTING)
+    for name in ("aedilis", "baltled"):
+        assert Application.objects.get(pk=application.pk).status == Status.VOTING
+        voting.cast_vote(application, User.objects.get(email=f"{name}@example.org"), "for")
+    assert Application.objects.get(pk=application.pk).status == Status.APPROVED
+
+
+@pytest.mark.parametrize("path", ["/en/", "/en/members/", "/en/about/", "/en/ballots/"])
+def test_an_example_is_marked_once(client, path):
+    client.force_login(User.objects.get(email="aedilis@example.org"))
+    words = visible_words(client.get(path))
+    assert {"example", "Example"}.isdisjoint(words)
+    assert "(pavyzdys) (example)" not in " ".join(words)
 
 
 def test_the_members_start_page_shows_every_part(client):
