@@ -13,6 +13,7 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
+from applications.form.sections import previous_page_url, section_url
 from applications.form.views import action_not_allowed_response, get_own_application_or_404, lock_application
 from applications.models import Attachment, DraftEdit
 from applications.permissions import may_edit, may_see_attachments
@@ -58,7 +59,7 @@ class AttachmentForm(Prompts, forms.Form):
 def edit_attachments(request: HttpRequest, pk: int) -> HttpResponse:
     """Show the page with the application's attachments, and on POST attach one uploaded file.
 
-    The "continue" button attaches the chosen file, if any, and then redirects to the review page.
+    The buttons "continue" and "back" attach the chosen file, if any, and then lead to the review or the previous page.
     """
     application = get_own_application_or_404(request, pk)
     if not may_edit(request.user, application):
@@ -68,9 +69,13 @@ def edit_attachments(request: HttpRequest, pk: int) -> HttpResponse:
     too_many = ngettext(
         "At most %(count)d file can be attached.", "At most %(count)d files can be attached.", settings.ATTACHMENTS_MAX
     ) % {"count": settings.ATTACHMENTS_MAX}
-    is_continuing = "continue" in request.POST
-    if is_continuing and not request.FILES:
-        return redirect("applications:review", pk)
+    next_url = ""
+    if "continue" in request.POST:
+        next_url = section_url(application, "review")
+    elif "back" in request.POST:
+        next_url = previous_page_url(application, "attachments")
+    if next_url and not request.FILES:
+        return redirect(next_url)
     if request.method == "POST":
         # Checking a file is slow, so any uploads under other names are ignored.
         files = {}
@@ -89,9 +94,7 @@ def edit_attachments(request: HttpRequest, pk: int) -> HttpResponse:
                 Attachment(application=locked).keep(*file)
                 DraftEdit.note(locked, logged_in_user_or_403(request), {"attachments"})
                 messages.success(request, _("Attached: %(name)s") % {"name": file.name})
-                if is_continuing:
-                    return redirect("applications:review", pk)
-                return redirect("applications:attachments", pk)
+                return redirect(next_url or section_url(application, "attachments"))
         form.add_error("file", too_many)
     context = {"form": form, "application": application, "full": ""}
     if application.attachments.count() >= settings.ATTACHMENTS_MAX:

@@ -8,6 +8,7 @@ from django.core.exceptions import ValidationError
 from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils.html import format_html
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, Section
@@ -16,6 +17,7 @@ from applications.workflow.admission import already_member_message
 from applications.workflow.joining import PROMPTS, REGISTERED_ONLY_FIELDS
 from cluster_portal.base.forms.changes import get_forward_field, normalise_for_comparison
 from cluster_portal.base.forms.editing import OptimisticLockModelForm
+from cluster_portal.base.forms.groups import FieldGroup, fields_named
 from cluster_portal.base.requests.rate_limits import DAY, count_and_check_limit
 from cluster_portal.base.text.bilingual import fields_current_language_first
 from cluster_portal.base.text.shortening import shorten
@@ -23,7 +25,7 @@ from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_v
 from members.fees.classes import depends_on_size
 from members.figures.forms import EmployeesField
 from members.models import Area, FeeClass, User
-from members.organisation.forms import TagsField
+from members.organisation.forms import NEEDS_HINT, OFFERS_HINT, TagsField
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -308,8 +310,12 @@ class OrganisationForm(CodeForm):
 class ActivityForm(SectionForm):
     """The section on what the organisation does and why it wants to join. It asks for texts in one language."""
 
-    offers = TagsField(label=_("What you offer"), required=False)
-    seeks = TagsField(label=_("What you are looking for"), required=False, help_text="")
+    REQUIRED = ("summary_lt", "summary_en", "motivation", "areas")
+    OPTIONAL = ("offers", "seeks", "description_lt", "description_en")
+    field_order = (*REQUIRED, *OPTIONAL)
+
+    offers = TagsField(label=_("What you offer"), required=False, help_text=OFFERS_HINT)
+    seeks = TagsField(label=_("What you are looking for"), required=False, help_text=NEEDS_HINT)
 
     class Meta:
         model = Application
@@ -321,6 +327,10 @@ class ActivityForm(SectionForm):
         help_texts = {
             "areas": _("In which of the cluster’s activities would you like to take part?"),
             **dict.fromkeys(("summary_lt", "summary_en"), _("One or two sentences for the directory.")),
+            **dict.fromkeys(
+                ("description_lt", "description_en"),
+                _("A longer text for your page, for example, your equipment, your customers and your markets."),
+            ),
             "motivation": _("Seen by the coordinator and the founders only."),
         }
         widgets = {
@@ -347,6 +357,14 @@ class ActivityForm(SectionForm):
             del self.fields["motivation"]
         elif self.is_bound and f"summary_{language}" not in self.data:
             self.fields = {"seen": self.fields["seen"], "motivation": self.fields["motivation"]}
+
+    def field_groups(self) -> list[FieldGroup]:
+        """Return the required questions, and then the optional ones."""
+        title = gettext("Offers, needs and a description (optional)")
+        return [
+            FieldGroup("", fields_named(self, self.REQUIRED)),
+            FieldGroup(title, fields_named(self, self.OPTIONAL), is_optional=True),
+        ]
 
     def writing_language(self) -> str:
         """Return the language ("lt" or "en") of the posted summary, or else of the application's existing text."""

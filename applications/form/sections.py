@@ -12,8 +12,10 @@ from applications.workflow.joining import missing_field_errors
 
 # The sections in order. The last two, attachments and review, have their own views.
 SECTION_TITLES = {**dict(Section.choices), "review": _("Review and submit")}
-# The number of each section in the five-step progress indicator. Step 1 is the email address and step 5 the review.
-STEPS = {"code": 2, "organisation": 3, "activity": 4}
+# The numbers of the sections that every applicant passes. The review is step 4.
+STEPS = {"code": 1, "organisation": 2, "activity": 3}
+# Where the button “Back” leads. From any other section it leads to the draft's checklist.
+PREVIOUS_SECTIONS = {"organisation": "code", "activity": "organisation"}
 
 
 def _section_of_field(field: str) -> str:
@@ -29,6 +31,13 @@ def section_url(application: Application, section: str) -> str:
     if section in ("attachments", "review"):
         return reverse(f"applications:{section}", args=[application.pk])
     return reverse("applications:section", args=[application.pk, section])
+
+
+def previous_page_url(application: Application, section: str) -> str:
+    """Return the URL of the page that comes before this section."""
+    if section in PREVIOUS_SECTIONS:
+        return section_url(application, PREVIOUS_SECTIONS[section])
+    return application.get_absolute_url()
 
 
 def next_incomplete_section(application: Application, after: str = "") -> str:

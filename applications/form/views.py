@@ -25,6 +25,7 @@ from applications.form.sections import (
     answers_for_review,
     missing_answers_with_urls,
     next_incomplete_section,
+    previous_page_url,
     section_url,
 )
 from applications.models import ONE_OPEN_APPLICATION, Application, DraftEdit, Section, Status
@@ -38,6 +39,7 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.permissions import keeps_rights
+from members.accounts.demo_roles import adopt_page_language
 from members.models import User
 from members.permissions import logged_in_user_or_403
 
@@ -231,8 +233,8 @@ def _render_or_save_section(
     are not overwritten. `typed_before` is form data sent while the user was logged out, which is shown but not saved.
     `earlier` is a previous application from which a new draft copies its `areas` field.
     """
-    # The button for continuing later makes the required fields optional.
-    leaving = "later" in request.POST
+    # The buttons for going back and for continuing later make the required fields optional.
+    leaving = "later" in request.POST or "back" in request.POST
     sent = request.POST if request.method == "POST" else typed_before
     form = SECTION_FORMS[section](sent, instance=application, lenient=leaving)
     context: dict[str, Any] = {
@@ -277,12 +279,15 @@ def redirect_after_saving(
 ) -> HttpResponse:
     """Redirect the user after a section of the application form has been saved.
 
-    A draft continues with its next incomplete section, or the review page. The user goes to the status page instead,
-    with a success message, after choosing to continue later (`leaving`) or while the coordinator waits for an answer.
+    A draft continues with its next incomplete section, or the review page, unless the user has pressed “Back”. The user
+    goes to the status page instead, with a success message, after choosing to continue later (`leaving`) or while the
+    coordinator waits for an answer.
     """
     if application.status == Status.INFORMATION_REQUESTED:
         messages.success(request, _("The change is saved. Now answer the coordinator."))
         return redirect(application)
+    if "back" in request.POST:
+        return redirect(previous_page_url(application, section))
     if leaving:
         messages.success(request, _("The draft is saved. You can continue whenever you like."))
         return redirect(application)
@@ -347,6 +352,7 @@ def review_and_submit_view(request: HttpRequest, pk: int) -> HttpResponse:
         if not application.consented_at:
             application.consented_at = timezone.now()
             application.save(update_fields=["consented_at", "updated_at"])
+        adopt_page_language(application.applicant)
         try:
             joining.submit(application, logged_in_user_or_403(request))
         except WrongStatus:

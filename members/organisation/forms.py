@@ -14,6 +14,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.forms.changes import get_forward_field, snapshot_field_values
 from cluster_portal.base.forms.editing import EditForm
+from cluster_portal.base.forms.groups import FieldGroup, fields_named
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.typed_lists import join_phrases, split_at_commas, split_phrases
 from members import emails
@@ -25,15 +26,16 @@ from members.organisation.logo import LogoField, LogoInput
 from members.vocabulary.english import tags_member_may_translate
 
 TAGS_MAX = 12
+OFFERS_HINT = _("Up to 12 short phrases, one to a line, for example, “laser cutting”.")
+NEEDS_HINT = _("Up to 12 short phrases, one to a line, for example, “powder coating”.")
 
 
 class PhrasesField(forms.Field):
-    """A list of short phrases, typed with commas or line breaks between them.
+    """A list of short phrases, shown one to a line. Commas between them are read too.
 
     It cleans to a list of strings without duplicates.
     """
 
-    separator = ", "
     split = staticmethod(split_at_commas)
     default_error_messages = {
         "too_many": _("Enter at most %(max)d items; you have entered %(count)d."),
@@ -43,7 +45,7 @@ class PhrasesField(forms.Field):
     def prepare_value(self, value: Any) -> Any:
         """Join a list of phrases into text for the widget. Return any other value unchanged."""
         if isinstance(value, list | tuple):
-            return join_phrases(value, self.separator)
+            return join_phrases(value, "\n")
         return value
 
     def to_python(self, value: Any) -> list[str]:
@@ -82,8 +84,6 @@ class PhrasesField(forms.Field):
 class TagsField(PhrasesField):
     """A list of phrases that become tags, such as offers or needs. Those typed one to a line may contain commas."""
 
-    # If the stored tags were shown on one line, adding a second line would make a single tag of them.
-    separator = "\n"
     split = staticmethod(split_phrases)
 
     def __init__(self, **kwargs: Any) -> None:
@@ -129,13 +129,13 @@ class MemberForm(EditForm):
     }
 
     # Subclasses remove a field by setting it to None.
-    offers: TagsField | None = TagsField(label=_("Products and services"), required=False)
-    seeks: TagsField | None = TagsField(label=_("Looking for"), required=False)
+    offers: TagsField | None = TagsField(label=_("Products and services"), required=False, help_text=OFFERS_HINT)
+    seeks: TagsField | None = TagsField(label=_("Looking for"), required=False, help_text=NEEDS_HINT)
     certifications: PhrasesField | None = PhrasesField(
         label=_("Certificates"),
         required=False,
-        help_text=_("Up to 12 names, separated by commas, for example, ISO 9001, ISO 14001."),
-        widget=forms.Textarea({"rows": 2}),
+        help_text=_("Up to 12 names, one to a line, for example, “ISO 9001”."),
+        widget=forms.Textarea({"rows": 3}),
     )
     logo: LogoField | None = LogoField(
         label=_("Logo"),
@@ -204,8 +204,8 @@ class ProfileForm(MemberForm):
             "areas": forms.CheckboxSelectMultiple,
             "summary_lt": forms.Textarea(attrs={"rows": 2}),
             "summary_en": forms.Textarea(attrs={"rows": 2}),
-            "description_lt": forms.Textarea(attrs={"rows": 7}),
-            "description_en": forms.Textarea(attrs={"rows": 7}),
+            "description_lt": forms.Textarea(attrs={"rows": 5}),
+            "description_en": forms.Textarea(attrs={"rows": 5}),
         }
         help_texts = {
             **MemberForm.Meta.help_texts,
@@ -218,21 +218,28 @@ class ProfileForm(MemberForm):
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Add a field for each English name that the member may give, below the list that has the offer or need."""
+        """Add a field for each English name that the member may give."""
         super().__init__(*args, **kwargs)
         if not Area.objects.exists():
             self.remove_field("areas")
         self.english_names = {
             form_field_name_for_tag(tag): EnglishNameField(tag) for tag in tags_member_may_translate(self.instance)
         }
-        order = []
-        for name in self.fields:
-            order.append(name)
-            if name in ("offers", "seeks"):
-                listed = getattr(self.instance, name)
-                order += [english for english, field in self.english_names.items() if field.tag.name_lt in listed]
         self.fields.update(self.english_names)
-        self.order_fields(order)
+        # The summary of errors follows this order.
+        self.order_fields([field.name for group in self.field_groups() for field in group.fields])
+
+    def field_groups(self) -> list[FieldGroup]:
+        """Return the fields under their headings. An English name comes below the list that has its offer or need."""
+        of_offers = [name for name, field in self.english_names.items() if field.tag.name_lt in self.stored["offers"]]
+        of_needs = [name for name in self.english_names if name not in of_offers]
+        groups = {
+            gettext("What you do"): ["summary_lt", "summary_en", "offers", *of_offers, "certifications"],
+            gettext("Working together"): ["seeks", *of_needs, "areas"],
+            gettext("How to reach you"): ["public_contact", "phone", "email", "website", "address", "takes_messages"],
+            gettext("More about you"): ["description_lt", "description_en", "founded", "employees"],
+        }
+        return [FieldGroup(title, fields_named(self, names)) for title, names in groups.items()]
 
     def save(self, commit: bool = True) -> Member:
         """Save the member, and the English names that were entered."""

@@ -34,6 +34,17 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
   window.addEventListener("pagehide", () => {
     if (changed) send();
   });
+  // Save before following a link. The next page may be this form in another language, and must show the last change.
+  document.addEventListener("click", async (event) => {
+    const link = event.target.closest("a[href]:not([href^='#'], [target], [download])");
+    const opensElsewhere = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
+    if (!link || opensElsewhere || !(changed || keeping)) return;
+    event.preventDefault();
+    clearTimeout(waiting);
+    if (changed) keep();
+    await keeping;
+    location.assign(link.href);
+  });
   // Wait for a running autosave before submitting, so that the form has the current `seen` value.
   form.addEventListener("submit", async (event) => {
     clearTimeout(waiting);

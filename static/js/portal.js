@@ -12,6 +12,12 @@ document.addEventListener("keydown", (event) => {
   closeMenus();
 });
 
+// Scroll a row of tabs that does not fit the screen to its current tab.
+for (const tab of document.querySelectorAll(".nav-underline .active")) {
+  const row = tab.closest(".nav-underline");
+  row.scrollLeft = tab.getBoundingClientRect().left - (innerWidth - tab.offsetWidth) / 2;
+}
+
 // Count the characters of a limited text. The counter has only numbers, so it needs no translation.
 for (const area of document.querySelectorAll("textarea[data-limit]")) {
   const counter = document.createElement("span");

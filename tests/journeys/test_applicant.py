@@ -138,3 +138,20 @@ def test_a_text_that_is_too_long_stays_whole_and_is_counted(person, applicant):
     page.locator("main form[method=post] button.btn-primary").click()
     expect(page.locator("main")).to_contain_text("Tekstas 3 ženklais per ilgas: telpa ne daugiau kaip 5000.")
     expect(field).to_have_value("ž" * 5003)
+
+
+def test_a_change_of_language_keeps_the_last_field_however_slow_the_save_is(person, applicant):
+    draft = factories.application(applicant)
+    page = person(applicant.email)
+    page.goto(f"/prasymai/{draft.pk}/activity/")
+    # The save leaves only when the test lets it, which is after the click.
+    page.evaluate("""() => {
+      const send = fetch;
+      const isAllowed = new Promise((resolve) => { window.allow = resolve; });
+      window.fetch = (...request) => isAllowed.then(() => send(...request));
+    }""")
+    page.fill("[name=motivation]", "Paskutinis sakinys.")
+    page.locator("#languages [lang=en]").click()
+    page.evaluate("window.allow?.()")
+    page.wait_for_url(re.compile("/en/"))
+    expect(page.locator("[name=motivation]")).to_have_value("Paskutinis sakinys.")

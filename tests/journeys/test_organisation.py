@@ -3,6 +3,7 @@
 import pytest
 from playwright.sync_api import expect
 
+from tests.journeys.audit import faults
 from tests.journeys.pictures import SVG
 from tests.support import factories
 from tests.support.uploads import jpeg
@@ -93,3 +94,14 @@ def test_the_browser_asks_before_another_forms_button_loses_what_is_being_writte
                 button.click(no_wait_after=True)
             asked.value.dismiss()
             expect(field).to_have_value("Petras")
+
+
+def test_on_a_phone_the_tabs_are_one_row_that_shows_the_current_one(person, owner):
+    page = person(owner.email, 320)
+    page.goto("/mano-organizacija/")
+    tabs = page.locator("main .nav-link")
+    assert page.locator("main .nav").bounding_box()["height"] < 60
+    assert faults(page) == []
+    with page.expect_navigation():
+        tabs.last.press("Enter")
+    expect(page.locator("main .nav-link.active")).to_be_in_viewport(ratio=0.95)

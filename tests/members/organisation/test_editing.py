@@ -12,6 +12,7 @@ from django.db import connection
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.html import strip_tags
+from lxml import html
 from PIL import Image
 
 from cluster_portal.base.required import require_not_none
@@ -414,3 +415,15 @@ def test_an_address_that_takes_no_email_is_shown(client, member, people):
     page = markup(client.get(PAGE))
     assert "<li>petras@example.org</li>" in page
     assert "kitas@example.org" not in page
+
+
+def test_the_form_shows_every_field_under_a_heading_and_every_list_one_item_to_a_line(client, member, people):
+    Member.objects.update(offers=["ąžuoliniai laiptai"], seeks=["uosiniai turėklai"], certifications=["ISO 9001", "CE"])
+    client.force_login(people[0])
+    page = client.get(PAGE)
+    form = html.fromstring(page.text).get_element_by_id("texts")
+    grouped = form.xpath("section[h2]//*[self::textarea or self::input[@type!='hidden']]/@name")
+    assert list(dict.fromkeys(grouped)) == [field.name for field in page.context["form"].visible_fields()]
+    for name, tag in (("offers", "ąžuoliniai laiptai"), ("seeks", "uosiniai turėklai")):
+        assert grouped[grouped.index(name) + 1] == f"english_{Tag.objects.get(name_lt=tag).pk}"
+    assert form.inputs["certifications"].value.strip() == "ISO 9001\nCE"

@@ -1,0 +1,25 @@
+"""Groups of a long form's fields, which `templates/includes/field_groups.html` shows under their headings."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from django import forms
+
+
+@dataclass(frozen=True)
+class FieldGroup:
+    """Some fields of a form, with a heading unless the title is empty. An optional group is folded until it is used."""
+
+    title: str
+    fields: list[forms.BoundField]
+    is_optional: bool = False
+
+    @property
+    def has_input(self) -> bool:
+        """Whether any of the fields has a value or an error, which must not be folded away."""
+        return any(field.value() or field.errors for field in self.fields)
+
+
+def fields_named(form: forms.BaseForm, names: Iterable[str]) -> list[forms.BoundField]:
+    """Return the form's fields with these names, leaving out those that it has removed."""
+    return [form[name] for name in names if name in form.fields]
