@@ -9,6 +9,7 @@ from django.utils.functional import Promise, lazy
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import short_date
+from cluster_portal.base.locality import is_trial_without_email
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.identity.contact import contact_url
 from cluster_portal.identity.current import identity
@@ -28,6 +29,7 @@ from members.models import Invitation, Mailing, Member, MemberInvitation, Repres
 # An email shows at most this many characters of an old or new field value.
 MAX_VALUE_LENGTH = 600
 VOTERS_WAIT = _("A new voter may vote only 24 hours after the appointment, so that a mistake can be noticed.")
+NO_WAIT_IN_TRIAL = _("In this trial a new voter can vote at once. On a server this takes 24 hours.")
 # The desk shows these as the example values of placeholders.
 EXAMPLE_MOMENT = _("14 May 2027, 10:30")
 EXAMPLE_DEADLINE = _("17 May 2027, 10:30")
@@ -89,10 +91,17 @@ def _describe_voter_changes(context: Context) -> str:
     return "\n".join([*lines, _describe_who_changed(context)])
 
 
-def _describe_voters_wait(context: Context) -> str:
+def _describe_wait(_context: Context) -> str:
+    """Return the sentence about a new voter's waiting period."""
+    if is_trial_without_email():
+        return str(NO_WAIT_IN_TRIAL)
+    return str(VOTERS_WAIT)
+
+
+def _describe_wait_if_appointed(context: Context) -> str:
     """Return the sentence about a new voter's waiting period, or an empty string if nobody was appointed."""
     if any(change.pgh_label == "appointed" for change in context["changes"]):
-        return str(VOTERS_WAIT)
+        return _describe_wait(context)
     return ""
 
 
@@ -319,6 +328,7 @@ KINDS = [
         MEMBER,
         text_placeholder("when", _("from when the person may vote"), EXAMPLE_MOMENT, "votes_from"),
         _voter_changes_placeholder(_describe_voter_changes_by_founder),
+        Placeholder("waiting", _("that a new voter must wait"), VOTERS_WAIT, _describe_wait),
         CONTACTS,
     ),
     define_email_kind(
@@ -326,13 +336,16 @@ KINDS = [
         _("To founders: a founder’s voters have changed"),
         MEMBER,
         _voter_changes_placeholder(_describe_voter_changes),
-        Placeholder("waiting", _("if there is a new voter: that they must wait"), VOTERS_WAIT, _describe_voters_wait),
+        Placeholder(
+            "waiting", _("if there is a new voter: that they must wait"), VOTERS_WAIT, _describe_wait_if_appointed
+        ),
         CONTACTS,
     ),
     define_email_kind(
         "members/emails/voters_of_several_changed",
         _("To founders: several founders’ voters have changed"),
         _voter_changes_placeholder(_describe_voter_changes_by_founder),
+        Placeholder("waiting", _("that a new voter must wait"), VOTERS_WAIT, _describe_wait),
         CONTACTS,
     ),
     define_email_kind(

@@ -29,6 +29,7 @@ from applications.workflow.transitions import (
     verb,
 )
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.locality import is_trial_without_email
 from cluster_portal.base.restored import restored_copy
 from members.models import Member, User
 
@@ -330,9 +331,13 @@ def why_cannot_close_voting(subject: Subject) -> str:
         return ""
     if not procedure_of(subject).closes_early:
         return _("A written vote stays open until its last day ends.")
+    can_change = ballot.tally(settled=True).can_change
+    # Where no email leaves, no founder learns of a vote to which it could object.
+    if is_trial_without_email() and not can_change:
+        return ""
     if message := early_closing_message(ballot):
         return message
-    if ballot.tally(settled=True).can_change:
+    if can_change:
         return _("Founders can still vote. The vote closes at its deadline, or sooner once the result is clear.")
     if until := ballot.objections_until():
         moment = formats.date_format(timezone.localtime(until), "DATETIME_FORMAT")

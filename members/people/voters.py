@@ -18,6 +18,7 @@ from django.utils.translation import gettext
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.locality import is_trial_without_email
+from members.mail_kinds import NO_WAIT_IN_TRIAL
 from members.models import Member, Representative, User, VoterEvent, VoterNotice
 from members.people.voter_emails import email_voters_changed
 
@@ -36,7 +37,7 @@ def skip_wait_in_trial(instance: Representative, **_context: object) -> None:
 def describe_voters_wait() -> str:
     """Return the sentence that tells the coordinator from when new voters can vote."""
     if is_trial_without_email():
-        return gettext("In this trial a new voter can vote at once. On a server this takes 24 hours.")
+        return str(NO_WAIT_IN_TRIAL)
     return gettext("A new voter can vote 24 hours from now, so that a mistake can be noticed.")
 
 

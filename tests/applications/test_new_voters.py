@@ -14,9 +14,9 @@ from django.utils import timezone, translation
 
 from applications.exceptions import NotEntitled
 from applications.minutes_text import build_minutes_text
-from applications.models import DecisionRule, Vote
+from applications.models import Application, DecisionRule, Vote
 from applications.vote_links import VoteLink
-from applications.workflow import voting
+from applications.workflow import balloting, voting
 from cluster_portal.base.required import require_not_none
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative, User
@@ -269,16 +269,24 @@ def test_the_minutes_name_whoever_was_appointed_or_removed_during_the_ballot(fou
         ({"TRIAL": False}, False),
     ],
 )
-def test_only_a_local_trial_without_email_skips_the_wait_and_says_how_to_skip_the_other(
-    trial, settings, client, applicant, coordinator, changes, is_skipped
+def test_only_a_local_trial_without_email_skips_the_waits(
+    trial, settings, client, founders, applicant, coordinator, changes, is_skipped
 ):
     for name, value in changes.items():
         setattr(settings, name, value)
     person = factories.person()
-    appoint(Member.objects.founders().first(), person)
+    appoint(founders[0], person)
     assert waits(person) != is_skipped
+    notify_of_voter_changes()
+    told = OutgoingMail.objects.filter(kind="voters_changed")
+    assert {"tik praėjus 24" in mail.text for mail in told} == {not is_skipped}
     client.force_login(coordinator)
-    opening = reverse("admin:applications_application_open_voting", args=[factories.submitted(applicant).pk])
-    assert ("decisionrule/add/#id_objection_hours" in client.get(opening).text) == is_skipped
-    DecisionRule.objects.create(objection_hours=0)
-    assert "#id_objection_hours" not in client.get(opening).text
+    DecisionRule.objects.create(objection_hours=24)
+    application = factories.submitted(applicant)
+    opening = client.get(reverse("admin:applications_application_open_voting", args=[application.pk]))
+    assert ("Bandomajame portale" in opening.text) == is_skipped
+    balloting.open_voting(application, coordinator)
+    for founder in founders[:3]:
+        assert balloting.why_cannot_close_voting(Application.objects.get(pk=application.pk))
+        voting.cast_vote(application, founder.voter, "for")
+    assert (balloting.why_cannot_close_voting(Application.objects.get(pk=application.pk)) == "") == is_skipped

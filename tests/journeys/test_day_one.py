@@ -2,15 +2,12 @@
 
 import re
 import signal
-import subprocess
-import sys
 from contextlib import closing
 
 import psycopg2
 import pytest
 from playwright.sync_api import expect
 
-from cluster_portal.base.folders import ROOT
 from cluster_portal.local_services.postgres import database_url
 from tests.journeys.audit import faults
 from tests.journeys.hand import Hand
@@ -26,21 +23,6 @@ APPLICANT = "vadove@example.org"
 LOGO = (
     b'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 90 30"><rect width="90" height="30" fill="#a01010"/></svg>'
 )
-# A trigger keeps anybody from shortening the wait, so it is off while the day passes.
-END_THE_VOTERS_WAIT = """
-SET LOCAL session_replication_role = replica;
-UPDATE members_representative SET votes_from = votes_from - interval '1 day' RETURNING id
-"""
-# Three votes of five decide. This ends the founders' time to change them, and does what the beat does each minute.
-END_THE_BALLOT = """
-from django.db import transaction
-from django.utils import timezone
-from applications.tasks import close_due_ballots
-from applications.workflow.transitions import allow_ballot_writes
-with transaction.atomic(), allow_ballot_writes():
-    Ballot.objects.exclude(closes_early_at=None).update(closes_early_at=timezone.now())
-close_due_ballots()
-"""
 
 
 class Trial:
@@ -108,7 +90,12 @@ def fill(page, **values: str) -> None:
 
 def latest_email(mailbox, to: str) -> str:
     mailbox.goto("/demo/mail/")
-    mailbox.locator("main li").filter(has_text=to).get_by_role("link").first.click()
+    row = mailbox.locator("main li").filter(has_text=to).first
+    if row.locator("summary").count():
+        row.locator("summary").click()
+        row.get_by_role("link", name=to, exact=True).click()
+    else:
+        row.get_by_role("link").click()
     return mailbox.locator(".font-monospace").inner_text()
 
 
@@ -120,7 +107,6 @@ def test_from_one_command_and_a_workbook_to_the_first_admission(new_portal):
     tables = {"member": 24, "representative": 5, "paymentnotice": 24, "memberinvitation": 23, "area": 0, "taggroup": 0}
     assert {table: len(new_portal.sql(f"SELECT FROM members_{table}")) for table in tables} == tables
 
-    new_portal.sql(END_THE_VOTERS_WAIT)
     # The applicant and the voters do without JavaScript.
     mailbox = new_portal.open_page(java_script_enabled=False)
     apply(new_portal.open_page(java_script_enabled=False), mailbox)
@@ -134,13 +120,9 @@ def test_from_one_command_and_a_workbook_to_the_first_admission(new_portal):
         mailbox.check("[name=choice][value=for]")
         with mailbox.expect_navigation():
             mailbox.click(".btn-vote")
-    subprocess.run(
-        [sys.executable, "manage.py", "shell", "-c", END_THE_BALLOT],
-        cwd=ROOT,
-        env=environment(new_portal.data_dir),
-        check=True,
-    )
     hand.page.reload()
+    hand.press("link", "Užbaigti balsavimą")
+    hand.press("button", "Užbaigti steigėjų balsavimą")
     hand.press("link", "Priimti į klasterį")
     hand.press("button", "Priimti nariu")
     assert "Nario numeris – 25" in latest_email(mailbox, APPLICANT)
@@ -204,9 +186,8 @@ def apply(page, mailbox) -> None:
     fill(page, name="Nauja kepykla", legal_name="UAB „Nauja kepykla“")
     page.select_option("[name=municipality]", "LT-25")
     save.click()
-    fill(page, summary_lt="Kepame duoną.", offers="duona")
-    save.click()
-    fill(page, motivation="Norime eksportuoti kartu.")
+    page.locator("main summary").press("Enter")
+    fill(page, summary_lt="Kepame duoną.", motivation="Norime eksportuoti kartu.", offers="duona")
     save.click()
     page.check("[name=consent]")
     page.get_by_role("button", name="Pateikti prašymą").click()

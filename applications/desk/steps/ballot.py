@@ -75,12 +75,10 @@ class OpenVoting(StepForVoters):
         )
 
     def describe_skipping_objections(self, rule: DecisionRule) -> list[str]:
-        """Return a trial's advice on how to get the result at once. A ballot keeps its rule, so later is too late."""
-        if not (rule.objection_hours and is_trial_without_email()):
-            return []
-        advice = gettext("To get the result at once in this trial, first set the hours to object to 0:")
-        url = reverse("admin:applications_decisionrule_add", fragment="id_objection_hours")
-        return [format_html('{} <a href="{}">{}</a>', advice, url, gettext("Change the rule"))]
+        """Return the sentence that tells a trial's coordinator how to get the result at once."""
+        if rule.objection_hours and is_trial_without_email():
+            return [gettext("In this trial you can skip the wait: press “Close the vote” once the result is clear.")]
+        return []
 
     def take(self, by: User) -> str:
         """Open the vote. The message says that the founders are being notified only if any of them is."""
