@@ -335,7 +335,7 @@ class ActivityForm(SectionForm):
         }
         widgets = {
             "areas": forms.CheckboxSelectMultiple,
-            **{name: forms.Textarea(attrs={"rows": 2}) for name in ("summary_lt", "summary_en")},
+            **{name: forms.Textarea(attrs={"rows": 4}) for name in ("summary_lt", "summary_en")},
             **{name: forms.Textarea(attrs={"rows": 5}) for name in ("description_lt", "description_en", "motivation")},
         }
 

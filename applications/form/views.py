@@ -180,8 +180,9 @@ def edit_section_view(request: HttpRequest, pk: int, section: str) -> HttpRespon
 def autosave(request: HttpRequest, application: Application, section: str) -> JsonResponse:
     """Save the section's valid fields for the page's autosave script.
 
-    The JSON response has a status message in "words" and the form's new version marker in "seen". It is empty, with
-    status 409, if saving failed. Fields that another user has changed since the page was opened are not overwritten.
+    The JSON response has a status message in "words", the form's new version marker in "seen", and whether all fields
+    were saved in "isWhole". It is empty, with status 409, if saving failed. Fields that another user has changed since
+    the page was opened are not overwritten.
     """
     form = SECTION_FORMS[section](request.POST, instance=application, lenient=True)
     form.is_valid()
@@ -198,7 +199,8 @@ def autosave(request: HttpRequest, application: Application, section: str) -> Js
         message = _("“%(field)s” is not saved: %(why)s") % {"field": field.label, "why": field.errors[0]}
     else:
         message = _("Saved at %(time)s.") % {"time": date_format(timezone.localtime(), "H:i")}
-    return JsonResponse({"seen": form.seen_once_saved(stored), "words": message})
+    is_whole = not (conflicts or invalid_fields)
+    return JsonResponse({"seen": form.seen_once_saved(stored), "words": message, "isWhole": is_whole})
 
 
 def _posted_labels_and_values(section: str, data: QueryDict | None) -> list[tuple[str, str]]:

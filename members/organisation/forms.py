@@ -26,8 +26,8 @@ from members.organisation.logo import LogoField, LogoInput
 from members.vocabulary.english import tags_member_may_translate
 
 TAGS_MAX = 12
-OFFERS_HINT = _("Up to 12 short phrases, one to a line, for example, “laser cutting”.")
-NEEDS_HINT = _("Up to 12 short phrases, one to a line, for example, “powder coating”.")
+OFFERS_HINT = _("Up to 12 short phrases, one to a line, for example, “product design”.")
+NEEDS_HINT = _("Up to 12 short phrases, one to a line, for example, “transport services”.")
 
 
 class PhrasesField(forms.Field):
@@ -202,8 +202,8 @@ class ProfileForm(MemberForm):
         labels = {"takes_messages": _("Others may write to us through the portal")}
         widgets = {
             "areas": forms.CheckboxSelectMultiple,
-            "summary_lt": forms.Textarea(attrs={"rows": 2}),
-            "summary_en": forms.Textarea(attrs={"rows": 2}),
+            "summary_lt": forms.Textarea(attrs={"rows": 4}),
+            "summary_en": forms.Textarea(attrs={"rows": 4}),
             "description_lt": forms.Textarea(attrs={"rows": 5}),
             "description_en": forms.Textarea(attrs={"rows": 5}),
         }

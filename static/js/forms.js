@@ -5,7 +5,8 @@
 for (const form of document.querySelectorAll("form[data-keeps]")) {
   let waiting,
     keeping,
-    changed = false;
+    changed = false,
+    hasUnsaved = false;
   const state = form.querySelector("[data-kept]");
   const send = async () => {
     changed = false;
@@ -14,11 +15,13 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
     try {
       const answer = await fetch(form.action, { method: "POST", body, keepalive: true });
       if (!answer.ok) throw new Error(answer.status);
-      const { seen, words } = await answer.json();
+      const { seen, words, isWhole } = await answer.json();
       form.elements.seen.value = seen;
       state.textContent = words;
+      hasUnsaved = !isWhole;
     } catch {
       changed = true;
+      hasUnsaved = true;
       state.textContent = state.dataset.failed; // The submit button will save the form or show what is wrong.
     }
   };
@@ -33,6 +36,12 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
   });
   window.addEventListener("pagehide", () => {
     if (changed) send();
+  });
+  // An answer that the save has refused exists only on this page, so the browser asks before leaving it.
+  window.addEventListener("beforeunload", (event) => {
+    if (!hasUnsaved) return;
+    event.preventDefault();
+    state.scrollIntoView({ block: "center" });
   });
   // Save before following a link. The next page may be this form in another language, and must show the last change.
   document.addEventListener("click", async (event) => {
@@ -49,6 +58,7 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
   form.addEventListener("submit", async (event) => {
     clearTimeout(waiting);
     changed = false;
+    hasUnsaved = false;
     if (!keeping) return;
     event.preventDefault();
     event.stopPropagation();

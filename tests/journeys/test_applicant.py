@@ -132,6 +132,7 @@ def test_a_text_that_is_too_long_stays_whole_and_is_counted(person, applicant):
     draft = factories.application(applicant)
     page = person(applicant.email)
     page.goto(f"/prasymai/{draft.pk}/activity/")
+    page.locator("main summary").click()
     field = page.locator("[name=description_lt]")
     field.fill("ž" * 5003)
     expect(field.locator("+ .counter")).to_have_text("5003 / 5000")
@@ -155,3 +156,19 @@ def test_a_change_of_language_keeps_the_last_field_however_slow_the_save_is(pers
     page.evaluate("window.allow?.()")
     page.wait_for_url(re.compile("/en/"))
     expect(page.locator("[name=motivation]")).to_have_value("Paskutinis sakinys.")
+
+
+def test_the_browser_asks_before_a_change_of_language_loses_a_refused_answer(person, applicant):
+    draft = factories.application(applicant)
+    page = person(applicant.email)
+    page.goto(f"/prasymai/{draft.pk}/activity/")
+    page.fill("[name=summary_lt]", "ž" * 220)
+    with page.expect_event("dialog") as question:
+        page.locator("#languages [lang=en]").click(no_wait_after=True)
+    question.value.dismiss()
+    expect(page.locator("[data-kept]")).to_contain_text("neišsaugotas")
+    expect(page.locator("[name=summary_lt]")).to_have_value("ž" * 220)
+    # The form's own button loses nothing, so it asks nothing.
+    page.on("dialog", lambda dialog: dialog.dismiss())
+    page.locator("main .btn-primary").click()
+    expect(page.locator(".error-summary")).to_be_visible()
