@@ -61,3 +61,8 @@ def test_ones_details_lead_to_every_way_of_logging_in(at_home):
     page = at_home.get(reverse("my-details")).content.decode()
     for name in ("account_email", "account_change_password", "mfa_add_webauthn", "mfa_index", "log-ins", "my-data"):
         assert f'href="{reverse(name)}"' in page.partition("ways-in")[2]
+
+
+def test_the_link_for_a_forgotten_password_comes_after_the_password(client, db):
+    page = client.get("/en/account/login/").text
+    assert page.index('name="password"') < page.index("/en/account/password/reset/")
