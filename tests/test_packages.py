@@ -22,7 +22,7 @@ COMPATIBLE = re.compile(r"\b(MIT|BSD|Apache|PSF|OFL|MPL|Mozilla|LGPL|Lesser Gene
     ],
 )
 def test_the_lock_has_what_is_required_and_a_hash_for_every_package(requirements, lock):
-    required = {line.lower() for line in (ROOT / requirements).read_text().splitlines() if re.match(r"\w", line)}
+    required = set(re.findall(r"^\w[^;\s]+", (ROOT / requirements).read_text().lower(), re.M))
     packages = re.findall(r"^(\w\S+==\S+)(.*(?:\n .*)+)", (ROOT / lock).read_text(), re.M)
     locked = {package for package, details in packages if re.search(rf" -r {re.escape(requirements)}$", details, re.M)}
     assert locked == required, "`make lock` brings them together"

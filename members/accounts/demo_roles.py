@@ -5,6 +5,7 @@ from django.contrib.auth import logout
 from django.contrib.auth.decorators import login_not_required
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import render
+from django.urls import reverse
 from django.utils import translation
 from django.views.decorators.cache import never_cache
 
@@ -12,6 +13,7 @@ from members.accounts.forms import LoginForm
 from members.models import Representative, User
 
 PASSWORD = "klasteris-2020"
+APPLICANT = "applicant@example.org"
 
 
 def adopt_page_language(user: User) -> None:
@@ -40,6 +42,9 @@ def try_as_view(request: HttpRequest) -> HttpResponse:
         if form.is_valid():
             logout(request)
             adopt_page_language(form.user)
+            # An admitted applicant would otherwise start at the members' page, far from another application.
+            if account.email == APPLICANT:
+                return form.login(request, reverse(settings.LOGIN_REDIRECT_URL))
             return form.login(request)
     voters = Representative.objects.filter(user__in=accounts, role=Representative.Role.VOTER)
     context = {

@@ -5,12 +5,10 @@ Each kind of user follows the links from their start pages.
 
 import re
 from collections.abc import Iterator
-from io import StringIO
 from typing import Any
 from urllib.parse import urlsplit
 
 import pytest
-from django.core.management import call_command
 from django.db import transaction
 from django.urls import Resolver404, resolve, reverse
 from django.utils import translation
@@ -25,6 +23,7 @@ from news.models import CallAnswer, Document, Post, Proposal, Registration
 from news.respondents import Respondent
 from tests.journeys.audit import AXE, Fault, faults, note_complaints, wide
 from tests.support import factories
+from tests.support.demo import seed_demo_with_event_under_way
 from tests.support.desk_pages import HOUSEKEEPING
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
@@ -41,7 +40,7 @@ LINKS = """[...document.querySelectorAll("a[href]:not([download], [contenteditab
 
 def create_records() -> None:
     """Seed the demo, put long words into all user-entered text, and add requests that wait for a decision."""
-    call_command("seed_demo", stdout=StringIO())
+    seed_demo_with_event_under_way()
     applicant, owner = (User.objects.get(email=f"{name}@example.org") for name in ("applicant", "member"))
     texts: dict[str, Any] = {
         "legal_name": f"UAB „{WORD}“",

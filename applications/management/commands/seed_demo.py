@@ -284,7 +284,7 @@ def _create_demo_application(applicant: User, name: str, code: str) -> Applicati
         company_code_confirmed=not company_code_is_valid(code),
         municipality_id="LT-25",
         summary_lt="Pavyzdinis prašymas, skirtas portalui išbandyti.",
-        summary_en="An example application for trying the portal out.",
+        summary_en="A made-up application for trying the portal out.",
         description_lt="Tai pavyzdys, o ne tikra organizacija.",
         description_en="This is an example, not a real organisation.",
         motivation="Norime bendrų projektų su kitomis gamybos įmonėmis.",

@@ -9,7 +9,7 @@ from django.core.files.base import ContentFile
 from django.db import InternalError, connection, transaction
 
 from cluster_portal.base.uploads.disk import Disk
-from cluster_portal.mail import delivery, outbox, views
+from cluster_portal.mail import delivery, mailbox, outbox
 from cluster_portal.mail.models import Content, MailFile, OutgoingMail, Stoppage
 from cluster_portal.operations.backup.files import referenced_file_paths
 from tests.support import factories
@@ -163,6 +163,6 @@ def test_the_desk_and_the_demo_serve_a_file_only_with_its_own_email(client, rf, 
     assert url in client.get(f"/admin/mail/outgoingmail/{mail.pk}/change/").text
     assert client.get(url).getvalue() == PDF
     assert client.get(f"/admin/mail/outgoingmail/{queued().pk}/file/{file.pk}/").status_code == 404
-    in_demo = views.demo_inbox_view(rf.get("/", {"mail": mail.pk, "file": file.pk}))
+    in_demo = mailbox.demo_inbox_view(rf.get("/", {"mail": mail.pk, "file": file.pk}))
     with in_demo.file_to_stream as served:
         assert served.read() == PDF

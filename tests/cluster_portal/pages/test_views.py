@@ -342,7 +342,7 @@ def test_an_error_of_one_statement_is_logged_and_not_called_an_outage(
 def test_the_demos_banner_does_not_say_that_email_stays_where_it_leaves(client, db, settings):
     settings.DEMO = True
     settings.EMAIL_URL = ""
-    assert "laiškai iš šio kompiuterio neišsiunčiami" in client.get("/apie/").content.decode()
+    assert "laiškai neišsiunčiami" in client.get("/apie/").content.decode()
     settings.EMAIL_URL = "smtp://127.0.0.1:25"
     page = client.get("/apie/").content.decode()
     assert "Tai demonstracija: pavyzdžiai išgalvoti." in page

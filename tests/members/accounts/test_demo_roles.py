@@ -23,6 +23,7 @@ def account(name: str, **fields) -> User:
 
 def test_one_press_changes_the_account_and_gives_it_the_language_of_the_page(client):
     applicant = account("applicant")
+    factories.member("Admitted earlier").representatives.create(user=applicant, role="owner")
     coordinator = account("coordinator", is_staff=True, desk_areas=["applications"])
     assert client.post("/en/demo/", {"login": coordinator.email}).url == "/admin/"
     assert client.get("/admin/")["Content-Language"] == "en"

@@ -71,7 +71,7 @@ def test_the_payment_card_names_the_earliest_last_day(client, member):
         Fee.objects.filter(year=year).update(due_on=last_day)
     log_in(client, member)
     card = markup(client.get(page_of(member))).partition('id="balance"')[2].partition("</section>")[0]
-    assert "2031 m. kovo 2 d." in card.partition("Sumokėti iki")[2]
+    assert "2031\xa0m. kovo\xa02\xa0d." in card.partition("Sumokėti iki")[2]
 
 
 @pytest.mark.slow

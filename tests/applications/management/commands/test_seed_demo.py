@@ -25,6 +25,7 @@ from members.models import Member, MemberPhoto, Representative, Tag, TagGroup, U
 from news.demo import _create_demo_event
 from news.models import Picture, Post, Proposal
 from news.tasks import mail_new_posts
+from tests.support.demo import seed_demo_with_event_under_way
 from tests.support.markup import markup, visible_words
 from tests.support.paths import SECOND_CLUSTER
 
@@ -36,7 +37,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.django_db, pytest.mark.usefixtures("
 @pytest.fixture(scope="module")
 def demo(module_rows):
     with module_rows(), override_settings(DEMO=True):
-        call_command("seed_demo")
+        seed_demo_with_event_under_way()
 
 
 @pytest.fixture(autouse=True)
@@ -194,12 +195,14 @@ def test_the_open_example_is_approved_as_soon_as_its_result_is_clear():
     assert Application.objects.get(pk=application.pk).status == Status.APPROVED
 
 
-@pytest.mark.parametrize("path", ["/en/", "/en/members/", "/en/about/", "/en/ballots/"])
+@pytest.mark.parametrize("path", ["/en/", "/en/members/", "/en/members/trys-sluoksniai/", "/en/about/", "/en/ballots/"])
 def test_an_example_is_marked_once(client, path):
     client.force_login(User.objects.get(email="aedilis@example.org"))
     words = visible_words(client.get(path))
-    assert {"example", "Example"}.isdisjoint(words)
-    assert "(pavyzdys) (example)" not in " ".join(words)
+    text = " ".join(words)
+    assert "(pavyzdys)" in text
+    assert {"example", "Example", "Example,"}.isdisjoint(words)
+    assert "(pavyzdys) (example)" not in text
 
 
 def test_the_members_start_page_shows_every_part(client):
