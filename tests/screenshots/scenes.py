@@ -27,7 +27,8 @@ class Coordinator:
         self.hand.begin()
         for link in links:
             # The name need not match exactly, because a link may end with a count.
-            self.page.get_by_role("link", name=self.catalogue.gettext(link)).first.click()
+            links_outside_banner = self.page.locator("a:not(.demo-links a)")
+            self.page.get_by_role("link", name=self.catalogue.gettext(link)).and_(links_outside_banner).first.click()
             self.page.wait_for_load_state()
 
     def press(self, button: str) -> None:
