@@ -11,5 +11,5 @@ class MayBeExample:
 
     @property
     def is_unmarked_example(self) -> bool:
-        """Whether this is an example whose name does not say so."""
+        """Whether the record is made up but its name lacks the mark, so that a page must add one."""
         return bool(self.is_example) and MARK_IN_NAME not in str(self)

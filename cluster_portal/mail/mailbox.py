@@ -68,7 +68,7 @@ def _primary_keys_by_email() -> QuerySet[OutgoingMail, list[int]]:
 
 
 def _load_rows(emails: list[list[int]], language: str) -> list[Row]:
-    """Return a row for each list of primary keys. The copies in the reader's `language` come first in it."""
+    """Load the mailbox's rows. Each email is given as its copies' primary keys, and those in `language` come first."""
     mails = OutgoingMail.objects.annotate(template=F("content__template")).in_bulk(list(chain(*emails)))
     rows = []
     for pks in emails:

@@ -8,7 +8,7 @@ from django import forms
 
 @dataclass(frozen=True)
 class FieldGroup:
-    """Some fields of a form, with a heading unless the title is empty. An optional group is folded until it is used."""
+    """Related fields under the heading `title`, if there is one. An optional group is folded while it is empty."""
 
     title: str
     fields: list[forms.BoundField]
