@@ -31,12 +31,16 @@ from cluster_portal.mail.words import Words
 from members.models import Member, Representative, User
 from members.people.invitations import find_active_user_by_email
 from members.people.represented import listed_access_addresses
+from news.mail.audiences import reader_roles
 from news.models import Post
 
 # Unsent emails of these kinds are cancelled when the ballot, question or result that they describe changes.
 CALLS_TO_VOTE = ("please_vote", "ballot_reminder", "voting_extended", "voting_reopened", "vote_recorded")
 QUESTIONS = ("information_requested", "answer_reminder")
 RESULTS = ("voting_closed", "ballot_result")
+# These are the roles that justify an email to the staff, and one to the founders' voters.
+STAFF = ("desk:applications",)
+VOTERS = ("voter",)
 
 
 def queue_application_email(
@@ -71,7 +75,7 @@ def cancel_unsent_emails(application: Application, *mails: str) -> None:
 def find_recalled_calls(topic: str) -> set[tuple[str, str]]:
     """Return the series and the address of each call to vote that was recalled, and that no later one has replaced.
 
-    A suspension recalls a member's waiting emails, so its people must be asked again when it returns.
+    A suspended member's waiting emails are recalled, so its people must be asked again when it returns.
     """
     calls = OutgoingMail.objects.filter(topic=topic, kind__in=CALLS_TO_VOTE).order_by("pk")
     latest = {(series, to): recalled for series, to, recalled in calls.values_list("series", "to", "recalled")}
@@ -80,7 +84,7 @@ def find_recalled_calls(topic: str) -> set[tuple[str, str]]:
 
 def email_staff(application: Application, mail: str, **about: Any) -> None:
     """Queue the email named `mail` to the staff who work on applications, with `about` as extra context."""
-    queue_application_email(application, mail, staff_recipients(), about)
+    queue_application_email(application, mail, staff_recipients(), about, roles=STAFF)
 
 
 def email_applicant(application: Application, mail: str) -> None:
@@ -95,7 +99,7 @@ def email_applicant(application: Application, mail: str) -> None:
         )
         outside = {"is_outside": True, "got_because": format_lazy(because, person=application.applicant)}
         contacts = [contact._replace(alone=outside) for contact in contacts]
-    queue_application_email(application, mail, [person, *contacts])
+    queue_application_email(application, mail, [person, *contacts], roles=[])
 
 
 def _contact_may_see_application(application: Application) -> bool:
@@ -127,7 +131,7 @@ def email_vote_links(
     for role in roles:
         vote_link = VoteLink.make(ballot, role.member, role.user, after=after)
         called.append(recipient_for_user(role.user, founder=role.member, vote_link=vote_link))
-    queue_application_email(application, mail, called, {"ballot": ballot, **about}, confidential=True)
+    queue_application_email(application, mail, called, {"ballot": ballot, **about}, roles=VOTERS, confidential=True)
 
 
 def notify_of_rule_change(rule: DecisionRule, by: User) -> None:
@@ -164,9 +168,19 @@ def notify_of_admission(
         [welcomed],
         {**about, "event": welcome.next_event_with_free_places()},
         key=post.topic,
+        roles=[f"person:{member.pk}"],
         put=put,
     )
-    queue_application_email(application, "member_announcement", others, about, key=post.topic, put=put, words=words)
+    queue_application_email(
+        application,
+        "member_announcement",
+        others,
+        about,
+        key=post.topic,
+        roles=reader_roles(post),
+        put=put,
+        words=words,
+    )
 
 
 def admission_recipients(application: Application) -> list[Recipient]:

@@ -11,7 +11,6 @@ from django.db.models import Exists
 from django.db.models.signals import post_migrate
 from django.utils.translation import gettext_lazy as _
 
-import applications.access
 import applications.addressed_tables
 import applications.ballot.waiting
 import applications.desk.admin
@@ -22,11 +21,11 @@ import applications.desk.start_page
 import applications.mail_kinds
 import applications.member_hooks
 import applications.privacy
-import applications.questions.access
 import applications.questions.desk.admin
 import applications.questions.desk.log
 import applications.questions.desk.start_page
 import applications.questions.desk.urls
+import applications.questions.emails
 import applications.questions.mail_kinds
 import applications.questions.member_hooks
 import applications.questions.permissions
@@ -79,12 +78,10 @@ import members.fees.desk.log
 import members.fees.desk.settings
 import members.fees.desk.start_page
 import members.fees.desk.urls
-import members.fees.mail.access
 import members.fees.mail.mail_kinds
 import members.fees.permissions
 import members.fees.privacy
 import members.fees.reports
-import members.fees.upgrading
 import members.figures.desk.log
 import members.figures.desk.start_page
 import members.figures.desk.views
@@ -92,7 +89,6 @@ import members.figures.mail_kinds
 import members.figures.merging
 import members.figures.publishing
 import members.figures.reports
-import members.forwarding_emails
 import members.import_export.desk
 import members.mail_kinds
 import members.mailings
@@ -100,13 +96,16 @@ import members.models.invitations
 import members.organisation.views
 import members.people.access
 import members.people.addressed_tables
+import members.people.email_roles
 import members.people.moving
 import members.privacy.anonymising
 import members.privacy.erasure
 import members.privacy.import_results
 import members.privacy.member_tables
 import members.privacy.tables
+import members.recalling_emails
 import members.retention
+import members.upgrading
 import members.vocabulary.loading
 import news.addressed_tables
 import news.calls.access
@@ -126,7 +125,6 @@ import news.events.desk.start_page
 import news.events.mail_kinds
 import news.events.merging
 import news.events.reports
-import news.mail.access
 import news.mail.mail_kinds
 import news.pages.start_page
 import news.permissions
@@ -143,7 +141,7 @@ from cluster_portal.desk.navigation import Page
 from cluster_portal.desk.permissions import DeskArea, is_coordinator, is_lead_coordinator, works_on
 from cluster_portal.identity import cluster_file
 from cluster_portal.identity.models import Identity
-from cluster_portal.mail import files, kinds, topics
+from cluster_portal.mail import files, kinds, roles, topics
 from cluster_portal.mail.models import OutgoingMail, Subscription, Wording
 from cluster_portal.operations import checks, metrics, monthly_email, retention
 from cluster_portal.operations.backup import resuming, skipping
@@ -152,7 +150,6 @@ from cluster_portal.page_cache import generation
 from cluster_portal.reports import building, tables
 from members.models import Area, Certificate, FeeClass, Mailing, Member, PaymentNotice, Tag, User
 from members.models.mailings import MEMBERS_OF_EVENT
-from members.people import waiting_emails
 from members.permissions import roles_of
 from news.models import Post
 
@@ -173,7 +170,7 @@ def register_all() -> None:
     register_emails()
     register_public_pages()
     register_account_hooks()
-    _register_email_recall_rules()
+    _register_email_roles()
     register_personal_data()
     register_operations()
 
@@ -507,35 +504,28 @@ def register_account_hooks() -> None:
         news.events.access.cancel_affected_registrations,
         news.calls.access.move_answers_of_corrected_contact,
     ]
-
-
-def _register_email_recall_rules() -> None:
-    """Register which waiting emails of each topic a person keeps after leaving a member, and which go to others."""
     members.people.access.ADDRESS_PREVIEWS += [members.fees.billing.describe_billing_email_clearing]
     members.people.access.ADDRESS_CONSEQUENCES += [members.fees.billing.clear_leavers_billing_email]
     members.people.access.STAYING_ADDRESSES += [members.fees.billing.describe_billing_email_to_check]
-    waiting_emails.KEEPS |= {
-        "": waiting_emails.may_keep_email_without_topic,
-        "account": waiting_emails.may_keep_always,
-        "subscription": waiting_emails.may_keep_always,
-        "registration": waiting_emails.may_keep_always,
-        "colleagues": waiting_emails.may_keep_if_staff,
-        "month": waiting_emails.may_keep_if_staff,
-        "test": waiting_emails.may_keep_if_staff,
-        "member": waiting_emails.may_keep_email_about_member,
-        "fee": members.fees.mail.access.may_keep_email_about_fee,
-        "mailing": news.mail.access.may_keep_mailing_or_public_post,
-        "post": news.mail.access.may_keep_email_about_post,
-        "answer": news.mail.access.may_keep_email_with_answer,
-        "proposal": news.mail.access.may_keep_email_about_proposal,
-        "application": applications.access.may_keep_email_about_application,
-        "question": applications.questions.access.may_keep_email_about_question,
-        "rule": applications.access.may_keep_email_to_voters,
+
+
+def _register_email_roles() -> None:
+    """Register the roles that each topic's emails are for, who holds them, and the check before delivery."""
+    roles.OF_TOPIC |= {
+        # These concern the mailbox or the account itself.
+        **dict.fromkeys(["", "account", "subscription", "registration"], ()),
+        **dict.fromkeys(["colleagues", "month", "test"], ("desk",)),
+        "member": ("person:{pk}", "desk:members"),
+        "application": ("voter", "desk:applications"),
+        "question": ("person", "desk:applications"),
+        "rule": ("voter",),
     }
-    waiting_emails.PASSED_ON += [
-        members.forwarding_emails.forward_recalled_message,
-        members.forwarding_emails.forward_recalled_mailing,
-    ]
+    # Without a cancellation, a person would come to an event at which they have no place.
+    roles.ALWAYS_SENT |= {"place_withdrawn", "registration_cancelled", "event_cancelled"}
+    # Staff could otherwise stop a warning about a vote by replacing its reader.
+    roles.ALWAYS_SENT |= {*applications.questions.emails.WARNINGS, "voters_changed"}
+    roles.LOOKUPS += [members.people.email_roles.find_roles]
+    roles.CHECKS += [members.recalling_emails.recall_unjustified_emails]
 
 
 def register_personal_data() -> None:
@@ -597,7 +587,7 @@ def register_operations() -> None:
     }
     cluster_file.NAMED_FILES["vocabulary"] = members.vocabulary.loading.load_for_cluster
     post_migrate.connect(members.vocabulary.loading.extend_after_migrating, apps.get_app_config("members"))
-    post_migrate.connect(members.fees.upgrading.settle_after_migrating, apps.get_app_config("members"))
+    post_migrate.connect(members.upgrading.update_after_migrating, apps.get_app_config("members"))
     checks.OF_DATABASE += [applications.tasks.ballots, members.checks.founders_voters, members.checks.demo_accounts]
     checks.WATCHED += [applications.tasks.ballots]
     metrics.FIGURES += [applications.tasks.OVERDUE]

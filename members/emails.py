@@ -35,12 +35,18 @@ from members.people.represented import listed_access_address
 
 # This is the `OutgoingMail.kind` of the email that confirms an erasure.
 ERASED = "erased"
-# This is the `OutgoingMail.series` of the email that tells a person of their own removal, which is never recalled.
+# This is the `OutgoingMail.series` of the email that tells a person of their own removal.
 REMOVAL = "removal"
 
 
 def _email_users(
-    kind: str, people: Iterable[User], about: Organisation | None = None, *, confidential: bool = False, **context: Any
+    kind: str,
+    people: Iterable[User],
+    about: Organisation | None = None,
+    *,
+    roles: list[str] | None = None,
+    confidential: bool = False,
+    **context: Any,
 ) -> None:
     """Queue the email with the template `members/emails/<kind>` for each of the users.
 
@@ -52,13 +58,22 @@ def _email_users(
         users_as_recipients(people),
         context={"member": about, **context},
         topic=organisation_topic(about) if about else "account",
+        roles=roles,
         confidential=confidential,
     )
 
 
+def roles_at(organisation: Organisation, role: str) -> list[str]:
+    """Return the argument `roles` for an email to those who have this role at a member. An applicant has no roles."""
+    if isinstance(organisation, Member):
+        return [f"{role}:{organisation.pk}"]
+    return []
+
+
 def email_member_edited(member: Member, by: User, edits: list[Change]) -> None:
     """Email the staff who manage members the old and new values of an edited member. The editor `by` is left out."""
-    _email_users("member_edited", staff_with_access(DeskArea.MEMBERS).exclude(pk=by.pk), member, by=by, edits=edits)
+    staff = staff_with_access(DeskArea.MEMBERS).exclude(pk=by.pk)
+    _email_users("member_edited", staff, member, roles=["desk:members"], by=by, edits=edits)
 
 
 def email_record_change_requested(change: RecordChange) -> None:
@@ -67,6 +82,7 @@ def email_record_change_requested(change: RecordChange) -> None:
         "record_change_asked",
         staff_with_access(DeskArea.MEMBERS),
         change.member,
+        roles=["desk:members"],
         by=change.asked_by,
         edits=change.changes,
     )
@@ -79,7 +95,9 @@ def email_record_change_decided(change: RecordChange) -> None:
     """
     people, _voters = _split_editors_and_voters(change.member)
     people = people.filter(Q(pk=change.asked_by_id) | Q(pk__in=change.member.owners()))
-    _email_users(f"record_change_{change.outcome}", people, change.member, edits=change.changes, answer=change.answer)
+    kind = f"record_change_{change.outcome}"
+    roles = roles_at(change.member, "editor")
+    _email_users(kind, people, change.member, roles=roles, edits=change.changes, answer=change.answer)
 
 
 def email_yearly_confirmation_request(asked: YearlyConfirmation, owner: User, path: str) -> None:
@@ -91,7 +109,8 @@ def email_yearly_confirmation_request(asked: YearlyConfirmation, owner: User, pa
         kind = "confirmation_asked"
     else:
         kind = "confirmation_reminder"
-    _email_users(kind, [owner], asked.member, link=translate_url(settings.SITE_URL + path, owner.language))
+    link = translate_url(settings.SITE_URL + path, owner.language)
+    _email_users(kind, [owner], asked.member, roles=roles_at(asked.member, "owner"), link=link)
 
 
 def email_departure_notice(announced: Departure) -> None:
@@ -154,7 +173,7 @@ def email_account_created(user: User) -> None:
 def email_new_staff_and_colleagues(person: User, by: User) -> None:
     """Email `person` their invitation to work as staff, and notify the other staff that `by` added them."""
     _email_users("desk_invitation", [person], person=person, by=by)
-    _email_users("colleague", staff_with_access().exclude(pk=person.pk), person=person, by=by)
+    _email_users("colleague", staff_with_access().exclude(pk=person.pk), roles=["desk"], person=person, by=by)
 
 
 def email_handover(successor: User, by: User, put: Callable[..., None] = queue_mails) -> None:
@@ -287,6 +306,7 @@ def email_invitation(invitation: Invitation, person: User | None, token: str) ->
         context={"invitation": invitation, "page": ("invitation", token)},
         topic=organisation_topic(invitation.organisation),
         series=invitation_outbox_key(invitation),
+        roles=roles_at(invitation.organisation, "invited"),
         confidential=True,
     )
 
@@ -316,6 +336,7 @@ def email_contact_invitation(
         context={"invitation": invitation, "page": ("invitation", token), "message": message, "year": year},
         topic=organisation_topic(invitation.organisation),
         series=invitation_outbox_key(invitation),
+        roles=roles_at(invitation.organisation, "invited"),
         kind="invitation",
         confidential=True,
         reply_to=invitation.invited_by.email,
@@ -345,9 +366,9 @@ def email_roles_changed(
     author: User | Promise | str | None = by
     if by and not by.get_full_name() and isinstance(access, MemberInvitation) and access.is_to_contact:
         author = pgettext_lazy("who changed", "the cluster’s coordinator")
-    for people, series, details in (
-        (remaining.values(), "", {"page": access.people_page, "note": note}),
-        (removed, REMOVAL, {"page": None}),
+    for people, series, needed_roles, details in (
+        (remaining.values(), "", roles_at(access.organisation, "person"), {"page": access.people_page, "note": note}),
+        (removed, REMOVAL, [], {"page": None}),
     ):
         queue_mails(
             key=f"{organisation_topic(access.organisation)}:people:{timezone.now().isoformat()}",
@@ -355,6 +376,7 @@ def email_roles_changed(
             template=f"{access._meta.app_label}/emails/people_changed",
             context={"organisation": access.organisation, "changes": changes, "by": author, **details},
             series=series,
+            roles=needed_roles,
             topic=organisation_topic(access.organisation),
         )
 
@@ -364,12 +386,13 @@ def email_access_requested(request: AccessRequest) -> None:
 
     If there are none, nobody is emailed and the request is handled at the desk.
     """
-    _email_users("access_asked", request.hosts(), request.organisation, request=request)
+    roles = roles_at(request.organisation, "owner")
+    _email_users("access_asked", request.hosts(), request.organisation, roles=roles, request=request)
 
 
 def email_access_declined(request: AccessRequest) -> None:
     """Email the requester that access was declined, without revealing anything new about the organisation."""
-    _email_users("access_declined", [request.person], request.organisation, request=request)
+    _email_users("access_declined", [request.person], request.organisation, roles=[], request=request)
 
 
 def _split_editors_and_voters(member: Member) -> tuple[QuerySet[User], QuerySet[User]]:

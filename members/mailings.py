@@ -1,6 +1,6 @@
 """Sends a `Mailing`, an email that the coordinator has written, and works out whom it reaches among members."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import astuple
 from hashlib import sha256
 
@@ -122,8 +122,14 @@ class ChosenMembers(Addressees):
         return Words(getattr(self.mailing, f"subject_{language}"), text)
 
     def outbox_arguments(self) -> dict[str, object]:
-        """Give the emails the mailing's own topic."""
-        return {"context": {"mailing": self.mailing}, "topic": self.mailing.topic}
+        """Give the emails the mailing's own topic, and the chosen roles at the chosen members."""
+        roles = roles_for_mailing(self.mailing, self.mailing.members.values_list("pk", flat=True))
+        return {"context": {"mailing": self.mailing}, "topic": self.mailing.topic, "roles": roles}
+
+
+def roles_for_mailing(mailing: Mailing, member_pks: Iterable[int]) -> set[str]:
+    """Return the roles at these members that justify the mailing's emails."""
+    return {f"{role}:{pk}" for pk in member_pks for role in mailing.roles or ["person"]}
 
 
 def apply_language_fallback(mailing: Mailing, people: list[Recipient]) -> list[Recipient]:
@@ -197,13 +203,15 @@ def send_mailing(mailing: Mailing, by: User, shown: str | None = None) -> int:
     return len(recipients)
 
 
-def send_mailing_unchecked(mailing: Mailing, by: User, people: list[Recipient], key: str = "") -> None:
+def send_mailing_unchecked(
+    mailing: Mailing, by: User, people: list[Recipient], key: str = "", **options: object
+) -> None:
     """Queue the mailing for exactly these people, without checking whether it may be sent, and mark it as sent.
 
-    Nobody gets two emails with the same `key`, which defaults to one key for the whole mailing. The caller provides the
-    transaction.
+    Nobody gets two emails with the same `key`, which defaults to one key for the whole mailing. `options` replace
+    other arguments of `queue_mails`. The caller provides the transaction.
     """
-    _queue_mailing(mailing, people, key=key or mailing.topic)
+    _queue_mailing(mailing, people, queue_mails, key=key or mailing.topic, **options)
     mailing.missed_members.set(_members_without_recipients(mailing, people))
     mailing.sent_at = timezone.now()
     mailing.sent_by = by
@@ -225,7 +233,9 @@ def send_test(mailing: Mailing, to: User) -> None:
     for language in mailing.languages:
         key = f"{mailing.topic}:test:{language}:{timezone.now().isoformat()}"
         tester = Recipient(to.email, language, str(to))
-        _queue_mailing(mailing, [tester], key=key, topic=mailing.topic, series="", kind=TEST, is_asked_for=True)
+        _queue_mailing(
+            mailing, [tester], key=key, topic=mailing.topic, series="", kind=TEST, is_asked_for=True, roles=["desk"]
+        )
 
 
 def create_draft_mailing(members: QuerySet[Member], author: User, **fields: str) -> Mailing:

@@ -15,7 +15,6 @@ from members.import_export import legacy_uploads
 from members.models import AccountChange, LogIn, Member, Upload, User
 from members.organisation import yearly_confirmation
 from members.people import voters
-from members.people.waiting_emails import recalling_desk_emails
 from members.privacy import erasure
 
 OFFICE_HOURS = range(8, 17)
@@ -51,8 +50,7 @@ def end_colleagues() -> int:
         expired = User.objects.filter(is_staff=True, desk_until__lt=timezone.localdate()).select_for_update(no_key=True)
         for person in expired:
             person.is_staff = False
-            with recalling_desk_emails(person):
-                person.save(update_fields=["is_staff"])
+            person.save(update_fields=["is_staff"])
     return len(expired)
 
 

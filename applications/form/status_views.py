@@ -94,6 +94,7 @@ def _email_question_to_staff(application: Application, person: User, question: s
         key=f"{application.topic}:applicant_asks:{person.pk}-{digest}",
         series=_question_series_key(application, person),
         kind=LETTER,
+        roles=emails.STAFF,
         reply_to=person.email,
     )
 

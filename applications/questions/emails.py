@@ -42,9 +42,10 @@ RENEW_BEFORE_EXPIRY = timedelta(days=2)
 
 
 class _Copy(NamedTuple):
-    """One recipient's copy of an email, and the series to which it belongs."""
+    """One recipient's copy of an email, the series to which it belongs, and the role that justifies it."""
 
     series: str
+    role: str
     recipient: Recipient
 
 
@@ -60,7 +61,8 @@ def recall_emails(question: Question, *mails: str) -> None:
 
 def email_staff(question: Question, mail: str, **about: object) -> None:
     """Queue the email named `mail` to the staff who work on ballots."""
-    _queue(question, mail, [_Copy(question.topic, recipient) for recipient in staff_recipients()], about)
+    copies = [_Copy(question.topic, "desk:applications", recipient) for recipient in staff_recipients()]
+    _queue(question, mail, copies, about)
 
 
 def email_vote_links(
@@ -101,7 +103,8 @@ def email_rights(
     for right in rights:
         member = right.role.member
         link = VoteLink.make(question.ballot, member, right.role.user, after=after)
-        copies += _copies_for_member(question, member, [recipient_for_user(right.role.user)], vote_link=link)
+        recipients = [recipient_for_user(right.role.user)]
+        copies += _copies_for_member(question, member, recipients, right.role.role, vote_link=link)
     _queue(question, mail, copies, about, confidential=True)
 
 
@@ -223,7 +226,8 @@ def _email_invitations(question: Question, mail: str, contacts: dict[MemberInvit
             "must_wait": (contact.member.pk, invitation.email.lower()) not in at_opening,
         }
         # Revoking an invitation recalls the emails of its series.
-        copies.append(_Copy(invitation_outbox_key(invitation), contact.recipient._replace(alone=alone)))
+        series = invitation_outbox_key(invitation)
+        copies.append(_Copy(series, f"person:{contact.member.pk}", contact.recipient._replace(alone=alone)))
     _queue(question, mail, copies, {"occasion": mail}, text="invitation", confidential=True)
 
 
@@ -255,13 +259,14 @@ def _contact_recipients(addresses: Iterable[str]) -> dict[str, Recipient]:
 
 
 def _copies_for_member(
-    question: Question, member: Member, recipients: Iterable[Recipient], **about: object
+    question: Question, member: Member, recipients: Iterable[Recipient], role: str = "person", **about: object
 ) -> list[_Copy]:
     """Return the recipients' copies in the member's series. `about` is added to the context of these copies."""
     copies = []
     for recipient in recipients:
         alone = {"founder": member, **about, **(recipient.alone or {})}
-        copies.append(_Copy(series_of(question.topic, member.pk), recipient._replace(alone=alone)))
+        series = series_of(question.topic, member.pk)
+        copies.append(_Copy(series, f"{role}:{member.pk}", recipient._replace(alone=alone)))
     return copies
 
 
@@ -293,6 +298,7 @@ def _queue(
             context=context,
             topic=question.topic,
             series={copy.recipient.email: copy.series for copy in batch},
+            roles={copy.recipient.email: [copy.role] for copy in batch},
             kind=mail,
             reply_to=reply_to,
             confidential=confidential,

@@ -15,8 +15,6 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.numbering import peek_next_number
 from cluster_portal.mail.words import Words
 from members.fees.joining import FirstFees
-from members.fees.mail.access import redirect_unsent_emails
-from members.fees.mail.outdated import recall_reminders
 from members.models import Member, MembershipStep, Representative, User
 from members.people.access import access_loss_for_person, stop_emails
 from members.people.own_access import alerting_on_self_granted_access
@@ -59,8 +57,6 @@ def admit(
         _record_readmission(member.pk, by)
     with alerting_on_self_granted_access(by):
         member.save()
-        # An email about a returning member's debt would still say that the membership has ended.
-        recall_reminders([member.pk])
         _replace_representatives(member, application)
     member.areas.set(application.areas.all())
     FirstFees(member, application.employees).charge()
@@ -91,7 +87,6 @@ def _replace_representatives(member: Member, application: Application) -> None:
         person.ask_again_about_contacts()
     for person in earlier - {application.applicant}:
         stop_emails(access_loss_for_person(member, person))
-    redirect_unsent_emails(member)
 
 
 def build_unsaved_member(application: Application) -> Member:

@@ -259,7 +259,8 @@ def mark_withdrawn(application: Application, request: str = "") -> None:
     set_status(application, Status.WITHDRAWN, answer_by=None, withdrawal_request=request)
     emails.cancel_unsent_emails(application, *emails.CALLS_TO_VOTE, *emails.QUESTIONS)
     if ballot := Ballot.objects.filter(application=application, closed_at=None).first():
-        emails.queue_application_email(application, "voting_cancelled", emails.voter_recipients(ballot.entitled.all()))
+        voters = emails.voter_recipients(ballot.entitled.all())
+        emails.queue_application_email(application, "voting_cancelled", voters, roles=emails.VOTERS)
 
 
 def set_status_unless_duplicate(application: Application, status: Status, **values: Any) -> None:

@@ -108,12 +108,14 @@ class AdmissionProcedure(Procedure):
             staff_email, voters_email = EMAILS_BY_OUTCOME["all_recused"]
         else:
             staff_email, voters_email = EMAILS_BY_OUTCOME[ballot.outcome]
-        for kind, email_name, recipients in (
-            ("voting_closed", staff_email, emails.staff_recipients()),
-            ("ballot_result", voters_email, emails.voter_recipients(ballot.entitled.all())),
+        for kind, email_name, recipients, roles in (
+            ("voting_closed", staff_email, emails.staff_recipients(), emails.STAFF),
+            ("ballot_result", voters_email, emails.voter_recipients(ballot.entitled.all()), emails.VOTERS),
         ):
             key = f"{application.topic}:{kind}:{minutes.number}"
-            emails.queue_application_email(application, email_name, recipients, context, key=key, kind=kind)
+            emails.queue_application_email(
+                application, email_name, recipients, context, key=key, kind=kind, roles=roles
+            )
 
     def call_new_voters(self) -> bool:
         """Ask the voters to vote whose waiting period has ended, or whose call was recalled."""

@@ -32,10 +32,11 @@ from cluster_portal.mail import expiry, outages
 from cluster_portal.mail.backend import EmailBackend
 from cluster_portal.mail.claims import claim_next_email, due_emails, mark_abandoned_as_uncertain, retry_on_disconnect
 from cluster_portal.mail.files import EncodedFiles, UnreadableFile
-from cluster_portal.mail.models import BadAddress, Content, OutgoingMail, Pace, Stoppage
+from cluster_portal.mail.models import LETTER, BadAddress, Content, OutgoingMail, Pace, Stoppage
 from cluster_portal.mail.outages import backoff_delay
 from cluster_portal.mail.outbox import deactivated_account_addresses
 from cluster_portal.mail.refusals import RefusalScope
+from cluster_portal.mail.roles import check_unsent_emails
 from cluster_portal.mail.send_rate import RUN_SECONDS, may_send_early, reserve_slot
 from cluster_portal.mail.smtp import (
     POLL_SECONDS,
@@ -99,6 +100,8 @@ def deliver_due(*, is_helper: bool = False, once_connected: Callable[[], None] |
     """
     mark_abandoned_as_uncertain()
     expiry.withdraw_expired()
+    # A run lasts only seconds, so one check serves all of its emails.
+    check_unsent_emails()
     if not is_sending_configured():
         return 0
     with caching_identity():
@@ -375,7 +378,10 @@ def _should_wipe_content(attempt: Attempt) -> bool:
     if attempt.refused in (RefusalScope.MAIL, RefusalScope.MAILBOX):
         # It has run out of attempts, and staff can send it again once the cause is mended.
         return False
-    return attempt.status in (Status.SENT, Status.DISCARDED) or not keeps_body_on_failure(attempt.mail.topic)
+    if attempt.status in (Status.SENT, Status.DISCARDED):
+        return True
+    # A message that a person wrote exists nowhere else, and is passed on once its address is corrected.
+    return attempt.mail.kind != LETTER and not keeps_body_on_failure(attempt.mail.topic)
 
 
 def send(

@@ -23,6 +23,7 @@ from cluster_portal.identity.current import caching_identity, identity
 from cluster_portal.mail.files import delete_unused_files
 from cluster_portal.mail.kinds import KINDS, Context, EmailKind
 from cluster_portal.mail.models import BadAddress, Content, MailFile, OutgoingMail, Stoppage, Subscription
+from cluster_portal.mail.roles import WantedRoles, assign_roles, check_unsent_emails
 from cluster_portal.mail.words import SUBJECT_LENGTH, Words, render_email, valid_wording_by_language
 
 logger = logging.getLogger(__name__)
@@ -122,6 +123,8 @@ def queue_mails(
     kind: str = "",
     pdf: Callable[[str], AttachedFile] | None = None,
     files: Sequence[MailFile] = (),
+    roles: WantedRoles | None = None,
+    facts: Mapping[str, object] | None = None,
 ) -> None:
     """Render an email in each recipient's language and queue it in the current transaction.
 
@@ -147,6 +150,8 @@ def queue_mails(
         kind: Distinguishes the emails of a series. It defaults to the last part of `template`.
         pdf: The name of `attach` in version 1.0.0.
         files: Stored files, which are attached when the email is delivered.
+        roles: The roles that the email is for, such as "owner:12", if they are not those of its topic (see `roles.py`).
+        facts: What an email about fees states. It is compared with the books at delivery.
 
     To find the emails later, filter by `topic`, `occasion`, `series` or `kind`.
     """
@@ -181,31 +186,31 @@ def queue_mails(
         for content in contents:
             content.files.add(*files)
     valid_for = email_kind.period_of_validity(context or {}, timezone.now())
-    OutgoingMail.objects.bulk_create(
-        [
-            OutgoingMail(
-                key=f"{key}:{recipient.email.lower()}",
-                topic=topic,
-                occasion=key,
-                series=series if isinstance(series, str) else series[recipient.email],
-                kind=kind or template.rpartition("/")[2],
-                to=recipient.email,
-                language=recipient.language,
-                subject=letter.subject,
-                content=content,
-                announcement=email_kind.announcement,
-                confidential=confidential,
-                urgent=email_kind.urgent,
-                valid_for=valid_for,
-                # The Message-ID is stored so that every attempt uses the same one.
-                message_id=f"<{uuid4().hex}@{domain}>",
-                due_at=now,
-            )
-            for letter, content in zip(letters, contents, strict=True)
-            for recipient in letter.recipients
-        ],
-        ignore_conflicts=True,
-    )
+    mails = [
+        OutgoingMail(
+            key=f"{key}:{recipient.email.lower()}",
+            topic=topic,
+            occasion=key,
+            series=series if isinstance(series, str) else series[recipient.email],
+            kind=kind or template.rpartition("/")[2],
+            to=recipient.email,
+            language=recipient.language,
+            subject=letter.subject,
+            content=content,
+            announcement=email_kind.announcement,
+            confidential=confidential,
+            urgent=email_kind.urgent,
+            valid_for=valid_for,
+            facts=facts,
+            # The Message-ID is stored so that every attempt uses the same one.
+            message_id=f"<{uuid4().hex}@{domain}>",
+            due_at=now,
+        )
+        for letter, content in zip(letters, contents, strict=True)
+        for recipient in letter.recipients
+    ]
+    assign_roles(mails, roles)
+    OutgoingMail.objects.bulk_create(mails, ignore_conflicts=True)
     trigger_delivery_on_commit()
 
 
@@ -231,7 +236,7 @@ def queue_notification(
     put(key=key, recipients=recipients, template=template, context=context, topic=topic, series=series, **options)
 
 
-def queue_copies(mail: OutgoingMail, recipients: Iterable[Recipient]) -> None:
+def queue_copies(mail: OutgoingMail, recipients: Iterable[Recipient], roles: WantedRoles) -> None:
     """Queue an email, as it was written, for those of the recipients who lack it. It must have no personal link."""
     if mail.content_id is None:
         return
@@ -246,6 +251,7 @@ def queue_copies(mail: OutgoingMail, recipients: Iterable[Recipient]) -> None:
         )
         for recipient in deliverable_recipients(mail.announcement, recipients)
     ]
+    assign_roles(copies, roles)
     OutgoingMail.objects.bulk_create(copies, ignore_conflicts=True)
     trigger_delivery_on_commit()
 
@@ -387,6 +393,8 @@ def erase_email_address(address: str, stand_in: str) -> None:
     The rows of its emails stay, without their bodies and with `stand_in` as the recipient. Unsent emails are cancelled.
     """
     with transaction.atomic():
+        # What a member must not miss is passed on before its text is deleted.
+        check_unsent_emails()
         anonymise_emails(OutgoingMail.objects.filter(to__iexact=address), stand_in)
         Subscription.objects.filter(address=address.lower()).delete()
         BadAddress.objects.filter(address=address.lower()).delete()
@@ -402,7 +410,7 @@ def anonymise_emails(mails: QuerySet[OutgoingMail], stand_in: str) -> None:
     contents = list(mails.exclude(content=None).values_list("content", flat=True))
     mails.recall()
     key = Concat(Value("forgotten:"), Cast("pk", CharField()))
-    mails.update(key=key, occasion="", series="", kind="", to=stand_in, content=None, error="")
+    mails.update(key=key, occasion="", series="", kind="", to=stand_in, roles=[], content=None, error="")
     Content.objects.filter(pk__in=contents, mails=None).delete()
     delete_unused_files()
 

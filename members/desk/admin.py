@@ -35,7 +35,7 @@ from members.models import Area, Member, MemberInvitation, Representative
 from members.organisation.forms import MemberForm
 from members.organisation.logo import resize_uploaded_logo
 from members.organisation.photo_forms import GalleryForm, resize_uploaded_photos
-from members.people.access import clean_up_replaced_contact, recall_emails_to_old_public_address
+from members.people.access import clean_up_replaced_contact
 from members.people.access_list import describe_losses_by_holder, everybody_with_access
 from members.people.contact_persons import (
     invitations_to_former_contacts,
@@ -300,8 +300,6 @@ class MemberAdmin(MemberList, CertificateSteps):
                 form.instance, form.initial["contact_email"], form.initial["contact_name"]
             )
             show_access_loss_warnings(request, consequences)
-        if "email" in form.changed_data:
-            recall_emails_to_old_public_address(form.instance, form.initial["email"])
 
     def appoint_voters_view(self, request: HttpRequest) -> HttpResponse:
         """Show or save the page that appoints a voter for every founder that has none."""

@@ -26,7 +26,6 @@ from members import emails
 from members.desk.handing_over import HandOver, RemoveAccess, may_remove_access, removal_needs_preview
 from members.models import FeeSettings, Representative, User
 from members.people.email_addresses import users_with_address
-from members.people.waiting_emails import recalling_desk_emails
 from members.permissions import logged_in_user_or_403
 
 
@@ -117,8 +116,7 @@ class DeskColleagueForm(Prompts, forms.Form):
         person.is_staff = True
         person.desk_areas = self.cleaned_data["areas"]
         person.desk_until = self.cleaned_data["last_day"]
-        with recalling_desk_emails(person):
-            person.save(update_fields=["is_staff", "desk_areas", "desk_until"])
+        person.save(update_fields=["is_staff", "desk_areas", "desk_until"])
         if not self.person:
             EmailAddress.objects.create(user=person, email=person.email, primary=True)
         emails.email_new_staff_and_colleagues(person, self.by)
@@ -209,7 +207,6 @@ def end_desk_access(request: HttpRequest, by: User) -> HttpResponse:
     if removal_needs_preview(person):
         return redirect("admin:colleague-remove", person.pk)
     person.is_staff = False
-    with recalling_desk_emails(person):
-        person.save(update_fields=["is_staff"])
+    person.save(update_fields=["is_staff"])
     messages.success(request, _("No longer works at the desk: %(person)s.") % {"person": person})
     return redirect("admin:colleagues")

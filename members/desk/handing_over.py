@@ -25,7 +25,6 @@ from members.mail_kinds import name_and_email
 from members.models import Member, User
 from members.people.contact_persons import open_invitations
 from members.people.email_addresses import users_with_address
-from members.people.waiting_emails import recalling_desk_emails
 
 
 def may_remove_access(by: User, person: User) -> bool:
@@ -221,8 +220,7 @@ class RemoveAccess(ColleagueStep):
         person = self.record
         person.is_staff = False
         person.is_superuser = False
-        with recalling_desk_emails(person):
-            person.save(update_fields=["is_staff", "is_superuser"])
+        person.save(update_fields=["is_staff", "is_superuser"])
         person.predecessors.filter(is_staff=True).update(successor=person.successor_at_desk)
         # The invitations of those who have already left rested on this person's rights.
         person.predecessors.update(successor=by)

@@ -29,9 +29,8 @@ from cluster_portal.mail.models import OutgoingMail
 from members.certificates import revoke_certificate
 from members.directory.export import PRIVATE_COLUMNS
 from members.emails import invitation_outbox_key
-from members.fees import notices, register_corrections
+from members.fees import register_corrections
 from members.fees.desk.membership import TouchesFees
-from members.fees.mail.access import redirect_unsent_emails
 from members.models import (
     Certificate,
     Departure,
@@ -433,8 +432,6 @@ def merge_members(kept: Member, other: Member, chosen: dict[str, Any], by: User)
         kept.save()
         if areas is not None:
             kept.areas.set(areas)
-        notices.replace_outdated_unsent_emails(kept, by)
-        redirect_unsent_emails(kept)
 
         consequences = []
         for email, name in previous_contacts:

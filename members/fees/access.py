@@ -14,9 +14,7 @@ from members.fees import ledger, notices
 from members.fees.allocation import load_member_ledgers
 from members.fees.collectable import OnLeaving, collectable_fees, fees_on_hold, sent_fees_and_debts
 from members.fees.mail.emails import email_remaining_debt
-from members.fees.mail.outdated import fees_of_recalled_debt_email, recall_reminders
 from members.fees.mail.recipients import payer_of
-from members.fees.mail.updating import update_unsent_emails
 from members.fees.yearly_amounts import MONTHS, months_to_charge, prorate_amount
 from members.models import Departure, Fee, FeeSettings, Member, MembershipStep, User
 
@@ -168,23 +166,18 @@ def _change_amounts_and_notify(member: Member, amounts: dict[Fee, Decimal], by: 
 def notify_of_remaining_debt(member: Member) -> None:
     """Email a member whose membership has just ended what it still owes, unless new notices have just said all of it.
 
-    Fees without a notice count only if staff who see fees have decided about this ending. If it undoes a readmission,
-    they count only if the readmission recalled the email about them. The caller must hold the ledger's lock.
+    Fees without a notice count only if staff who see fees have decided about this ending. They never do if it undoes a
+    readmission. The caller must hold the ledger's lock.
     """
     ending = _membership_endings(member.pk)[0]
     owed = collectable_fees()
-    if readmission_undone_by(member.pk, ending.day):
-        first_ending = MembershipStep.last_effective_status_change(member) or ending
-        untold_pks = fees_of_recalled_debt_email(member.pk, since=first_ending.made_at)
-        owed = sent_fees_and_debts() | owed.filter(pk__in=untold_pks)
-    elif ending.lowered_fees is None:
+    if ending.lowered_fees is None or readmission_undone_by(member.pk, ending.day):
         owed = sent_fees_and_debts()
     fees = list(owed.filter(member=member).prefetch_related("notices"))
     lowered = _amounts_before_ending(ending)
     if all(fee.notice and fee in lowered for fee in fees):
         return
     if account := FeeSettings.current():
-        recall_reminders([member.pk])
         email_remaining_debt(payer_of(member.pk), fees, account)
 
 
@@ -254,15 +247,13 @@ def store_departure_fee_choice(departure: Departure, fees: Sequence[Fee], choice
 
 
 def update_notices_for_departure(member: Member, by: User | None = None) -> None:
-    """Cancel or resume the member's notices after its departure was confirmed, withdrawn or carried out.
+    """Send the new notice of each sent fee whose amount changed during a hold that has now ended.
 
-    A sent fee whose amount changed while it was on hold gets its new notice now. Without `by`, that is issued in the
-    name of whoever issued the old one. The caller must hold the ledger's lock.
+    Without `by`, it is issued in the name of whoever issued the old one. The caller must hold the ledger's lock.
     """
     fees = collectable_fees().filter(member=member).prefetch_related("notices")
     if changed := [fee for fee in fees if fee.notice and fee.notice.amount != fee.amount]:
         notices.notify_of_new_amounts(member, changed, by or require_not_none(changed[0].notice).issued_by)
-    update_unsent_emails([member.pk], by)
 
 
 def apply_departure_fee_choice(departure: Departure, leaves_on: date, by: User | None) -> None:

@@ -8,7 +8,6 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.history import acting_user_pk
-from members.fees.mail.access import redirect_unsent_emails
 from members.fees.mail.lookups import fee_topic
 from members.fees.permissions import sees_fees
 from members.models import Billing, BillingEvent, Fee, Member, Representative, User
@@ -84,7 +83,7 @@ def _append_email_if_permitted(sentence: str, billing: Billing, loss: AccessLoss
 
 
 def clear_leavers_billing_email(loss: AccessLoss) -> None:
-    """Clear the billing email if it goes with the person, and move the waiting emails to those who remain.
+    """Clear the billing email if it goes with the person.
 
     The address of a contact person who is replaced but has not left stays, because it may be the accounting office's.
     A former member may still owe.
@@ -95,7 +94,6 @@ def clear_leavers_billing_email(loss: AccessLoss) -> None:
     if _should_clear_billing_email(billing, loss):
         billing.email = ""
         billing.save(update_fields=["email"])
-    redirect_unsent_emails(loss.member)
 
 
 def _should_clear_billing_email(billing: Billing, loss: AccessLoss) -> bool:

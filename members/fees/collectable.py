@@ -31,7 +31,7 @@ def fees_on_hold() -> FeeQuerySet:
 
 def sent_fees_and_debts() -> FeeQuerySet:
     """Return the fees to ask for, except those that are only proposed."""
-    return collectable_fees().filter(Q(due_on__isnull=False) | Q(kind=Fee.Reason.DEBT))
+    return collectable_fees().filter(Q(due_on__isnull=False, is_notice_cancelled=False) | Q(kind=Fee.Reason.DEBT))
 
 
 @cache

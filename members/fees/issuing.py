@@ -1,9 +1,6 @@
-"""Numbers payment notices and queues their emails.
+"""Numbers payment notices. The caller of a function that saves one must hold the ledger's lock."""
 
-The caller of a function that saves or queues anything must hold the ledger's lock.
-"""
-
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from datetime import date, timedelta
 from itertools import count
 
@@ -11,10 +8,6 @@ from django.utils import timezone
 
 from cluster_portal.base.numbering import peek_next_number
 from cluster_portal.base.required import require_not_none
-from members.fees.collectable import collectable_fees
-from members.fees.mail.emails import email_notices
-from members.fees.mail.outdated import unsent_notice_emails
-from members.fees.mail.recipients import Payer
 from members.models import Fee, FeeSettings, PaymentNotice, User
 
 
@@ -62,29 +55,3 @@ def reissue_notice_if_outdated(fee_pk: int, by: User) -> PaymentNotice:
         notice.issued_by = by
         notice.save()
     return notice
-
-
-def queue_notices(payer: Payer, notices: list[PaymentNotice], by: User) -> None:
-    """Email a member these notices, if there are any, and recall its unsent emails that they repeat or that are wrong.
-
-    A recalled email may have had the notices of other unpaid fees too, so the new one takes those over.
-    """
-    fee_pks = {notice.fee_id for notice in notices}
-    recalled_pks: set[int] = set()
-    for copies, carried_pks in unsent_notice_emails(payer.member.pk):
-        if (carried_pks & fee_pks or _is_any_notice_outdated(carried_pks)) and copies.recall():
-            recalled_pks |= carried_pks
-    if recalled_pks:
-        asked_for = collectable_fees().filter(pk__in=fee_pks | recalled_pks)
-        notices = [reissue_notice_if_outdated(fee_pk, by) for fee_pk in asked_for.values_list("pk", flat=True)]
-        Fee.objects.filter(pk__in=recalled_pks).exclude(pk__in=asked_for).update(is_notice_cancelled=True)
-    if resumed_pks := [notice.fee_id for notice in notices if notice.fee.is_notice_cancelled]:
-        Fee.objects.filter(pk__in=resumed_pks).update(is_notice_cancelled=False)
-    if notices:
-        email_notices(payer, notices)
-
-
-def _is_any_notice_outdated(fee_pks: Collection[int]) -> bool:
-    """Return whether the notice of any of these fees is out of date or needless. The fees must have been sent."""
-    fees = collectable_fees().filter(pk__in=fee_pks).select_related("member")
-    return len(fees) < len(fee_pks) or any(current_or_draft_notice(fee).pk is None for fee in fees)

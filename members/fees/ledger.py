@@ -3,9 +3,6 @@
 A member's balance is the sum of its fees less the sum of its payments. `allocation.py` decides which fees the
 payments cover. `settle` works this out again after every change, and stores the result in `Fee.paid`.
 
-Reminders and notices state what is left to pay. A change therefore recalls the member's reminders that still wait in
-the outbox, and cancels or replaces its notices there.
-
 A caller takes `lock_ledger` before it reads the rows on which it bases a change.
 """
 
@@ -21,8 +18,6 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.money import ZERO
 from cluster_portal.desk.steps import StepRefused
 from members.fees.allocation import load_member_ledgers
-from members.fees.mail.outdated import recall_reminders
-from members.fees.mail.updating import update_unsent_emails
 from members.models import BankEntry, Fee, Member, Payment, ReplacedPayment, User
 
 
@@ -40,10 +35,7 @@ def charge_fees(fees: Sequence[Fee]) -> None:
     """Save new fees, and cover them with what their members have overpaid. The objects get their new `paid`."""
     lock_ledger()
     Fee.objects.bulk_create(fees)
-    member_pks = {fee.member_id for fee in fees}
-    covered = settle(member_pks)
-    recall_reminders({fee.member_id for fee in fees if fee.kind == Fee.Reason.DEBT})
-    update_unsent_emails(member_pks)
+    covered = settle({fee.member_id for fee in fees})
     for fee in fees:
         fee.paid = covered[fee.pk]
 
@@ -64,7 +56,6 @@ def change_amount(fee: Fee, amount: Decimal) -> None:
     Fee.objects.filter(pk=fee.pk).update(amount=amount, paid=ZERO)
     fee.amount = amount
     fee.paid = settle([fee.member_id])[fee.pk]
-    recall_reminders([fee.member_id])
 
 
 @transaction.atomic
@@ -82,10 +73,7 @@ def record_payments(payments: Sequence[Payment], replacements: Sequence[Replaced
     _validate_reversal_totals({payment.reverses_id for payment in payments if payment.reverses_id})
     _validate_bank_entry_totals({payment.bank_entry_id for payment in payments if payment.bank_entry_id})
     fees = Fee._base_manager.filter(pk__in={payment.fee_id for payment in payments})
-    member_pks = set(fees.values_list("member", flat=True))
-    settle(member_pks)
-    if payments:
-        update_unsent_emails(member_pks, payments[0].recorded_by)
+    settle(set(fees.values_list("member", flat=True)))
 
 
 def build_reversal(
@@ -152,7 +140,6 @@ def settle(member_pks: Collection[int]) -> dict[int, Decimal]:
                 fee.paid = covered[fee.pk]
                 changed.append(fee)
     Fee._base_manager.bulk_update(changed, ["paid"], batch_size=500)
-    recall_reminders({fee.member_id for fee in changed})
     return covered
 
 

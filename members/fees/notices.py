@@ -17,12 +17,10 @@ from cluster_portal.mail.outbox import Letter, MailPreview
 from members.fees import ledger
 from members.fees.account import load_member_account
 from members.fees.collectable import collectable_fees, fees_on_hold
-from members.fees.issuing import draft_notices, last_day_to_pay, queue_notices, reissue_notice_if_outdated
+from members.fees.issuing import draft_notices, last_day_to_pay, reissue_notice_if_outdated
 from members.fees.mail.emails import email_nothing_left_to_pay, email_notices
-from members.fees.mail.lookups import fee_emails_of_members, fee_topic
-from members.fees.mail.outdated import NOTHING_LEFT, notice_known_to_member, recall_reminders
+from members.fees.mail.lookups import notice_known_to_member
 from members.fees.mail.recipients import Payer, payer_of, payers_by_member
-from members.fees.mail.updating import update_unsent_emails
 from members.models import Fee, Member, PaymentNotice, User
 from members.models.fees import FeeQuerySet
 
@@ -112,17 +110,17 @@ def send_notices(fees: Sequence[Fee], by: User) -> SentNotices:
     if not unpaid_fees:
         return SentNotices([], [])
     due_on = last_day_to_pay()
-    unpaid.update(due_on=due_on)
+    unpaid.update(due_on=due_on, is_notice_cancelled=False)
     for fee in [*unpaid_fees, *(fee for fee in fees if fee in unpaid_fees)]:
         fee.due_on = due_on
-    return _email_notices_to_members(_create_notices(unpaid_fees, by), by)
+    return _email_notices_to_members(_create_notices(unpaid_fees, by))
 
 
 @transaction.atomic
 def resend_notice(fee: Fee, by: User) -> SentNotices:
     """Email the notice of an unpaid fee again. If it is out of date, a new one with the same last day replaces it."""
     ledger.lock_ledger()
-    return _email_notices_to_members([reissue_notice_if_outdated(fee.pk, by)], by)
+    return _email_notices_to_members([reissue_notice_if_outdated(fee.pk, by)])
 
 
 def notify_of_new_amount(fee: Fee, by: User) -> SentNotices:
@@ -138,39 +136,11 @@ def notify_of_new_amounts(member: Member, fees: Sequence[Fee], by: User) -> Sent
     """
     ledger.lock_ledger()
     with_notice = [fee for fee in Fee.objects.filter(pk__in=[fee.pk for fee in fees]) if fee.notice]
-    fee_emails_of_members([member.pk]).filter(
-        topic__in=[fee_topic(fee.pk) for fee in with_notice], kind=NOTHING_LEFT
-    ).recall()
     sent = send_notices([fee for fee in fees if fee in with_notice], by)
-    # The change may also have moved an overpayment to or from the member's other fees.
-    update_unsent_emails([member.pk], by)
     for fee in with_notice:
         if not fee.left:
             email_nothing_left_to_pay(payer_of(member.pk), fee, load_member_account(member).balance)
     return sent
-
-
-def replace_outdated_unsent_emails(member: Member, by: User) -> None:
-    """Replace the member's emails that have gone out of date in the outbox, also by its new name or code.
-
-    The caller must hold the ledger's lock.
-    """
-    if fee_emails_of_members([member.pk]).exists():
-        queue_notices(payer_of(member.pk), [], by)
-        update_unsent_emails([member.pk], by)
-
-
-def update_emails_for_new_bank_account(by: User) -> None:
-    """Keep the emails that still wait in the outbox from naming the old payee or account.
-
-    Reminders are recalled, and the other emails are replaced. The caller must hold the ledger's lock.
-    """
-    member_pks = set(Fee.objects.unpaid().values_list("member", flat=True))
-    recall_reminders(member_pks)
-    with caching_identity():
-        for payer in payers_by_member(member_pks).values():
-            queue_notices(payer, [], by)
-    update_unsent_emails(member_pks, by)
 
 
 def preview_amount_change(fee: Fee, amount: Decimal) -> Preview:
@@ -229,7 +199,7 @@ def _create_notices(fees: Sequence[Fee], by: User) -> list[PaymentNotice]:
     return notices
 
 
-def _email_notices_to_members(notices: list[PaymentNotice], by: User) -> SentNotices:
+def _email_notices_to_members(notices: list[PaymentNotice]) -> SentNotices:
     """Email each member its notices."""
     by_payer = defaultdict(list)
     for notice in notices:
@@ -237,7 +207,7 @@ def _email_notices_to_members(notices: list[PaymentNotice], by: User) -> SentNot
     unreached = []
     with caching_identity():
         for member_pk, payer in payers_by_member(by_payer.keys()).items():
-            queue_notices(payer, by_payer[member_pk], by)
+            email_notices(payer, by_payer[member_pk])
             if not payer.recipients:
                 unreached.append(payer.member)
     return SentNotices(notices, unreached)

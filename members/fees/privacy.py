@@ -8,9 +8,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.operations.retention import Rule
 from members.fees import payer_erasure
 from members.fees.account import visible_fees
-from members.fees.ledger import lock_ledger
-from members.fees.mail.access import redirect_unsent_emails
-from members.models import Billing, FeeSettings, Member, Payment, User
+from members.models import Billing, FeeSettings, Payment, User
 from members.permissions import owner_roles_of
 from members.privacy.table_types import RECORD, DownloadTable, PersonalDataTable, make_user_email_filter
 
@@ -18,12 +16,7 @@ from members.privacy.table_types import RECORD, DownloadTable, PersonalDataTable
 @transaction.atomic
 def erase_billing_email(address: str) -> int:
     """Clear this billing email wherever a member has given it, and return for how many members."""
-    lock_ledger()
-    members = list(Member.objects.filter(billing__email__iexact=address))
-    count = Billing.objects.filter(email__iexact=address).update(email="")
-    for member in members:
-        redirect_unsent_emails(member)
-    return count
+    return Billing.objects.filter(email__iexact=address).update(email="")
 
 
 def _paid_by_user_filter(user: User) -> Q:

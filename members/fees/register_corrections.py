@@ -7,7 +7,6 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.money import ZERO, euros
 from members.fees import ledger
-from members.fees.mail.outdated import recall_emails, recall_reminders
 from members.models import Billing, Fee, Member, MembershipStep, Payment
 
 
@@ -31,11 +30,10 @@ def describe_waiving(member: Member) -> list[str]:
 
 
 def waive_all_member_fees(member: Member) -> None:
-    """Waive the fees of a record that is about to be removed as a mistake, and recall the queued emails about them.
+    """Waive the fees of a record that is about to be removed as a mistake.
 
     Its billing details are deleted, like its contact person. The caller must hold the ledger's lock.
     """
-    recall_emails(Fee.objects.filter(member=member))
     Billing.objects.filter(member=member).delete()
     for fee in Fee.objects.filter(member=member, amount__gt=0):
         ledger.change_amount(fee, ZERO)
@@ -129,8 +127,7 @@ def merge_fees(kept: Member, other: Member) -> None:
         else:
             # The member is not told that nothing is left to pay, because it still owes the fee that stays.
             ledger.change_amount(double.gives_way, ZERO)
-    if Fee.objects.filter(member=other).update(member=kept):
-        recall_reminders([kept.pk])
+    Fee.objects.filter(member=other).update(member=kept)
     ledger.settle([kept.pk])
     _merge_billing(kept, other)
 

@@ -1,8 +1,4 @@
-"""Reminders of overdue fees. Only the coordinator's press sends them, and a member gets at most one a day.
-
-A reminder states the balance at the moment of that press. If the balance changes while the email waits in the outbox,
-the ledger recalls it (`mail/outdated.py`).
-"""
+"""Reminders of overdue fees. Only the coordinator's press sends them, and a member gets at most one a day."""
 
 from collections.abc import Collection
 from dataclasses import dataclass
@@ -19,7 +15,6 @@ from cluster_portal.identity.current import caching_identity
 from members.fees.collectable import sent_fees_and_debts
 from members.fees.ledger import lock_ledger
 from members.fees.mail.emails import email_reminder
-from members.fees.mail.outdated import recall_reminders
 from members.fees.mail.recipients import Payer, payers_by_member
 from members.fees.notices import group_fees_by_member, overdue_fees_to_remind_of
 from members.fees.statements.questions import unanswered_credits_by_member
@@ -112,7 +107,6 @@ def send_reminders(member_pks: Collection[int]) -> list[Debtor]:
     account = require_not_none(FeeSettings.current())
     late = debtors(overdue_fees_to_remind_of().filter(member__in=member_pks))
     reminded = [debtor for debtor in late if debtor.can_be_reminded]
-    recall_reminders([debtor.payer.member.pk for debtor in reminded])
     fee_pks = [fee.pk for debtor in reminded for fee in debtor.fees]
     Fee.objects.filter(pk__in=fee_pks).update(reminded_at=timezone.now())
     with caching_identity():

@@ -12,6 +12,7 @@ from cluster_portal.reports.parts import Chapter, ChapterPart, Listing, Prose, f
 from cluster_portal.reports.tables import ReportRow
 from members.fees.permissions import sees_fees
 from members.models import Fee
+from members.models.fees import NOT_SENT
 
 LEFT = F("amount") - F("paid")
 
@@ -57,7 +58,7 @@ def _sums_by_year(year: int) -> dict[int, FeeSums]:
             entry=Sum("amount", filter=Q(kind=Fee.Reason.ENTRY), default=ZERO),
             received=Sum("paid"),
             owed=Sum(LEFT),
-            unsent=Sum(LEFT, filter=Q(due_on=None), default=ZERO),
+            unsent=Sum(LEFT, filter=NOT_SENT, default=ZERO),
         )
     )
     return {fee_year: FeeSums(*sums) for fee_year, *sums in rows.values_list("year", *FeeSums._fields)}

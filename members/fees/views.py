@@ -11,7 +11,6 @@ from django.views.decorators.http import require_safe
 from cluster_portal.desk.admin import submitted_data
 from members.fees.account import load_member_account
 from members.fees.billing import BillingEmailForm, billing_details_of
-from members.fees.mail.access import redirect_unsent_emails
 from members.fees.notice_pdf import pdf_response
 from members.models import FeeSettings, Member, PaymentNotice
 from members.organisation.views import member_editor_required
@@ -30,7 +29,6 @@ def organisation_fees(request: HttpRequest, member: Member) -> HttpResponse:
     form = BillingEmailForm(submitted_data(request), instance=billing_details_of(member))
     if form.is_valid():
         email = form.save().email
-        redirect_unsent_emails(member)
         if email:
             messages.success(request, _("Payment notices will go to %(email)s.") % {"email": email})
         else:

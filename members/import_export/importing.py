@@ -15,14 +15,13 @@ from cluster_portal.country.lt.date_parsing import months_come_first
 from cluster_portal.country.lt.names import short_and_legal_names, split_legal_form, with_lithuanian_quotes
 from cluster_portal.country.lt.search import normalised_name_words
 from members.bulk_creation import BATCH_SIZE, MEMBERS_PER_STATEMENT, NewMember, bulk_create_members
-from members.fees.mail.access import redirect_unsent_emails
 from members.import_export.billing_emails import BILLING_EMAIL, load_billing_emails, save_billing_emails
 from members.import_export.matching import Lookalikes, MemberIndex, all_names, bare_name
 from members.import_export.rows import CellParser, Line, find_suspended_lines, split_member_rows
 from members.import_export.unreadable import UnreadableValue, hold_back_partial_contact
 from members.models import Area, Member
 from members.organisation.forms import validate_joining_date
-from members.people.access import clean_up_replaced_contact, recall_emails_to_old_public_address
+from members.people.access import clean_up_replaced_contact
 
 
 @dataclass(frozen=True)
@@ -359,7 +358,6 @@ class Importer:
             old_name = old_values.get("contact_name", effect.member.contact_name)
             sentences = clean_up_replaced_contact(effect.member, old_values.get("contact_email", ""), old_name)
             consequences += [f"{effect.member.name}: {sentence}" for sentence in sentences]
-            recall_emails_to_old_public_address(effect.member, old_values.get("email", ""))
         return consequences
 
     def _create_members(self) -> None:
@@ -386,12 +384,9 @@ class Importer:
         Member.objects.bulk_update(self.updated_members, [*columns, "updated_at"], batch_size=MEMBERS_PER_STATEMENT)
 
     def _replace_billing_emails(self) -> None:
-        """Save the changed billing emails, and move the waiting emails about fees to them."""
+        """Save the changed billing emails."""
         effects = [effect for effect in self.effects if BILLING_EMAIL in effect.changes]
         save_billing_emails({effect.member.pk: effect.changes[BILLING_EMAIL][1] for effect in effects})
-        for effect in effects:
-            if not effect.is_new:
-                redirect_unsent_emails(effect.member)
 
 
 def set_fields(member: Member, values: dict[str, Any]) -> None:

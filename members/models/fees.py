@@ -26,6 +26,8 @@ if TYPE_CHECKING:
 # These letters stand for „mokėjimo pranešimas“. Without them, a year and an amount in a payment's purpose could be
 # mistaken for a notice's number.
 NOTICE_PREFIX = "MP"
+# A fee meets this condition if it has had no notice, or if its notice was recalled.
+NOT_SENT = Q(due_on=None) | Q(is_notice_cancelled=True)
 
 
 class FeeQuerySet(models.QuerySet["Fee"]):
@@ -35,11 +37,11 @@ class FeeQuerySet(models.QuerySet["Fee"]):
 
     def unsent(self) -> Self:
         """Return the unpaid fees for which no notice has been sent."""
-        return self.unpaid().filter(due_on=None)
+        return self.unpaid().filter(NOT_SENT)
 
     def overdue(self) -> Self:
         """Return the unpaid fees whose last day to pay has passed."""
-        return self.unpaid().filter(due_on__lt=timezone.localdate())
+        return self.unpaid().filter(due_on__lt=timezone.localdate(), is_notice_cancelled=False)
 
 
 class _OfRealMembers(models.Manager["Fee"]):
@@ -83,7 +85,7 @@ class Fee(models.Model):
     paid = EuroField(default=ZERO, editable=False)
     # The last day to pay, as the latest notice states it. It is null until a notice has been sent.
     due_on = models.DateField(_("last day to pay"), null=True, blank=True, validators=[day_or_moment_to_come])
-    # The notice was cancelled in the outbox because the fee was paid or put on hold. It goes if that is undone.
+    # The notice was recalled before it reached anybody, so the fee counts as not sent.
     is_notice_cancelled = models.BooleanField(default=False, db_default=False, editable=False)
     reminded_at = models.DateTimeField(_("last reminder"), null=True, blank=True)
     invoice_number = LineField(_("number of the accountant’s invoice"), max_length=40, blank=True)
@@ -131,7 +133,7 @@ class Fee(models.Model):
             return Fee.Standing.WAIVED
         if not self.left:
             return Fee.Standing.PAID
-        if self.due_on is None:
+        if self.due_on is None or self.is_notice_cancelled:
             return Fee.Standing.UNSENT
         if self.due_on < timezone.localdate():
             return Fee.Standing.OVERDUE

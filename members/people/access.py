@@ -2,7 +2,7 @@
 
 That happens when a membership stops being active, a representative is removed, or the contact email address is
 replaced. Higher apps then free event places and delete proposed posts, through the lists of hooks that `contents.py`
-fills. `waiting_emails.py` takes back the waiting emails, also from a person who only loses one of their roles.
+fills.
 
 Callers must lock the members table before they call a function here that changes data.
 """
@@ -30,7 +30,6 @@ from members.people.named_fields import (
     describe_retained_fields,
 )
 from members.people.represented import listed_access_address
-from members.people.waiting_emails import Leaver, recall_emails, unsent_emails_to
 
 
 @dataclass(frozen=True)
@@ -144,7 +143,7 @@ def _describe_email_address_effects(loss: AccessLoss) -> list[str]:
 
 
 def apply_access_loss(loss: AccessLoss) -> None:
-    """Free the event places and recall the waiting emails of people who have lost access.
+    """Free the event places and delete the proposals of people who have lost access.
 
     `loss` names the member and their email addresses. The hooks in CONSEQUENCES do the work.
     """
@@ -156,25 +155,9 @@ def apply_access_loss(loss: AccessLoss) -> None:
 
 
 def stop_emails(loss: AccessLoss) -> None:
-    """Keep the member's waiting and future emails from those who are no longer entitled to them."""
+    """Keep the member's future emails from those who are no longer entitled to them. Delivery checks waiting ones."""
     for carry_out in ADDRESS_CONSEQUENCES:
         carry_out(loss)
-    addresses = set(loss.addresses)
-    if loss.is_whole_membership:
-        for person in User.objects.filter(representations__member=loss.member):
-            addresses |= current_and_past_addresses(person)
-        invited = loss.member.memberinvitations.filter(accepted_at=None)
-        addresses.update(invited.values_list(Lower("email"), flat=True))
-    for address in addresses:
-        recall_emails(
-            Leaver(address, loss.member, loss.roles, loss.is_whole_membership, loss.member_leaves, loss.new_address)
-        )
-
-
-def redirect_members_emails(member: Member) -> None:
-    """Move the member's waiting emails to those who get them now, after a change in which nobody lost access."""
-    for carry_out in ADDRESS_CONSEQUENCES:
-        carry_out(AccessLoss(member, set(), keeps_access=True))
 
 
 def revoke_unanswered_invitations(invitations: Collection[MemberInvitation]) -> None:
@@ -187,8 +170,8 @@ def revoke_unanswered_invitations(invitations: Collection[MemberInvitation]) -> 
 def _clean_up_after_removal(loss: AccessLoss, person: User) -> list[str]:
     """Clean up after a person's removal from a member, and return sentences that say what was done.
 
-    This clears their details from the member's contact fields, revokes the pending invitations to them, frees their
-    event places and cancels their unsent members-only emails.
+    This clears their details from the member's contact fields, revokes the pending invitations to them and frees their
+    event places.
     """
     sentences = _describe_what_removal_clears(loss, person)
     clear_person_from_member_fields(loss.member, person)
@@ -263,25 +246,19 @@ def clean_up_corrected_address(person: User, old_address: str) -> None:
     """
     correct_contact_entries(person, old_address)
     for member in Member.objects.filter(pk__in=person.representations.values("member")):
-        if _still_has_access_via_member(member, old_address):
-            stop_emails(AccessLoss(member, {old_address}))
-        else:
+        if not _still_has_access_via_member(member, old_address):
             apply_access_loss(AccessLoss(member, {old_address}, new_address=person.email))
 
 
 def clean_up_replaced_contact(member: Member, address: str, name: str) -> list[str]:
-    """Free the event places and cancel the unsent members-only emails of a member's previous contact person.
+    """Free the event places of a member's previous contact person.
 
     `address` and `name` are the previous contact details. Return sentences that say what the person lost.
 
     If `address` still has access through the member, its places stay. If only the address has changed and the name is
     the same, the places move to the new address.
     """
-    if not address:
-        return []
-    if _still_has_access_via_member(member, address):
-        # An editor gets the payment notices only as the contact person.
-        redirect_members_emails(member)
+    if not address or _still_has_access_via_member(member, address):
         return []
     is_same_person = (
         name and member.contact_email and unaccented_lower_words(name) == unaccented_lower_words(member.contact_name)
@@ -298,30 +275,16 @@ def clean_up_replaced_contact(member: Member, address: str, name: str) -> list[s
 
 
 def _move_contact_to_corrected_email(member: Member, old_address: str, name: str) -> list[str]:
-    """Let a contact person's places and emails follow them, and return a sentence for each announcement that cannot.
+    """Let a contact person's places follow them, and return a sentence for each waiting announcement that cannot.
 
     The links in an invitation, for example, work only for the address to which it was written.
     """
     new_address = member.contact_email.lower()
-    announcements = list(
-        unsent_emails_to(old_address).filter(status=OutgoingMail.Status.QUEUED).exclude(announcement="")
-    )
     apply_access_loss(AccessLoss(member, addresses={old_address.lower()}, name=name, new_address=new_address))
+    waiting = OutgoingMail.objects.filter(status=OutgoingMail.Status.QUEUED, to__iexact=old_address)
+    announcements = waiting.filter(roles=[f"person:{member.pk}"]).exclude(announcement="")
     message = _("The waiting email “%(subject)s” to the previous address was cancelled. It is not sent to the new one.")
-    return [
-        message % {"subject": mail.subject}
-        for mail in announcements
-        if not mail.has_copy_for_any([old_address, new_address])
-    ]
-
-
-def recall_emails_to_old_public_address(member: Member, address: str) -> None:
-    """Recall the waiting emails to a previous public address, which got them while the member had no other."""
-    if not address or address.lower() == member.email.lower():
-        return
-    # An import calls this for each row, so the cheap question comes first.
-    if unsent_emails_to(address).exists() and not _still_has_access_via_member(member, address):
-        stop_emails(AccessLoss(member, {address.lower()}))
+    return [message % {"subject": mail.subject} for mail in announcements.exclude(topic__startswith="mailing:")]
 
 
 def _still_has_access_via_member(member: Member, address: str) -> bool:

@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 from cluster_portal.mail.models import BadAddress
 from members import emails
 from members.models import Member, MemberInvitation, Representative, User
-from members.people.access import AccessLoss, apply_access_loss, cleaning_up_lost_roles, redirect_members_emails
+from members.people.access import AccessLoss, apply_access_loss, cleaning_up_lost_roles
 from members.people.contact_persons import Contact, open_invitations, send_invitations
 from members.people.email_addresses import current_and_past_addresses
 from members.people.entered import EnteredPerson, split_job_title
@@ -123,7 +123,7 @@ class PeopleChange:
             revoke_invitation(invitation, self.by)
         rows = self.member.representatives.all()
         with emailing_role_changes(rows, self.by):
-            # The contact comes first, so that the clean-up finds the successor and passes waiting emails to them.
+            # The contact comes first, so that the clean-up finds the successor.
             if self.contact:
                 self._save_contact(self.contact)
             with cleaning_up_lost_roles(rows):
@@ -131,10 +131,8 @@ class PeopleChange:
                     self._save_roles(person, roles)
         for loss in losses:
             apply_access_loss(loss)
-        if self.contact:
-            redirect_members_emails(self.member)
-            if passed_on:
-                self._invite_contact(self.contact, passed_on.year_of_asked_figures)
+        if self.contact and passed_on:
+            self._invite_contact(self.contact, passed_on.year_of_asked_figures)
         notify_of_voter_changes()
 
     def _invite_contact(self, contact: EnteredPerson, year: int | None) -> None:

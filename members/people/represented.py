@@ -126,6 +126,11 @@ def listed_access_addresses(members: QuerySet[Member]) -> dict[int, str]:
     return {pk: address for pk, address in addresses.items() if address}
 
 
+def listed_addresses_query() -> QuerySet:
+    """Return a query for each member's primary key and listed address, which is empty if it has none."""
+    return Member.objects.values_list("pk", _listed_address_expression())
+
+
 def listed_access_address(member: Member) -> str:
     """Return the member's contact or public email address that may use members-only pages, or an empty string.
 

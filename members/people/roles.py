@@ -96,7 +96,6 @@ def close_account_and_delete_roles(person: User, by: User | None) -> None:
     roles.
     """
     with emailing_role_changes(person.representations.exclude(member__status=Member.Status.FORMER), by):
-        # Once the account is closed, its waiting emails can go to those who remain.
         User.objects.filter(pk=person.pk).update(is_active=False)
         for member in members_referring_to_person(person):
             stop_emails(access_loss_for_person(member, person))

@@ -10,7 +10,7 @@ from django.db.models import Q, QuerySet
 from cluster_portal.base.history import acting_user_pk
 from cluster_portal.mail.models import Wording
 from cluster_portal.mail.outbox import queue_notification
-from members.emails import organisation_topic, users_as_recipients
+from members.emails import organisation_topic, roles_at, users_as_recipients
 from members.models import Member, Representative, User, VoterEvent
 
 APPOINTED = "members/emails/voter_appointed"
@@ -75,8 +75,8 @@ def _email_appointment(event: VoterEvent, others: dict[Member, list[VoterEvent]]
         users_as_recipients([event.user]),
         {"member": event.member, "votes_from": event.votes_from, "by_founder": others, "by": by},
         topic=organisation_topic(event.member),
-        # `waiting_emails.py` recalls both wordings by the same rule.
         kind="voter_appointed",
+        roles=roles_at(event.member, "voter"),
     )
 
 

@@ -113,14 +113,11 @@ def _members_with_public_email_of(user: User) -> QuerySet[Member]:
 def erase_contact(address: str) -> int:
     """Erase a person without an account from members' records and invitations, and return from how many members."""
     lock_table(Member)
-    members = list(Member.objects.filter(Q(contact_email__iexact=address) | Q(email__iexact=address)))
+    count = Member.objects.filter(Q(contact_email__iexact=address) | Q(email__iexact=address)).count()
     access.clear_contact_person_fields(Member.objects.filter(contact_email__iexact=address))
     Member.objects.filter(email__iexact=address).update(email="")
-    for member in members:
-        member.refresh_from_db()
-        access.stop_emails(access.AccessLoss(member, {address.lower()}))
     MemberInvitation.objects.filter(email__iexact=address, accepted_at=None).delete()
-    return len(members)
+    return count
 
 
 def describe_contact_erasure(user: User) -> list[str]:

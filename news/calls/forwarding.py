@@ -46,6 +46,7 @@ def email_answer_to_call_author(answer: CallAnswer, author: User, *, has_changed
         {"post": answer.post, "answer": answer, "is_known": is_known},
         topic=answer.topic,
         series=call_series_key(answer.post),
+        roles=[f"person:{answer.post.member_id}"],
         reply_to=answer.email,
         confidential=True,
     )

@@ -44,4 +44,5 @@ def remind_staff_of_closing_calls() -> None:
             topic=post.topic,
             series=call_series_key(post),
             kind="closes",
+            roles=["desk:news"],
         )

@@ -33,6 +33,7 @@ from members.models.mailings import MEMBERS_OF_EVENT
 from members.permissions import logged_in_user_or_403
 from news.calls.emails import interested_member_recipients
 from news.events.desk.steps import describe_unreachable_people, registration_recipients
+from news.events.emails import participant_roles
 from news.events.outsiders import registrations_of_outsiders
 from news.models import Post, Registration
 
@@ -88,7 +89,12 @@ class PostAddressees(Addressees):
     def outbox_arguments(self) -> dict[str, object]:
         """Label the emails like the post's other emails to these people, so that they are recalled and erased alike."""
         context = {"post": self.record, "text": self._text}
-        return {"context": context, "topic": self.record.topic, "series": self.mailing.about, "kind": LETTER}
+        labels = {"topic": self.record.topic, "series": self.mailing.about, "kind": LETTER}
+        return {"context": context, "roles": self.roles(), **labels}
+
+    def roles(self) -> list[str]:
+        """Return the roles that justify the emails."""
+        return participant_roles(self.record)
 
     def _text(self) -> LongText:
         """Return the mailing's formatted text in the active language, or else in the other one."""
@@ -167,6 +173,10 @@ class InterestedMembers(PostAddressees):
         """Return the person who answered for each member, or else a colleague, and the members that are missed."""
         reach = interested_member_recipients(self.record)
         return Readers(reach.recipients, reach)
+
+    def roles(self) -> list[str]:
+        """Limit the emails to the people of the members that answered."""
+        return [f"person:{pk}" for pk in self.record.answers.standing().values_list("member", flat=True)]
 
 
 class AllMembers(ChosenMembers):

@@ -38,6 +38,13 @@ def event_series_key(post: Post) -> str:
     return f"event:{post.pk}"
 
 
+def participant_roles(post: Post) -> list[str]:
+    """Return the roles that justify an email to the event's participants. A place that guests can have needs none."""
+    if post.admits_guests:
+        return []
+    return ["person"]
+
+
 def emails_to_participants(post: Post) -> OutgoingMailQuerySet:
     """Return all emails to the event's participants, whether sent or not."""
     return OutgoingMail.objects.filter(series=event_series_key(post))
@@ -106,6 +113,7 @@ def notify_participants(
         context={"post": post, "has_entry": bool(calendar_status), **context},
         topic=post.topic,
         series=event_series_key(post),
+        roles=participant_roles(post),
         key=key,
         kind=REMINDER if kind == "event_reminder" else kind,
         confidential=True,

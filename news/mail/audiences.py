@@ -204,3 +204,10 @@ def _people_with_member_access(people: list[Recipient]) -> list[Recipient]:
     """Return the people who act for an active member."""
     addresses = addresses_with_member_access()
     return [person for person in people if person.email.lower() in addresses]
+
+
+def reader_roles(post: Post) -> list[str]:
+    """Return the roles that justify an email which announces the post."""
+    if post.members_only:
+        return ["person"]
+    return ["person", "subscriber"]

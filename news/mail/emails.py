@@ -8,6 +8,7 @@ from collections.abc import Callable
 from uuid import uuid4
 
 from django.conf import settings
+from django.db.models import Func, Value
 from django.db.models.functions import Lower
 from django.utils import translation
 from django.utils.translation import gettext as _
@@ -22,7 +23,14 @@ from members.mail_kinds import TO_MEMBERS
 from members.mailings import apply_language_fallback, create_draft_mailing, send_mailing_unchecked
 from members.models import Member, User
 from members.people.represented import addresses_with_member_access
-from news.mail.audiences import Audience, mails_with_key, not_yet_emailed, split_invitees_from_readers, who_may_respond
+from news.mail.audiences import (
+    Audience,
+    mails_with_key,
+    not_yet_emailed,
+    reader_roles,
+    split_invitees_from_readers,
+    who_may_respond,
+)
 from news.models import TEXTS, Post
 from news.respondents import Respondent
 
@@ -51,7 +59,8 @@ def send_post(post: Post, audience: Audience, put: Callable[..., None] = queue_m
     if audience.ordered_by:
         # The desk lists and counts this among the coordinator's emails to members, so it is sent as a `Mailing`.
         mailing = create_draft_mailing(Member.objects.public(), audience.ordered_by, **_mailing_fields(post))
-        send_mailing_unchecked(mailing, audience.ordered_by, apply_language_fallback(mailing, others), key=post.topic)
+        people = apply_language_fallback(mailing, others)
+        send_mailing_unchecked(mailing, audience.ordered_by, people, key=post.topic, roles=reader_roles(post))
         return
     put(
         key=post.topic,
@@ -60,6 +69,7 @@ def send_post(post: Post, audience: Audience, put: Callable[..., None] = queue_m
         context={"post": post, "link": post.emailed_link, "got_because": REASONS[audience.announcement]},
         topic=post.topic,
         series=post.topic,
+        roles=reader_roles(post),
         announcement=audience.announcement,
     )
 
@@ -92,6 +102,7 @@ def queue_invitations(
         context={"post": post, "has_files": bool(post.files())},
         topic=post.topic,
         series=post.topic,
+        roles=reader_roles(post),
         kind=REMINDER if key else "",
         confidential=True,
         announcement=announcement,
@@ -134,6 +145,7 @@ def send_test(post: Post, person: User) -> None:
             template=template,
             context={"post": post, "link": preview, "page": preview(), "has_files": bool(post.files())},
             topic=post.topic,
+            roles=["desk:news"],
             # An invitation carries the whole text, and staff who may not read a draft can open the outgoing emails.
             confidential=post.kind.is_inviting,
             words={language: Words(subject, words.text)},
@@ -194,6 +206,9 @@ def cancel_unsent_to_non_members(post: Post) -> int:
 
     Call it when the post has become members-only.
     """
+    # A subscription no longer justifies the emails that stay.
+    of_members = emails_announcing_post(post).unsent().filter(roles__len__gt=1)
+    of_members.update(roles=Func("roles", Value("subscriber"), function="array_remove"))
     mails = emails_announcing_post(post).filter(announcement=Announcement.NEWS).alias(address=Lower("to"))
     return _cancel_unsent_and_free_keys(mails.exclude(address__in=addresses_with_member_access()))
 

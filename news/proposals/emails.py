@@ -36,6 +36,7 @@ def notify_author_of_return(proposal: Proposal, note: str, put: Callable[..., No
         {"title": proposal.title, "note": note, "link": lazy_url("proposals:edit", proposal.pk)},
         topic=proposal.topic,
         series=proposal.topic,
+        roles=[f"person:{proposal.member_id}"],
         put=put,
     )
 
@@ -88,4 +89,5 @@ def _notify_author_once(post: Post, template: str) -> None:
     topic = _accepted_post_email_topic(post)
     # The title is read when the email is rendered, so that it is in the author's language.
     context = {"title": lambda: post.title, "link": post.emailed_link}
-    queue_notification(template, users_as_recipients([post.author]), context, topic=topic, series=topic)
+    roles = [f"person:{post.member_id}"]
+    queue_notification(template, users_as_recipients([post.author]), context, topic=topic, series=topic, roles=roles)

@@ -44,4 +44,5 @@ def remind_staff_of_near_proposals() -> None:
             topic=proposal.topic,
             series=proposal.topic,
             kind=REMINDER,
+            roles=["desk:news"],
         )

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 from allauth.mfa.models import Authenticator
-from django.db import connection
+from django.db import connection, transaction
 from django.test import Client
 from django.utils import translation
 from lxml import html
@@ -21,6 +21,7 @@ from applications.workflow import voting
 from cluster_portal.base.requests.emailed_links import NOT_VALID
 from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator
 from cluster_portal.mail.models import Content, OutgoingMail
+from cluster_portal.mail.roles import check_unsent_emails
 from cluster_portal.operations.backup import restoring
 from cluster_portal.operations.backup.archive import DUMP, verify_archive
 from cluster_portal.operations.backup.database import postgres_major
@@ -241,6 +242,21 @@ def _check_that_the_vocabulary_came(before: dict[str, list[dict]], now: dict[str
     assert "pavyzdine-gamykla" in [member.slug for member in Member.objects.search("metalworking")]
 
 
+def _check_that_waiting_emails_stay_while_justified(version: str) -> None:
+    """Check that the upgrade recalls no waiting email, and that those to members go with their roles."""
+    unsent = OutgoingMail.objects.unsent()
+    count = unsent.count()
+    check_unsent_emails()
+    assert (unsent.count(), unsent.filter(roles=None).count()) == (count, 0)
+    calls = unsent.filter(topic__startswith="question:", kind="please_vote")
+    assert calls.exists() == (version == "1.3.0")
+    with transaction.atomic():
+        Member.objects.filter(status="active").update(status="suspended")
+        check_unsent_emails()
+        assert not calls.exists()
+        transaction.set_rollback(True)
+
+
 def _check_that_fees_can_be_charged() -> None:
     """Check that the lead coordinator switches fees on, and that an earlier member is charged and pays."""
     assert is_lead_coordinator(User.objects.get(email="coordinator@example.org"))
@@ -331,6 +347,7 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
             _expect_later_calendar_versions(before["news_post"], now["news_post"])
             assert {table: rows for table in before if (rows := lost(before[table], now[table]))} == {}
             _check_that_the_vocabulary_came(before, now)
+            _check_that_waiting_emails_stay_while_justified(version)
             assert not TagCoverage.objects.filter(as_offer=None).exists()
             files = {
                 name: sha256(upload_storages().read(name) or b"").hexdigest() for name in manifest.parts if name != DUMP

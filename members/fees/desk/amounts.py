@@ -15,7 +15,6 @@ from members.fees.access import is_dropped_by_departure, unmark_fee_as_dropped
 from members.fees.desk.base import FeeStep
 from members.fees.issuing import last_day_to_pay
 from members.fees.mail.recipients import payer_of
-from members.fees.mail.updating import describe_cancelled_emails
 from members.fees.statements.questions import open_question_warnings
 from members.models import Fee, Member, User
 
@@ -69,9 +68,8 @@ class ChangeAmount(FeeStep):
         sentences += open_question_warnings(fee.member_id)
         if is_dropped_by_departure(fee):
             return Preview([*sentences, notices.describe_why_fee_on_hold(fee)])
-        cancelled = describe_cancelled_emails(fee.member_id)
         if fee.notice is None:
-            return Preview([*sentences, *(cancelled or notices.preview_amount_change(fee, fee.amount).sentences)])
+            return Preview([*sentences, *notices.preview_amount_change(fee, fee.amount).sentences])
         message = _(
             "A new notice replaces notice %(number)s. If nothing is left to pay, the member is told so instead."
         )
@@ -81,7 +79,7 @@ class ChangeAmount(FeeStep):
         recipients = payer_of(fee.member_id).recipients
         if not recipients:
             sentences.append(_("No email address is known for this member, so you have to tell it yourself."))
-        return Preview([*sentences, *cancelled], recipients=recipients)
+        return Preview(sentences, recipients=recipients)
 
     def take(self, by: User) -> str:
         """Give the fee the amount that was typed, and tell the member if it has had a notice."""

@@ -18,7 +18,6 @@ from members.fees.billing import ENTER_EMAIL, billing_details_of
 from members.fees.classes import classes_with_employee_ranges
 from members.fees.desk.base import YEARS
 from members.fees.ledger import lock_ledger
-from members.fees.mail.access import redirect_unsent_emails
 from members.models import Billing, Fee, FeeSettings, Member, User
 
 
@@ -88,7 +87,6 @@ class ChangeBilling(Step[Member]):
         if "fee_class" in self.fields:
             self.billing.fee_class_id = self.cleaned_data["fee_class"]
         self.billing.save()
-        redirect_unsent_emails(self.record)
         return _("The billing details are saved: %(member)s.") % {"member": self.record}
 
     def back_url(self) -> str:

@@ -18,10 +18,9 @@ from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview, Step
 from cluster_portal.mail.outbox import Letter
 from members.fees import access, ledger
-from members.fees.collectable import OnLeaving, fees_on_hold
+from members.fees.collectable import OnLeaving
 from members.fees.desk.base import YEARS
 from members.fees.joining import FirstFees, day_readmission_first_entered
-from members.fees.mail.outdated import recall_reminders
 from members.fees.permissions import sees_fees
 from members.fees.statements.questions import open_question_warnings
 from members.models import Departure, Fee, Member, MembershipStep, User
@@ -218,8 +217,6 @@ class AsksAboutFeesOnLeaving(DatedStep):
             elif self.shows_fees and not self.open_fees:
                 access.store_departure_fee_choice(self.announced, [], OnLeaving.KEEP)
             access.update_notices_for_departure(self.record, by)
-            if fees_on_hold().filter(member=self.record).exists():
-                recall_reminders([self.record.pk])
             if choice and self._new_amounts_for_choice(choice):
                 return f"{message} " + _("The fees change on that day.")
             return message
@@ -290,6 +287,4 @@ class ChargesReadmissionFees(DatedStep):
             first_fees.charge()
         else:
             access.restore_fees_cut_on_leaving(self.record, by)
-        # An email about its debt would still say that the membership has ended.
-        recall_reminders([self.record.pk])
         return message

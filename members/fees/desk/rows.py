@@ -16,7 +16,7 @@ from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import euros
 from cluster_portal.desk.navigation import Link
-from members.fees.mail.outdated import last_emailed_at_annotation
+from members.fees.mail.lookups import last_emailed_at_annotation
 from members.models import Fee, Member, Payment, PaymentNotice
 
 
@@ -73,7 +73,7 @@ class FeeRow:
             return Badge(pgettext("fee", "Waived"), "neutral", "minus")
         if self.state == Fee.Standing.PAID:
             return Badge(pgettext("fee", "Paid"), "good", "check")
-        if self.fee.due_on is None:
+        if self.fee.due_on is None or self.state == Fee.Standing.UNSENT:
             return Badge(_("No notice yet"), "neutral", "circle-dashed")
         if self.state == Fee.Standing.DUE:
             # The day lies ahead, so it is clear without its year.

@@ -153,7 +153,7 @@ class SendOneNotice(FeeStep):
     @classmethod
     def title_for(cls, fee: Fee) -> str:
         """Return the step's title for this fee: to send the notice, to send it again, or only to issue it."""
-        if fee.due_on:
+        if fee.state != Fee.Standing.UNSENT:
             return _("Send the notice again")
         if not payer_of(fee.member_id).recipients:
             return _("Issue the payment notice")
@@ -174,14 +174,15 @@ class SendOneNotice(FeeStep):
             return [_("Nothing is left to pay, so no notice is needed.")]
         if hold := notices.describe_why_fee_on_hold(fee):
             return [hold]
-        if fee.due_on and not self.payer.recipients and current_or_draft_notice(fee) == fee.notice:
+        is_sent = fee.state != Fee.Standing.UNSENT
+        if is_sent and not self.payer.recipients and current_or_draft_notice(fee) == fee.notice:
             return [notices.describe_members_without_email([fee.member])]
         return []
 
     def preview(self) -> Preview:
         """Say which notice is sent, and to whom."""
         fee = self.record
-        if fee.due_on is None:
+        if fee.state == Fee.Standing.UNSENT:
             sentences = [
                 _("A notice for %(amount)s is issued.") % {"amount": euros(fee.left)},
                 _describe_last_day_to_pay(),
@@ -206,13 +207,13 @@ class SendOneNotice(FeeStep):
         fee = self.record
         if self.obstacles():
             return {}
-        if fee.due_on is None:
+        if fee.state == Fee.Standing.UNSENT:
             return {"letters": notices.preview_new_notice_emails(self.payer, [fee])}
         return {"letters": notices.render_notice_emails(self.payer, [current_or_draft_notice(fee)])}
 
     def take(self, by: User) -> str:
         """Send the fee's first notice, or its current one again. The message is a warning if nobody can be emailed."""
-        if self.record.due_on is None:
+        if self.record.state == Fee.Standing.UNSENT:
             sent = notices.send_notices([self.record], by)
         else:
             sent = notices.resend_notice(self.record, by)

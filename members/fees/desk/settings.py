@@ -12,10 +12,8 @@ from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.steps import Preview, Step
 from members.fees.desk.settings_form import FeeSettingsForm
 from members.fees.ledger import lock_ledger
-from members.fees.notices import update_emails_for_new_bank_account
 from members.fees.permissions import may_open_fees
 from members.models import Billing, Fee, FeeClass, FeeSettings, StatementPeriod, UnansweredEntry, User
-from members.permissions import logged_in_user_or_403
 
 
 def settings_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
@@ -37,8 +35,6 @@ def settings_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         messages.success(request, _("Fees are switched on. Nothing has been sent to members."))
         return redirect("admin:fees")
     messages.success(request, _("Saved. Fees that have been proposed keep their amounts."))
-    if form.stored.payee != form.cleaned_data["payee"] or form.stored.iban != form.cleaned_data["iban"]:
-        update_emails_for_new_bank_account(logged_in_user_or_403(request))
     if form.stored.iban != form.cleaned_data["iban"] and Fee.objects.unpaid().exclude(due_on=None).exists():
         messages.warning(request, _("Unpaid notices still name the old account. Send them again if it is closed."))
     return redirect("admin:fees")

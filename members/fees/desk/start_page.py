@@ -17,7 +17,6 @@ from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source, Urgency, join_with_dots
 from cluster_portal.desk.start_page import FigureSource, Item
 from cluster_portal.identity.start_page import fee_is_stated_condition
-from members.fees.collectable import collectable_fees
 from members.fees.notices import fees_awaiting_first_notice
 from members.fees.reminders import fees_not_reminded_lately, sums_to_remind_of
 from members.fees.yearly_amounts import members_without_yearly_fee
@@ -31,7 +30,7 @@ NOTICE_NUMBER = re.compile(rf"(?:{NOTICE_PREFIX}\W*)?([0-9]{{4}})\W*([0-9]{{1,6}
 
 def _unpaid_fees_figure() -> Figure | None:
     """Add up what is left to pay of all years' fees, and count those that are overdue."""
-    is_overdue = Q(due_on__lt=timezone.localdate())
+    is_overdue = Q(due_on__lt=timezone.localdate(), is_notice_cancelled=False)
     debts = Sum(LEFT, filter=Q(kind=Fee.Reason.DEBT, due_on=None))
     fees = Fee.objects.unpaid().aggregate(
         left=Sum(LEFT), debts=debts, count=Count("pk"), overdue=Count("pk", filter=is_overdue)
@@ -116,18 +115,6 @@ WAITING = [
         describe=lambda row: _describe_member_count_and_total(_unsent_fee_totals_per_member(int(row.key))),
         icon="euro",
         button=pgettext_lazy("to do", "Send…"),
-        area=DeskArea.FEES,
-    ),
-    Source(
-        name="fees-recalled",
-        title=_("Send the recalled payment notices again"),
-        records=lambda person: collectable_fees().filter(is_notice_cancelled=True),
-        only_if=lambda: Fee.objects.unpaid().filter(is_notice_cancelled=True),
-        page=FEE_PAGE,
-        label="member__name",
-        row_title=_("Send the payment notice of %(name)s again"),
-        hint=_("It was not sent, because its recipient had left and the member had no other address"),
-        icon="euro",
         area=DeskArea.FEES,
     ),
     Source(

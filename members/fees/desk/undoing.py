@@ -20,7 +20,6 @@ from members.fees import ledger, undoing
 from members.fees.desk.choices import UnpaidFeeField, fees_to_move_payment_to
 from members.fees.desk.payments import day_until_today_field
 from members.fees.desk.refunds import UndoRefund
-from members.fees.mail.updating import describe_cancelled_emails
 from members.fees.statements.questions import open_question_warnings
 from members.models import Fee, Payment, ReplacedPayment, User
 
@@ -224,12 +223,7 @@ class UndoPayment(Step[Payment]):
         ]
         if undone := self.record.amount - self.record.remaining:
             sentences.insert(0, _("Already undone or returned: %(amount)s.") % {"amount": euros(undone)})
-        if cancelled := describe_cancelled_emails(self.record.fee.member_id):
-            sentences += cancelled
-        else:
-            sentences.append(
-                _("Nobody is emailed about this. Unsent notices and reminders are corrected or cancelled.")
-            )
+        sentences.append(_("Nobody is emailed about this."))
         if self.record.bank_entry:
             sentences.append(
                 _("If it was recorded by mistake, you can assign it again by uploading its bank statement once more.")

@@ -4,6 +4,7 @@ from collections.abc import Callable, Sequence
 from datetime import date
 from decimal import Decimal
 from functools import partial
+from uuid import uuid4
 
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
@@ -11,8 +12,8 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.money import euros
 from cluster_portal.mail.models import REMINDER
 from cluster_portal.mail.outbox import queue_mails
-from members.fees.mail.lookups import fee_topic, new_occasion
-from members.fees.mail.outdated import NOTHING_LEFT, NOTICE, REMAINING_DEBT, notice_known_to_member
+from members.fees.mail.facts import facts_of_email
+from members.fees.mail.lookups import NOTHING_LEFT, NOTICE, REMAINING_DEBT, fee_topic, notice_known_to_member
 from members.fees.mail.recipients import Payer
 from members.fees.notice_pdf import render_notices_pdf, replacement_note
 from members.models import Fee, FeeSettings, PaymentNotice
@@ -28,62 +29,58 @@ def email_notices(payer: Payer, notices: Sequence[PaymentNotice], put: Put = que
         # The text is written later, in each recipient's language.
         "fees": lambda: "\n\n".join(_describe_notice(notice, first_day) for notice in notices),
         "amount": sum(notice.to_pay for notice in notices),
-        "account": notices[0],
         "day": first_day,
     }
     fees = [notice.fee for notice in notices]
-    _queue_fee_email(
-        "fee_notice", payer, fees, context, kind=NOTICE, put=put, attach=partial(render_notices_pdf, notices)
-    )
+    _queue_fee_email(NOTICE, payer, fees, notices[0], context, put=put, attach=partial(render_notices_pdf, notices))
 
 
 def email_reminder(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put: Put = queue_mails) -> None:
     """Email a member what is left to pay of these fees."""
-    _queue_fee_email("fee_reminder", payer, fees, _bank_transfer_context(fees, account), kind=REMINDER, put=put)
+    _queue_fee_email(REMINDER, payer, fees, account, _bank_transfer_context(fees), put=put)
 
 
 def email_remaining_debt(payer: Payer, fees: Sequence[Fee], account: FeeSettings, put: Put = queue_mails) -> None:
     """Email a former member that it still owes these fees."""
-    _queue_fee_email(
-        "fee_remaining_debt", payer, fees, _bank_transfer_context(fees, account), kind=REMAINING_DEBT, put=put
-    )
+    _queue_fee_email(REMAINING_DEBT, payer, fees, account, _bank_transfer_context(fees), put=put)
 
 
-def _bank_transfer_context(fees: Sequence[Fee], account: FeeSettings) -> dict[str, object]:
+def _bank_transfer_context(fees: Sequence[Fee]) -> dict[str, object]:
     """Return the context of an email that asks for one payment of all these fees."""
     numbers = [fee.notice.number for fee in fees if fee.notice]
     return {
         "numbers": lambda: ", ".join(numbers or [fee.title for fee in fees]),
         "fees": lambda: "\n\n".join(_describe_unpaid(fee) for fee in fees),
         "amount": sum(fee.left for fee in fees),
-        "account": account,
     }
 
 
 def email_nothing_left_to_pay(payer: Payer, fee: Fee, balance: Decimal, put: Put = queue_mails) -> None:
     """Email a member that a fee's notice need not be paid, because the fee was waived or lowered to what is paid."""
     context = {"number": notice_known_to_member(fee).number, "fee": partial(_describe_settled, fee), "balance": balance}
-    _queue_fee_email("fee_nothing_left", payer, [fee], context, kind=NOTHING_LEFT, put=put, balance=balance)
+    _queue_fee_email(NOTHING_LEFT, payer, [fee], None, context, put=put)
 
 
 def _queue_fee_email(
-    name: str,
+    kind: str,
     payer: Payer,
     fees: Sequence[Fee],
+    account: FeeSettings | PaymentNotice | None,
     context: dict[str, object],
     *,
     put: Put,
-    balance: Decimal | None = None,
     **options: object,
 ) -> None:
-    """Queue the email `members/emails/<name>` about these fees of one member."""
-    context = {"member": payer.member, "may_open_page": payer.may_open_page, **context}
+    """Queue the email `members/emails/fee_<kind>` about these fees of one member. `account` says where to pay."""
     put(
-        key=new_occasion(fees, balance),
+        key=f"{fee_topic(fees[0].pk)}:{uuid4()}",
         recipients=payer.recipients,
-        template=f"members/emails/{name}",
-        context=context,
+        template=f"members/emails/fee_{kind}",
+        context={"member": payer.member, "may_open_page": payer.may_open_page, "account": account, **context},
         topic=fee_topic(fees[0].pk),
+        kind=kind,
+        roles=[f"billing:{payer.member.pk}"],
+        facts=facts_of_email(kind, payer.member, fees, account),
         **options,
     )
 

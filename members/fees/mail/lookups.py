@@ -1,35 +1,25 @@
-"""Labels each email about fees in the outbox's columns `topic` and `occasion`, and filters by these labels.
+"""Finds the emails about fees in the outbox, by their topic and their facts."""
 
-Stored emails have them too, so their format must not change.
-"""
+from collections.abc import Collection
 
-from collections.abc import Collection, Iterable
-from decimal import Decimal
-from uuid import uuid4
-
-from django.db.models import Exists, OuterRef, Q, TextField, Value
-from django.db.models.functions import Concat
+from django.db.models import OuterRef, Subquery, TextField, Value
+from django.db.models.functions import Concat, JSONArray, JSONObject
 
 from cluster_portal.mail.models import OutgoingMail, OutgoingMailQuerySet
-from members.models import Fee
+from members.models import Fee, PaymentNotice
+
+# This is the `OutgoingMail.kind` of an email that has notices.
+NOTICE = "notice"
+# This is the kind of the email which says that a notice need not be paid.
+NOTHING_LEFT = "nothing_left"
+# This is the kind of the email which tells a former member what it still owes.
+REMAINING_DEBT = "remaining_debt"
+GONE = [OutgoingMail.Status.SENDING, OutgoingMail.Status.SENT, OutgoingMail.Status.UNCERTAIN]
 
 
 def fee_topic(fee_pk: int) -> str:
     """Return the topic of the emails about a fee. An email about several fees of a member has that of the first."""
     return f"fee:{fee_pk}"
-
-
-def new_occasion(fees: Iterable[Fee], balance: Decimal | None = None) -> str:
-    """Return a unique occasion for an email, with a label for each of its fees and for the balance that it states."""
-    labels = [fee_topic(fee.pk) for fee in fees]
-    if balance is not None:
-        labels.append(_balance_label(balance))
-    return " ".join([*labels, str(uuid4())])
-
-
-def _balance_label(balance: Decimal) -> str:
-    # Equal amounts need equal labels, and "z" removes the sign of a negative zero.
-    return f"balance:{balance:z.2f}"
 
 
 def fee_emails_of_members(member_pks: Collection[int]) -> OutgoingMailQuerySet:
@@ -38,22 +28,24 @@ def fee_emails_of_members(member_pks: Collection[int]) -> OutgoingMailQuerySet:
     return OutgoingMail.objects.filter(topic__in=[fee_topic(pk) for pk in fee_pks])
 
 
-def mentions_fee_filter(fee_field: str, member_field: str) -> Q:
-    """Return a subquery's filter for the emails that include a fee. The fields are those of the outer query."""
-    fees_of_member = Fee._base_manager.filter(member=OuterRef(OuterRef(member_field)))
-    return Q(
+def last_emailed_at_annotation() -> Subquery:
+    """Return an annotation for notices: when an email last brought the notice to somebody, or NULL if none has."""
+    fees_of_member = Fee._base_manager.filter(member=OuterRef(OuterRef("fee__member")))
+    emails = OutgoingMail.objects.filter(
         # The topic has an index, but names only the first fee of an email.
         topic__in=fees_of_member.values(topic=Concat(Value("fee:"), "pk", output_field=TextField())),
-        occasion__contains=Concat(Value("fee:"), OuterRef(fee_field), Value(" "), output_field=TextField()),
+        facts__contains=JSONObject(fees=JSONArray(JSONObject(notice=OuterRef("pk")))),
+        kind=NOTICE,
+        status=OutgoingMail.Status.SENT,
     )
+    return Subquery(emails.order_by("-sent_at").values("sent_at")[:1])
 
 
-def other_balance_filter(balance: Decimal) -> Q:
-    """Return a filter for the emails that state another balance. Those of version 1.2.0 have no label for it."""
-    return Q(occasion__contains="balance:") & ~Q(occasion__contains=f"{_balance_label(balance)} ")
-
-
-def mentioned_fee_pks(member_pks: Collection[int], emails: OutgoingMailQuerySet) -> set[int]:
-    """Return the primary keys of these members' fees that any of the emails includes."""
-    is_mentioned = Exists(emails.filter(mentions_fee_filter("pk", "member")))
-    return set(Fee._base_manager.filter(is_mentioned, member__in=member_pks).values_list("pk", flat=True))
+def notice_known_to_member(fee: Fee) -> PaymentNotice:
+    """Return the latest of a sent fee's notices that has left the outbox, or its latest one if none has."""
+    gone = fee_emails_of_members([fee.member_id]).filter(kind=NOTICE, status__in=GONE)
+    newest_first = list(fee.notices.order_by("-pk"))
+    for notice in newest_first:
+        if gone.filter(facts__contains={"fees": [{"notice": notice.pk}]}).exists():
+            return notice
+    return newest_first[0]

@@ -16,7 +16,7 @@ from cluster_portal.identity.current import identity
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import BadAddress
 from cluster_portal.mail.outbox import Letter, MailPreview, Recipient, deduplicate_recipients, queue_mails
-from members.emails import organisation_topic, users_as_recipients
+from members.emails import organisation_topic, roles_at, users_as_recipients
 from members.figures.years import figures_by_member, table_url
 from members.models import Member, Representative, User, YearlyFigures
 from members.people.contact_persons import (
@@ -125,6 +125,7 @@ def _queue_request_or_reminder(
         template=_next_email_template(figures),
         context={"member": figures.member, "year": figures.year},
         topic=organisation_topic(figures.member),
+        roles=roles_at(figures.member, "owner"),
     )
 
 

@@ -16,7 +16,7 @@ from applications.models import Application
 from applications.workflow.admission import admit
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.models import OutgoingMail
-from cluster_portal.mail.outbox import discard, resend
+from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.merging import merge_members
 from members.desk.reports import joined_member_rows
 from members.desk.steps import end_due_memberships
@@ -27,7 +27,6 @@ from members.models import (
     Departure,
     Fee,
     FeeClass,
-    FeeSettings,
     Member,
     Payment,
     PaymentNotice,
@@ -70,6 +69,7 @@ def travel(monkeypatch):
 
 
 def waiting():
+    check_unsent_emails()
     mails = OutgoingMail.objects.filter(topic__startswith="fee:", status="queued").order_by("pk")
     return [" ".join(mail.text.split()) for mail in mails]
 
@@ -158,35 +158,14 @@ def test_a_departure_holds_back_notices_and_reminders_until_it_is_withdrawn(desk
     owner = add_owner(member)
     fees.notice(fees.fee(member, year=2026), -1)
     send(fees.fee(member, year=2025))
-    before = waiting()
     confirm_departure(desk, member)
     desk.post("/admin/fees/2026/remind/", {"members": member.pk})
     assert waiting() == []
 
     desk.force_login(owner)
     desk.post(reverse("stay-in-cluster", args=[member.slug]))
-    assert waiting() == before
+    assert [fee.year for fee in notices.fees_awaiting_first_notice()] == [2025]
     assert notices.overdue_fees_to_remind_of().count() == 1
-
-
-@pytest.mark.parametrize("status", ["queued", "failed", "uncertain"])
-def test_the_notice_of_a_paid_fee_is_neither_sent_nor_resent(member, status):
-    fee = fees.fee(member)
-    send(fee)
-    OutgoingMail.objects.update(status=status)
-    fees.payment(fee)
-    assert resend(OutgoingMail.objects.filter(kind="notice")) == 0
-    assert waiting() == []
-
-
-@pytest.mark.parametrize(("paid", "left", "issued"), [("600", 150, 2), ("200", 550, 3), ("700", 50, 3)])
-def test_the_unpaid_rest_of_a_waiting_email_still_goes(member, paid, left, issued):
-    fee = fees.fee(member)
-    send(fee, fees.fee(member, "150", kind="entry"))
-    fees.payment(fee, paid)
-    [text] = waiting()
-    assert f"Mokėtina suma: {left} €" in text
-    assert PaymentNotice.objects.count() == issued
 
 
 def test_a_notice_is_cancelled_when_lowering_another_fee_pays_it(desk, member):
@@ -197,70 +176,9 @@ def test_a_notice_is_cancelled_when_lowering_another_fee_pays_it(desk, member):
     assert waiting() == []
 
 
-def test_a_cancelled_notice_goes_once_if_the_payment_is_undone(member):
-    fee = fees.fee(member)
-    send(fee)
-    before = waiting()
-    for expected in (before, []):
-        payment = fees.payment(fee)
-        assert waiting() == []
-        undo(payment)
-        assert waiting() == expected
-        deliver()
-
-
-def undo(payment):
-    ledger.record_payments(
-        [ledger.build_reversal(payment, Payment.Cause.MISTAKE, day=payment.day, by=payment.recorded_by)]
-    )
-
-
 def deliver():
+    check_unsent_emails()
     OutgoingMail.objects.filter(status="queued").update(status="sent", sent_at=timezone.now())
-
-
-@pytest.mark.parametrize("day", [date(2024, 12, 30), date(2025, 6, 1)])
-@pytest.mark.parametrize("cause", ["payment", "departure", "payment before the upgrade"])
-def test_a_cancelled_notice_that_goes_later_gives_the_whole_time_to_pay(desk, member, travel, cause, day):
-    owner = add_owner(member)
-    fee = fees.fee(member, year=2026)
-    send(fee)
-    if cause == "departure":
-        confirm_departure(desk, member, day=date(2025, 7, 1))
-    elif cause == "payment":
-        fees.payment(fee)
-    else:
-        OutgoingMail.objects.update(status="failed")
-        Payment.objects.create(fee=fee, amount=600, day=APRIL, recorded_by=fees.staff_member())
-        upgrade()
-    assert waiting() == []
-
-    travel(day)
-    if cause == "departure":
-        desk.force_login(owner)
-        desk.post(reverse("stay-in-cluster", args=[member.slug]))
-    else:
-        undo(Payment.objects.get())
-    fee.refresh_from_db()
-    assert fee.due_on == fee.notice.due_on == day + timedelta(30)
-    assert [f"{fee.notice.number} " in text for text in waiting()] == [True]
-
-
-@pytest.mark.parametrize("is_changed", [False, True])
-def test_a_notice_that_the_member_has_got_keeps_its_last_day_after_an_undo(desk, member, is_changed):
-    fee = fees.fee(member)
-    fees.notice(fee, -1)
-    press(desk, "fee-notice", fee.pk)
-    deliver()
-    if is_changed:
-        press(desk, "fee-amount", fee.pk, amount="700")
-    else:
-        press(desk, "fee-notice", fee.pk)
-    payment = fees.payment(fee, "700")
-    assert ("nebuvo išsiųstas" in desk.get(reverse("admin:fees-undo", args=[payment.pk])).text) == is_changed
-    undo(payment)
-    assert len(waiting()) == is_changed
-    assert Fee.objects.overdue().exists() != is_changed
 
 
 def test_recording_needs_no_query_for_each_member(desk, coordinator):
@@ -301,8 +219,6 @@ def test_a_reminder_names_debts_and_sent_fees_but_no_proposal(desk, member):
     assert "Liko sumokėti: 1 077 €" in text
     assert "paskirtis: MP-2024-001, MP-2024-002" in text
     assert load_member_account(member).to_pay == 1077
-    fees.fee(member, year=2022, kind="debt")
-    assert waiting() == []
 
 
 def test_a_debt_is_not_said_to_be_not_due_yet(desk, member):
@@ -326,67 +242,6 @@ def test_a_former_member_is_told_of_the_debt_that_stays(desk, member, travel, la
     else:
         end(desk, member, APRIL, "keep", tells="on")
     assert [line in text for text in waiting()] == [True]
-
-
-@pytest.fixture
-def debt(desk, member):
-    """Return the debt of a member that has just left, while the email about it waits."""
-    debt = fees.fee(member, "500", year=2023, kind="debt")
-    end(desk, member, APRIL, "keep")
-    return debt
-
-
-def sums_asked_for():
-    return [text.partition("Liko sumokėti: ")[2].partition(" €")[0] for text in waiting()]
-
-
-def test_the_waiting_email_about_a_debt_follows_the_books_until_it_has_left(desk, member, debt):
-    fees.payment(debt, "200")
-    assert sums_asked_for() == ["300"]
-    press(desk, "fee-amount", debt.pk, amount="450")
-    assert sums_asked_for() == ["250"]
-    rest = fees.payment(debt, "250")
-    assert sums_asked_for() == []
-    assert "laiškas apie skolą" in desk.get(reverse("admin:fees-undo", args=[rest.pk])).text
-    assert "laiškas apie skolą" in desk.get(reverse("admin:fee-amount", args=[debt.pk])).text
-    undo(rest)
-    assert sums_asked_for() == ["250"]
-    fees.fee(member, "40", year=2022, kind="debt")
-    fees.fee(member, year=2024)
-    assert sums_asked_for() == ["290"]
-    deliver()
-    fees.payment(debt, "1")
-    assert sums_asked_for() == []
-
-
-def test_the_waiting_email_about_a_debt_gets_the_new_account(debt, coordinator):
-    FeeSettings.objects.update(iban="LT601010012345678901")
-    notices.update_emails_for_new_bank_account(coordinator)
-    assert ["LT60 1010" in text for text in waiting()] == [True]
-
-
-@pytest.mark.parametrize("cause", ["discarded", "readmitted", "ended again in silence", "merged into a member"])
-def test_an_email_about_a_debt_that_is_not_wanted_is_not_replaced(desk, member, debt, coordinator, cause):
-    if cause == "discarded":
-        discard(OutgoingMail.objects.all())
-    elif cause == "merged into a member":
-        merge_members(factories.member(contact_email="kitas@example.org"), member, {}, coordinator)
-    else:
-        readmit(desk, member, APRIL)
-    if cause == "ended again in silence":
-        add_owner(member)
-        end(desk, member, APRIL, "keep")
-    assert waiting() == []
-    fees.payment(debt, "200")
-    assert waiting() == []
-
-
-def test_a_reminder_takes_the_place_of_a_waiting_email_about_a_debt(desk, member, debt):
-    fees.notice(debt, -1)
-    desk.post("/admin/fees/2024/remind/", {"members": member.pk})
-    deliver()
-    fees.payment(debt, "200")
-    assert waiting() == []
 
 
 @pytest.mark.parametrize("overpaid", [200, 600])
@@ -537,15 +392,6 @@ def test_an_undone_readmission_counts_neither_as_joining_nor_as_leaving(desk, me
     assert list(Member.objects.left(date(2023, 1, 1), date(2023, 12, 31))) == [member]
 
 
-def test_undoing_a_readmission_sends_the_email_about_the_debt_that_it_recalled(desk, member):
-    fees.fee(member, "500", year=2024)
-    end(desk, member, APRIL, "keep")
-    [email] = waiting()
-    readmit(desk, member, date(2024, 12, 1))
-    end(desk, member, date(2024, 12, 1), "")
-    assert waiting() == [email]
-
-
 def test_an_ending_that_is_dated_before_a_paid_year_asks_about_that_fee(desk, member, travel):
     fees.payment(fees.fee(member, year=2024))
     url = reverse("admin:members_member_end", args=[member.pk])
@@ -578,42 +424,6 @@ def test_money_that_covers_a_part_of_a_debt_is_no_overpayment_on_the_members_pag
         text = desk.get(reverse("organisation-fees", args=[member.slug])).text
     assert "covered €200 of an earlier debt" in text
     assert "overpaid" not in text
-
-
-def pay_half_and_waive_the_rest(desk, member):
-    fee = fees.fee(member)
-    send(fee)
-    deliver()
-    half = fees.payment(fee, "300")
-    press(desk, "fee-waive", fee.pk)
-    return half
-
-
-def test_a_waiting_email_that_a_fee_is_paid_follows_the_payment(desk, member):
-    half = pay_half_and_waive_the_rest(desk, member)
-    undo(half)
-    assert ["Mokėtina suma: 300 €" in text for text in waiting()] == [True]
-    fees.payment(half.fee, "300")
-    assert OutgoingMail.objects.get(status="queued").kind == "nothing_left"
-    assert half.fee.notices.first().number in waiting()[0]
-
-
-@pytest.mark.parametrize("is_upgraded", [False, True])
-def test_an_old_failed_email_that_a_fee_is_paid_gives_no_new_last_day(desk, member, travel, is_upgraded):
-    unreached, _other = add_owner(member), add_owner(member)
-    half = pay_half_and_waive_the_rest(desk, member)
-    copies = OutgoingMail.objects.filter(kind="nothing_left")
-    travel(date(2025, 3, 1))
-    if is_upgraded:
-        copies.update(status="failed")
-        ledger.build_reversal(half, Payment.Cause.MISTAKE, day=half.day, by=half.recorded_by).save()
-        upgrade()
-    else:
-        copies.filter(to=unreached.email).update(status="failed")
-        deliver()
-        undo(half)
-    assert (resend(copies), waiting()) == (0, [])
-    assert Fee.objects.get().due_on == date(2024, 12, 31)
 
 
 def test_a_dropped_fee_that_is_revived_and_then_waived_is_not_proposed(desk, member, travel):
@@ -739,34 +549,9 @@ def test_an_amount_that_changed_on_hold_gets_its_notice_when_the_hold_ends(desk,
     assert ["Mokėtina suma: 400 €" in text for text in waiting()] == [True]
 
 
-def test_a_part_payment_does_not_repeat_a_delivered_notice_of_which_one_copy_failed(member):
-    reached, _unreached = add_owner(member), add_owner(member)
-    fee = fees.fee(member)
-    send(fee)
-    OutgoingMail.objects.update(status="failed")
-    OutgoingMail.objects.filter(to=reached.email).update(status="sent", sent_at=timezone.now())
-    fees.payment(fee, "200")
-    assert resend(OutgoingMail.objects.filter(kind="notice")) == 0
-    assert PaymentNotice.objects.count() == 1
-
-
 def upgrade():
     with translation.override(None):
         emit_post_migrate_signal(verbosity=0, interactive=False, db="default")
-
-
-@pytest.mark.parametrize("status", ["queued", "failed"])
-def test_the_upgrade_cancels_the_waiting_notice_of_a_paid_fee(member, coordinator, status):
-    fee = fees.fee(member)
-    send(fee, fees.fee(member, "150", kind="entry"))
-    OutgoingMail.objects.update(status=status)
-    # Version 1.2.0 recorded a payment without looking at the notices in the outbox.
-    Payment.objects.create(fee=fee, amount=600, day=APRIL, recorded_by=coordinator)
-    ledger.settle([member.pk])
-    upgrade()
-    upgrade()
-    resend(OutgoingMail.objects.all())
-    assert ["Mokėtina suma: 150 €" in text for text in waiting()] == [True]
 
 
 def test_waiving_after_the_upgrade_invents_no_overpayment(desk, member):
@@ -827,16 +612,3 @@ def test_the_clusters_own_sentence_does_not_hide_the_entry_fee(desk, applicant, 
     text = desk.get(path).text
     assert "Pagal susitarimą" in text
     assert "77\N{NO-BREAK SPACE}€" in text
-
-
-@pytest.mark.parametrize("status", ["queued", "failed", "uncertain"])
-def test_the_upgrade_replaces_only_a_notice_that_still_waits_and_keeps_its_age(member, travel, status):
-    part_paid = fees.fee(member)
-    send(part_paid)
-    old = OutgoingMail.objects.get()
-    OutgoingMail.objects.update(status=status)
-    Payment.objects.create(fee=part_paid, amount=200, day=APRIL, recorded_by=fees.staff_member())
-    travel(date(2025, 6, 1))
-    emit_post_migrate_signal(0, False, "default")
-    replacements = OutgoingMail.objects.filter(recalled=False).values_list("created_at", flat=True)
-    assert list(replacements) == ([old.created_at] if status == "queued" else [])

@@ -12,7 +12,7 @@ from django.utils.translation import override
 from cluster_portal.country.lt.names import gendered_word_for_member, short_and_legal_names
 from cluster_portal.desk.models import Note
 from cluster_portal.mail.models import OutgoingMail
-from members.fees.issuing import queue_notices
+from members.fees.mail.emails import email_notices
 from members.fees.mail.recipients import payer_of
 from members.models import Billing, FeeClass, Member, Upload, User
 from members.privacy.erasure import anonymise
@@ -257,7 +257,7 @@ def test_a_new_billing_email_gets_the_waiting_notice_and_the_class_stays(tmp_pat
     fees.fee_settings()
     member = factories.member("Alfa")
     billing = Billing.objects.create(member=member, email="old@example.org", fee_class=FeeClass.objects.get())
-    queue_notices(payer_of(member.pk), [fees.notice(fees.fee(member))], coordinator)
+    email_notices(payer_of(member.pk), [fees.notice(fees.fee(member))])
     load(tmp_path, "name;Billing email\nAlfa;new@example.org\n")
     assert Billing.objects.values_list("email", "fee_class").get() == ("new@example.org", billing.fee_class_id)
     assert [mail.to for mail in OutgoingMail.objects.unsent()] == ["new@example.org"]

@@ -1,40 +1,32 @@
 """Tests that whoever has left a member gets nothing more on its behalf, and that the member misses nothing."""
 
-from uuid import uuid4
-
 import pghistory
 import pytest
 from allauth.account.models import EmailAddress
 from django.db.models import EmailField
 from django.urls import reverse
-from django.utils import timezone
 
 from applications.vote_links import VoteLink
 from applications.workflow.admission import admit
-from cluster_portal.mail.models import Content, OutgoingMail, Subscription
-from cluster_portal.mail.outbox import Recipient, resendable
-from cluster_portal.mail.topics import TOPICS
-from members import emails, mailings
+from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.outbox import Recipient
+from members import mailings
 from members.desk.merging import merge_members
 from members.desk.steps import STEPS
 from members.desk.steps.applying import apply_membership_step
 from members.fees.mail.emails import email_remaining_debt
 from members.fees.mail.recipients import payer_of
-from members.fees.notices import resend_notice, send_notices
-from members.fees.reminders import send_reminders
-from members.models import Billing, Fee, FeeSettings, Member, MemberInvitation, PaymentNotice, Representative, User
+from members.fees.notices import fees_awaiting_first_notice, send_notices
+from members.models import Billing, FeeSettings, Member, MemberInvitation, User
 from members.people import invitations
-from members.people.access import recall_emails_to_old_public_address
 from members.people.named_fields import NAMING_FIELDS
-from members.people.roles import set_roles
-from members.people.waiting_emails import KEEPS
 from members.privacy.erasure import anonymise
-from news.mail.audiences import all_members_audience
-from news.mail.emails import queue_invitations, send_post
+from news.mail.emails import queue_invitations
 from tests.support import factories
 from tests.support.applications import questions
 from tests.support.desk_pages import waits
 from tests.support.fees import factories as fees
+from tests.support.mail.waiting import waiting
 from tests.support.members.access import account, browser_of, edit_member, edit_person, represent, save
 from tests.support.members.import_export import choose, press
 
@@ -43,6 +35,10 @@ pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
 def removal_page(member: Member) -> str:
     return reverse("organisation-person-remove", args=[member.slug, account("ona").pk])
+
+
+def is_notice_to_do() -> bool:
+    return bool(waits(browser_of(fees.staff_member())).get("fees-to-send"))
 
 
 def remove(member: Member, by: str = "jonas") -> None:
@@ -63,11 +59,6 @@ def enter_billing_email(member: Member, who: str, address: str) -> None:
 
 def send_notice(member: Member) -> None:
     send_notices([fees.fee(member)], fees.staff_member())
-
-
-def waiting(**filters) -> list[str]:
-    """Return the recipients of the emails that will go, or that the desk could send again."""
-    return sorted(mail.to.partition("@")[0] for mail in resendable(OutgoingMail.objects.filter(**filters)))
 
 
 @pytest.fixture
@@ -103,24 +94,17 @@ def test_the_next_notice_does_not_go_to_the_private_billing_email_of_a_removed_p
 
 
 @pytest.mark.parametrize("way", WAYS)
-def test_a_waiting_notice_goes_to_whoever_remains(alfa, way):
+def test_a_waiting_notice_is_recalled_and_the_next_one_goes_to_whoever_remains(alfa, way):
     enter_billing_email(alfa, "ona", "private@example.net")
     send_notice(alfa)
     WAYS[way](alfa)
+    assert waiting(kind="notice") == []
+    send_notices(fees_awaiting_first_notice(), fees.staff_member())
     assert waiting(kind="notice") == waiting(content__file__isnull=False) == ["jonas"]
     assert Billing.objects.get().email == ""
 
 
-@pytest.mark.parametrize("status", ["queued", "failed", "uncertain"])
-def test_a_notice_is_recalled_and_nobody_gets_it_twice(alfa, status):
-    send_notice(alfa)
-    OutgoingMail.objects.filter(to="ona@example.org").update(status=status)
-    remove(alfa)
-    assert waiting(kind="notice") == ["jonas"]
-    assert waiting(kind="people_changed") == ["jonas", "ona"]
-
-
-def test_a_billing_email_that_the_desk_entered_is_shown_and_its_notice_follows_a_correction(alfa, coordinator):
+def test_a_billing_email_that_the_desk_entered_is_shown_and_a_correction_recalls_its_notice(alfa, coordinator):
     save(coordinator, reverse("admin:fees-billing", args=[alfa.pk]), "seen", {"email": "private@example.net"})
     send_notice(alfa)
     assert "private@example.net" in browser_of(account("jonas")).get(removal_page(alfa)).text
@@ -128,8 +112,7 @@ def test_a_billing_email_that_the_desk_entered_is_shown_and_its_notice_follows_a
     assert "billing email stays" in OutgoingMail.objects.get(kind="people_changed", to="jonas@example.org").text
     assert waiting(kind="notice") == ["private"]
     enter_billing_email(alfa, "jonas", "books@example.org")
-    assert waiting(kind="notice") == ["books"]
-    assert PaymentNotice.objects.count() == 1
+    assert (waiting(kind="notice"), is_notice_to_do()) == ([], True)
 
 
 @pytest.mark.parametrize("areas", [["members"], ["members", "fees"]])
@@ -147,47 +130,26 @@ def test_a_billing_email_whose_holder_is_known_stays_or_goes_with_that_person(al
     assert bool(Billing.objects.get().email) == stays
 
 
-def test_a_merge_does_not_hide_who_entered_the_billing_email_or_whom_an_email_concerns(alfa, coordinator):
+def test_a_merge_does_not_hide_who_entered_the_billing_email(alfa, coordinator):
     enter_billing_email(alfa, "ona", "private@example.net")
-    queue(f"member:{alfa.pk}", "figures_asked")
     kept = factories.member("Beta")
     with pghistory.context(user=coordinator.pk):
         merge_members(kept, alfa, {}, coordinator)
     remove(kept)
     assert Billing.objects.get().email == ""
-    assert waiting(kind="figures_asked") == []
-
-
-def test_the_desk_is_asked_to_send_a_notice_for_which_nobody_remained(alfa, coordinator):
-    send_notice(alfa)
-    desk = edit_member(alfa, {"representatives-0-DELETE": "on", "representatives-1-DELETE": "on"})
-    fees.payment(Fee.objects.get(), "100")
-    assert waiting(kind="notice") == []
-    assert waits(desk)["fees-recalled"] == ["Alfa"]
-    represent(alfa, "ona")
-    resend_notice(Fee.objects.get(), coordinator)
-    assert waiting(kind="notice") == ["ona"]
-    assert not waits(desk).get("fees-recalled")
-
-
-def test_a_reminder_goes_to_whoever_remains_and_does_not_count_if_nobody_does(alfa):
-    enter_billing_email(alfa, "ona", "private@example.net")
-    fees.notice(fees.fee(alfa), due_in=-5)
-    send_reminders([alfa.pk])
-    remove(alfa)
-    assert waiting(kind="reminder") == ["jonas"]
-    edit_person("jonas", {"is_active": None})
-    assert (waiting(kind="reminder"), Fee.objects.get().reminded_at) == ([], None)
 
 
 @pytest.mark.parametrize("field", ["contact_email", "email"])
-def test_a_notice_follows_a_replaced_address_there_and_back(alfa, field):
+@pytest.mark.parametrize("is_imported", [False, True])
+def test_a_notice_does_not_go_to_a_replaced_address(alfa, coordinator, field, is_imported):
+    desk = browser_of(coordinator)
     beta = factories.member("Beta", **{field: "old@example.org"})
     send_notice(beta)
-    desk = edit_member(beta, {field: "new@example.org"})
-    assert waiting(kind="notice") == ["new"]
-    press(desk, choose(desk, f"name,{field}\nBeta,old@example.org\n"))
-    assert waiting(kind="notice") == ["old"]
+    if is_imported:
+        press(desk, choose(desk, f"name,{field}\nBeta,new@example.org\n"))
+    else:
+        edit_member(beta, {field: "new@example.org"})
+    assert (waiting(kind="notice"), is_notice_to_do()) == ([], True)
 
 
 def test_replacing_the_contact_points_out_that_their_address_stays_the_billing_email(alfa):
@@ -207,122 +169,11 @@ def test_she_loses_her_call_to_a_written_vote_and_its_link(alfa, coordinator, cl
     assert client.post(link.path, {"choice": "for"}).status_code == 410
 
 
-def queue(topic: str, kind: str, to: str = "ona") -> None:
-    content = Content.objects.create(text="Labas")
-    key = str(uuid4())
-    OutgoingMail.objects.create(
-        key=key, occasion=key, topic=topic, kind=kind, to=f"{to}@example.org", content=content, due_at=timezone.now()
-    )
-
-
-def test_every_topic_has_a_rule():
-    assert set(KEEPS) == {"", *TOPICS}
-
-
-@pytest.mark.parametrize("kind", ["invented_later", ""])
-def test_an_email_of_an_unknown_kind_or_of_an_old_release_is_recalled_from_all_her_addresses(alfa, applicant, kind):
-    EmailAddress.objects.create(user=account("ona"), email="second@example.org", verified=True)
-    records = {
-        "member": alfa,
-        "fee": fees.fee(alfa),
-        "post": factories.event(),
-        "application": factories.application(applicant),
-    }
-    for name in [*TOPICS, "invented_later"]:
-        queue(f"{name}:{records[name].pk}" if name in records else name, kind, to="Second")
-    remove(alfa)
-    left = OutgoingMail.objects.unsent().filter(kind=kind).values_list("topic", flat=True)
-    assert set(left) == {"account", "subscription", "registration"}
-
-
-def test_she_keeps_what_she_gets_for_another_member_or_as_staff(alfa, coordinator):
-    User.objects.filter(email="ona@example.org").update(is_staff=True, desk_areas=["members"])
-    beta = factories.member("Beta")
-    represent(beta, "ona")
-    queue(f"member:{alfa.pk}", "member_edited")
-    for member in (beta, alfa):
-        kept = set(OutgoingMail.objects.all())
-        send_notice(member)
-        queue(f"member:{member.pk}", "figures_asked")
-        write_to(member, coordinator)
-    remove(alfa)
-    assert set(OutgoingMail.objects.unsent().filter(to="ona@example.org").exclude(kind="people_changed")) == kept
-
-
-@pytest.mark.parametrize(("members_only", "left"), [(False, ["ona"]), (True, [])])
-def test_a_subscriber_keeps_only_public_posts(alfa, coordinator, members_only, left):
-    Subscription.objects.choose("ona@example.org", "news", True, "lt")
-    post = factories.call(members_only=members_only)
-    send_post(post, all_members_audience(post, coordinator))
-    remove(alfa)
-    assert waiting(topic=post.topic, to="ona@example.org") == left
-
-
 def write_to(member: Member, by: User, **fields) -> None:
     members = Member.objects.filter(pk=member.pk)
     mailings.send_mailing(
         mailings.create_draft_mailing(members, by, subject_lt="Tema", text_lt="Tekstas", **fields), by
     )
-
-
-def test_a_mandatory_notice_and_a_buyers_message_go_to_whoever_remains(alfa, coordinator, applicant):
-    write_to(alfa, coordinator, duty="įstatai")
-    emails.email_message_to_member(
-        alfa, emails.users_as_recipients([account("ona")]), applicant, None, "Užsakymas", "Tekstas", "1"
-    )
-    remove(alfa)
-    assert waiting(kind="notice") == waiting(kind="message") == ["jonas"]
-    edit_person("jonas", {"is_active": None})
-    passed_on = OutgoingMail.objects.unsent().get(kind="message")
-    assert (passed_on.to, passed_on.content.reply_to) == (coordinator.email, applicant.email)
-    assert passed_on.full_subject == "Please pass on to the member – New enquiry: Užsakymas"
-    assert Content.objects.filter(reply_to=applicant.email).count() == 1
-
-
-def test_a_buyers_message_goes_to_the_staff_once_if_the_membership_ends(alfa, coordinator, applicant):
-    people = emails.users_as_recipients([account("ona"), account("jonas")])
-    emails.email_message_to_member(alfa, people, applicant, None, "Užsakymas", "Tekstas", "1")
-    apply_membership_step(STEPS["end"], alfa, coordinator, reason="Išstojo")
-    passed_on = OutgoingMail.objects.unsent().get(kind="message")
-    assert passed_on.to == coordinator.email
-    assert passed_on.full_subject == "Please pass on to the member – New enquiry: Užsakymas"
-
-
-def test_an_email_to_a_suspended_member_survives_a_lowered_role(alfa, coordinator):
-    apply_membership_step(STEPS["suspend"], alfa, coordinator, reason="Skola")
-    write_to(alfa, coordinator)
-    edit_member(alfa, {"representatives-0-role": "editor"})
-    assert "ona" in waiting(topic__startswith="mailing:")
-
-
-def test_a_buyers_message_survives_a_replaced_contact_that_is_put_back(coordinator, applicant):
-    beta = factories.member("Beta", contact_email="old@example.org")
-    emails.email_message_to_member(
-        beta, emails.users_as_recipients([account("old")]), applicant, None, "Užsakymas", "Tekstas", "1"
-    )
-    edit_member(beta, {"contact_email": "new@example.org"})
-    edit_member(beta, {"contact_email": "old@example.org"})
-    assert waiting(kind="message") == ["old"]
-
-
-@pytest.mark.parametrize(
-    ("chosen", "is_suspended", "left"),
-    [(["Alfa", "Beta"], False, ["jonas", "ona"]), (["Beta"], False, ["ona"]), (["Alfa", "Beta"], True, ["ona"])],
-)
-def test_a_member_does_not_miss_a_mandatory_notice_that_she_keeps_for_another(
-    alfa, coordinator, chosen, is_suspended, left
-):
-    represent(factories.member("Beta"), "ona")
-    members = Member.objects.filter(name__in=chosen)
-    mailings.send_mailing(
-        mailings.create_draft_mailing(members, coordinator, subject_lt="Tema", text_lt="Tekstas", duty="įstatai"),
-        coordinator,
-    )
-    if is_suspended:
-        apply_membership_step(STEPS["suspend"], alfa, coordinator, reason="Skola")
-    assert waiting(kind="notice") == ["ona"]
-    remove(alfa)
-    assert waiting(kind="notice") == left
 
 
 def test_a_valid_invitation_still_goes_to_a_replaced_public_email(alfa):
@@ -334,26 +185,13 @@ def test_a_valid_invitation_still_goes_to_a_replaced_public_email(alfa):
     assert waiting(kind="invitation") == ["petras"]
 
 
-def test_a_replaced_public_email_costs_an_import_one_query_if_nothing_waits(alfa, django_assert_num_queries):
-    with django_assert_num_queries(1):
-        recall_emails_to_old_public_address(alfa, "old@example.org")
-
-
-def test_she_keeps_the_answer_to_her_request_to_help_with_an_application(alfa, applicant):
-    queue(factories.application(applicant).topic, "access_declined")
-    remove(alfa)
-    assert waiting(kind="access_declined") == ["ona"]
-
-
-def test_a_notice_follows_the_correction_of_a_mistyped_account(alfa):
+def test_nothing_goes_to_an_account_that_was_mistyped(alfa):
     beta = factories.member("Beta")
     User.objects.create_user("rtua@example.org")
     represent(beta, "rtua")
     send_notice(beta)
-    queue(f"member:{beta.pk}", "figures_asked", to="rtua")
     edit_person("rtua", {"email": "ruta@example.org"})
-    assert waiting(kind="notice") == ["ruta"]
-    assert waiting(to="rtua@example.org") == []
+    assert (waiting(to="rtua@example.org"), is_notice_to_do()) == ([], True)
 
 
 def readmit(member: Member, founders: list[Member]) -> None:
@@ -368,8 +206,7 @@ def test_a_readmission_shuts_out_those_who_do_not_come_back(alfa, coordinator, f
     send_notice(alfa)
     apply_membership_step(STEPS["end"], alfa, coordinator, reason="Išstojo", tells=True)
     readmit(alfa, founders)
-    assert waiting(kind="notice") == ["jonas"]
-    assert waiting(to="ona@example.org") == []
+    assert waiting(kind="notice") == waiting(to="ona@example.org") == []
     assert Billing.objects.get().email == ""
 
 
@@ -381,30 +218,6 @@ def test_a_readmitted_member_is_not_told_that_it_owes_as_a_former_one(alfa, coor
     email_remaining_debt(payer_of(alfa.pk), [fee], FeeSettings.objects.get())
     readmit(alfa, founders)
     assert waiting(topic=f"fee:{fee.pk}") == []
-
-
-def test_a_lowered_role_loses_only_its_own_emails(founders, applicant, coordinator):
-    founder = founders[0]
-    represent(founder, "jonas")
-    Representative.objects.create(member=founder, user=founder.voter, role="owner")
-    factories.voting(applicant, coordinator)
-    who = founder.voter.email.partition("@")[0]
-    for kind in ("figures_asked", "message"):
-        queue(f"member:{founder.pk}", kind, to=who)
-    set_roles(founder, founder.voter, ["editor"], account("jonas"))
-    left = OutgoingMail.objects.unsent().filter(to=founder.voter.email).values_list("kind", flat=True)
-    assert set(left) == {"message", "people_changed"}
-    assert len(waiting(kind="please_vote")) == 4
-
-
-def test_the_end_of_a_membership_leaves_only_its_own_news_and_the_debt(alfa, coordinator):
-    send_notice(alfa)
-    queue(f"member:{alfa.pk}", "confirmation_asked")
-    invitations.save_and_send_invitation(
-        MemberInvitation(organisation=alfa, email="new@example.org", role="editor"), account("ona")
-    )
-    apply_membership_step(STEPS["end"], alfa, coordinator, reason="Išstojo", tells=True)
-    assert set(OutgoingMail.objects.unsent().values_list("kind", flat=True)) == {"notice", "step"}
 
 
 def test_she_hears_of_her_removal_also_if_the_same_save_replaces_her_as_the_contact(alfa):
@@ -466,34 +279,6 @@ def test_every_email_field_of_a_member_has_a_decision_for_a_removal():
     assert found - set(decided) == set()
 
 
-def test_the_staff_get_no_message_that_has_reached_the_member(alfa, coordinator, applicant):
-    emails.email_message_to_member(
-        alfa, emails.users_as_recipients([account("ona"), account("jonas")]), applicant, None, "Tema", "Tekstas", "1"
-    )
-    OutgoingMail.objects.filter(to=account("jonas").email).update(status="sent", sent_at=timezone.now())
-    apply_membership_step(STEPS["end"], alfa, coordinator, reason="Išstojo")
-    assert waiting(kind="message") == []
-
-
-def test_a_person_keeps_a_notice_that_is_also_for_her_suspended_member(alfa, coordinator):
-    beta = factories.member("Beta", status="suspended")
-    represent(beta, "ona")
-    both = Member.objects.filter(pk__in=[alfa.pk, beta.pk])
-    mailings.send_mailing(
-        mailings.create_draft_mailing(both, coordinator, subject_lt="Tema", text_lt="T", duty="įstatai"), coordinator
-    )
-    remove(alfa)
-    assert sorted(waiting(kind="notice")) == ["jonas", "ona"]
-
-
-@pytest.mark.parametrize(("name", "recipients"), [("Ona Žukė", ["ona"]), ("Rasa Kita", [])])
-def test_a_waiting_mailing_follows_the_corrected_address_of_a_contact(coordinator, name, recipients):
-    beta = factories.member("Beta", contact_email="onna@example.org", contact_name="Ona Žukė")
-    write_to(beta, coordinator)
-    edit_member(beta, {"contact_email": "ona@example.org", "contact_name": name})
-    assert waiting(topic__startswith="mailing:") == recipients
-
-
 def test_the_desk_names_an_invitation_that_cannot_follow_a_corrected_address(coordinator):
     beta = factories.member("Beta", contact_email="onna@example.org", contact_name="Ona Žukė")
     queue_invitations(factories.event(title_lt="Paroda"), [Recipient("onna@example.org", "lt")], "mailings")
@@ -501,6 +286,7 @@ def test_the_desk_names_an_invitation_that_cannot_follow_a_corrected_address(coo
     desk = edit_member(beta, {"contact_email": "ona@example.org"})
     [cancelled] = [str(said) for said in desk.get("/admin/").context["messages"] if "atšauktas" in str(said)]
     assert "Paroda" in cancelled
+    assert waiting() == waiting(topic__startswith="mailing:") == ["ona"]
 
 
 @pytest.mark.parametrize("change", [{"contact_email": "rasa@example.org"}, {"representatives-0-DELETE": "on"}])

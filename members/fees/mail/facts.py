@@ -1,0 +1,74 @@
+"""The facts that an email about fees states. They are stored with it, and compared with the books at delivery."""
+
+from collections.abc import Collection, Sequence
+
+from cluster_portal.mail.models import REMINDER, OutgoingMail
+from members.fees.account import load_member_account
+from members.fees.collectable import fees_on_hold
+from members.fees.mail.lookups import NOTHING_LEFT, NOTICE, REMAINING_DEBT, fee_emails_of_members
+from members.models import Fee, FeeSettings, Member, PaymentNotice
+
+
+def facts_of_email(
+    kind: str, member: Member, fees: Sequence[Fee], account: FeeSettings | PaymentNotice | None
+) -> dict[str, object]:
+    """Return what an email of this kind states about these fees of the member. `account` says where to pay."""
+    facts: dict[str, object] = {"fees": [_facts_of_fee(fee) for fee in fees]}
+    if kind == NOTHING_LEFT:
+        # Equal amounts need equal texts, and "z" removes the sign of a negative zero.
+        facts["balance"] = f"{load_member_account(member).balance:z.2f}"
+    elif account:
+        facts["account"] = [account.payee, account.iban]
+    if kind == NOTICE:
+        facts["payer"] = [member.legal_name or member.name, member.company_code]
+    elif kind == REMAINING_DEBT:
+        facts["status"] = member.status
+    return facts
+
+
+def _facts_of_fee(fee: Fee) -> dict[str, object]:
+    notice = fee.notice
+    return {
+        "pk": fee.pk,
+        "amount": f"{fee.amount:.2f}",
+        "left": f"{fee.left:z.2f}",
+        "due_on": str(fee.due_on),
+        "notice": notice.pk if notice else None,
+    }
+
+
+def find_outdated_emails(mails: Collection[OutgoingMail]) -> list[OutgoingMail]:
+    """Return those of the emails whose facts differ from the books, or which ask for a fee that is on hold."""
+    fee_pks = {mail: [stated["pk"] for stated in mail.facts["fees"]] for mail in mails if mail.facts}
+    if not fee_pks:
+        return []
+    account = FeeSettings.current()
+    not_on_hold = Fee.objects.exclude(pk__in=fees_on_hold()).select_related("member").prefetch_related("notices")
+    books = not_on_hold.in_bulk({pk for pks in fee_pks.values() for pk in pks})
+    outdated = []
+    for mail, pks in fee_pks.items():
+        fees = [books[pk] for pk in pks if pk in books]
+        if not fees or mail.facts != facts_of_email(mail.kind, fees[0].member, fees, account):
+            outdated.append(mail)
+    return outdated
+
+
+def return_fees_to_desk(mail: OutgoingMail) -> None:
+    """Let a recalled notice or reminder count as not sent, unless another email has told the member the same.
+
+    The caller must hold the ledger's lock.
+    """
+    stated_fees = mail.facts["fees"] if mail.facts else []
+    for fee in Fee.objects.filter(pk__in=[stated["pk"] for stated in stated_fees]):
+        others = fee_emails_of_members([fee.member_id]).exclude(status=OutgoingMail.Status.DISCARDED)
+        row = Fee.objects.filter(pk=fee.pk)
+        if mail.kind == REMINDER:
+            last = others.filter(kind=REMINDER, facts__contains={"fees": [{"pk": fee.pk}]}).order_by("pk").last()
+            if last is None:
+                row.update(reminded_at=None)
+            else:
+                row.filter(reminded_at__gt=last.created_at).update(reminded_at=last.created_at)
+        elif mail.kind in (NOTICE, NOTHING_LEFT):
+            same_terms = {"pk": fee.pk, "amount": f"{fee.amount:.2f}", "due_on": str(fee.due_on)}
+            if not others.filter(kind=NOTICE, facts__contains={"fees": [same_terms]}).exists():
+                row.update(is_notice_cancelled=True)

@@ -1,0 +1,102 @@
+"""Says which roles an email address holds, in the labels that the outbox stores (`cluster_portal/mail/roles.py`)."""
+
+from collections.abc import Callable, Collection, Iterator
+from functools import cache
+
+from django.db import connection
+from django.db.models import QuerySet, Value
+from django.db.models.functions import Lower
+
+from cluster_portal.base.database import Statement
+from cluster_portal.desk.permissions import DeskArea, staff_with_access, works_on
+from cluster_portal.mail.models import Announcement, Subscription
+from cluster_portal.mail.outbox import deactivated_account_addresses
+from members.models import Billing, Member, MemberInvitation, Representative
+from members.people.represented import listed_addresses_query
+
+# This maps each tie to a member to the roles that it gives. A higher role and an accepted invitation thus count too.
+ROLES_OF_TIE = {
+    "owner": ("owner", "editor", "person", "invited", "billing"),
+    "editor": ("editor", "person", "invited"),
+    "voter": ("voter", "person", "invited"),
+    "listed": ("person", "billing"),
+    "invited": ("invited",),
+    "billing": ("billing",),
+}
+
+
+def find_roles(addresses: Collection[str]) -> Iterator[tuple[str, str]]:
+    """Yield each of these lower-case email addresses with every role that it holds. A closed account holds none."""
+    addresses = set(addresses) - deactivated_account_addresses()
+    yield from _roles_at_members(addresses)
+    for (address,) in _rows_starting_with(addresses, _subscribers_query):
+        yield address, "subscriber"
+    for person in staff_with_access():
+        if person.email not in addresses:
+            continue
+        yield person.email, "desk"
+        for area in DeskArea.values:
+            if works_on(person, area):
+                yield person.email, f"desk:{area}"
+
+
+def member_pks_in(roles: Collection[str]) -> set[int]:
+    """Return the primary keys of the members that these roles name."""
+    return {int(part) for role in roles for part in role.split(":") if part.isdecimal()}
+
+
+def _roles_at_members(addresses: Collection[str]) -> Iterator[tuple[str, str]]:
+    ties = _rows_starting_with(addresses, _ties_query)
+    # A main representative has every role that being listed gives, so the slow rule for that is often not needed.
+    owners = {(address, pk) for address, tie, pk, _status in ties if tie == "owner"}
+    naming_pks = {pk for address, tie, pk, _status in ties if tie == "listed" and (address, pk) not in owners}
+    listed = dict(_rows_starting_with(naming_pks, listed_addresses_query))
+    # An email may have been queued for a duplicate that has since been merged into the member.
+    duplicates = _rows_starting_with({pk for _address, _tie, pk, _status in ties}, _duplicates_query)
+    for address, tie, member_pk, status in ties:
+        if tie == "listed" and listed.get(member_pk, "").lower() != address:
+            continue
+        for pk in [member_pk, *(duplicate for kept, duplicate in duplicates if kept == member_pk)]:
+            for role in ROLES_OF_TIE[tie]:
+                # A suspended or former member still gets the emails about its fees.
+                if status == Member.Status.ACTIVE or role == "billing":
+                    yield address, f"{role}:{pk}"
+                else:
+                    yield address, f"{role}:{pk}:{status}"
+
+
+def _ties_query() -> QuerySet:
+    """Return a query for each address, its tie, and the member's primary key and status. "listed" may not hold."""
+    unanswered = MemberInvitation.objects.filter(accepted_at=None, revoked_at=None)
+    members = Member.objects.unmerged()
+    return Representative.objects.values_list("user__email", "role", "member", "member__status").union(
+        unanswered.values_list(Lower("email"), Value("invited"), "organisation", "organisation__status"),
+        Billing.objects.values_list(Lower("email"), Value("billing"), "member", "member__status"),
+        members.values_list(Lower("contact_email"), Value("listed"), "pk", "status"),
+        members.values_list(Lower("email"), Value("listed"), "pk", "status"),
+        all=True,
+    )
+
+
+def _duplicates_query() -> QuerySet:
+    return Member.with_mistakes.values_list("merged_into", "pk")
+
+
+def _subscribers_query() -> QuerySet:
+    return Subscription.objects.wanting(Announcement.NEWS).values_list("address")
+
+
+def _rows_starting_with(values: Collection[object], build_query: Callable[[], QuerySet]) -> list[tuple]:
+    """Return the query's rows whose first column has one of these values."""
+    if not values:
+        return []
+    sql, params = _compile(build_query)
+    with connection.cursor() as cursor:
+        cursor.execute(f"SELECT * FROM ({sql}) AS found (key) WHERE key = ANY(%s)", [*params, list(values)])
+        return cursor.fetchall()
+
+
+@cache
+def _compile(build_query: Callable[[], QuerySet]) -> Statement:
+    """Build the query once, because every email needs it and building it takes longer than running it."""
+    return build_query().order_by().query.sql_with_params()

@@ -1,0 +1,122 @@
+"""Recalls the unsent emails that are no longer justified, and sees to it that nothing important is lost with them."""
+
+from collections.abc import Collection
+from datetime import timedelta
+
+from django.db import transaction
+from django.db.models import Q, QuerySet
+from django.utils import timezone, translation
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.database import lock_table
+from cluster_portal.desk.models import Task
+from cluster_portal.desk.permissions import DeskArea, staff_with_access
+from cluster_portal.mail.models import LETTER, TEST, Content, OutgoingMail
+from cluster_portal.mail.outbox import deliverable_recipients, queue_copies
+from cluster_portal.mail.roles import remaining_roles, roles_by_address
+from cluster_portal.mail.words import SUBJECT_LENGTH
+from members.directory.message_form import recipients as message_recipients
+from members.emails import users_as_recipients
+from members.fees.mail.facts import find_outdated_emails, return_fees_to_desk
+from members.mailings import departed_members, recipients_by_member, roles_for_mailing
+from members.models import Mailing, Member
+from members.people.email_roles import member_pks_in
+
+# A mailing that failed longer ago may be about a meeting that is over.
+STALE_AFTER = timedelta(days=7)
+
+
+def recall_unjustified_emails() -> None:
+    """Recall the unsent emails of which no role remains, or whose facts differ from the books."""
+    if not _find_changes():
+        return
+    with transaction.atomic():
+        # The look without a lock may have seen half of a change, so the emails are checked again.
+        lock_table(Member)
+        changes = _find_changes()
+        recalled = OutgoingMail.objects.filter(pk__in=[mail.pk for mail, remaining in changes.items() if not remaining])
+        recalled.recall()
+        # A person who comes back can then be sent the same email again.
+        recalled.filter(status=OutgoingMail.Status.DISCARDED).free_keys()
+        for mail, remaining in changes.items():
+            if remaining:
+                OutgoingMail.objects.filter(pk=mail.pk).update(roles=remaining)
+            _make_up_for(mail, lost_roles=set(mail.roles or []).difference(remaining))
+        needed = OutgoingMail.objects.unsent().exclude(content=None).values("content")
+        recalled.filter(confidential=True).exclude(content__in=needed).delete_bodies()
+
+
+def _find_changes() -> dict[OutgoingMail, list[str]]:
+    """Return the unsent emails that have lost a role or are out of date, each with the roles that still justify it."""
+    unsent = OutgoingMail.objects.unsent().exclude(status=OutgoingMail.Status.SENDING)
+    mails = list(unsent.filter(Q(roles__len__gt=0) | Q(facts__isnull=False)).order_by("pk"))
+    held = roles_by_address(mail.to for mail in mails)
+    changes = {}
+    for mail in mails:
+        remaining = remaining_roles(mail, held[mail.to.lower()])
+        if remaining != mail.roles:
+            changes[mail] = remaining
+    return changes | {mail: [] for mail in find_outdated_emails(mails)}
+
+
+def _make_up_for(mail: OutgoingMail, lost_roles: set[str]) -> None:
+    """Pass on an email without a personal link that a member may now miss, or else ask the desk to act."""
+    topic = mail.topic.partition(":")[0]
+    if topic == "fee":
+        return_fees_to_desk(mail)
+    elif topic == "member" and mail.kind == LETTER:
+        _pass_on_message(mail)
+    elif topic == "mailing" and mail.kind != TEST:
+        for mailing in Mailing.objects.filter(pk=mail.topic_pk):
+            # One copy serves all of a person's members, so a member can also miss one that is still sent.
+            chosen_pks = member_pks_in(lost_roles).intersection(mailing.members.values_list("pk", flat=True))
+            for member in _members_after_merges(chosen_pks):
+                _pass_on_mailing(mail, mailing, member)
+
+
+def _members_after_merges(pks: Collection[int]) -> QuerySet[Member]:
+    """Return these members, with each merged duplicate replaced by the member that was kept."""
+    return Member.objects.filter(Q(pk__in=pks) | Q(merged__in=pks)).distinct()
+
+
+def _pass_on_message(mail: OutgoingMail) -> None:
+    """Pass on a message to a member if nobody else has it. The staff get it if it can reach nobody there."""
+    copies = OutgoingMail.objects.filter(occasion=mail.occasion, recalled=False)
+    if copies.exclude(status=OutgoingMail.Status.DISCARDED).exists():
+        return
+    member = _members_after_merges([mail.topic_pk]).exclude(status=Member.Status.FORMER).first()
+    if member and (people := message_recipients(member)):
+        queue_copies(mail, people, [f"person:{member.pk}"])
+        return
+    # The text is addressed to the member, so only the subject can tell the staff what to do with it.
+    with translation.override(mail.language):
+        prefix = _("Please pass on to the member") + " – "
+    subject = prefix + mail.full_subject.removeprefix(prefix)
+    Content.objects.filter(mails=mail).update(subject=subject[:SUBJECT_LENGTH])
+    queue_copies(mail, users_as_recipients(staff_with_access(DeskArea.MEMBERS)), ["desk:members"])
+
+
+def _pass_on_mailing(mail: OutgoingMail, mailing: Mailing, member: Member) -> None:
+    """Pass on the coordinator's email if nobody at the member has it, or else record that the member missed it."""
+    candidates = recipients_by_member(Member.objects.filter(pk=member.pk), mailing.roles)[member]
+    if mail.has_copy_for_any(person.email for person in candidates):
+        return
+    people = deliverable_recipients(mail.announcement, candidates)
+    is_stale = mail.status != OutgoingMail.Status.QUEUED and mail.created_at < timezone.now() - STALE_AFTER
+    if people and not is_stale and member not in departed_members(mailing):
+        queue_copies(mail, people[:1], roles_for_mailing(mailing, [member.pk]))
+        return
+    if member in mailing.missed_members.all():
+        return
+    mailing.missed_members.add(member)
+    if mailing.duty:
+        _ask_staff_to_pass_on(mailing, member)
+
+
+def _ask_staff_to_pass_on(mailing: Mailing, member: Member) -> None:
+    """Give a task to the mailing's sender, or to a colleague if the sender no longer works on members."""
+    staff = staff_with_access(DeskArea.MEMBERS)
+    assignee = staff.filter(pk=mailing.sent_by_id).first() or staff.first() or mailing.author
+    with translation.override(assignee.language):
+        text = _("Pass on the mandatory notice “%(subject)s”. It reached nobody at this member.") % {"subject": mailing}
+    Task.objects.create(record=member, text=text, assignee=assignee, due_on=timezone.localdate())
