@@ -9,9 +9,9 @@ from datetime import datetime
 
 from allauth.account.models import EmailAddress
 from django.apps import apps
-from django.urls import reverse
 
 from cluster_portal.base.text.cleaning import canonical_email_address
+from members.change_origin import was_made_at_desk
 from members.models import MemberAccessRequest, MemberInvitation, Representative, User
 
 
@@ -51,7 +51,6 @@ def _read_history(roles: Sequence[Representative]) -> dict[tuple[object, ...], A
     rows = events.order_by("pgh_id").values_list(
         "pgh_obj", "pgh_created_at", "pgh_context__metadata", "member", "user", "role"
     )
-    desk_url = reverse("admin:index")
     previous_values: dict[int, list[object]] = {}
     appointments: dict[tuple[object, ...], Appointment] = {}
     for role_pk, made_at, metadata, *values in rows:
@@ -59,7 +58,7 @@ def _read_history(roles: Sequence[Representative]) -> dict[tuple[object, ...], A
             context = metadata or {}
             appointments[role_pk, *values] = Appointment(
                 by_pk=context.get("invited_by", context.get("user")),
-                by_staff=context.get("by_staff") or context.get("url", "").startswith(desk_url),
+                by_staff=context.get("by_staff") or was_made_at_desk(context),
                 is_by_invitation="invited_by" in context,
                 made_at=made_at,
             )

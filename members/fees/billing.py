@@ -3,11 +3,11 @@
 from typing import ClassVar
 
 from django.db.models import Q, QuerySet
-from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.history import acting_user_pk
+from members.change_origin import was_made_at_desk
 from members.fees.mail.lookups import fee_topic
 from members.fees.permissions import sees_fees
 from members.models import Billing, BillingEvent, Fee, Member, Representative, User
@@ -126,6 +126,6 @@ def _billing_email_author_pk(member: Member) -> int | None:
     # A merge copies the duplicate's billing email.
     if duplicate := member.merged.filter(events__pgh_context=change.pgh_context).first():
         return _billing_email_author_pk(duplicate)
-    if change.pgh_context.metadata.get("url", "").startswith(reverse("admin:index")):
+    if was_made_at_desk(change.pgh_context.metadata):
         return None
     return acting_user_pk(change)

@@ -13,12 +13,11 @@ from functools import cache
 from typing import NamedTuple
 
 from django.apps import apps
-from django.conf import settings
 from django.db.models import Case, Exists, OuterRef, Q, QuerySet, TextField, Value, When
 from django.db.models.functions import Lower
 
-from cluster_portal.base.cached_urls import cached_reverse_in
 from cluster_portal.base.requests.memo import cache_per_request
+from members.change_origin import made_in_members_own_form_q
 from members.models import Member, Representative, User
 
 
@@ -220,10 +219,9 @@ def _email_set_by_representative_q() -> Q:
 
     That is the case if the history shows that the address was first saved on the "My organisation" page.
     """
-    prefixes = "|".join(cached_reverse_in(language, "my-organisation") for language, _name in settings.LANGUAGES)
     history = apps.get_model("members.MemberEvent").objects.filter(email__iexact=OuterRef("email"))
     earlier = history.filter(pgh_obj=OuterRef("pgh_obj"), pgh_id__lt=OuterRef("pgh_id"))
-    typed = history.filter(~Exists(earlier), pgh_context__metadata__url__regex=f"^({prefixes})[^/]+/$")
+    typed = history.filter(~Exists(earlier), made_in_members_own_form_q())
     return _member_in_history_q(typed, "pgh_obj", "pk")
 
 
