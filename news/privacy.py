@@ -12,7 +12,7 @@ from cluster_portal.mail.outbox import anonymise_emails
 from cluster_portal.operations.retention import Rule
 from members.models import Mailing
 from members.models.mailings import TO_MEMBERS
-from members.privacy.table_types import DownloadTable, PersonalDataTable, make_user_email_filter
+from members.privacy.table_types import DownloadTable, PersonalDataTable
 from news.calls.privacy import erase_answers
 from news.events import privacy
 from news.events.registering import anonymise_registrations
@@ -64,7 +64,7 @@ def erase_responses_of_address(address: str) -> int:
     events go to the waiting list. Colleagues whom they registered stay registered.
     """
     person = Respondent(address.lower())
-    registrations = privacy.erase_own_registrations([person.email], person.known_name())
+    registrations = privacy.erase_own_registrations(Q(email=person.email), person.known_name())
     return registrations + erase_answers(CallAnswer.objects.filter(email=person.email))
 
 
@@ -74,7 +74,7 @@ TABLES = [
         model="news.Registration",
         title=_("Your registrations for events"),
         fields="created_at post__title_lt name email member__name organisation status attended",
-        of=make_user_email_filter("email"),
+        of=privacy.made_by_user_q,
         erase=privacy.erase_registrations_of_user,
         effects=privacy.describe_erasure_of_user,
     ),
@@ -83,8 +83,8 @@ TABLES = [
         model="news.CallAnswer",
         title=_("Your answers to partner searches"),
         fields="changed_at post__title_lt member__name name email text is_shared is_for_author is_withdrawn",
-        of=make_user_email_filter("email"),
-        erase=lambda user: erase_answers(CallAnswer.objects.filter(make_user_email_filter("email")(user))),
+        of=privacy.made_by_user_q,
+        erase=lambda user: erase_answers(CallAnswer.objects.filter(privacy.erased_with_user_q(user))),
     ),
 ]
 OF_MEMBER = [

@@ -31,6 +31,12 @@ class Respondent(NamedTuple):
         """Return the active user with this email address, or None."""
         return User.objects.filter(email__iexact=self.email, is_active=True).first()
 
+    def logged_in_account(self, user: User | AnonymousUser) -> User | None:
+        """Return the user if they are this person. An emailed link proves no account, as colleagues may share it."""
+        if user.is_authenticated and user.email.lower() == self.email:
+            return user
+        return None
+
     def member(self) -> Member | None:
         """Return the active member that this person acts for, or None.
 
@@ -49,8 +55,8 @@ class Respondent(NamedTuple):
 
         Those do not include a member that has removed the reader.
         """
-        if reader.is_authenticated and reader.email.lower() == self.email:
-            return self._find_name(reader, members_of_address(self.email).active)
+        if account := self.logged_in_account(reader):
+            return self._find_name(account, members_of_address(self.email).active)
         return self.known_name()
 
     def _find_name(self, account: User | None, members: Iterable[Member]) -> str:

@@ -12,4 +12,4 @@ def erase_answers(answers: QuerySet[CallAnswer]) -> int:
     The member's interest stays on record.
     """
     forwarding.erase_answer_emails(answers)
-    return answers.update(name="", email="", text="")
+    return answers.update(name="", email="", account=None, text="")

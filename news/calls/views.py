@@ -186,7 +186,9 @@ def handle_answer_form(
             messages.success(request, gettext("Your answer has been withdrawn."))
             return afterwards
         if form.is_valid():
-            saved = save_answer(post, form.member, form.cleaned_data["text"], person, author=form.author)
+            account = person.logged_in_account(request.user)
+            text = form.cleaned_data["text"]
+            saved = save_answer(post, form.member, text, person, author=form.author, account=account)
             messages.success(request, _answer_saved_message(saved, form.author))
             return afterwards
         if form.is_repeat_submission(person):
@@ -212,18 +214,25 @@ def _answer_saved_message(saved: CallAnswer, author: User | None) -> str:
 
 
 def save_answer(
-    post: Post, member: Member, text: str, person: Respondent | None = None, *, author: User | None = None
+    post: Post,
+    member: Member,
+    text: str,
+    person: Respondent | None = None,
+    *,
+    author: User | None = None,
+    account: User | None = None,
 ) -> CallAnswer:
     """Create or replace the member's answer to a call, and return it. The caller must hold the post's row lock.
 
     Without a `person`, the coordinator is recording the answer. It is then never shared, because the member was not
     warned that others would read it. Pass the call's `author` only if `person` was told that the author gets the
-    answer. It is then emailed to them.
+    answer. It is then emailed to them. Pass the person's `account` if they are logged in.
     """
     values = {
         "text": text,
         "name": "",
         "email": "",
+        "account": account,
         "is_shared": False,
         "is_for_author": author is not None,
         "is_withdrawn": False,

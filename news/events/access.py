@@ -76,7 +76,7 @@ def cancel_affected_registrations(loss: AccessLoss) -> None:
         # Unsent emails to these people may contain the link to join.
         addresses = {row.email for row in outcome.freed + outcome.colleagues}
         emails.emails_to_participants(post).filter(to__in=addresses).recall()
-        Registration.objects.filter(pk__in=[row.pk for row in outcome.colleagues]).update(email="")
+        Registration.objects.filter(pk__in=[row.pk for row in outcome.colleagues]).update(email="", account=None)
         registering.set_status(outcome.freed, Registration.State.CANCELLED)
         emails.notify_places_withdrawn(post, outcome.freed)
         registering.set_status(outcome.made_by_others, Registration.State.CANCELLED)
@@ -160,7 +160,7 @@ def _plan_registration_changes(loss: AccessLoss) -> dict[Post, _RegistrationChan
     """
     colleagues = {}
     if not loss.is_whole_membership:
-        colleagues = colleague_registrations_by_event(loss.addresses, loss.name)
+        colleagues = colleague_registrations_by_event(Q(email__in=loss.addresses), loss.name)
     outcomes: dict[Post, _RegistrationChanges] = {}
     for row in _affected_registrations(loss).select_related("post").order_by("post__starts_at", "pk"):
         outcome = outcomes.setdefault(row.post, _RegistrationChanges())

@@ -1,7 +1,5 @@
 """Erasing a person from the lists of events, while the colleagues whom they registered keep their places."""
 
-from collections.abc import Collection
-
 from django.apps import apps
 from django.db import transaction
 from django.db.models import Q
@@ -9,21 +7,35 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from members.models import Representative, User
+from members.people.email_addresses import current_and_past_addresses
 from members.privacy.table_types import user_email_addresses
 from news.events import registering
 from news.events.namesakes import is_same_name, registrations_matching_name
 from news.models import Post, Registration
 
 
-def colleague_registrations_by_event(addresses: Collection[str], name: str) -> dict[Post, list[Registration]]:
+def made_by_user_q(user: User) -> Q:
+    """Return a filter for the registrations or answers that have the user's key or one of their email addresses."""
+    return Q(account=user) | Q(email__in=user_email_addresses(user))
+
+
+def erased_with_user_q(user: User) -> Q:
+    """Also match what stayed at a member's address that the user has left, if that address still counts as theirs.
+
+    The download leaves these rows out, because a colleague may have made them.
+    """
+    return made_by_user_q(user) | Q(email__in=current_and_past_addresses(user), member__isnull=False)
+
+
+def colleague_registrations_by_event(made_by: Q, name: str) -> dict[Post, list[Registration]]:
     """Return, for each event, the registrations that one person made for other people.
 
-    `addresses` are that person's email addresses. Their own registration is recognised by `name`, and left out. Without
+    `made_by` selects what that person made. Their own registration is recognised by `name`, and left out. Without
     a name, the part of the email address before the @ is used. If that fits nobody, the first registration counts as
     their own, because the form suggests their name first.
     """
     by_event: dict[Post, list[Registration]] = {}
-    for row in Registration.objects.filter(email__in=addresses).exclude(name="").select_related("post"):
+    for row in Registration.objects.filter(made_by).exclude(name="").select_related("post"):
         by_event.setdefault(row.post, []).append(row)
 
     colleagues = {}
@@ -37,23 +49,12 @@ def colleague_registrations_by_event(addresses: Collection[str], name: str) -> d
     return colleagues
 
 
-def describe_erasure_effects(addresses: Collection[str], name: str) -> list[str]:
-    """Return a sentence for each event, naming the colleagues who stay registered if a person's data is erased.
-
-    These are the colleagues whom the person registered. `addresses` and `name` are the person's email addresses and
-    name.
-    """
-    return [
-        describe_remaining_colleagues(post, rows)
-        for post, rows in colleague_registrations_by_event(addresses, name).items()
-    ]
-
-
 def describe_erasure_of_user(user: User) -> list[str]:
     """Return sentences that say what erasing the user does to their own registrations and to their colleagues'."""
-    addresses = user_email_addresses(user)
-    sentences = describe_erasure_effects(addresses, user.get_full_name())
-    if Registration.objects.active().filter(email__in=addresses, post__starts_at__gt=timezone.now()).exists():
+    made_by = erased_with_user_q(user)
+    colleagues = colleague_registrations_by_event(made_by, user.get_full_name())
+    sentences = [describe_remaining_colleagues(post, rows) for post, rows in colleagues.items()]
+    if Registration.objects.active().filter(made_by, post__starts_at__gt=timezone.now()).exists():
         sentences.append(_("This person’s own registrations for upcoming events are cancelled."))
     return sentences
 
@@ -68,16 +69,16 @@ def describe_remaining_colleagues(post: Post, rows: list[Registration]) -> str:
 
 
 @transaction.atomic
-def erase_own_registrations(addresses: Collection[str], name: str) -> int:
+def erase_own_registrations(made_by: Q, name: str) -> int:
     """Erase the personal data in a person's own event registrations, and return their number.
 
-    `addresses` and `name` identify the person. Their places at coming events go to the waiting list. The registrations
+    `made_by` and `name` identify the person. Their places at coming events go to the waiting list. The registrations
     that they made for colleagues stay, but lose the person's email address.
     """
-    theirs = Registration.objects.filter(email__in=addresses)
+    theirs = Registration.objects.filter(made_by)
     registering.lock_posts_of_registrations(theirs)
-    for rows in colleague_registrations_by_event(addresses, name).values():
-        theirs.filter(pk__in=[row.pk for row in rows]).update(email="")
+    for rows in colleague_registrations_by_event(made_by, name).values():
+        theirs.filter(pk__in=[row.pk for row in rows]).update(email="", account=None)
     return registering.anonymise_registrations(theirs)
 
 
@@ -88,7 +89,7 @@ def erase_registrations_of_user(user: User) -> None:
     representative has that name.
     """
     name = user.get_full_name()
-    erase_own_registrations(user_email_addresses(user), name)
+    erase_own_registrations(erased_with_user_q(user), name)
     # A single name could also be another person's.
     if " " not in name:
         return

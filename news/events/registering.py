@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.database import lock_for_share
 from cluster_portal.desk.steps import StepRefused
+from members.models import User
 from members.people.represented import members_represented_by, was_removed
 from news.events import emails
 from news.events.namesakes import deduplicate_names, find_duplicate_registration, is_same_name, is_same_organisation
@@ -70,11 +71,13 @@ def register(
     organisation: str = "",
     *,
     member_pk: int | None = None,
+    account: User | None = None,
 ) -> list[Registration]:
     """Give the named people places, or put them on the waiting list, and return the new registrations.
 
     `person` is the one who registers them, and is emailed a confirmation in `language`. `organisation` is stored only
     if `person` acts for no member. If they act for several, `member_pk` says for which one the people come.
+    Pass their `account` if they are logged in.
 
     Somebody who is already on the list gets no second registration. Their existing one may move to `person`'s email
     address, for example if it had none, and is not returned.
@@ -99,7 +102,7 @@ def register(
     new = []
     taken_over = []
     for name in deduplicate_names(names):
-        row = Registration(name=name, email=person.email, language=language, member=member)
+        row = Registration(name=name, email=person.email, account=account, language=language, member=member)
         if member is None:
             row.organisation = organisation
         known = find_duplicate_registration(post, row, members)
@@ -115,9 +118,10 @@ def register(
 
     for row in taken_over:
         row.email = person.email
+        row.account = account
         row.language = language
         row.member = row.member or member
-        row.save(update_fields=["email", "language", "member"])
+        row.save(update_fields=["email", "account", "language", "member"])
     if taken_over:
         emails.notify_of_registration(post, taken_over)
     if not new:
@@ -303,7 +307,7 @@ def anonymise_registrations(rows: QuerySet[Registration]) -> int:
     for post in lock_posts_of_registrations(rows):
         if post.is_ahead:
             set_status(list(rows.filter(post=post)), State.CANCELLED)
-        count += rows.filter(post=post).update(name="", email="", organisation="")
+        count += rows.filter(post=post).update(name="", email="", account=None, organisation="")
         fill_places_from_waiting_list(post)
     return count
 

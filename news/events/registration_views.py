@@ -266,7 +266,8 @@ def _register_and_show_result(
         raise RegistrationRefused(gettext("Too many emails have been asked for. Please try again in an hour."))
     theirs = post.registrations.active().filter(email=person.email)
     earlier = list(theirs.values_list("pk", flat=True))
-    registering.register(post, person, names, get_language(), organisation, member_pk=member)
+    account = person.logged_in_account(request.user)
+    registering.register(post, person, names, get_language(), organisation, member_pk=member, account=account)
     # These are the new registrations, and the existing ones that have moved to this email address.
     rows = list(theirs.exclude(pk__in=earlier))
 

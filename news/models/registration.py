@@ -9,7 +9,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.text.cleaning import AddressField, LineField
-from members.models import Member
+from members.models import Member, User
 
 NAME_LENGTH = 100
 
@@ -54,6 +54,9 @@ class Registration(models.Model):
     name = LineField(_("first and last name"), max_length=NAME_LENGTH, blank=True)
     # Stored in lower case. It is optional because the coordinator may register somebody without knowing it.
     email = AddressField(_("email address"), blank=True)
+    # The account that made the registration, if it was logged in.
+    # It has no constraint, so that the previous version can still delete an account.
+    account = models.ForeignKey(User, models.SET_NULL, null=True, editable=False, db_constraint=False, related_name="+")
     language = models.CharField(_("language"), max_length=2, choices=settings.LANGUAGES)
     member = models.ForeignKey(
         Member, models.SET_NULL, null=True, blank=True, related_name="registrations", verbose_name=_("member")

@@ -3,14 +3,17 @@
 from icalendar import Calendar
 
 from cluster_portal.mail.models import OutgoingMail
+from members.models import User
 from news.events import registering
 from news.respondents import Respondent
 from tests.support.forms import filled_in
 
 
-def register(event, who: str, *names: str, language: str = "lt"):
+def register(event, who: str, *names: str, language: str = "lt", account: User | None = None):
     """Register `names` on behalf of `who`@example.org. Without names, register one person named `who`."""
-    return registering.register(event, Respondent(f"{who}@example.org"), names or [who.title()], language)
+    return registering.register(
+        event, Respondent(f"{who}@example.org"), names or [who.title()], language, account=account
+    )
 
 
 def statuses(event) -> dict[str, str]:
