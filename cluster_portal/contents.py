@@ -485,8 +485,8 @@ def register_account_hooks() -> None:
     members.people.moving.TABLES += [
         applications.addressed_tables.ApplicationContacts(),
         members.people.addressed_tables.ContactEntries(),
-        members.people.addressed_tables.Invitations(),
         members.fees.billing.BillingEmails(),
+        members.people.addressed_tables.Invitations(),
         news.addressed_tables.Registrations(),
         news.addressed_tables.Answers(),
         members.people.addressed_tables.QueuedEmails(),

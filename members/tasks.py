@@ -8,6 +8,7 @@ from django.contrib.sessions.models import Session
 from django.core.management import call_command
 from django.db import transaction
 from django.db.models import Exists, OuterRef, Q
+from django.db.models.functions import JSONObject
 from django.utils import timezone
 
 from members.desk import steps
@@ -89,7 +90,8 @@ def forget_account_changes() -> None:
     to recognise whose address that was, so that a removed person cannot regain access through it.
     """
     final = AccountChange.objects.filter(changed_at__lt=timezone.now() - AccountChange.STOPPABLE)
-    final.filter(move_record__isnull=False).update(move_record=None)
+    # A removal or an erasure still needs the answer to whether colleagues read the old address.
+    final.filter(move_record__has_key="rows").update(move_record=JSONObject(is_shared="move_record__is_shared"))
     old = AccountChange.objects.filter(changed_at__lt=timezone.now() - AccountChange.KEPT)
     members_with_address = Member.objects.filter(
         Q(contact_email__iexact=OuterRef("old_address")) | Q(email__iexact=OuterRef("old_address"))

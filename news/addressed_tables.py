@@ -2,25 +2,29 @@
 
 from collections.abc import Collection
 
-from django.db.models import Q, QuerySet
+from django.db.models import QuerySet
 
 from members.models import User
-from members.people.moving import AddressedTable, may_be_another_reader
-from news.calls.emails import call_series_key
-from news.events.emails import event_series_key
+from members.people.moving import AddressedTable, Row, organisations_at
 from news.events.namesakes import is_same_name
 from news.events.registering import move_registrations_to_address
 from news.models import CallAnswer, Registration
 
 
-class Registrations(AddressedTable[Registration]):
+class Responses(AddressedTable[Row]):
+    """A table whose rows have the key of the account that made them, unless nobody was logged in."""
+
+    def own_rows(self, user: User, address: str) -> QuerySet[Row]:
+        """Return only the account's rows if the address remains an organisation's, and otherwise all."""
+        if organisations_at(user, address):
+            return self.rows_at(address).filter(account=user)
+        return self.rows_at(address)
+
+
+class Registrations(Responses[Registration]):
     """The registrations for events."""
 
     model = Registration
-
-    def own_rows(self, user: User, address: str) -> list[Registration]:
-        """Include the colleagues whom the user has registered, unless the mailbox is shared."""
-        return [row for row in self.rows_at(address) if not may_be_another_reader(row.name, user, address)]
 
     def move(self, user: User, pks: Collection[int], old: str, new: str) -> None:
         """Also merge the registrations of a person whom both addresses have registered."""
@@ -35,20 +39,8 @@ class Registrations(AddressedTable[Registration]):
             if any(row.post_id == other.post_id and is_same_name(row.name, other.name) for row in listed)
         ]
 
-    def emails_about(self, rows: QuerySet[Registration]) -> Q:
-        """Match the emails to these events' participants."""
-        return Q(series__in=[event_series_key(row.post) for row in rows.select_related("post")])
 
-
-class Answers(AddressedTable[CallAnswer]):
+class Answers(Responses[CallAnswer]):
     """The answers to calls, each of which has the address of the person who last wrote it."""
 
     model = CallAnswer
-
-    def own_rows(self, user: User, address: str) -> list[CallAnswer]:
-        """Leave out what another reader of a shared mailbox wrote."""
-        return [row for row in self.rows_at(address) if not may_be_another_reader(row.name, user, address)]
-
-    def emails_about(self, rows: QuerySet[CallAnswer]) -> Q:
-        """Match the emails to those who answered these calls."""
-        return Q(series__in=[call_series_key(row.post) for row in rows.select_related("post")])

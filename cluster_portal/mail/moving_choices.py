@@ -3,7 +3,7 @@
 from datetime import datetime
 from typing import TypedDict
 
-from cluster_portal.mail.models import Announcement, Subscription
+from cluster_portal.mail.models import Subscription
 
 
 class SavedChoice(TypedDict):
@@ -35,17 +35,6 @@ def merge_choices(address: str, choices: list[SavedChoice]) -> None:
         if not choice["wanted"]:
             opt_ins.filter(announcement=choice["announcement"], changed_at__lt=choice["changed_at"]).delete()
     _add_missing_choices(address, choices)
-
-
-def with_later_refusals(choices: list[SavedChoice], address: str, found: list[SavedChoice]) -> list[SavedChoice]:
-    """Return the choices, overridden by what the address has turned off since it had the choices `found`."""
-    # The form stores a refusal for every empty box, and the news is off by default.
-    was_wanted = {Announcement.NEWS.value: False} | {choice["announcement"]: choice["wanted"] for choice in found}
-    by_announcement = {choice["announcement"]: choice for choice in choices}
-    for choice in saved_choices(address):
-        if not choice["wanted"] and was_wanted.get(choice["announcement"], True):
-            by_announcement[choice["announcement"]] = choice
-    return list(by_announcement.values())
 
 
 def restore_choices(address: str, choices: list[SavedChoice], saved_at: datetime) -> None:

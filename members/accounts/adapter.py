@@ -32,8 +32,8 @@ from members.accounts import attempts
 from members.accounts.log_ins import authentication_methods_used, record_log_in_attempt
 from members.accounts.one_time_link import has_logged_in_by_link
 from members.accounts.undoing_changes import earlier_undoable_email_changes, undo_change_url
-from members.models import AccountChange, LogIn, Member, User
-from members.people.moving import MoveRecord, is_shared_mailbox, move_data_to_new_address
+from members.models import AccountChange, LogIn, User
+from members.people.moving import move_data_to_new_address, organisations_at
 from members.people.represented import members_represented_by
 from members.permissions import logged_in_user_or_403
 
@@ -96,9 +96,9 @@ class AccountAdapter(DefaultAccountAdapter):
             move_record = None
             if new_address:
                 _warn_of_shared_mailbox(self.request, user, new_address)
+                is_shared = {"yes": True, "no": False}.get(self.request.POST.get("is_shared", ""))
                 # The data moves here, and not on allauth's signal, so that it never moves without its record.
-                move_record = move_data_to_new_address(user, old_address, new_address)
-                _report_moved_contact_entries(self.request, move_record, old_address)
+                move_record = move_data_to_new_address(user, old_address, new_address, is_shared=is_shared)
                 _warn_of_access_left_behind(self.request, old_address, new_address)
             change = AccountChange.objects.create(
                 user=user, what=template_prefix.rpartition("/")[2], old_address=old_address, move_record=move_record
@@ -221,21 +221,12 @@ def _rebase_on_site_url(url: str) -> str:
 
 
 def _warn_of_shared_mailbox(request: HttpRequest, user: User, address: str) -> None:
-    if is_shared_mailbox(user, address):
+    if organisations_at(user, address):
         message = _(
-            "%(email)s is a member’s contact address, which other people may read. They would also get your log-in"
+            "%(email)s is an organisation’s address, which other people may read. They would also get your log-in"
             " codes and links. Your subscription settings were not moved there, so check which emails you get."
         )
         messages.warning(request, message % {"email": address})
-
-
-def _report_moved_contact_entries(request: HttpRequest, record: MoveRecord, old: str) -> None:
-    message = _(
-        "The contact address of “%(member)s” has changed too. If colleagues still need the cluster’s emails at"
-        " %(email)s, tell the coordinator."
-    )
-    for member in Member.objects.filter(pk__in=record["rows"][Member._meta.label]["moved"]):
-        messages.info(request, message % {"member": member, "email": old})
 
 
 def _warn_of_access_left_behind(request: HttpRequest, old: str, new: str) -> None:

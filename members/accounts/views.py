@@ -28,6 +28,7 @@ from members.accounts.log_ins import describe_user_agent
 from members.accounts.undoing_changes import lock_account_for_move
 from members.contacts.forms import DetailsAndListingForm
 from members.models import User
+from members.people.moving import has_moved_recently, organisations_at
 from members.permissions import logged_in_user_or_403
 from members.privacy.erasure import pending_erasure_request
 
@@ -130,6 +131,11 @@ def log_in_again(request: HttpRequest) -> HttpResponse:
 
 class EmailAddressesView(EmailView):
     """allauth's page of an account's email addresses."""
+
+    def asks_who_reads(self) -> bool:
+        """Return whether the page asks if colleagues still read the present address."""
+        user = logged_in_user_or_403(self.request)
+        return bool(organisations_at(user, user.email)) and not has_moved_recently(user)
 
     def post(self, request: HttpRequest, *args: object, **kwargs: object) -> HttpResponse:
         """Change the primary address, move its data and record that in one transaction, for which an undo waits."""

@@ -33,6 +33,7 @@ from members.desk.filters import LastLogInFilter, MemberFilter, RoleFilter
 from members.desk.representatives import RepresentativeInline, show_access_loss_warnings
 from members.models import Member, Representative, User
 from members.people.access import clean_up_closed_account, clean_up_corrected_address
+from members.people.addressed_tables import ContactEntries
 from members.people.email_addresses import may_staff_correct_address
 from members.people.forms import PersonForm
 from members.people.own_access import alerting_on_self_granted_access
@@ -234,7 +235,11 @@ class UserAdmin(DeskAdmin):
             EmailAddress.objects.filter(user=obj).delete()
             EmailAddress.objects.create(user=obj, email=obj.email, primary=True)
             if change:
-                clean_up_corrected_address(obj, form.initial["email"].lower())
+                wrong_address = form.initial["email"].lower()
+                warning = gettext("The contact address of “%(member)s” has changed too. Check that it is correct.")
+                for member in ContactEntries().own_rows(obj, wrong_address):
+                    messages.warning(request, warning % {"member": member})
+                clean_up_corrected_address(obj, wrong_address)
             emails.email_account_created(obj)
             message = gettext("An email that explains how to log in is on its way to %(address)s.")
             messages.success(request, message % {"address": obj.email})

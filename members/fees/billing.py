@@ -2,15 +2,14 @@
 
 from typing import ClassVar
 
-from django.db.models import Q, QuerySet
+from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.editing import EditForm
 from cluster_portal.base.history import acting_user_pk
 from members.change_origin import was_made_at_desk
-from members.fees.mail.lookups import fee_topic
 from members.fees.permissions import sees_fees
-from members.models import Billing, BillingEvent, Fee, Member, Representative, User
+from members.models import Billing, BillingEvent, Member, Representative, User
 from members.people.access import AccessLoss
 from members.people.email_addresses import users_with_address
 from members.people.moving import AddressedTable
@@ -43,13 +42,17 @@ class BillingEmails(AddressedTable[Billing]):
 
     model = Billing
 
-    def own_rows(self, user: User, address: str) -> list[Billing]:
-        """Leave out the members for which the address remains the contact address."""
-        return list(self.rows_at(address).exclude(member__contact_email__iexact=address))
+    def organisations_at(self, user: User, address: str) -> list[str]:
+        """Include the members in which the user has no role."""
+        return [billing.member.name for billing in self.rows_at(address)]
 
-    def emails_about(self, rows: QuerySet[Billing]) -> Q:
-        """Match the emails about these members' fees."""
-        return Q(topic__in=[fee_topic(fee.pk) for fee in Fee.objects.filter(member__in=rows.values("member"))])
+    def own_rows(self, user: User, address: str) -> QuerySet[Billing]:
+        """Leave out members in which the user has no role."""
+        return self.rows_at(address).filter(member__in=user.representations.values("member"))
+
+    def own_rows_on_undo(self, user: User, address: str) -> QuerySet[Billing]:
+        """Ask for no role, because versions before 1.3.0 moved every billing email and stored no record."""
+        return self.rows_at(address).exclude(member__contact_email__iexact=address)
 
 
 def describe_billing_email_clearing(loss: AccessLoss) -> list[str]:

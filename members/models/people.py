@@ -216,7 +216,7 @@ class AccountChange(models.Model):
     old_address = AddressField()
     changed_at = models.DateTimeField(default=timezone.now)
     stopped_at = models.DateTimeField(null=True)
-    # What followed the account to a new address (see `people/moving.py`). It is cleared once no undo can need it.
+    # What followed the account to a new address, and whether colleagues read the old one (see `people/moving.py`).
     move_record = models.JSONField(null=True, editable=False)
 
     class Meta:

@@ -4,17 +4,15 @@ from collections.abc import Collection
 
 from django.contrib.admin.models import CHANGE, LogEntry
 from django.db import transaction
-from django.db.models import Q, QuerySet
+from django.db.models import QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext_noop
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.cleaning import canonical_email_address
 from cluster_portal.mail.models import OutgoingMail
-from members.emails import invitation_outbox_key
 from members.models import Member, MemberInvitation, User
-from members.people.moving import TABLES, AddressedTable, Move
-from members.people.names import names_somebody_else
+from members.people.moving import TABLES, AddressedTable, organisations_at
 
 CONTACT_FOLLOWED = gettext_noop("The contact person changed their email address.")
 CONTACT_RESTORED = gettext_noop("The contact person undid the change of their email address.")
@@ -29,28 +27,27 @@ class ContactEntries(AddressedTable[Member]):
     address_field = "contact_email"
     gives_access = True
 
-    def own_rows(self, user: User, address: str) -> list[Member]:
+    def organisations_at(self, user: User, address: str) -> list[str]:
+        """Include the members in which the user has no role."""
+        return [member.name for member in self.rows_at(address)]
+
+    def own_rows(self, user: User, address: str) -> QuerySet[Member]:
         """Leave out members in which the user has no role, because the entry would give the new address access."""
-        represented = self.rows_at(address).filter(pk__in=user.representations.values("member"))
-        return [member for member in represented if not names_somebody_else(member.contact_name, user)]
+        return self.rows_at(address).filter(pk__in=user.representations.values("member"))
 
     def move(self, user: User, pks: Collection[int], old: str, new: str) -> None:
         """Also say so in the members' timelines."""
         self._move_and_log(user, pks, old, new, CONTACT_FOLLOWED)
 
-    def move_back(self, move: Move, pks: Collection[int]) -> None:
+    def move_back(self, user: User, pks: Collection[int], current: str, restored: str) -> None:
         """Say in the members' timelines that this is an undo."""
-        self._move_and_log(move.user, pks, move.new, move.old, CONTACT_RESTORED)
+        self._move_and_log(user, pks, current, restored, CONTACT_RESTORED)
 
     def _move_and_log(self, user: User, pks: Collection[int], old: str, new: str, message: str) -> None:
         members = list(self.rows_at(old).filter(pk__in=pks))
         if members:
             super().move(user, pks, old, new)
             LogEntry.objects.log_actions(user.pk, members, CHANGE, message)
-
-    def emails_about(self, rows: QuerySet[Member]) -> Q:
-        """Match all emails, because any of them may be meant for the contact person."""
-        return Q(pk__isnull=False)
 
 
 class Invitations(AddressedTable[MemberInvitation]):
@@ -64,9 +61,10 @@ class Invitations(AddressedTable[MemberInvitation]):
         return super().rows_at(address).filter(accepted_at=None, revoked_at=None)
 
     def own_rows(self, user: User, address: str) -> list[MemberInvitation]:
-        """Return those of the user's own members, unless the address remains the member's contact address."""
-        represented = self.rows_at(address).filter(organisation__in=user.representations.values("member"))
-        return list(represented.exclude(organisation__contact_email__iexact=address))
+        """Return those of the user's own members, unless the address remains an organisation's."""
+        if organisations_at(user, address):
+            return []
+        return list(self.rows_at(address).filter(organisation__in=user.representations.values("member")))
 
     def move(self, user: User, pks: Collection[int], old: str, new: str) -> None:
         """Revoke an invitation instead if the new mailbox already has one from the same member."""
@@ -76,10 +74,6 @@ class Invitations(AddressedTable[MemberInvitation]):
         theirs = self.rows_at(old).filter(pk__in=pks)
         theirs.filter(organisation__in=already_invited).update(revoked_at=timezone.now())
         theirs.update(email=new, mailbox=mailbox)
-
-    def emails_about(self, rows: QuerySet[MemberInvitation]) -> Q:
-        """Match the emails with these invitations' links."""
-        return Q(series__in=[invitation_outbox_key(invitation) for invitation in rows])
 
 
 @transaction.atomic
@@ -103,10 +97,7 @@ class QueuedEmails(AddressedTable[OutgoingMail]):
         return super().rows_at(address).filter(status=OutgoingMail.Status.QUEUED)
 
     def own_rows(self, user: User, address: str) -> list[OutgoingMail]:
-        """Leave out the emails about the mailbox itself, and about whatever stays with its other readers."""
-        queued = self.rows_at(address)
-        for table in TABLES:
-            staying = table.rows_at(address)
-            if staying.exists():
-                queued = queued.exclude(table.emails_about(staying))
-        return [mail for mail in queued if mail.topic.partition(":")[0] not in MAILBOX_TOPICS]
+        """Return none if anything else stays at the address, because they may be meant for its other readers."""
+        if any(table.rows_at(address).exists() for table in TABLES if table is not self):
+            return []
+        return [mail for mail in self.rows_at(address) if mail.topic.partition(":")[0] not in MAILBOX_TOPICS]

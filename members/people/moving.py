@@ -1,29 +1,26 @@
 """Moves what is stored under an account's email address to its new address, and back when that change is undone.
 
-Several people may read one mailbox, and an intruder can rename an account. So a move records which rows it took along
-and which it found at the new address, and an undo goes by that record. Names matter only for rows added since.
+`members/README.md` states the rule. A move records which rows it took along and which it found at the new address, and
+an undo goes by that record, because an intruder can change everything else about an account.
 """
 
 from collections.abc import Collection
-from dataclasses import dataclass, replace
-from datetime import datetime
 from typing import Generic, TypedDict, TypeVar
 
 from django.db import models, transaction
-from django.db.models import Q, QuerySet
+from django.db.models import QuerySet
+from django.utils import timezone, translation
+from django.utils.translation import gettext_lazy as _
 
+from cluster_portal.base.text.shortening import shorten
+from cluster_portal.desk.models import Task
+from cluster_portal.desk.permissions import DeskArea, staff_with_access
 from cluster_portal.mail.models import Subscription
-from cluster_portal.mail.moving_choices import (
-    SavedChoice,
-    merge_choices,
-    restore_choices,
-    saved_choices,
-    with_later_refusals,
-)
-from members.models import AccountChange, Member, User
-from members.people.names import may_be_same_person
+from cluster_portal.mail.moving_choices import SavedChoice, merge_choices, restore_choices, saved_choices
+from members.models import AccountChange, User
 
 Row = TypeVar("Row", bound=models.Model)
+TASK = _("Check who reads %(email)s. %(person)s has moved to another address, but this one is still in use: %(names)s.")
 
 
 class RecordedRows(TypedDict):
@@ -38,33 +35,15 @@ class RecordedRows(TypedDict):
 
 
 class MoveRecord(TypedDict):
-    """The rows by their model's label, and each address's choices of emails before the move."""
+    """What a move stores. Only `is_shared` is kept once the move can no longer be undone."""
 
+    # The rows by their model's label, and each address's choices of emails before the move.
     rows: dict[str, RecordedRows]
     choices: dict[str, list[SavedChoice]]
-    # The account's own choices, if they were not applied because the new mailbox is shared.
-    set_aside: list[SavedChoice] | None
-
-
-@dataclass(frozen=True)
-class Move:
-    """A past change of an account's address. Versions before 1.3.0 stored no record."""
-
-    user: User
-    old: str
-    new: str
-    made_at: datetime
-    record: MoveRecord | None
-
-    @property
-    def set_aside(self) -> list[SavedChoice] | None:
-        """The account's own choices of emails if the move led to a shared mailbox, or else None."""
-        return self.record["set_aside"] if self.record else None
-
-    def rows_of(self, model: type[models.Model]) -> RecordedRows:
-        """Return what the move recorded about the model's rows."""
-        tables = self.record["rows"] if self.record else {}
-        return tables.get(model._meta.label, RecordedRows(moved=[], left=[], found=[]))
+    # The answer to whether colleagues still read the old address, or None. Records of version 1.3 lack it.
+    is_shared: bool | None
+    # Version 1.3 reads this key after a rollback.
+    set_aside: None
 
 
 class AddressedTable(Generic[Row]):
@@ -72,16 +51,19 @@ class AddressedTable(Generic[Row]):
 
     model: type[Row]
     address_field = "email"
-    # Whether a row gives its address access. Versions before 1.3.0 moved no such rows, and a user who goes back to
-    # their previous address takes one only if `own_rows` includes it.
+    # Whether a row gives its address access. Versions before 1.3.0 moved no such rows.
     gives_access = False
 
     def rows_at(self, address: str) -> QuerySet[Row]:
         """Return the rows of all readers of this mailbox."""
         return self.model._default_manager.filter(**{f"{self.address_field}__iexact": address})
 
+    def organisations_at(self, user: User, address: str) -> list[str]:
+        """Return the names of the organisations whose address this table says it is. Such rows move only on request."""
+        return []
+
     def own_rows(self, user: User, address: str) -> Collection[Row]:
-        """Return the rows at this address that seem to be the user's."""
+        """Return the rows at this address that may follow the user."""
         raise NotImplementedError
 
     def own_rows_on_undo(self, user: User, address: str) -> Collection[Row]:
@@ -92,131 +74,115 @@ class AddressedTable(Generic[Row]):
         """Give the new address to those of the rows that still have the old one."""
         self.rows_at(old).filter(pk__in=pks).update(**{self.address_field: new})
 
-    def move_back(self, move: Move, pks: Collection[int]) -> None:
-        """Return these rows to the address from before the move."""
-        self.move(move.user, pks, move.new, move.old)
+    def move_back(self, user: User, pks: Collection[int], current: str, restored: str) -> None:
+        """Move the rows as part of an undo."""
+        self.move(user, pks, current, restored)
 
     def duplicates_at(self, address: str, rows: Collection[Row]) -> list[Row]:
         """Return the rows at this address with which a move merges these. An undo takes them back too."""
         return []
-
-    def emails_about(self, rows: QuerySet[Row]) -> Q:
-        """Return the condition for the queued emails that a mailbox keeps because it keeps these rows."""
-        return Q(pk__in=[])
 
 
 # `contents.py` fills the list. Its order is that of the locks, and each table's rule may read the tables before it.
 TABLES: list[AddressedTable] = []
 
 
-def is_shared_mailbox(user: User, address: str) -> bool:
-    """Return whether the address is a member's contact address, under a name not known to be the user's."""
-    contacts = Member.objects.filter(contact_email__iexact=address).values_list("contact_name", flat=True)
-    return any(not may_be_same_person(contact, user.get_full_name()) for contact in contacts)
+def organisations_at(user: User, address: str) -> set[str]:
+    """Return the names of the members and of the user's applications that have this contact or billing address."""
+    return {name for table in TABLES for name in table.organisations_at(user, address)}
 
 
-def may_be_another_reader(name: str, user: User, address: str) -> bool:
-    """Return whether the name may be that of somebody who shares the mailbox with the user."""
-    return not may_be_same_person(name, user.get_full_name()) and is_shared_mailbox(user, address)
+def has_moved_recently(user: User) -> bool:
+    """Return whether a change of the user's address can still be undone, so that the account may be an intruder's."""
+    return any(move.can_be_stopped for move in user.account_changes.filter(what=AccountChange.What.EMAIL_CHANGED))
 
 
 @transaction.atomic
-def move_data_to_new_address(user: User, old: str, new: str) -> MoveRecord:
-    """Move the user's rows and choices of emails to their new address, and return the record that an undo needs."""
-    record = MoveRecord(rows={}, choices={address: saved_choices(address) for address in (old, new)}, set_aside=None)
-    # This is decided first, because the user's own contact entries will arrive there.
-    joins_shared_mailbox = is_shared_mailbox(user, new)
-    previous = _undoable_move_to(user, old)
+def move_data_to_new_address(user: User, old: str, new: str, *, is_shared: bool | None = None) -> MoveRecord:
+    """Move the user's rows and choices of emails to their new address, and return the record that an undo needs.
+
+    `is_shared` is the user's answer to whether colleagues still read the old address, or None if they gave none. It
+    counts only for an organisation's address.
+    """
+    if not organisations_at(user, old):
+        is_shared = None
+    choices = {address: saved_choices(address) for address in (old, new)}
+    record = MoveRecord(rows={}, choices=choices, is_shared=is_shared, set_aside=None)
+    organisations_follow = is_shared is False and not has_moved_recently(user)
+    # The account's refusals would unsubscribe the other readers of an organisation's address.
+    if not organisations_at(user, new):
+        merge_choices(new, choices[old])
     for table in TABLES:
         found = [row.pk for row in table.rows_at(new)]
-        own = table.own_rows(user, old)
-        if previous and previous.old == new:
-            own = _rows_that_return(table, own, previous)
-        elif previous and previous.set_aside is not None:
-            # What the account found at a shared mailbox stays there, whatever its name suggests.
-            own = [row for row in own if row.pk not in previous.rows_of(table.model)["found"]]
-        moved = [row.pk for row in (*own, *table.duplicates_at(new, own))]
-        table.move(user, moved, old, new)
+        moved = []
+        if organisations_follow or not table.organisations_at(user, old):
+            own = table.own_rows(user, old)
+            moved = [row.pk for row in (*own, *table.duplicates_at(new, own))]
+            table.move(user, moved, old, new)
         left = [row.pk for row in table.rows_at(old)]
         record["rows"][table.model._meta.label] = RecordedRows(moved=moved, left=left, found=found)
-    choices = _take_own_choices(user, old, previous)
-    if joins_shared_mailbox:
-        record["set_aside"] = choices
-    else:
-        merge_choices(new, choices)
+    remaining = organisations_at(user, old)
+    if not remaining:
+        Subscription.objects.filter(address=old.lower()).delete()
+    elif not is_shared:
+        _ask_coordinators_to_check(user, old, remaining)
     return record
 
 
-def _undoable_move_to(user: User, address: str) -> Move | None:
-    """Return the user's latest move, which led to this address, if it can still be undone."""
-    last = user.account_changes.filter(what=AccountChange.What.EMAIL_CHANGED, stopped_at=None).first()
-    if last and last.can_be_stopped:
-        return Move(user, last.old_address, address, last.changed_at, last.move_record)
-    return None
-
-
-def _rows_that_return(table: AddressedTable[Row], own: Collection[Row], previous: Move) -> set[Row]:
-    """Return the rows that follow a user who goes back: what they brought or added, but not what they found."""
-    recorded = previous.rows_of(table.model)
-    rows = {row for row in own if row.pk not in recorded["found"]}
-    if not table.gives_access:
-        rows.update(table.rows_at(previous.new).filter(pk__in=recorded["moved"]))
-    return rows
-
-
-def _take_own_choices(user: User, old: str, previous: Move | None) -> list[SavedChoice]:
-    """Return the account's choices of emails, and remove them from the old address unless others read it."""
-    if previous and previous.record and previous.set_aside is not None:
-        return with_later_refusals(previous.set_aside, old, previous.record["choices"].get(old, []))
-    choices = saved_choices(old)
-    if not is_shared_mailbox(user, old):
-        Subscription.objects.filter(address=old.lower()).delete()
-    return choices
+def _ask_coordinators_to_check(user: User, address: str, organisations: set[str]) -> None:
+    """Give each coordinator a task. It is attached to the user, whom it names, so that their erasure deletes it."""
+    for coordinator in staff_with_access(*DeskArea.values):
+        with translation.override(coordinator.language):
+            text = TASK % {"email": address, "person": user, "names": ", ".join(sorted(organisations))}
+        Task.objects.create(record=user, text=shorten(text, 300), due_on=timezone.localdate(), assignee=coordinator)
 
 
 @transaction.atomic
 def move_data_back(user: User, change: AccountChange) -> None:
     """Reverse the user's moves since this change, the latest first. The user must still have the latest address."""
+    address = user.email
     next_move = None
-    for move in _moves_since(user, change):
+    since = user.account_changes.filter(changed_at__gte=change.changed_at, stopped_at=None)
+    for move in since.order_by("-changed_at", "-pk"):
+        # Other changes, such as that of a password, record the address that the account kept.
+        if move.old_address == address:
+            continue
         for table in TABLES:
-            table.move_back(move, move.rows_of(table.model)["moved"])
-        if move.new != change.old_address:
-            _move_added_rows(move, next_move, change.old_address)
-        if move.record:
-            for address, choices in move.record["choices"].items():
-                restore_choices(address, choices, move.made_at)
-        elif is_shared_mailbox(user, move.new):
-            merge_choices(move.old, saved_choices(move.new))
-        else:
-            Subscription.objects.move(move.new, move.old)
+            table.move_back(user, _recorded_rows(move, table)["moved"], address, move.old_address)
+            if address != change.old_address:
+                table.move_back(user, _added_rows(table, address, move, next_move), address, change.old_address)
+        _move_choices_back(move, address)
+        address = move.old_address
         next_move = move
 
 
-def _moves_since(user: User, change: AccountChange) -> list[Move]:
-    """Return the moves that led from the address before this change to the user's present one, the latest first."""
-    changes = user.account_changes.filter(changed_at__gte=change.changed_at, stopped_at=None)
-    moves = []
-    address = user.email
-    for later in changes.order_by("-changed_at", "-pk"):
-        if later.old_address != address:
-            moves.append(Move(user, later.old_address, address, later.changed_at, later.move_record))
-            address = later.old_address
-    return moves
+def _recorded_rows(move: AccountChange, table: AddressedTable) -> RecordedRows:
+    """Return what the move recorded about the table. Versions before 1.3.0 stored no record."""
+    tables = move.move_record["rows"] if move.move_record else {}
+    return tables.get(table.model._meta.label, RecordedRows(moved=[], left=[], found=[]))
 
 
-def _move_added_rows(move: Move, next_move: Move | None, restored_address: str) -> None:
-    """Move the rows that the user added while their account had the address to which this move led."""
-    for table in TABLES:
-        if move.record is None and table.gives_access:
-            continue
-        found = set(move.rows_of(table.model)["found"])
-        added = {row.pk for row in table.own_rows_on_undo(move.user, move.new)} - found
-        if next_move:
-            # What came to a mailbox after the account had left it is somebody else's.
-            on_leaving = next_move.rows_of(table.model)
-            added &= {*on_leaving["moved"], *on_leaving["left"]}
-        table.move_back(replace(move, old=restored_address), added)
+def _added_rows(table: AddressedTable, address: str, move: AccountChange, next_move: AccountChange | None) -> set[int]:
+    """Return the primary keys of the user's rows that were added at the address to which this move led."""
+    if move.move_record is None and table.gives_access:
+        return set()
+    added = {row.pk for row in table.own_rows_on_undo(move.user, address)}
+    # What came to a mailbox after the account had left it is somebody else's. Access is taken back all the same,
+    # because an admission copies the contact address that an intruder has left in an application.
+    if next_move and not table.gives_access:
+        on_leaving = _recorded_rows(next_move, table)
+        added &= {*on_leaving["moved"], *on_leaving["left"]}
+    return added.difference(_recorded_rows(move, table)["found"])
+
+
+def _move_choices_back(move: AccountChange, new: str) -> None:
+    if move.move_record:
+        for address, choices in move.move_record["choices"].items():
+            restore_choices(address, choices, move.changed_at)
+    elif organisations_at(move.user, new):
+        merge_choices(move.old_address, saved_choices(new))
+    else:
+        Subscription.objects.move(new, move.old_address)
 
 
 def erase_recorded_choices(address: str) -> int:

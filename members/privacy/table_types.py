@@ -8,10 +8,12 @@ from allauth.account.models import EmailAddress
 from django.apps import apps
 from django.contrib.contenttypes.models import ContentType
 from django.db.models import Q, QuerySet
+from django.db.models.functions import Lower
 from django.utils.functional import Promise
 
 from cluster_portal.base.text.cleaning import unaccented_lower_words
 from members.models import Member, User
+from members.people.email_addresses import answers_by_old_address
 
 # Common values of `PersonalDataTable.stays`.
 BY_NUMBER = "The rows refer to the account by its primary key, which identifies nobody once the account is erased."
@@ -76,9 +78,11 @@ def user_email_addresses(user: User) -> set[str]:
     """Return the user's primary and verified email addresses, in lower case.
 
     An additional address that was never verified may belong to a stranger, whose emails must not be shown or erased.
+    The same holds for one that the user has left to colleagues.
     """
-    confirmed = EmailAddress.objects.filter(user=user, verified=True).values_list("email", flat=True)
-    return {address.lower() for address in (user.email, *confirmed)}
+    confirmed = EmailAddress.objects.filter(user=user, verified=True).values_list(Lower("email"), flat=True)
+    is_shared = answers_by_old_address(user)
+    return {user.email.lower(), *(address for address in confirmed if not is_shared.get(address))}
 
 
 def make_user_email_filter(name: str) -> Callable[[User], Q]:

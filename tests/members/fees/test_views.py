@@ -173,7 +173,7 @@ def test_the_billing_email_follows_its_person_and_goes_when_they_are_removed(cli
     person = log_in(client, member, "editor", email="new@example.org")
     Billing.objects.create(member=member, email="Old@example.org")
     clean_up_replaced_contact(member, "old@example.org", "Ona")
-    move_data_to_new_address(person, "old@example.org", person.email)
+    move_data_to_new_address(person, "old@example.org", person.email, is_shared=False)
     assert Billing.objects.get().email == "new@example.org"
 
     with cleaning_up_lost_roles(member.representatives.all()):

@@ -36,13 +36,14 @@ def undo_move(person: User, index: int = 0) -> None:
     assert client.post(client.get(undo_change_url(change))["Location"]).status_code == 302
 
 
-def move_account(who: str, to: str) -> None:
-    """Replace the email address of `who`'s account with a new one, acting as that user."""
+def move_account(who: str, to: str, is_shared: str = "") -> None:
+    """Replace the email address of `who`'s account, acting as that user. `is_shared` answers whether others read it."""
     client = Client()
     client.post(reverse("account_login"), {"login": f"{who}@example.org", "password": factories.PASSWORD})
     EmailAddress.objects.create(
         user=User.objects.get(email=f"{who}@example.org"), email=f"{to}@example.org", verified=True
     )
-    client.post(reverse("account_email"), {"action_primary": "", "email": f"{to}@example.org"})
+    answer = {"is_shared": is_shared} if is_shared else {}
+    client.post(reverse("account_email"), {"action_primary": "", "email": f"{to}@example.org", **answer})
     client.post(reverse("account_email"), {"action_remove": "", "email": f"{who}@example.org"})
     assert not EmailAddress.objects.filter(email=f"{who}@example.org").exists()
