@@ -11,6 +11,7 @@ from django.utils.translation import gettext_noop
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.text.cleaning import canonical_email_address
 from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.roles import remaining_roles, roles_by_address
 from members.models import Member, MemberInvitation, User
 from members.people.moving import TABLES, AddressedTable, organisations_at
 
@@ -97,7 +98,9 @@ class QueuedEmails(AddressedTable[OutgoingMail]):
         return super().rows_at(address).filter(status=OutgoingMail.Status.QUEUED)
 
     def own_rows(self, user: User, address: str) -> list[OutgoingMail]:
-        """Return none if anything else stays at the address, because they may be meant for its other readers."""
-        if any(table.rows_at(address).exists() for table in TABLES if table is not self):
-            return []
-        return [mail for mail in self.rows_at(address) if mail.topic.partition(":")[0] not in MAILBOX_TOPICS]
+        """Return only the emails whose roles have left with the user, if anything stays for the address's readers."""
+        mails = [mail for mail in self.rows_at(address) if mail.topic.partition(":")[0] not in MAILBOX_TOPICS]
+        if not any(table.rows_at(address).exists() for table in TABLES if table is not self):
+            return mails
+        held = roles_by_address([address])[address.lower()]
+        return [mail for mail in mails if mail.roles and not remaining_roles(mail, held)]

@@ -42,8 +42,6 @@ class MoveRecord(TypedDict):
     choices: dict[str, list[SavedChoice]]
     # The answer to whether colleagues still read the old address, or None. Records of version 1.3 lack it.
     is_shared: bool | None
-    # Version 1.3 reads this key after a rollback.
-    set_aside: None
 
 
 class AddressedTable(Generic[Row]):
@@ -107,7 +105,7 @@ def move_data_to_new_address(user: User, old: str, new: str, *, is_shared: bool 
     if not organisations_at(user, old):
         is_shared = None
     choices = {address: saved_choices(address) for address in (old, new)}
-    record = MoveRecord(rows={}, choices=choices, is_shared=is_shared, set_aside=None)
+    record = MoveRecord(rows={}, choices=choices, is_shared=is_shared)
     organisations_follow = is_shared is False and not has_moved_recently(user)
     # The account's refusals would unsubscribe the other readers of an organisation's address.
     if not organisations_at(user, new):

@@ -34,6 +34,7 @@ from tests.support.fees import factories as fees
 from tests.support.mail.sink import mail_server
 from tests.support.mail.waiting import waiting
 from tests.support.members.access import account, represent
+from tests.support.news.access import move_account
 from tests.support.news.registrations import register
 
 pytestmark = pytest.mark.django_db
@@ -178,6 +179,8 @@ CHANGES = {
     "is closed": lambda: update_her(is_active=False),
     "is erased": lambda: anonymise(account("ona")),
     "is mistyped": lambda: update_her(email="onute@example.org"),
+    "is contact": lambda: Member.objects.update(contact_email="ona@example.org"),
+    "moves": lambda: move_account("ona", "nauja"),
     "votes": make_her_vote,
     "stops voting": lambda: her_roles().filter(role="voter").delete(),
     "acts for Beta": lambda: represent(factories.member("Beta"), "ona"),
@@ -261,6 +264,9 @@ def play(story):
         ("invitation, Rasa accepts", "rasa"),
         ("invitation, contact Petras", "rasa"),
         ("figures, merged", "ona"),
+        ("figures, moves", "nauja"),
+        ("is contact, written vote, moves", "jonas nauja"),
+        ("is contact, private call, moves", "jonas ona"),
         ("figures, leaves, returns", "ona"),
         # A change of the member's status ends its roles, except for fees.
         ("private call, suspended", ""),
