@@ -4,7 +4,7 @@ from collections.abc import Collection
 
 from django.db.models import QuerySet
 
-from members.models import User
+from members.models import Member, User
 from members.people.moving import AddressedTable, Row, organisations_at
 from news.events.namesakes import is_same_name
 from news.events.registering import move_registrations_to_address
@@ -16,7 +16,7 @@ class Responses(AddressedTable[Row]):
 
     def own_rows(self, user: User, address: str) -> QuerySet[Row]:
         """Return only the account's rows if the address remains an organisation's, and otherwise all."""
-        if organisations_at(user, address):
+        if organisations_at(user, address) or Member.objects.filter(email__iexact=address).exists():
             return self.rows_at(address).filter(account=user)
         return self.rows_at(address)
 

@@ -60,6 +60,6 @@ def _simplify_spelling(name: str) -> str:
 
 
 def names_somebody_else(typed: str, user: User) -> bool:
-    """Return whether the text is another person's full name. Beside the user's address, it marks a shared mailbox."""
+    """Return whether the text is another person's full name."""
     name = user.get_full_name()
     return bool(name) and len(unaccented_lower_words(typed)) > 1 and not may_be_same_person(typed, name)

@@ -19,7 +19,7 @@ from cluster_portal.mail import outbox
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from members.models import Member, MemberInvitation, User
 from members.people import access
-from members.people.email_addresses import current_and_past_addresses, users_with_address
+from members.people.email_addresses import answers_by_old_address, current_and_past_addresses, users_with_address
 from members.people.named_fields import describe_contact_cleared
 from members.people.names import may_be_same_person
 from members.privacy.table_types import (
@@ -103,6 +103,10 @@ def erase_from_member_contacts(user: User) -> None:
     """
     access.clear_contact_person_fields(access.members_with_contact_person(user))
     _members_with_public_email_of(user).update(email="")
+    # An address that the user has left to colleagues stays, but not under the user's name.
+    left = Member.objects.alias(contact=Lower("contact_email")).filter(contact__in=answers_by_old_address(user))
+    if name := user.get_full_name():
+        left.filter(contact_name__iexact=name).update(contact_name="", contact_phone="")
 
 
 def _members_with_public_email_of(user: User) -> QuerySet[Member]:

@@ -7,7 +7,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from members.models import Representative, User
-from members.people.email_addresses import current_and_past_addresses
+from members.people.email_addresses import answers_by_old_address, current_and_past_addresses
 from members.privacy.table_types import user_email_addresses
 from news.events import registering
 from news.events.namesakes import is_same_name, registrations_matching_name
@@ -20,11 +20,12 @@ def made_by_user_q(user: User) -> Q:
 
 
 def erased_with_user_q(user: User) -> Q:
-    """Also match what stayed at a member's address that the user has left, if that address still counts as theirs.
+    """Also match what stayed at a member's address that the user has left, if it counts as theirs or has their name.
 
     The download leaves these rows out, because a colleague may have made them.
     """
-    return made_by_user_q(user) | Q(email__in=current_and_past_addresses(user), member__isnull=False)
+    named = Q(email__in=answers_by_old_address(user), name__iexact=user.get_full_name()) & ~Q(name="")
+    return made_by_user_q(user) | named | Q(email__in=current_and_past_addresses(user), member__isnull=False)
 
 
 def colleague_registrations_by_event(made_by: Q, name: str) -> dict[Post, list[Registration]]:

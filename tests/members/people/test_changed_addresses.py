@@ -181,6 +181,35 @@ def test_removal_and_erasure_go_by_the_answer_or_else_by_the_name(
     assert CallAnswer.objects.filter(text="Domina").exists() is (stays or not is_erased)
 
 
+@pytest.mark.parametrize(("answer", "addresses"), [("yes", {NEW}), ("no", {OLD, NEW})])
+def test_an_address_that_colleagues_read_leaves_the_account_until_an_undo(answer, addresses):
+    person = represent(factories.member(contact_email=OLD), "ona", **ONA)
+    EmailAddress.objects.create(user=person, email=NEW, verified=True)
+    client = Client()
+    client.post(reverse("account_login"), {"login": OLD, "password": factories.PASSWORD})
+    client.post(reverse("account_email"), {**MAKE_PRIMARY, "is_shared": answer})
+    assert set(person.emailaddress_set.values_list("email", flat=True)) == addresses
+    undo_move(person)
+    assert person.emailaddress_set.get(primary=True, verified=True).email == OLD
+
+
+def test_erasure_takes_her_name_from_an_address_that_she_left_to_colleagues():
+    member = factories.member(contact_name="Ona Onaitė", contact_email=OLD, contact_phone="+37060000000")
+    person = represent(member, "ona", **ONA)
+    CallAnswer.objects.create(post=factories.call(), member=member, name="Ona Onaitė", email=OLD, text="Domina")
+    move_account("ona", "nauja", "yes")
+    anonymise(person)
+    assert Member.objects.values_list("contact_name", "contact_email", "contact_phone").get() == ("", OLD, "")
+    assert CallAnswer.objects.get().name == ""
+
+
+def test_a_colleagues_registration_stays_at_the_members_public_address():
+    represent(factories.member(email=OLD), "ona", **ONA)
+    register(factories.event(), "ona", "Jonas")
+    move_account("ona", "nauja")
+    assert Registration.objects.get().email == OLD
+
+
 def test_erasure_deletes_the_task_that_names_the_person(member, coordinator):
     person = represent(member, "ona", **ONA)
     move_account("ona", "nauja")
