@@ -6,10 +6,9 @@ from datetime import timedelta
 from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils import timezone, translation
-from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.desk.models import Task
 from cluster_portal.desk.permissions import DeskArea, staff_with_access
 from cluster_portal.mail.models import LETTER, TEST, Content, OutgoingMail
 from cluster_portal.mail.outbox import deliverable_recipients, queue_copies
@@ -18,12 +17,14 @@ from cluster_portal.mail.words import SUBJECT_LENGTH
 from members.directory.message_form import recipients as message_recipients
 from members.emails import users_as_recipients
 from members.fees.mail.facts import find_outdated_emails, return_fees_to_desk
-from members.mailings import departed_members, recipients_by_member, roles_for_mailing
+from members.mailings import recipients_by_member, roles_for_mailing
 from members.models import Mailing, Member
 from members.people.email_roles import member_pks_in
+from members.staff_tasks import add_task
 
 # A mailing that failed longer ago may be about a meeting that is over.
 STALE_AFTER = timedelta(days=7)
+PASS_ON_NOTICE = _("Pass on the mandatory notice “%(subject)s” to “%(member)s”. It reached nobody there.")
 
 
 def recall_unjustified_emails() -> None:
@@ -103,20 +104,9 @@ def _pass_on_mailing(mail: OutgoingMail, mailing: Mailing, member: Member) -> No
         return
     people = deliverable_recipients(mail.announcement, candidates)
     is_stale = mail.status != OutgoingMail.Status.QUEUED and mail.created_at < timezone.now() - STALE_AFTER
-    if people and not is_stale and member not in departed_members(mailing):
+    if people and not is_stale and member.status == Member.Status.ACTIVE:
         queue_copies(mail, people[:1], roles_for_mailing(mailing, [member.pk]))
-        return
-    if member in mailing.missed_members.all():
         return
     mailing.missed_members.add(member)
     if mailing.duty:
-        _ask_staff_to_pass_on(mailing, member)
-
-
-def _ask_staff_to_pass_on(mailing: Mailing, member: Member) -> None:
-    """Give a task to the mailing's sender, or to a colleague if the sender no longer works on members."""
-    staff = staff_with_access(DeskArea.MEMBERS)
-    assignee = staff.filter(pk=mailing.sent_by_id).first() or staff.first() or mailing.author
-    with translation.override(assignee.language):
-        text = _("Pass on the mandatory notice “%(subject)s”. It reached nobody at this member.") % {"subject": mailing}
-    Task.objects.create(record=member, text=text, assignee=assignee, due_on=timezone.localdate())
+        add_task(member, PASS_ON_NOTICE, {"subject": mailing, "member": member}, DeskArea.MEMBERS)

@@ -36,7 +36,7 @@ def update_after_migrating(**details: object) -> None:
 
 
 def _label_fee_email(mail: OutgoingMail) -> None:
-    """Store the email's role and facts. Earlier releases named its fees in `occasion`, which an erasure empties."""
+    """Store the email's facts. Earlier releases named its fees in `occasion`, which an erasure empties."""
     issued_by_then = Prefetch("notices", PaymentNotice.objects.filter(issued_at__lte=mail.created_at))
     named = Fee._base_manager.filter(pk__in=re.findall(r"fee:(\d+) ", mail.occasion))
     fees = list(named.select_related("member").prefetch_related(issued_by_then))
@@ -52,7 +52,6 @@ def _label_fee_email(mail: OutgoingMail) -> None:
             account = notice
     mail.roles = []
     if fees:
-        mail.roles = [f"billing:{fees[0].member_id}"]
         mail.facts = facts_of_email(mail.kind, fees[0].member, fees, account)
     mail.save(update_fields=["roles", "facts"])
 

@@ -23,8 +23,6 @@ LOOKUPS: list[Callable[[Collection[str]], Iterable[tuple[str, str]]]] = []
 # These functions recall the unsent emails that are no longer justified.
 CHECKS: list[Callable[[], None]] = []
 OF_UNKNOWN_TOPIC = ("person", "desk")
-# If an email is for only one such role, its recipients were chosen by it. That saves a lookup for each member's notice.
-WITHOUT_LOOKUP = ("billing:", "desk:")
 
 
 def roles_by_address(addresses: Iterable[str]) -> defaultdict[str, set[str]]:
@@ -42,13 +40,7 @@ def assign_roles(mails: Collection[OutgoingMail], wanted: WantedRoles | None = N
 
     A recipient who holds none of them, such as a guest or an applicant, was chosen for a reason that is no role.
     """
-    wanted_by_email = []
-    for mail in mails:
-        roles = wanted_roles(mail, wanted)
-        if len(roles) == 1 and all(role.startswith(WITHOUT_LOOKUP) for role in roles):
-            mail.roles = list(roles)
-        else:
-            wanted_by_email.append((mail, roles))
+    wanted_by_email = [(mail, wanted_roles(mail, wanted)) for mail in mails]
     held = roles_by_address(mail.to for mail, roles in wanted_by_email if roles)
     for mail, roles in wanted_by_email:
         mail.roles = sorted(role for role in held[mail.to.lower()] if _is_among(role, roles))

@@ -11,17 +11,16 @@ from cluster_portal.base.database import Statement
 from cluster_portal.desk.permissions import DeskArea, staff_with_access, works_on
 from cluster_portal.mail.models import Announcement, Subscription
 from cluster_portal.mail.outbox import deactivated_account_addresses
-from members.models import Billing, Member, MemberInvitation, Representative
+from members.models import Member, MemberInvitation, Representative
 from members.people.represented import listed_addresses_query
 
 # This maps each tie to a member to the roles that it gives. A higher role and an accepted invitation thus count too.
 ROLES_OF_TIE = {
-    "owner": ("owner", "editor", "person", "invited", "billing"),
+    "owner": ("owner", "editor", "person", "invited"),
     "editor": ("editor", "person", "invited"),
     "voter": ("voter", "person", "invited"),
-    "listed": ("person", "billing"),
+    "listed": ("person",),
     "invited": ("invited",),
-    "billing": ("billing",),
 }
 
 
@@ -47,9 +46,9 @@ def member_pks_in(roles: Collection[str]) -> set[int]:
 
 def _roles_at_members(addresses: Collection[str]) -> Iterator[tuple[str, str]]:
     ties = _rows_starting_with(addresses, _ties_query)
-    # A main representative has every role that being listed gives, so the slow rule for that is often not needed.
-    owners = {(address, pk) for address, tie, pk, _status in ties if tie == "owner"}
-    naming_pks = {pk for address, tie, pk, _status in ties if tie == "listed" and (address, pk) not in owners}
+    # A representative has the role that being listed gives, so the slow rule for that is often not needed.
+    with_role = {(address, pk) for address, tie, pk, _status in ties if tie in Representative.Role.values}
+    naming_pks = {pk for address, tie, pk, _status in ties if tie == "listed" and (address, pk) not in with_role}
     listed = dict(_rows_starting_with(naming_pks, listed_addresses_query))
     # An email may have been queued for a duplicate that has since been merged into the member.
     duplicates = _rows_starting_with({pk for _address, _tie, pk, _status in ties}, _duplicates_query)
@@ -58,8 +57,7 @@ def _roles_at_members(addresses: Collection[str]) -> Iterator[tuple[str, str]]:
             continue
         for pk in [member_pk, *(duplicate for kept, duplicate in duplicates if kept == member_pk)]:
             for role in ROLES_OF_TIE[tie]:
-                # A suspended or former member still gets the emails about its fees.
-                if status == Member.Status.ACTIVE or role == "billing":
+                if status == Member.Status.ACTIVE:
                     yield address, f"{role}:{pk}"
                 else:
                     yield address, f"{role}:{pk}:{status}"
@@ -71,7 +69,6 @@ def _ties_query() -> QuerySet:
     members = Member.objects.unmerged()
     return Representative.objects.values_list("user__email", "role", "member", "member__status").union(
         unanswered.values_list(Lower("email"), Value("invited"), "organisation", "organisation__status"),
-        Billing.objects.values_list(Lower("email"), Value("billing"), "member", "member__status"),
         members.values_list(Lower("contact_email"), Value("listed"), "pk", "status"),
         members.values_list(Lower("email"), Value("listed"), "pk", "status"),
         all=True,
@@ -91,8 +88,10 @@ def _rows_starting_with(values: Collection[object], build_query: Callable[[], Qu
     if not values:
         return []
     sql, params = _compile(build_query)
+    # Django has built the inner query, and all values are parameters.
+    filtered = f"SELECT * FROM ({sql}) AS found (key) WHERE key = ANY(%s)"  # noqa: S608
     with connection.cursor() as cursor:
-        cursor.execute(f"SELECT * FROM ({sql}) AS found (key) WHERE key = ANY(%s)", [*params, list(values)])
+        cursor.execute(filtered, [*params, list(values)])
         return cursor.fetchall()
 
 

@@ -255,7 +255,7 @@ def accept_invitation(invitation: Invitation, person: User) -> bool:
     """
     handed_over = Representative.objects.none()
     if isinstance(invitation, MemberInvitation) and invitation.role == MemberRole.SUCCESSOR:
-        # Waiting notices move to the successor, and the members table is always locked before the roles table.
+        # The inviter's roles are cleaned up, and the members table is always locked before the roles table.
         lock_table(Member)
         handed_over = invitation.organisation.representatives.filter(user=invitation.invited_by)
     invitation = invitation.locked()

@@ -9,15 +9,13 @@ from typing import Generic, TypedDict, TypeVar
 
 from django.db import models, transaction
 from django.db.models import QuerySet
-from django.utils import timezone, translation
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.text.shortening import shorten
-from cluster_portal.desk.models import Task
-from cluster_portal.desk.permissions import DeskArea, staff_with_access
+from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.models import Subscription
 from cluster_portal.mail.moving_choices import SavedChoice, merge_choices, restore_choices, saved_choices
 from members.models import AccountChange, User
+from members.staff_tasks import add_task
 
 Row = TypeVar("Row", bound=models.Model)
 TASK = _("Check who reads %(email)s. %(person)s has moved to another address, but this one is still in use: %(names)s.")
@@ -123,16 +121,9 @@ def move_data_to_new_address(user: User, old: str, new: str, *, is_shared: bool 
     if not remaining:
         Subscription.objects.filter(address=old.lower()).delete()
     elif not is_shared:
-        _ask_coordinators_to_check(user, old, remaining)
+        # The task is attached to the user, whom it names, so that their erasure deletes it.
+        add_task(user, TASK, {"email": old, "person": user, "names": ", ".join(sorted(remaining))}, *DeskArea.values)
     return record
-
-
-def _ask_coordinators_to_check(user: User, address: str, organisations: set[str]) -> None:
-    """Give each coordinator a task. It is attached to the user, whom it names, so that their erasure deletes it."""
-    for coordinator in staff_with_access(*DeskArea.values):
-        with translation.override(coordinator.language):
-            text = TASK % {"email": address, "person": user, "names": ", ".join(sorted(organisations))}
-        Task.objects.create(record=user, text=shorten(text, 300), due_on=timezone.localdate(), assignee=coordinator)
 
 
 @transaction.atomic

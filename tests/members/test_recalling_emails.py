@@ -19,7 +19,7 @@ from members.desk.steps.applying import apply_membership_step
 from members.directory.message_form import recipients as message_recipients
 from members.fees.notices import send_notices
 from members.figures.desk.asking import _queue_request_or_reminder
-from members.models import Mailing, Member, MemberInvitation, Representative, User, YearlyFigures
+from members.models import Mailing, Member, MemberAccessRequest, MemberInvitation, Representative, User, YearlyFigures
 from members.people import invitations
 from members.people.roles import set_roles
 from members.people.voters import create_voter
@@ -108,6 +108,8 @@ EMAILS = {
     "own application": lambda: application_emails.email_applicant(
         factories.application(account("ona"), contact_email=""), "application_reopened"
     ),
+    "refusal": lambda: emails.email_access_declined(MemberAccessRequest(organisation=alfa(), person=account("ona"))),
+    "ending": lambda: apply_membership_step(STEPS["end"], alfa(), desk(), reason="Išstojo", tells=True),
     "account": lambda: emails.email_account_created(account("ona")),
     "unknown topic": lambda: of_another_program("invented"),
     "unknown kind": lambda: of_another_program(f"member:{alfa().pk}"),
@@ -234,6 +236,8 @@ def play(story):
         ("notice, is editor", "jonas"),
         ("figures, is editor", ""),
         ("figures, is mistyped", ""),
+        ("figures, failed, moves", ""),
+        ("ending, leaves", "jonas"),
         ("letter to owners, is editor", "jonas"),
         ("private call, is closed", "jonas"),
         ("place, leaves", ""),
@@ -281,6 +285,7 @@ def play(story):
         ("suspended, letter, ended", ""),
         # These need no role.
         ("account, leaves", "ona"),
+        ("refusal, leaves", "ona"),
         ("is staff, account, expires", "ona"),
         ("votes, own application, leaves", "ona"),
         ("guest's place, leaves", "ona"),
@@ -380,8 +385,8 @@ def test_a_buyers_message_that_bounced_goes_to_the_corrected_address(settings):
 
 
 def test_the_check_needs_no_query_for_each_email(django_assert_max_num_queries):
-    for number in range(3):
+    for number in range(20):
         send_notices([fees.fee(factories.member(contact_email=f"narys{number}@example.org"))], desk())
     queue_notification("mail/emails/test", [Recipient(desk().email, "lt")], {}, topic="test")
-    with django_assert_max_num_queries(14):
-        assert len(waiting()) == 4
+    with django_assert_max_num_queries(20):
+        assert len(waiting()) == 21

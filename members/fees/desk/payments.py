@@ -71,7 +71,7 @@ class RecordPayment(FeeStep):
                 facts = {"amount": euros(payment.remaining), "when": short_date(payment.day)}
                 sentences.append(_("Already recorded: %(amount)s, received on %(when)s.") % facts)
         sentences += open_question_warnings(fee.member_id)
-        sentences.append(_("Nobody is emailed about this. Unsent notices and reminders are corrected or cancelled."))
+        sentences.append(_("Nobody is emailed about this."))
         sentences.append(_("If a bank statement shows this payment later, you are asked whether it is the same money."))
         return Preview(sentences)
 
@@ -132,7 +132,7 @@ class MarkSeveralPaid(YearStep):
         return Preview(
             [
                 _("For each ticked fee, a payment of all that is left is recorded."),
-                _("Nobody is emailed about this. Unsent notices and reminders are corrected or cancelled."),
+                _("Nobody is emailed about this."),
                 _("If a bank statement shows these payments later, you are asked whether they are the same money."),
                 *may_have_paid_warnings(self.unpaid_fees_of_year()),
             ]

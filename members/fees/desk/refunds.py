@@ -61,7 +61,7 @@ class UndoRefund(Step[Payment]):
             sentences.append(str(ASKED_AGAIN))
         else:
             sentences.append(_("If only its amount or day was wrong, enter it again with “Undo” beside the payment."))
-        sentences.append(_("Nobody is emailed about this. Unsent notices and reminders are corrected or cancelled."))
+        sentences.append(_("Nobody is emailed about this."))
         return Preview(sentences)
 
     def take(self, by: User) -> str:

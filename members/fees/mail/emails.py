@@ -79,7 +79,8 @@ def _queue_fee_email(
         context={"member": payer.member, "may_open_page": payer.may_open_page, "account": account, **context},
         topic=fee_topic(fees[0].pk),
         kind=kind,
-        roles=[f"billing:{payer.member.pk}"],
+        # The check of the facts also asks who gets the member's emails about fees.
+        roles=[],
         facts=facts_of_email(kind, payer.member, fees, account),
         **options,
     )

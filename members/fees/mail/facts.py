@@ -2,11 +2,19 @@
 
 from collections.abc import Collection, Sequence
 
-from cluster_portal.mail.models import REMINDER, OutgoingMail
+from django.utils import timezone
+from django.utils.translation import gettext_lazy as _
+
+from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.mail.models import REMINDER, OutgoingMail, OutgoingMailQuerySet
 from members.fees.account import load_member_account
 from members.fees.collectable import fees_on_hold
 from members.fees.mail.lookups import NOTHING_LEFT, NOTICE, REMAINING_DEBT, fee_emails_of_members
+from members.fees.mail.recipients import payers_by_member
 from members.models import Fee, FeeSettings, Member, PaymentNotice
+from members.staff_tasks import add_task
+
+TELL_BALANCE = _("Tell “%(member)s” what is left to pay. An email about its fees was not sent.")
 
 
 def facts_of_email(
@@ -38,37 +46,49 @@ def _facts_of_fee(fee: Fee) -> dict[str, object]:
 
 
 def find_outdated_emails(mails: Collection[OutgoingMail]) -> list[OutgoingMail]:
-    """Return those of the emails whose facts differ from the books, or which ask for a fee that is on hold."""
+    """Return the emails whose facts differ from the books, whose fee is on hold, or whose recipient is wrong."""
     fee_pks = {mail: [stated["pk"] for stated in mail.facts["fees"]] for mail in mails if mail.facts}
     if not fee_pks:
         return []
     account = FeeSettings.current()
     not_on_hold = Fee.objects.exclude(pk__in=fees_on_hold()).select_related("member").prefetch_related("notices")
     books = not_on_hold.in_bulk({pk for pks in fee_pks.values() for pk in pks})
+    payers = payers_by_member({fee.member_id for fee in books.values()})
     outdated = []
     for mail, pks in fee_pks.items():
         fees = [books[pk] for pk in pks if pk in books]
-        if not fees or mail.facts != facts_of_email(mail.kind, fees[0].member, fees, account):
+        is_entitled = fees and mail.to.lower() in payers[fees[0].member_id].entitled_addresses
+        if not is_entitled or mail.facts != facts_of_email(mail.kind, fees[0].member, fees, account):
             outdated.append(mail)
     return outdated
 
 
 def return_fees_to_desk(mail: OutgoingMail) -> None:
-    """Let a recalled notice or reminder count as not sent, unless another email has told the member the same.
+    """Put what a recalled email was to say back on the to-do list, unless another email has told the member the same.
 
     The caller must hold the ledger's lock.
     """
     stated_fees = mail.facts["fees"] if mail.facts else []
     for fee in Fee.objects.filter(pk__in=[stated["pk"] for stated in stated_fees]):
         others = fee_emails_of_members([fee.member_id]).exclude(status=OutgoingMail.Status.DISCARDED)
-        row = Fee.objects.filter(pk=fee.pk)
+        same_terms = {"pk": fee.pk, "amount": f"{fee.amount:.2f}", "due_on": str(fee.due_on)}
+        with_same_terms = others.filter(facts__contains={"fees": [same_terms]})
         if mail.kind == REMINDER:
-            last = others.filter(kind=REMINDER, facts__contains={"fees": [{"pk": fee.pk}]}).order_by("pk").last()
-            if last is None:
-                row.update(reminded_at=None)
-            else:
-                row.filter(reminded_at__gt=last.created_at).update(reminded_at=last.created_at)
-        elif mail.kind in (NOTICE, NOTHING_LEFT):
-            same_terms = {"pk": fee.pk, "amount": f"{fee.amount:.2f}", "due_on": str(fee.due_on)}
-            if not others.filter(kind=NOTICE, facts__contains={"fees": [same_terms]}).exists():
-                row.update(is_notice_cancelled=True)
+            _undo_reminder(fee, others)
+        elif mail.kind == NOTHING_LEFT and not fee.left:
+            if not with_same_terms.exists():
+                add_task(fee.member, TELL_BALANCE, {"member": fee.member}, DeskArea.FEES, DeskArea.MEMBERS)
+        elif mail.kind != REMAINING_DEBT and not with_same_terms.filter(kind=NOTICE).exists():
+            # If the fee was overdue already, this was only a copy, and the first notice may have gone on paper.
+            not_overdue_then = Fee.objects.filter(pk=fee.pk, due_on__gte=timezone.localdate(mail.created_at))
+            not_overdue_then.update(is_notice_cancelled=True)
+
+
+def _undo_reminder(fee: Fee, other_emails: OutgoingMailQuerySet) -> None:
+    """Set the time of the fee's last reminder back to that of the last one among the other emails."""
+    row = Fee.objects.filter(pk=fee.pk)
+    last = other_emails.filter(kind=REMINDER, facts__contains={"fees": [{"pk": fee.pk}]}).order_by("pk").last()
+    if last is None:
+        row.update(reminded_at=None)
+    else:
+        row.filter(reminded_at__gt=last.created_at).update(reminded_at=last.created_at)

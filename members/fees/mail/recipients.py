@@ -19,6 +19,8 @@ class Payer:
     recipients: list[Recipient]
     # This is true if all the recipients may open the member's page of fees, so that an email can link to it.
     may_open_page: bool
+    # These are the lower-case addresses of the recipients and of the main representatives, who see the member's fees.
+    entitled_addresses: set[str]
 
 
 def payers_by_member(member_pks: Collection[int]) -> dict[int, Payer]:
@@ -45,7 +47,8 @@ def payers_by_member(member_pks: Collection[int]) -> dict[int, Payer]:
         else:
             recipients = []
         are_owners = all(recipient in owners for recipient in recipients)
-        found[member.pk] = Payer(member, recipients, are_owners and member.status != Member.Status.FORMER)
+        entitled = {person.email.lower() for person in recipients + owners}
+        found[member.pk] = Payer(member, recipients, are_owners and member.status != Member.Status.FORMER, entitled)
     return found
 
 

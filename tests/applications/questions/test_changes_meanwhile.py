@@ -14,6 +14,7 @@ from applications.questions.workflow import cancel_question
 from applications.workflow import voting
 from cluster_portal.base.restored import mark_database_as_restored
 from cluster_portal.mail import delivery, outbox
+from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.merging import describe_merge_obstacles, merge_members
 from members.desk.mistakes import EnteredByMistake
 from members.desk.steps import apply_step_by_kind
@@ -62,6 +63,7 @@ def test_a_removed_person_loses_the_link_and_the_email_of_that_member_only(coord
     for_alfa, for_beta = map(link_in, emails(question, "please_vote"))
     remove(alfa, alfa.owner, coordinator)
     assert (for_alfa.person(), for_beta.person()) == (None, beta.owner)
+    check_unsent_emails()
     assert link_in(emails(question, "please_vote").get()) == for_beta
 
 
@@ -143,6 +145,7 @@ def test_members_that_return_from_a_suspension_are_asked_again(coordinator):
     for step, expected in (("suspend", []), ("return", asked)):
         for member in members:
             apply_step_by_kind(member, step, coordinator, reason="Skola")
+        check_unsent_emails()
         assert [tasks.call_new_voters(), tasks.call_new_voters()] == [1, 0]
         assert recipients(question, "please_vote") == expected
 
@@ -152,6 +155,7 @@ def test_a_member_that_returns_before_the_task_has_run_is_asked_again(coordinato
     question = opened(coordinator)
     for step in ("suspend", "return"):
         apply_step_by_kind(member, step, coordinator, reason="Klaida")
+        check_unsent_emails()
     assert [tasks.call_new_voters(), tasks.call_new_voters()] == [1, 0]
     assert recipients(question, "please_vote") == [member.owner.email]
 

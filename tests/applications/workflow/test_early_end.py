@@ -22,6 +22,7 @@ from applications.workflow import balloting, joining, voting
 from applications.workflow.transitions import allow_ballot_writes
 from cluster_portal.base.restored import mark_database_as_restored
 from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.steps import apply_step_by_kind
 from members.models import Representative
 from tests.support import factories
@@ -234,6 +235,7 @@ def test_a_new_voter_is_called_when_its_wait_is_over_and_once(clock, application
 def test_a_founder_whose_call_a_suspension_recalled_is_called_on_its_return(clock, application, coordinator, founders):
     founder = founders[-1]
     apply_step_by_kind(founder, "suspend", coordinator, reason="Klaida")
+    check_unsent_emails()
     assert tasks.call_new_voters() == 0
     apply_step_by_kind(founder, "return", coordinator, reason="Klaida")
     assert [tasks.call_new_voters(), tasks.call_new_voters()] == [1, 0]

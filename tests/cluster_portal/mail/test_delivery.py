@@ -225,7 +225,7 @@ def test_many_emails_share_one_connection_and_one_content(sink, django_assert_ma
     content = Content.objects.create(text="Laba diena\n", html="<p>Laba diena</p>")
     for number in range(60):
         queued(f"g{number}@example.org", content=content)
-    with django_assert_max_num_queries(60 * 5 + 14):
+    with django_assert_max_num_queries(60 * 5 + 15):
         assert delivery.deliver_due() == 60
     assert sink.connections == 1
 

@@ -11,6 +11,7 @@ from django.utils.timezone import localdate, now
 from cluster_portal.desk.models import Task
 from cluster_portal.desk.permissions import is_lead_coordinator
 from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.roles import check_unsent_emails
 from members.models import Member, MemberInvitation, Representative, User
 from members.people.contact_persons import open_invitations
 from members.people.invitations import describe_why_invalid, resend_invitation, save_and_send_invitation
@@ -91,6 +92,7 @@ def test_a_handover_to_a_wrong_address_is_undone(superuser, work):
     assert wrong.email in submit(superuser).context["obstacles"][0]
     remove(superuser, wrong)
     assert (administrators(), Task.objects.get().assignee) == ({superuser}, superuser)
+    check_unsent_emails()
     assert OutgoingMail.objects.get(to=wrong.email).status == OutgoingMail.Status.DISCARDED
     assert hand_over(superuser).is_superuser
 

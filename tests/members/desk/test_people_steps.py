@@ -8,6 +8,7 @@ from django.utils.timezone import now
 from lxml import html
 
 from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.contacts import contacts_of
 from members.fees.mail.recipients import payer_of
 from members.models import Billing, Member, MemberInvitation, User
@@ -264,6 +265,7 @@ def test_a_mistyped_address_is_replaced_at_no_cost_to_the_person_who_was_meant(d
     assert roles_in(alfa) == {(ONA, "owner"), (ONA, "voter")}
     assert not members_represented_by(typo)
     assert stranger.get(reverse("ballots:list")).status_code == 403
+    check_unsent_emails()
     assert not OutgoingMail.objects.unsent().filter(to=typo, kind="voter_appointed")
 
 

@@ -375,7 +375,7 @@ def test_correcting_the_day_of_a_readmission_months_later_keeps_its_fees(desk, m
     assert ["527" in text for text in waiting()] == [True, True]
     readmit(desk, member, day)
     assert ledger.balance(member) == owed
-    assert ["527" in text for text in waiting()] == [False, False]
+    assert waiting() == []
 
 
 @pytest.mark.parametrize("again", [None, APRIL, JULY, date(2024, 8, 1)])

@@ -10,6 +10,7 @@ from pypdf import PdfReader
 
 from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
 from cluster_portal.mail.outbox import resend
+from cluster_portal.mail.roles import check_unsent_emails
 from members.fees import ledger, notices
 from members.fees.desk.rows import load_fee_rows
 from members.fees.mail.recipients import payer_of
@@ -40,6 +41,7 @@ def member():
 
 
 def waiting():
+    check_unsent_emails()
     return list(OutgoingMail.objects.filter(topic__startswith="fee:", status="queued").order_by("pk"))
 
 
@@ -107,13 +109,12 @@ def test_a_new_amount_replaces_the_notice_and_recalls_its_waiting_email(staff, m
     assert "€600" in pages(render_notices_pdf([PaymentNotice.objects.first()], "en").content)[0]
 
 
-def test_the_other_notice_of_a_recalled_email_is_still_sent(staff, member):
+def test_the_other_notice_of_a_recalled_email_is_to_be_sent_again(staff, member):
     entry = fees.fee(member, "100", kind="entry", year=YEAR)
     notices.send_notices([entry, fees.fee(member, year=YEAR)], staff)
     change(entry, "0", staff)
-    notice, word = waiting()
-    assert "To pay: €600" in notice.text
-    assert "MP-2031-001" not in notice.text
+    [word] = waiting()
+    assert [fee.left for fee in notices.fees_awaiting_first_notice()] == [600]
     assert "Entry fee: waived." in word.text
     assert "Left to pay for other fees: €600." in word.text
     assert PaymentNotice.objects.count() == 2

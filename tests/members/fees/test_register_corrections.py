@@ -8,6 +8,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.merging import merge_members
 from members.desk.steps import apply_step_by_kind
 from members.fees import ledger, notices
@@ -63,6 +64,7 @@ def test_a_mistake_has_its_fees_waived_and_its_queued_notices_recalled(desk, col
     colleague.post(mistake_url(fee), REASON)
     fee.refresh_from_db()
     assert (status_of(fee), fee.amount) == ("mistake", 0)
+    check_unsent_emails()
     assert [mail.recalled for mail in OutgoingMail.objects.all()] == [True]
     assert not Billing.objects.exists()
 
@@ -114,6 +116,7 @@ def test_a_queued_notice_for_the_waived_fee_is_not_sent(fee, coordinator):
     second = fees.fee(factories.member(contact_email="kitas@example.org"))
     notices.send_notices([fee, second], coordinator)
     merge_members(fee.member, second.member, {}, coordinator)
+    check_unsent_emails()
     assert OutgoingMail.objects.get(recalled=False).topic == f"fee:{fee.pk}"
 
 

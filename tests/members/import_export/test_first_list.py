@@ -12,6 +12,7 @@ from django.utils.translation import override
 from cluster_portal.country.lt.names import gendered_word_for_member, short_and_legal_names
 from cluster_portal.desk.models import Note
 from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.roles import check_unsent_emails
 from members.fees.mail.emails import email_notices
 from members.fees.mail.recipients import payer_of
 from members.models import Billing, FeeClass, Member, Upload, User
@@ -253,14 +254,15 @@ def test_an_old_list_does_not_clear_a_billing_email(tmp_path):
     assert Billing.objects.values_list("email", "member__founded").get() == ("books@example.org", 1999)
 
 
-def test_a_new_billing_email_gets_the_waiting_notice_and_the_class_stays(tmp_path, coordinator):
+def test_a_new_billing_email_recalls_the_waiting_notice_and_the_class_stays(tmp_path, coordinator):
     fees.fee_settings()
     member = factories.member("Alfa")
     billing = Billing.objects.create(member=member, email="old@example.org", fee_class=FeeClass.objects.get())
     email_notices(payer_of(member.pk), [fees.notice(fees.fee(member))])
     load(tmp_path, "name;Billing email\nAlfa;new@example.org\n")
     assert Billing.objects.values_list("email", "fee_class").get() == ("new@example.org", billing.fee_class_id)
-    assert [mail.to for mail in OutgoingMail.objects.unsent()] == ["new@example.org"]
+    check_unsent_emails()
+    assert OutgoingMail.objects.get().recalled
 
 
 def test_staff_without_the_fees_area_neither_see_nor_set_billing_emails(desk):

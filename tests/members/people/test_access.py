@@ -94,7 +94,7 @@ def test_the_next_notice_does_not_go_to_the_private_billing_email_of_a_removed_p
 
 
 @pytest.mark.parametrize("way", WAYS)
-def test_a_waiting_notice_is_recalled_and_the_next_one_goes_to_whoever_remains(alfa, way):
+def test_a_waiting_notice_is_recalled_when_she_leaves(alfa, way):
     enter_billing_email(alfa, "ona", "private@example.net")
     send_notice(alfa)
     WAYS[way](alfa)

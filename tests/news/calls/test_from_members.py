@@ -8,6 +8,7 @@ from django.utils import timezone
 
 from cluster_portal.desk.models import Snooze
 from cluster_portal.mail.models import Content, OutgoingMail, Subscription
+from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.merging import merge_members
 from members.models import Representative, User
 from members.people.roles import set_roles
@@ -48,6 +49,7 @@ def call(members, author):
 
 def forwarded() -> list[str]:
     """Return the quoted text of each email with an answer that has not been cancelled."""
+    check_unsent_emails()
     return [mail.text.split("> ")[1].splitlines()[0] for mail in mails("author") if mail.kind == "call_answer"]
 
 

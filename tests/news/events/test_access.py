@@ -9,6 +9,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.base.database import lock_for_share
+from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.merging import merge_members
 from members.desk.steps import apply_step_by_kind, end_due_memberships
 from members.models import AccountChange, Departure, Member, MemberInvitation, Representative, User
@@ -332,6 +333,7 @@ def test_a_waiting_email_for_members_is_not_sent_to_somebody_who_is_out(step, is
     for member in (beta, gama):
         page = reverse(f"admin:{step}", args=[member.pk])
         desk.post(page, {**filled_in(desk.get(page), "reason"), "reason": "Sutarta"})
+    check_unsent_emails()
     assert [mail for mail in mails("benas") if mail.kind != "step"] == []
     assert any("Stendas" in subject for subject in subjects("jonas"))
 

@@ -7,6 +7,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.merging import merge_members
 from members.desk.steps import apply_step_by_kind, end_due_memberships
 from members.models import Departure, Member, MembershipStep, User
@@ -27,6 +28,7 @@ def authors(member):
 
 
 def still_emailed():
+    check_unsent_emails()
     mails = OutgoingMail.objects.filter(topic__startswith="proposal:", status="queued")
     return sorted(mail.to.partition("@")[0] for mail in mails)
 

@@ -12,6 +12,7 @@ from lxml import html
 
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import resend
+from cluster_portal.mail.roles import check_unsent_emails
 from members.fees import ledger
 from members.fees.reminders import send_reminders
 from members.models import Fee, FeeSettings, PaymentNotice
@@ -162,6 +163,7 @@ def test_a_reminder_with_an_old_balance_is_neither_sent_nor_resent(desk, change,
 
     change(second)
 
+    check_unsent_emails()
     assert resend(alfas) == 0
     assert list(waiting()) == ["beta@example.org"]
     # Only an uncertain email may have arrived.

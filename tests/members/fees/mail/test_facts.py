@@ -8,13 +8,14 @@ from django.core.management.sql import emit_post_migrate_signal
 from django.urls import reverse
 from django.utils import timezone
 
+from cluster_portal.desk.models import Task
 from cluster_portal.mail.models import OutgoingMail
 from members.desk.merging import merge_members
 from members.fees import ledger, notices
 from members.fees.access import notify_of_remaining_debt
 from members.fees.desk.rows import load_fee_rows
 from members.fees.reminders import fees_not_reminded_lately, send_reminders
-from members.models import Departure, Fee, FeeSettings, Member, MembershipStep, Payment, PaymentNotice
+from members.models import Billing, Departure, Fee, FeeSettings, Member, MembershipStep, Payment, PaymentNotice
 from tests.support import factories
 from tests.support.desk_pages import waits
 from tests.support.fees import factories as fees
@@ -86,6 +87,7 @@ STEPS = {
     "notice": send_notices,
     "again": lambda: notices.resend_notice(fee(), fees.staff_member()),
     "overdue": lambda: fees.notice(fee(), due_in=-5),
+    "last day passes": lambda: Fee.objects.update(due_on=timezone.localdate() - timedelta(days=1)),
     "reminder": lambda: send_reminders([fee().member_id]),
     "entry fee": lambda: fees.fee(fee().member, "150", kind="entry"),
     "paid": lambda: fees.payment(fee(), fee().left),
@@ -104,6 +106,8 @@ STEPS = {
     "readmitted": lambda: Member.objects.update(status="active"),
     "second owner": lambda: represent(fee().member, "jonas"),
     "Ona leaves": lambda: account("ona").representations.all().delete(),
+    "Rasa is contact": lambda: Member.objects.update(contact_email="rasa@example.org"),
+    "billing email": lambda: Billing.objects.create(member=fee().member, email="buhalterija@example.org"),
     "failed": lambda: OutgoingMail.objects.filter(status="queued").update(status="failed"),
     "uncertain": lambda: OutgoingMail.objects.filter(status="queued").update(status="uncertain"),
     "delivered": deliver,
@@ -141,6 +145,8 @@ def play(story):
         ("notice, on hold", "", 0, 0),
         ("notice, on hold, checked, stays", "", 600, 0),
         ("notice, Ona leaves", "", 600, 0),
+        ("Ona leaves, Rasa is contact, notice, failed, billing email", "", 600, 0),
+        ("notice, billing email", "notice", 0, 0),
         # The member has this notice already.
         ("notice, delivered, again, part paid", "", 0, 0),
         ("second owner, notice, Jonas got it, failed, part paid", "", 0, 0),
@@ -155,8 +161,9 @@ def play(story):
         ("overdue, reminder, Ona leaves", "", 0, 600),
         ("second owner, overdue, reminder, Ona leaves", "reminder", 0, 0),
         ("second owner, overdue, reminder, Jonas got it, part paid", "", 0, 0),
+        ("overdue, again, part paid", "", 0, 400),
         # Nobody is reminded of a notice that they never got.
-        ("overdue, again, part paid", "", 400, 0),
+        ("notice, part paid, checked, last day passes", "", 400, 0),
         ("notice, delivered, waived", "nothing_left", 0, 0),
         ("notice, delivered, waived, raised", "notice", 0, 0),
         ("notice, delivered, part paid, lowered to the paid, undone", "", 200, 0),
@@ -182,9 +189,23 @@ def test_what_goes_and_what_returns_to_the_desk(story, goes, to_send, to_remind_
     assert sum(one.left for one in fees_not_reminded_lately()) == to_remind_of
 
 
+@pytest.mark.parametrize(
+    ("story", "tasks"),
+    [
+        ("second owner, notice, delivered, waived, entry fee, notice", 1),
+        ("notice, delivered, waived, Ona leaves", 1),
+        ("second owner, notice, delivered, waived, Ona leaves", 0),
+        ("notice, delivered, waived, raised", 0),
+    ],
+)
+def test_the_desk_is_asked_to_say_that_nothing_is_left_if_that_email_reached_nobody(story, tasks):
+    play(story)
+    assert Task.objects.count() == tasks
+
+
 def test_the_desk_sends_a_recalled_notice_with_the_whole_time_to_pay(coordinator):
     desk = browser_of(coordinator)
-    play("overdue, again, part paid")
+    play("notice, part paid, checked, last day passes")
     assert PaymentNotice.objects.count() == 1
     assert waits(desk)["fees-to-send"]
     url = reverse("admin:fee-notice", args=[fee().pk])
