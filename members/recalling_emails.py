@@ -50,7 +50,7 @@ def recall_unjustified_emails() -> None:
 def _find_changes() -> dict[OutgoingMail, list[str]]:
     """Return the unsent emails that have lost a role or are out of date, each with the roles that still justify it."""
     unsent = OutgoingMail.objects.unsent().exclude(status=OutgoingMail.Status.SENDING)
-    mails = list(unsent.filter(Q(roles__len__gt=0) | Q(facts__isnull=False)).order_by("pk"))
+    mails = list(unsent.filter(roles__isnull=False).exclude(roles=[], facts__isnull=True).order_by("pk"))
     held = roles_by_address(mail.to for mail in mails)
     changes = {}
     for mail in mails:

@@ -28,9 +28,9 @@ def update_after_migrating(**details: object) -> None:
         return
     with transaction.atomic():
         ledger.lock_ledger()
-        for mail in OutgoingMail.objects.filter(topic__startswith="fee:", roles=None):
+        for mail in OutgoingMail.objects.filter(topic__startswith="fee:", roles__isnull=True):
             _label_fee_email(mail)
-        for mail in OutgoingMail.objects.unsent().filter(roles=None):
+        for mail in OutgoingMail.objects.unsent().filter(roles__isnull=True):
             _label_unsent_email(mail)
         ledger.settle(set(Fee.objects.values_list("member", flat=True)))
 

@@ -8,7 +8,6 @@ from collections.abc import Callable
 from uuid import uuid4
 
 from django.conf import settings
-from django.db.models import Func, Value
 from django.db.models.functions import Lower
 from django.utils import translation
 from django.utils.translation import gettext as _
@@ -207,8 +206,9 @@ def cancel_unsent_to_non_members(post: Post) -> int:
     Call it when the post has become members-only.
     """
     # A subscription no longer justifies the emails that stay.
-    of_members = emails_announcing_post(post).unsent().filter(roles__len__gt=1)
-    of_members.update(roles=Func("roles", Value("subscriber"), function="array_remove"))
+    for mail in emails_announcing_post(post).unsent().filter(roles__contains=["subscriber"]):
+        if of_members := [role for role in mail.roles or [] if role != "subscriber"]:
+            OutgoingMail.objects.filter(pk=mail.pk).update(roles=of_members)
     mails = emails_announcing_post(post).filter(announcement=Announcement.NEWS).alias(address=Lower("to"))
     return _cancel_unsent_and_free_keys(mails.exclude(address__in=addresses_with_member_access()))
 

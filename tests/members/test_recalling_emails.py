@@ -108,7 +108,9 @@ EMAILS = {
     "own application": lambda: application_emails.email_applicant(
         factories.application(account("ona"), contact_email=""), "application_reopened"
     ),
-    "refusal": lambda: emails.email_access_declined(MemberAccessRequest(organisation=alfa(), person=account("ona"))),
+    "refusal": lambda: emails.email_access_declined(
+        MemberAccessRequest(pk=1, organisation=alfa(), person=account("ona"))
+    ),
     "ending": lambda: apply_membership_step(STEPS["end"], alfa(), desk(), reason="Išstojo", tells=True),
     "account": lambda: emails.email_account_created(account("ona")),
     "unknown topic": lambda: of_another_program("invented"),

@@ -247,7 +247,7 @@ def _check_that_waiting_emails_stay_while_justified(version: str) -> None:
     unsent = OutgoingMail.objects.unsent()
     count = unsent.count()
     check_unsent_emails()
-    assert (unsent.count(), unsent.filter(roles=None).count()) == (count, 0)
+    assert (unsent.count(), unsent.filter(roles__isnull=True).count()) == (count, 0)
     calls = unsent.filter(topic__startswith="question:", kind="please_vote")
     assert calls.exists() == (version == "1.3.0")
     with transaction.atomic():

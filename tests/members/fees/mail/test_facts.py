@@ -76,7 +76,7 @@ def deliver(**filters):
 
 def upgrade():
     """Store the emails as versions 1.2.0 and 1.3.0 did, and migrate twice."""
-    for mail in OutgoingMail.objects.exclude(facts=None):
+    for mail in OutgoingMail.objects.filter(facts__isnull=False):
         labels = "".join(f"fee:{stated['pk']} " for stated in mail.facts["fees"])
         OutgoingMail.objects.filter(pk=mail.pk).update(roles=None, facts=None, occasion=f"{labels}0a1b")
     for _time in range(2):
