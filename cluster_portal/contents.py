@@ -512,8 +512,7 @@ def register_account_hooks() -> None:
 def _register_email_roles() -> None:
     """Register the roles that each topic's emails are for, who holds them, and the check before delivery."""
     roles.OF_TOPIC |= {
-        # These concern the mailbox or the account itself.
-        **dict.fromkeys(["", "account", "subscription", "registration"], ()),
+        **dict.fromkeys(members.people.addressed_tables.MAILBOX_TOPICS, ()),
         **dict.fromkeys(["colleagues", "month", "test"], ("desk",)),
         "member": ("person:{pk}", "desk:members"),
         "application": ("voter", "desk:applications"),

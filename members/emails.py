@@ -35,8 +35,6 @@ from members.people.represented import listed_access_address
 
 # This is the `OutgoingMail.kind` of the email that confirms an erasure.
 ERASED = "erased"
-# This is the `OutgoingMail.series` of the email that tells a person of their own removal.
-REMOVAL = "removal"
 
 
 def _email_users(
@@ -366,16 +364,15 @@ def email_roles_changed(
     author: User | Promise | str | None = by
     if by and not by.get_full_name() and isinstance(access, MemberInvitation) and access.is_to_contact:
         author = pgettext_lazy("who changed", "the cluster’s coordinator")
-    for people, series, needed_roles, details in (
-        (remaining.values(), "", roles_at(access.organisation, "person"), {"page": access.people_page, "note": note}),
-        (removed, REMOVAL, [], {"page": None}),
+    for people, needed_roles, details in (
+        (remaining.values(), roles_at(access.organisation, "person"), {"page": access.people_page, "note": note}),
+        (removed, [], {"page": None}),
     ):
         queue_mails(
             key=f"{organisation_topic(access.organisation)}:people:{timezone.now().isoformat()}",
             recipients=users_as_recipients(people),
             template=f"{access._meta.app_label}/emails/people_changed",
             context={"organisation": access.organisation, "changes": changes, "by": author, **details},
-            series=series,
             roles=needed_roles,
             topic=organisation_topic(access.organisation),
         )
