@@ -61,7 +61,7 @@ def _find_changes() -> dict[OutgoingMail, list[str]]:
 
 
 def _make_up_for(mail: OutgoingMail, lost_roles: set[str]) -> None:
-    """Pass on an email without a personal link that a member may now miss, or else ask the desk to act."""
+    """Keep a member from missing an email that has lost roles: send it to a colleague, or ask the desk to act."""
     topic = mail.topic.partition(":")[0]
     if topic == "fee":
         return_fees_to_desk(mail)

@@ -16,7 +16,7 @@ from cluster_portal.base.numbering import peek_next_number
 from cluster_portal.mail.words import Words
 from members.fees.joining import FirstFees
 from members.models import Member, MembershipStep, Representative, User
-from members.people.access import access_loss_for_person, stop_emails
+from members.people.access import access_loss_for_person, stop_future_emails
 from members.people.own_access import alerting_on_self_granted_access
 from news.new_member_post import publish_new_member_post
 
@@ -86,7 +86,7 @@ def _replace_representatives(member: Member, application: Application) -> None:
     for person in User.objects.filter(representations__member=member):
         person.ask_again_about_contacts()
     for person in earlier - {application.applicant}:
-        stop_emails(access_loss_for_person(member, person))
+        stop_future_emails(access_loss_for_person(member, person))
 
 
 def build_unsaved_member(application: Application) -> Member:

@@ -59,6 +59,7 @@ def wanted_roles(mail: OutgoingMail, wanted: WantedRoles | None = None) -> Colle
 
 
 def _is_among(role: str, wanted: Collection[str]) -> bool:
+    """Return whether the role is wanted. "owner:12" in `wanted` matches any status, and "owner" only active members."""
     is_active = role == _without_status(role)
     return _without_status(role) in wanted or (is_active and role.partition(":")[0] in wanted)
 

@@ -14,9 +14,9 @@ from cluster_portal.desk.permissions import Account
 Topics = dict[str, tuple[str | Promise, type[Model] | None]]
 # This maps the name of a topic to its label and, for topics such as "member:12", to the model of the primary key.
 TOPICS: Topics = {}
-# A confidential email with one of these topics keeps its body when it fails, so that it can be resent. Other
-# confidential emails contain log-in codes, invitations and the like, so their bodies are deleted unless they have
-# only run out of attempts.
+# A confidential email with one of these topics keeps its body when it fails, so that it can be resent. So does a
+# message that a person wrote. Other confidential emails contain log-in codes, invitations and the like, so their bodies
+# are deleted unless they have only run out of attempts.
 KEPT_ON_FAILURE: set[str] = set()
 # In these topics a person has a series for each of their members, so an email supersedes only those of its own series.
 WITH_SEPARATE_SERIES: set[str] = set()

@@ -51,7 +51,7 @@ class BillingEmails(AddressedTable[Billing]):
         return self.rows_at(address).filter(member__in=user.representations.values("member"))
 
     def own_rows_on_undo(self, user: User, address: str) -> QuerySet[Billing]:
-        """Ask for no role, because versions before 1.3.0 moved every billing email and stored no record."""
+        """Include members without the user, because versions before 1.3.0 moved those too and stored no record."""
         return self.rows_at(address).exclude(member__contact_email__iexact=address)
 
 

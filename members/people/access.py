@@ -151,11 +151,11 @@ def apply_access_loss(loss: AccessLoss) -> None:
     Member.objects.select_for_update().get(pk=loss.member.pk)
     for carry_out in CONSEQUENCES:
         carry_out(loss)
-    stop_emails(loss)
+    stop_future_emails(loss)
 
 
-def stop_emails(loss: AccessLoss) -> None:
-    """Keep the member's future emails from those who are no longer entitled to them. Delivery checks waiting ones."""
+def stop_future_emails(loss: AccessLoss) -> None:
+    """Keep the member's future emails from those who are no longer entitled to them."""
     for carry_out in ADDRESS_CONSEQUENCES:
         carry_out(loss)
 
@@ -204,7 +204,7 @@ def cleaning_up_lost_roles(roles: QuerySet[Representative], reader: User | None 
         losses.append(loss)
         if remaining:
             done += _describe_email_address_effects(loss)
-            stop_emails(loss)
+            stop_future_emails(loss)
         else:
             done += _clean_up_after_removal(loss, person)
     # What stays is known only after the last loss, and is said once.

@@ -62,7 +62,7 @@ class Invitations(AddressedTable[MemberInvitation]):
         return super().rows_at(address).filter(accepted_at=None, revoked_at=None)
 
     def own_rows(self, user: User, address: str) -> list[MemberInvitation]:
-        """Return those of the user's own members, unless the address remains an organisation's."""
+        """Return the invitations to the user's own members, or none if the address remains an organisation's."""
         if organisations_at(user, address):
             return []
         return list(self.rows_at(address).filter(organisation__in=user.representations.values("member")))

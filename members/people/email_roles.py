@@ -14,7 +14,8 @@ from cluster_portal.mail.outbox import deactivated_account_addresses
 from members.models import Member, MemberInvitation, Representative
 from members.people.represented import listed_addresses_query
 
-# This maps each tie to a member to the roles that it gives. A higher role and an accepted invitation thus count too.
+# This maps each way in which an address can be tied to a member to the roles that it gives. "person" is anybody with
+# access through the member. A higher role and an accepted invitation thus count too.
 ROLES_OF_TIE = {
     "owner": ("owner", "editor", "person", "invited"),
     "editor": ("editor", "person", "invited"),

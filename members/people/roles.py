@@ -26,7 +26,7 @@ from members.people.access import (
     access_loss_for_person,
     cleaning_up_lost_roles,
     members_referring_to_person,
-    stop_emails,
+    stop_future_emails,
 )
 from members.people.own_access import alerting_on_self_granted_access
 from members.people.voters import founders_losing_last_voter, notify_of_voter_changes, require_no_voter_confirmation
@@ -98,7 +98,7 @@ def close_account_and_delete_roles(person: User, by: User | None) -> None:
     with emailing_role_changes(person.representations.exclude(member__status=Member.Status.FORMER), by):
         User.objects.filter(pk=person.pk).update(is_active=False)
         for member in members_referring_to_person(person):
-            stop_emails(access_loss_for_person(member, person))
+            stop_future_emails(access_loss_for_person(member, person))
         person.representations.all().delete()
     # Notify now, because the caller may be about to erase the person's name.
     notify_of_voter_changes()
