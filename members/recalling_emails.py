@@ -24,7 +24,7 @@ from members.staff_tasks import add_task
 
 # A mailing that failed longer ago may be about a meeting that is over.
 STALE_AFTER = timedelta(days=7)
-PASS_ON_NOTICE = _("Pass on the mandatory notice “%(subject)s” to “%(member)s”. It reached nobody there.")
+PASS_ON_NOTICE = _("Pass on to “%(member)s” the mandatory notice “%(subject)s”. It reached nobody there.")
 
 
 def recall_unjustified_emails() -> None:
