@@ -6,12 +6,14 @@ import pytest
 from django.utils import timezone
 from playwright.sync_api import expect
 
+from members.fees import ledger
 from members.fees.statements.example import ExampleEntry, statement_xml
 from members.models import BankEntry, Fee, PaymentNotice
 from tests.journeys.audit import faults
 from tests.journeys.hand import Hand
 from tests.support import factories, pdf
-from tests.support.fees.factories import IBAN
+from tests.support.fees.factories import IBAN, fee_settings
+from tests.support.fees.ordinary_month import create_month
 from tests.support.processes import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
@@ -59,7 +61,7 @@ def test_twenty_members_get_notices_in_eight_presses_then_pay_or_are_reminded(pe
     expect(desk.get_by_text("Dalis pagal")).to_be_attached()
     assert faults(desk) == []
     assert not BankEntry.objects.exists()
-    hand.press("button", "Išsaugoti")
+    hand.press("button", "Įrašyti mokėjimus")
     expect(desk.get_by_role("link", name="Nesumokėti 4")).to_be_visible()
 
     # One more payment is recorded by hand, in two presses.
@@ -83,3 +85,27 @@ def test_twenty_members_get_notices_in_eight_presses_then_pay_or_are_reminded(pe
     report = pdf.text(download.value.path().read_bytes())
     charged, received, owed = "24 010 €", "20 608,50 €", "3 401,50 €"
     assert [amount for amount in (charged, received, owed) if amount not in report] == []
+
+
+def test_an_ordinary_statement_fits_three_screens_and_is_answered_by_keyboard_without_scripts(person, coordinator):
+    fee_settings()
+    entries, owed = create_month()
+    file = {"name": "israsas.xml", "mimeType": "text/xml", "buffer": statement_xml(IBAN, entries)}
+    wide = person(coordinator.email)
+    phone = person(coordinator.email, width=360, java_script_enabled=False)
+    for desk in (wide, phone):
+        desk.goto("/admin/fees/statement/")
+        desk.locator("[name=file]").set_input_files(file)
+        Hand(desk).press("button", "Rodyti mokėjimus")
+    assert wide.evaluate("document.documentElement.scrollHeight") <= 2400
+    wide.set_viewport_size({"width": 360, "height": 800})
+    assert faults(wide) == []
+
+    for group_answer in ("Visos įplaukos – mokesčiai", "Nė viena iš šių įplaukų nėra mokestis"):
+        phone.get_by_label(group_answer).press("Space")
+    for purpose, steps_down in {"už UAB": 1, "I pusm.": 1, "ir seminaras": 2, "KLA-2024-017": 2}.items():
+        for _step in range(steps_down):
+            phone.get_by_role("combobox", name=purpose).press("ArrowDown")
+    phone.get_by_role("button", name="Įrašyti mokėjimus").press("Enter")
+    Hand(phone).said("Įrašyta mokėjimų: 22")
+    assert {member: ledger.balance(member) for member in owed} == owed

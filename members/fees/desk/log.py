@@ -107,7 +107,7 @@ def describe_payment(payment: Payment, before: None) -> Words:
     if payment.cancels_id:
         message = _("Return of money undone: %(amount)s, dated %(day)s")
     elif payment.cause == Payment.Cause.RETURNED and payment.bank_entry_id:
-        message = _("Sent back by the bank: %(amount)s, dated %(day)s")
+        message = _("Sent back, as a bank statement shows: %(amount)s, dated %(day)s")
     elif payment.cause == Payment.Cause.RETURNED:
         message = _("Returned to the payer: %(amount)s, dated %(day)s")
     elif payment.reverses_id:

@@ -1,7 +1,7 @@
 """The page on which a bank statement is uploaded, reviewed and saved.
 
 The file shows all of the cluster's income and wages, so the server keeps none of it. Between the upload and saving, its
-credits travel in the review's form, signed for the user who uploaded them.
+credits and possible refunds travel in the review's form, signed for the user who uploaded them.
 """
 
 from datetime import date, datetime
@@ -27,10 +27,11 @@ from members.fees.demo_statement import has_sample, sample_statement
 from members.fees.desk.base import year_url
 from members.fees.desk.dismissing import DISMISSED
 from members.fees.desk.statement_review import StatementReview
-from members.fees.desk.statement_rows import ReviewPage
+from members.fees.desk.statement_tables import ReviewPage
 from members.fees.desk.statement_texts import describe_saved_review
 from members.fees.ledger import lock_ledger
 from members.fees.statements import camt, reading
+from members.fees.statements.debits import keep_possible_refunds
 from members.fees.statements.matching import own_ibans
 from members.fees.statements.periods import AccountPeriod, days_of_oldest_unpaid_notices, find_gaps, gap_warnings
 from members.fees.statements.reading import Statement, StatementEntry
@@ -65,7 +66,7 @@ class StatementForm(Prompts, forms.Form):
     def clean_file(self) -> UploadedFile:
         """Read the statement, and refuse one whose credits the review's form could not carry."""
         upload: UploadedFile = self.cleaned_data["file"]
-        self.statement = reading.read_statement(upload.read(reading.BYTES_MAX + 1), own_ibans())
+        self.statement = keep_possible_refunds(reading.read_statement(upload.read(reading.BYTES_MAX + 1), own_ibans()))
         self.packed = _sign_statement(self.statement, self.user)
         if len(self.packed) + ANSWERS_BYTES > settings.DATA_UPLOAD_MAX_MEMORY_SIZE:
             raise forms.ValidationError(reading.REFUSALS[camt.EXIT_TOO_MANY])

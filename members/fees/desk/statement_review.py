@@ -1,8 +1,8 @@
 """The coordinator's answers on the review of a bank statement.
 
 This is not a Django form, because a year's statement would need thousands of fields. A row sends `answer-N` only if
-something is ticked in it, and `fee-N` only if it shows the list of fees. N is the entry's position in the statement.
-`asked-N` is the chosen fee for which the row has offered its answers.
+it has answers to choose from, and `fee-N` only if it shows the list of fees. N is the entry's position in the
+statement. `asked-N` is the chosen fee for which the row has offered its answers.
 A group of questions sends `together-N`, whose value is an answer followed by the positions of the group's entries.
 """
 
@@ -26,6 +26,8 @@ from members.models import Fee, User
 
 # The form of version 1.2.0 left an entry out with this value too.
 LATER = "no"
+# This answer asks for the list of all fees.
+OTHER_MEMBER = "other"
 # Besides the dismissals, a group of questions can get these two answers.
 SAME_MONEY = "same"
 NEW_MONEY = "new"
@@ -100,7 +102,7 @@ class RowAnswer:
             return {}
         values = {
             SAME_MONEY: [value for value, booking in self.bookings.items() if booking.replaces_equal_amount],
-            NEW_MONEY: [value for value, booking in self.bookings.items() if not booking.replaces],
+            NEW_MONEY: [value for value, booking in self.bookings.items() if booking.is_new_payment],
             **{dismissal.value: [dismissal.value] for dismissal in self.dismissals},
         }
         return {answer: found[0] for answer, found in values.items() if len(found) == 1}
@@ -171,7 +173,7 @@ class StatementReview:
         choices = self.entries_to_record
         saving.record_bookings(choices, by=by)
         dismissed = {answer.finding: answer.dismissal for answer in self.answers if answer.dismissal}
-        store_questions(self.matching.findings, {finding for finding, _booking in choices}, dismissed)
+        store_questions(self.matching.findings, choices, dismissed)
         store_periods(self.statement.periods)
 
     def _manually_assigned_fee_pks(self) -> dict[str, int]:
@@ -189,6 +191,8 @@ class StatementReview:
         is_newly_assigned = finding.assigned and self.data.get(f"asked-{finding.position}") != str(finding.assigned.pk)
         if self.data.get(f"fee-{finding.position}") and not finding.assigned:
             answer.error = _("The fee that you chose no longer exists. Choose another.")
+        elif value == OTHER_MEMBER and not finding.assigned:
+            answer.error = _("Choose the member in this list.")
         elif answer.needs_no_tick:
             answer.choose_only_booking()
             if value in (LATER, *Dismissal):
@@ -213,9 +217,7 @@ class StatementReview:
             group_answer, *positions = value.split(" ")
             for answer in filter(None, map(unanswered.get, positions)):
                 answer.value = answer.applicable_group_answers.get(group_answer, "")
-                may_be_recorded = answer.finding.possible_duplicate or any(
-                    one.replaces for one in answer.finding.bookings
-                )
+                may_be_recorded = answer.finding.possible_duplicate or answer.finding.may_be_paid_by_hand
                 if not answer.value or (is_outdated and group_answer == NEW_MONEY and may_be_recorded):
                     answer.value = ""
                     answer.error = _("This has changed since you chose. Check it again.")

@@ -1,45 +1,40 @@
 """The questions, reasons and answers on the review of a bank statement."""
 
 from collections.abc import Iterable
+from datetime import date
 from functools import cache
 
+from django.utils.formats import date_format
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, pgettext
 
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.money import euros
 from members.fees.desk.choices import disambiguate_member_names
 from members.fees.desk.statement_review import NEW_MONEY, SAME_MONEY, StatementReview
-from members.fees.statements.findings import Booking, Dismissal, Doubt, EntryFinding, MatchReason, Receipt
-from members.fees.statements.ledger_snapshot import LedgerSnapshot
+from members.fees.statements.credits import amounts_left_after_matches
+from members.fees.statements.findings import Booking, Dismissal, Doubt, EntryFinding, Evidence, Receipt
+from members.fees.statements.reading import StatementEntry
+from members.fees.statements.wording import name_words_without_legal_form
 from members.models import Fee
 
-# A credit without a notice's number is explained by its ground, and any other by its doubt.
+# The other doubts need no words, because the row itself shows the payer, the purpose and what is open.
 REASONS = {
-    MatchReason.LIKE_A_NOTICE: gettext_lazy("The reference has something like the number of a notice."),
-    MatchReason.INVOICE: gettext_lazy("The reference has the number of the accountant’s invoice."),
-    MatchReason.ON_BEHALF: gettext_lazy("The payer says that it pays on behalf of this member."),
-    MatchReason.CODE: gettext_lazy("The company code is this member’s, but the reference names no known notice."),
-    MatchReason.IBAN: gettext_lazy("This member’s fee has been paid from this account before."),
-    MatchReason.NAME: gettext_lazy("The payer has this member’s name, but the reference names no known notice."),
     Doubt.LOOKS_RECORDED: gettext_lazy("A similar one is already recorded. Record this only if there were two."),
     Doubt.UNDONE: gettext_lazy("This was recorded before, and undone as a mistake."),
     Doubt.LUMP: gettext_lazy("The bank may have added up several payments here."),
-    Doubt.SEVERAL_MEMBERS: gettext_lazy("The payer and the reference point to more than one member."),
     Doubt.NO_FEE: gettext_lazy("This member has no fee yet. To record this, add one and upload the statement again."),
-    Doubt.PAID_BY_HAND: gettext_lazy("This member has a payment recorded by hand that no statement has confirmed."),
+    Doubt.PAID_BY_HAND: gettext_lazy("The member has a payment recorded by hand that no statement has confirmed."),
     Doubt.MAY_BE_REVERSED: gettext_lazy(
-        "The bank has since taken an equal amount back. If you record this, answer the question about that too."
+        "An equal amount has since gone back. If you record this, answer the question about that too."
     ),
     Doubt.EQUAL_CREDIT: gettext_lazy("Another credit of this member within a week has the same amount."),
-    Doubt.UNKNOWN_PAYER: gettext_lazy("The notice is this member’s, but the payer is not known as this member."),
     Doubt.SHARED_ACCOUNT: gettext_lazy("Another member’s fee has been paid from this account too."),
-    Doubt.MORE_THAN_OPEN: gettext_lazy("The notice is paid already, or less than this is left to pay."),
     Doubt.LEFT_OUT_BEFORE: gettext_lazy("An earlier statement showed this, and you did not record it."),
 }
 GROUP_ANSWERS = {
     SAME_MONEY: gettext_lazy("Each is the same money as was recorded by hand"),
-    NEW_MONEY: gettext_lazy("Each is a new payment of the fee that is named below"),
+    NEW_MONEY: gettext_lazy("Each is a new payment"),
     Dismissal.DUPLICATE: gettext_lazy("Each is already recorded"),
     Dismissal.NOT_A_FEE: gettext_lazy("None of them is a fee"),
 }
@@ -48,39 +43,79 @@ GROUP_ANSWERS = {
 class ReviewTexts:
     """The texts of one review."""
 
-    def __init__(self, books: LedgerSnapshot) -> None:
+    def __init__(self, review: StatementReview) -> None:
         """Start with empty caches. Most days and fees occur in many rows, and translating them is slow."""
-        self._books = books
+        self._books = review.matching.books
+        self._left = amounts_left_after_matches(review.matching.findings, self._books)
+        self._names = disambiguate_member_names(self._books.members.values())
+        self._has_several_years = len({entry.day.year for entry in review.statement.entries}) > 1
+        self._words_of = cache(name_words_without_legal_form)
+        self._open_amounts = cache(self._describe_open_amounts_of_member)
         self.day = cache(day_in_words)
+        self.day_in_table = cache(self._describe_day_briefly)
         self.fee = cache(self._describe_fee)
-        self._names = disambiguate_member_names(books.members.values())
+
+    def _describe_day_briefly(self, day: date) -> str:
+        """Return the day without its year if all entries have the same one, which the page's head shows."""
+        if self._has_several_years:
+            return date_format(day, "SHORT_DATE_FORMAT")
+        return date_format(day, "MONTH_DAY_FORMAT")
 
     def _describe_fee(self, fee: Fee) -> str:
         """Return the fee's member and what the fee is for."""
         return f"{self._names[fee.member_id]} – {fee.title}"
 
-    def question_about_entry(self, finding: EntryFinding) -> str:
-        """Return what the coordinator is asked about the entry."""
-        names = ", ".join(self._names[pk] for pk in finding.member_pks)
-        values = {"amount": euros(abs(finding.amount)), "member": names}
-        if finding.is_reversal:
-            return _("The bank has reversed %(amount)s. Was that a fee?") % values
+    def describe_payer(self, entry: StatementEntry) -> str:
+        """Return who has paid the entry, or who has received a debit."""
+        payer = entry.payer_name or _("Unnamed payer")
+        if entry.is_debit:
+            return _("To: %(name)s") % {"name": entry.payer_name or entry.payer_iban}
+        if entry.debtor_name:
+            return f"{payer}, " + _("on behalf of %(name)s") % {"name": entry.debtor_name}
+        return payer
+
+    def name_members_unlike_payer(self, finding: EntryFinding) -> str:
+        """Return the name of the entry's only member, or "" if the payer's name says the same."""
         if len(finding.member_pks) != 1:
-            return _("Whose fee is this %(amount)s?") % values
-        if finding.possible_duplicate and finding.possible_duplicate.amount == finding.entry.amount:
-            return _("Has %(member)s paid %(amount)s once more?") % values
-        if finding.doubt is Doubt.PAID_BY_HAND:
-            return _("Has this %(amount)s from %(member)s already been recorded by hand?") % values
-        return _("Is this %(amount)s the fee of %(member)s?") % values
+            return ""
+        name = self._names[finding.member_pks[0]]
+        if self._words_of(name) == self._words_of(finding.entry.payer_name):
+            return ""
+        return name
+
+    def describe_open_amounts(self, finding: EntryFinding) -> str:
+        """Return what the entry's members owe or have overpaid, once the ticked credits are recorded."""
+        if len(finding.member_pks) == 1:
+            return self._open_amounts(finding.member_pks[0], finding.is_reversal)
+        return "; ".join(
+            f"{self._names[pk]}: {self._open_amounts(pk, finding.is_reversal)}" for pk in finding.member_pks
+        )
+
+    def _describe_open_amounts_of_member(self, member_pk: int, is_money_back: bool) -> str:
+        """Return the member's open fees. For money that goes back, return what it has paid too much, if it has."""
+        fees = self._books.fees_of.get(member_pk, [])
+        overpaid = sum(max(self._books.paid_for[fee] - fee.amount, 0) for fee in fees)
+        if is_money_back and overpaid:
+            return _("%(amount)s overpaid") % {"amount": euros(overpaid)}
+        message = _("%(amount)s for %(year)s")
+        amounts = [message % {"amount": euros(self._left[fee]), "year": fee.year} for fee in fees if self._left[fee]]
+        return ", ".join(amounts) or pgettext("left to pay", "Nothing")
+
+    def explain_doubt(self, finding: EntryFinding) -> str:
+        """Return why the entry is a question, or "" if its row shows that."""
+        if finding.evidence is not Evidence.UNCLEAR:
+            return ""
+        if finding.doubt not in REASONS:
+            return str(REASONS[Doubt.PAID_BY_HAND]) if finding.may_be_paid_by_hand else ""
+        if finding.possible_duplicate and finding.possible_duplicate.amount != finding.entry.amount:
+            return _("Another amount is recorded that may include this one, or be a part of it.")
+        if finding.doubt is Doubt.UNDONE and finding.amount != finding.entry.amount:
+            return _("This is the unrecorded part of %(amount)s.") % {"amount": euros(finding.entry.amount)}
+        return str(REASONS[finding.doubt])
 
     def explain_finding(self, finding: EntryFinding) -> str:
-        """Return why the entry is not a match, and what is special about it."""
-        notes = []
-        reason = finding.clues.ground if finding.doubt is Doubt.NO_NOTICE else finding.doubt
-        if finding.possible_duplicate and finding.possible_duplicate.amount != finding.entry.amount:
-            notes.append(_("Another amount is recorded that may include this one, or be a part of it."))
-        elif reason:
-            notes.append(str(REASONS[reason]))
+        """Return what is special about the entry, or "" if nothing is."""
+        notes = [self.explain_doubt(finding)]
         if len(finding.member_pks) > 1 and finding.clues.fees:
             notes.append(
                 _("The number in the reference belongs to %(fee)s.") % {"fee": self._describe_fees(finding.clues.fees)}
@@ -91,25 +126,35 @@ class ReviewTexts:
         elif finding.preselected and finding.preselected.reverses:
             message = _("The bank has reversed the payment of %(day)s.")
             notes.append(message % {"day": self.day(finding.preselected.reverses.day)})
+        elif finding.entry.is_debit:
+            if not finding.bookings and not finding.possible_duplicate:
+                notes.append(_("No earlier payment is this large. If it is a refund, record it on the fee’s page."))
         elif finding.is_reversal and not finding.possible_duplicate:
+            notes.append(_("The bank has reversed a credit."))
             notes.append(_("If its payment is in an earlier statement, upload that first, and then this one again."))
-        elif len(finding.bookings) == 1 and finding.bookings[0].left > 0:
-            notes.append(_("Left to pay after it: %(amount)s.") % {"amount": euros(finding.bookings[0].left)})
-        return " ".join(notes)
+        return " ".join(filter(None, notes))
 
-    def booking_label(self, finding: EntryFinding, booking: Booking) -> str:
-        """Return the answer that chooses this booking. It names the member, the fee and what is replaced."""
+    def booking_label(self, finding: EntryFinding, booking: Booking, *, in_full: bool) -> str:
+        """Return the answer that chooses this booking. A short one names the member only if there is a choice."""
         if booking.reverses:
-            return self._reversal_label(booking, booking.reverses)
-        if not booking.replaces:
-            label = _("A new payment: %(fee)s") % {"fee": self.describe_booked_fees(booking)}
-            if booking.left < 0 and not finding.reversal:
-                return _("%(answer)s (%(amount)s more than is left to pay)") % {
-                    "answer": label,
-                    "amount": euros(-booking.left),
-                }
-            return label
+            return self._reversal_label(finding, booking, booking.reverses)
+        if booking.replaces:
+            return self._replacement_label(booking)
+        label = self.describe_booked_fees(booking)
+        if not in_full and len(finding.member_pks) == 1:
+            label = label.removeprefix(f"{self._names[finding.member_pks[0]]} – ")
+        if booking.rest:
+            message = _("Only %(amount)s of this is a fee: %(fee)s")
+            return message % {"amount": euros(finding.amount - booking.rest), "fee": label}
+        if in_full:
+            label = _("A new payment: %(fee)s") % {"fee": label}
+        if booking.left < 0 and not finding.reversal:
+            message = _("%(answer)s (%(amount)s more than is left to pay)")
+            return message % {"answer": label, "amount": euros(-booking.left)}
+        return label
 
+    def _replacement_label(self, booking: Booking) -> str:
+        """Return the answer by which a credit is money that was recorded by hand."""
         if booking.is_part:
             message = _("A part of what was recorded by hand (%(payments)s), and the rest was paid too: %(fee)s")
         elif booking.replaces_equal_amount:
@@ -126,13 +171,17 @@ class ReviewTexts:
             payments.append(", ".join(facts))
         return message % {"payments": "; ".join(payments), "fee": self.describe_booked_fees(booking)}
 
-    def _reversal_label(self, booking: Booking, receipt: Receipt) -> str:
-        """Return the answer by which a reversal takes this receipt back."""
+    def _reversal_label(self, finding: EntryFinding, booking: Booking, receipt: Receipt) -> str:
+        """Return the answer by which a reversal or a refund takes this receipt back."""
         payment = f"{euros(receipt.reversible_amount)}, {self.day(receipt.day)}"
         if receipt.entry and not booking.shares:
             facts = " · ".join(filter(None, (payment, receipt.entry.payer_name, receipt.entry.purpose)))
+            if finding.entry.is_debit:
+                return _("A refund of this statement’s credit: %(credit)s") % {"credit": facts}
             return _("Deduct it from this statement’s credit: %(credit)s") % {"credit": facts}
         fees = self._describe_fees(fee for fee, _amount in booking.shares)
+        if finding.entry.is_debit:
+            return _("A refund: %(fee)s") % {"fee": fees}
         return _("Deduct it from the payment (%(payment)s): %(fee)s") % {"payment": payment, "fee": fees}
 
     def dismissal_label(self, finding: EntryFinding, dismissal: Dismissal) -> str:
@@ -167,8 +216,10 @@ class ReviewTexts:
 def describe_saved_review(review: StatementReview) -> str:
     """Return one line about what has been saved."""
     saved = [finding for finding, _booking in review.entries_to_record]
-    credits = [finding.amount for finding in saved if not finding.is_reversal]
-    reversals = [finding for finding in saved if finding.is_reversal or finding.reversal]
+    credits = [
+        finding.amount - booking.rest for finding, booking in review.entries_to_record if not finding.is_reversal
+    ]
+    gone_back = [finding for finding in saved if finding.is_reversal or finding.reversal]
     sentences = []
     if credits:
         message = _("Payments recorded: %(count)d, in all %(amount)s.")
@@ -176,8 +227,8 @@ def describe_saved_review(review: StatementReview) -> str:
     if replacing := sum(1 for _finding, booking in review.entries_to_record if booking.replaces):
         message = _("Of these, already recorded by hand and not counted twice: %(count)d.")
         sentences.append(message % {"count": replacing})
-    if reversals:
-        sentences.append(_("Reversed by the bank: %(count)d.") % {"count": len(reversals)})
+    if gone_back:
+        sentences.append(_("Refunded or reversed: %(count)d.") % {"count": len(gone_back)})
     if not saved:
         sentences.append(_("No new payment was recorded."))
         if review.matching.recorded:

@@ -1,9 +1,9 @@
-"""A script that copies the credits out of an ISO 20022 statement (camt.052, .053 or .054), and prints them as JSON.
+"""A script that copies the entries out of an ISO 20022 statement (camt.052, .053 or .054), and prints them as JSON.
 
 Usage: `camt.py IBAN… < statement.xml`
 
-`sandbox.py` runs it in a subprocess that imports nothing of the portal. Ordinary debits, such as wages, and the
-entries of other accounts never leave that process. The values are copied as texts, and `reading.py` interprets them.
+`sandbox.py` runs it in a subprocess that imports nothing of the portal. The entries of other accounts never leave that
+process. The values are copied as texts, and `reading.py` interprets them.
 """
 
 import gc
@@ -50,7 +50,7 @@ class CamtPart(TypedDict):
 
 
 class CamtEntry(TypedDict):
-    """A booked credit in euros (`Ntry`), or its reversal or return. `number` counts the file's entries from 1."""
+    """A booked entry in euros (`Ntry`). `number` counts the file's entries from 1."""
 
     number: int
     reference: str
@@ -63,7 +63,7 @@ class CamtEntry(TypedDict):
 
 
 class CamtSection(TypedDict):
-    """One statement, report or notification for our account. `days` has the days of its debits too."""
+    """One statement, report or notification for our account. `days` has the days of all its booked entries."""
 
     account: str
     name: str
@@ -75,7 +75,9 @@ class CamtSection(TypedDict):
     start: str
     end: str
     days: list[str]
+    # These are the credits, with their reversals and returns.
     entries: list[CamtEntry]
+    debits: list[CamtEntry]
 
 
 class CamtFile(TypedDict):
@@ -89,7 +91,7 @@ class CamtFile(TypedDict):
 
 
 def extract_statements(content: bytes, ibans: Collection[str]) -> CamtFile:
-    """Return the file's sections and credits for these IBANs. Exit with an `EXIT_*` status if the file is refused."""
+    """Return the file's sections and entries for these IBANs. Exit with an `EXIT_*` status if the file is refused."""
     root = _parse_xml(_decode(content))
     sections = [
         (message, section)
@@ -134,6 +136,7 @@ def extract_statements(content: bytes, ibans: Collection[str]) -> CamtFile:
                     end=_first_text_at_paths(section, "FrToDt/ToDtTm"),
                     days=sorted({_booking_date(entry)[:10] for entry in entries if _is_booked(entry)}),
                     entries=_extract_credits(entries, entries_before + 1, account, found),
+                    debits=_extract_debits(entries, entries_before + 1, account),
                 )
             )
         else:
@@ -195,7 +198,7 @@ def _extract_credits(entries: list[Element], first_number: int, account: str, fo
     for number, entry in enumerate(entries, first_number):
         amount = entry.find("Amt")
         direction = _first_text_at_paths(entry, "CdtDbtInd").upper()
-        is_reversal = _first_text_at_paths(entry, "RvslInd").lower() in ("true", "1")
+        is_reversal = _is_reversal(entry)
         if amount is None or not amount.get("Ccy") or direction not in ("CRDT", "DBIT"):
             sys.exit(EXIT_DAMAGED)
         if not _is_in_euros(amount):
@@ -217,23 +220,47 @@ def _extract_credits(entries: list[Element], first_number: int, account: str, fo
         if returned_parts:
             credits += _returns_in_batch(entry, returned_parts, number, account)
             continue
-        is_batch = len(parts) > 1 or _first_text_at_paths(entry, "NtryDtls/Btch/NbOfTxs").lstrip("0") not in ("", "1")
-        if len(parts) > 1:
-            # A batch of credits can hold debits too, such as the bank's charge.
-            parts = [part for part in parts if _first_text_at_paths(part, "CdtDbtInd").upper() in ("", direction)]
-        credits.append(
-            CamtEntry(
-                number=number,
-                reference=_first_text_at_paths(entry, "AcctSvcrRef"),
-                booked=_booking_date(entry),
-                amount=_first_text_at_paths(entry, "Amt"),
-                is_reversal=is_reversal,
-                is_batch=is_batch,
-                remark=_first_text_at_paths(entry, "AddtlNtryInf"),
-                parts=[_parse_transaction_details(part, account, is_reversal) for part in parts],
-            )
-        )
+        credits.append(_copy_entry(entry, number, account, is_reversal=is_reversal))
     return credits
+
+
+def _extract_debits(entries: list[Element], first_number: int, account: str) -> list[CamtEntry]:
+    """Return the booked transfers in euros that the cluster has made itself."""
+    debits = []
+    for number, entry in enumerate(entries, first_number):
+        if _first_text_at_paths(entry, "CdtDbtInd").upper() != "DBIT" or not _is_booked(entry):
+            continue
+        is_sent_back = any(map(_is_returned_transfer, [entry, *entry.findall("NtryDtls/TxDtls")]))
+        if not is_sent_back and not _is_reversal(entry) and all(map(_is_in_euros, entry.findall("Amt"))):
+            debits.append(_copy_entry(entry, number, account, is_debit=True))
+    return debits
+
+
+def _copy_entry(
+    entry: Element, number: int, account: str, *, is_reversal: bool = False, is_debit: bool = False
+) -> CamtEntry:
+    """Copy an entry with its payments."""
+    parts = entry.findall("NtryDtls/TxDtls")
+    is_batch = len(parts) > 1 or _first_text_at_paths(entry, "NtryDtls/Btch/NbOfTxs").lstrip("0") not in ("", "1")
+    if len(parts) > 1:
+        # A batch of credits can hold debits too, such as the bank's charge.
+        direction = _first_text_at_paths(entry, "CdtDbtInd").upper()
+        parts = [part for part in parts if _first_text_at_paths(part, "CdtDbtInd").upper() in ("", direction)]
+    return CamtEntry(
+        number=number,
+        reference=_first_text_at_paths(entry, "AcctSvcrRef"),
+        booked=_booking_date(entry),
+        amount=_first_text_at_paths(entry, "Amt"),
+        is_reversal=is_reversal,
+        is_batch=is_batch,
+        remark=_first_text_at_paths(entry, "AddtlNtryInf"),
+        parts=[_parse_transaction_details(part, account, is_reversal, is_debit) for part in parts],
+    )
+
+
+def _is_reversal(entry: Element) -> bool:
+    """Return whether the bank marks the entry as the reversal of an earlier one."""
+    return _first_text_at_paths(entry, "RvslInd").lower() in ("true", "1")
 
 
 def _is_returned_transfer(element: Element) -> bool:
@@ -269,9 +296,9 @@ def _returns_in_batch(entry: Element, returned: list[Element], number: int, acco
     return returns
 
 
-def _parse_transaction_details(details: Element, account: str, is_reversal: bool) -> CamtPart:
-    """Copy the reference, amount, payer and purpose of one payment out of its `TxDtls` element."""
-    payer = "RltdPties/Dbtr"
+def _parse_transaction_details(details: Element, account: str, is_reversal: bool, is_debit: bool = False) -> CamtPart:
+    """Copy one payment out of its `TxDtls` element. A debit's recipient takes the place of the payer."""
+    payer = "RltdPties/Cdtr" if is_debit else "RltdPties/Dbtr"
     # In a reversal, some banks keep the parties of the original payment, and others name the payer as the creditor.
     names_another_debtor = _account_number(details, "RltdPties/DbtrAcct") not in ("", account)
     if is_reversal and not names_another_debtor and _account_number(details, "RltdPties/CdtrAcct") not in ("", account):

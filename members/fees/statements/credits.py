@@ -17,19 +17,37 @@ PAYMENTS_COMPARED_MAX = 6
 HandPayments = tuple[Receipt, ...]
 
 
-def add_booking_options(findings: Sequence[EntryFinding], books: LedgerSnapshot) -> None:
-    """Give each credit that is not ticked the `bookings` from which the coordinator chooses."""
-    credits = [finding for finding in findings if not finding.is_reversal]
+def amounts_left_after_matches(findings: Sequence[EntryFinding], books: LedgerSnapshot) -> dict[Fee, Decimal]:
+    """Return what is left to pay of each fee once the ticked credits are recorded."""
     left = {fee: fee.left for fee in books.fees.values()}
-    for credit in credits:
-        if credit.preselected and not credit.reversal:
+    for credit in findings:
+        if credit.preselected and not credit.is_reversal and not credit.reversal:
             for fee, amount in credit.preselected.shares:
                 left[fee] -= amount
-    for credit in credits:
-        if credit.member_pks and not credit.is_certain_match:
+    return left
+
+
+def add_booking_options(findings: Sequence[EntryFinding], books: LedgerSnapshot) -> None:
+    """Give each credit that is not ticked the `bookings` from which the coordinator chooses."""
+    left = amounts_left_after_matches(findings, books)
+    for credit in findings:
+        if credit.member_pks and not credit.is_reversal and not credit.is_certain_match:
             targets = _candidate_fees(credit, books, left)
             credit.bookings = list(_bookings_replacing_payments(credit, targets, books, left))
             credit.bookings += [build_credit_booking(credit, fees, left) for fees in targets]
+            if not credit.assigned and not credit.reversal:
+                credit.bookings += _bookings_of_the_open_part(credit, targets, left)
+
+
+def _bookings_of_the_open_part(
+    credit: EntryFinding, targets: list[list[Fee]], left: dict[Fee, Decimal]
+) -> Iterator[Booking]:
+    """Yield the bookings that pay what is open and leave out the rest, as for a fee and a seminar in one transfer."""
+    for fees in targets:
+        shares = [(fee, left[fee]) for fee in fees if left[fee]]
+        rest = credit.amount - sum(amount for _fee, amount in shares)
+        if shares and rest > 0:
+            yield Booking(shares, rest=rest)
 
 
 def unconfirmed_manual_payments(

@@ -10,7 +10,7 @@ from members.fees.statements.findings import MONTH, WEEK, Doubt, EntryFinding
 from members.fees.statements.keys import next_occurrence_key
 from members.fees.statements.ledger_snapshot import LedgerSnapshot
 from members.fees.statements.reading import StatementEntry
-from members.fees.statements.recognising import letters_and_digits, name_words_without_legal_form
+from members.fees.statements.wording import letters_and_digits, name_words_without_legal_form
 from members.models import BankEntry
 
 

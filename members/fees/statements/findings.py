@@ -49,6 +49,14 @@ class Doubt(Enum):
     LEFT_OUT_BEFORE = auto()
 
 
+class Evidence(Enum):
+    """What a credit that is a question looks like."""
+
+    FEE = auto()
+    NO_FEE = auto()
+    UNCLEAR = auto()
+
+
 class Dismissal(StrEnum):
     """An answer that records no money, and is remembered. Its value is the one in the review's form."""
 
@@ -144,6 +152,13 @@ class Booking:
     # The credit is only a part of the payment that it replaces, so the rest of that payment stays.
     is_part: bool = False
     reverses: Receipt | None = None
+    # This much of the credit pays for something else, and is dismissed.
+    rest: Decimal = ZERO
+
+    @property
+    def is_new_payment(self) -> bool:
+        """Return whether the whole credit is recorded, as money that is not in the books yet."""
+        return not self.replaces and not self.rest
 
     @property
     def replaces_equal_amount(self) -> bool:
@@ -164,6 +179,7 @@ class EntryFinding:
     # The coordinator has chosen this fee from the list of all fees.
     assigned: Fee | None = None
     doubt: Doubt | None = None
+    evidence: Evidence = Evidence.UNCLEAR
     # The likeliest comes first.
     lookalikes: Sequence[PossibleDuplicate] = ()
     # The coordinator gave this answer when an earlier statement showed the entry.
@@ -175,7 +191,7 @@ class EntryFinding:
 
     @property
     def is_reversal(self) -> bool:
-        """Return whether the entry is the bank's reversal of a credit."""
+        """Return whether the entry takes money back: the bank's reversal of a credit, or a possible refund."""
         return self.amount < 0
 
     @property
@@ -187,6 +203,11 @@ class EntryFinding:
     def possible_duplicate(self) -> PossibleDuplicate | None:
         """Return the money in the books that the entry most likely repeats, if it may repeat any."""
         return self.lookalikes[0] if self.lookalikes else None
+
+    @property
+    def may_be_paid_by_hand(self) -> bool:
+        """Return whether one of the credit's bookings replaces a payment that was recorded by hand."""
+        return any(booking.replaces for booking in self.bookings)
 
     @property
     def is_certain_match(self) -> bool:

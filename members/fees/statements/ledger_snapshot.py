@@ -8,12 +8,14 @@ from hashlib import sha256
 from django.utils import timezone
 
 from cluster_portal.base.money import ZERO
+from cluster_portal.identity.models import Identity
 from members.fees.statements.findings import WEEK, PossibleDuplicate, Receipt
 from members.fees.statements.reading import StatementEntry
 from members.models import (
     BankEntry,
     DismissedEntry,
     Fee,
+    FeeSettings,
     Member,
     Payment,
     PaymentNotice,
@@ -46,6 +48,10 @@ class LedgerSnapshot:
             for year, sequence, fee_pk in PaymentNotice.objects.values_list("year", "sequence", "fee")
             if fee_pk in self.fees
         }
+        self.cluster_names = [
+            *(Identity.objects.values_list("name_lt", "name_en", "official_name_lt").first() or ()),
+            *FeeSettings.objects.values_list("payee", flat=True),
+        ]
         self.unanswered = list(UnansweredEntry.objects.all())
         self.dismissed = {entry.key: entry for entry in DismissedEntry.objects.all()}
         self._left_out: dict[Decimal, dict[str, date]] = defaultdict(dict)
@@ -53,6 +59,8 @@ class LedgerSnapshot:
             for row in rows:
                 self._left_out[row.amount][row.key] = row.day
 
+        # Unlike `Fee.paid`, this is what was recorded for each fee, including what has passed on to other fees.
+        self.paid_for: dict[Fee, Decimal] = defaultdict(Decimal)
         # These three are by the key of a stored entry.
         self.assigned: dict[str, Decimal] = defaultdict(lambda: ZERO)
         self.assigned_to: dict[str, dict[Fee, Decimal]] = defaultdict(lambda: defaultdict(Decimal))
@@ -82,6 +90,7 @@ class LedgerSnapshot:
         fee = self.fees.get(payment.fee_id)
         if fee is None:
             return
+        self.paid_for[fee] += payment.amount
         if entry:
             self.assigned_to[entry.key][fee] += payment.amount
         if payment.reverses_id:

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 
 from members.fees.statements.credits import add_booking_options
 from members.fees.statements.duplicates import find_unrecorded_entries, flag_possible_duplicates
+from members.fees.statements.evidence import weigh_evidence
 from members.fees.statements.findings import Choice, EntryFinding
 from members.fees.statements.ledger_snapshot import LedgerSnapshot
 from members.fees.statements.questions import apply_stored_dismissals
@@ -55,4 +56,5 @@ def match_entries(entries: Sequence[StatementEntry], assigned: Mapping[str, int]
     preselect_certain_credits(findings, books)
     add_booking_options(findings, books)
     add_reversal_options(findings, books)
+    weigh_evidence(findings, books)
     return Matching(findings, recorded, books)

@@ -8,7 +8,7 @@ from django.db.models import Prefetch
 from django.utils.translation import gettext as _
 
 from members.fees.notices import format_short_member_list
-from members.fees.statements.findings import Dismissal, Doubt, EntryFinding
+from members.fees.statements.findings import Choice, Dismissal, Doubt, EntryFinding
 from members.fees.statements.keys import next_occurrence_key
 from members.fees.statements.ledger_snapshot import LedgerSnapshot
 from members.models import BankEntry, DismissedEntry, Fee, Member, Payment, UnansweredEntry
@@ -31,6 +31,9 @@ def apply_stored_dismissals(findings: Sequence[EntryFinding], keys: Set[str], bo
         entry = finding.entry
         if entry.key not in answered or entry.is_ambiguous:
             continue
+        # Only the rest of the credit was dismissed, and its recorded part has been undone since.
+        if abs(answered[entry.key].amount) < abs(finding.amount):
+            continue
         if entry.key in ordered and (entry.day, entry.amount, entry.payer_iban) in undecided:
             continue
         duplicate_of = answered[entry.key].duplicate_of
@@ -44,7 +47,7 @@ def apply_stored_dismissals(findings: Sequence[EntryFinding], keys: Set[str], bo
 
 
 def store_questions(
-    findings: Sequence[EntryFinding], recorded: Set[EntryFinding], dismissed: Mapping[EntryFinding, Dismissal]
+    findings: Sequence[EntryFinding], choices: Sequence[Choice], dismissed: Mapping[EntryFinding, Dismissal]
 ) -> None:
     """Store what has become of each finding of a review. The caller must hold the ledger's lock."""
     keys = {entry.key for finding in findings for entry in finding.entries}
@@ -53,7 +56,7 @@ def store_questions(
         DismissedEntry(
             key=entry.key,
             day=entry.day,
-            amount=entry.amount,
+            amount=finding.amount if entry is finding.entry else entry.amount,
             duplicate_of=_duplicated_record_identity(finding, dismissal),
         )
         for finding, dismissal in dismissed.items()
@@ -61,7 +64,13 @@ def store_questions(
         # In a statement of the whole day, this key may be that of another payment.
         if not (finding.entry.is_ambiguous and finding.possible_duplicate)
     )
+    DismissedEntry.objects.bulk_create(
+        DismissedEntry(key=finding.entry.key, day=finding.entry.day, amount=booking.rest)
+        for finding, booking in choices
+        if booking.rest
+    )
 
+    recorded = {finding for finding, _booking in choices}
     unanswered = {}
     answered_with = defaultdict(list)
     for finding in findings:

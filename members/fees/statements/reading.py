@@ -1,4 +1,4 @@
-"""Reading the credits of an uploaded bank statement. The XML is parsed by `camt.py` in the restricted subprocess."""
+"""Reading the entries of an uploaded bank statement. The XML is parsed by `camt.py` in the restricted subprocess."""
 
 import json
 from collections.abc import Collection, Iterator
@@ -58,7 +58,7 @@ REFUSALS = {
 
 @dataclass(frozen=True)
 class StatementEntry:
-    """A payment that the bank has booked. The amount is negative if the bank has reversed a credit."""
+    """A payment that the bank has booked. The amount of a reversal or a debit is negative."""
 
     key: str
     day: date
@@ -79,6 +79,8 @@ class StatementEntry:
     account: str = ""
     reference: str = ""
     batch_position: int = 0
+    # The cluster has made this transfer itself, and the "payer" is its recipient.
+    is_debit: bool = False
 
     def key_if_booked_on(self, day: date) -> str:
         """Return the key that this payment has in a statement that books it on another day."""
@@ -105,10 +107,12 @@ class Statement:
     last_day: date | None
     # The file lists all entries of these times, which may be less than its days.
     periods: list[AccountPeriod] = field(default_factory=list)
+    # These include wages, so they must reach no page. `debits.py` chooses those that may be refunds.
+    debits: list[StatementEntry] = field(default_factory=list)
 
 
 def read_statement(content: bytes, ibans: Collection[str]) -> Statement:
-    """Return the booked credits in euros on these accounts and their reversals, in the file's order and each once.
+    """Return the booked entries in euros on these accounts, in the file's order and each once.
 
     Raise ValidationError with the reason if the file is refused.
     """
@@ -129,17 +133,14 @@ def build_statement(found: camt.CamtFile, ibans: Collection[str]) -> Statement:
     if not found["sections"]:
         raise ValidationError(_wrong_account_error(found["other_account"], ibans))
     today = timezone.localdate()
-    equal_payments = EqualPaymentCounter()
-    entries: dict[str, StatementEntry] = {}
-    days = []
-    for section in found["sections"]:
-        for entry in _parse_section_entries(section, equal_payments, today):
-            entries.setdefault(entry.key, entry)
-        days += [
-            min(day, today)
-            for text in (section["start"], section["end"], *section["days"])
-            if (day := parse_bank_date(text))
-        ]
+    entries = _parse_entries(found["sections"], today, is_debit=False)
+    debits = _parse_entries(found["sections"], today, is_debit=True)
+    days = [
+        min(day, today)
+        for section in found["sections"]
+        for text in (section["start"], section["end"], *section["days"])
+        if (day := parse_bank_date(text))
+    ]
     # A payment that is booked for a day to come will be in that day's statement too.
     booked = [entry for entry in entries.values() if entry.day <= today]
     return Statement(
@@ -150,11 +151,25 @@ def build_statement(found: camt.CamtFile, ibans: Collection[str]) -> Statement:
         first_day=min(days, default=None),
         last_day=max(days, default=None),
         periods=covered_periods(found["sections"]),
+        # The sum of a batch of debits cannot be one member's refund.
+        debits=[
+            debit for key, debit in debits.items() if debit.day <= today and not debit.is_lump and key not in entries
+        ],
     )
 
 
+def _parse_entries(sections: list[camt.CamtSection], today: date, *, is_debit: bool) -> dict[str, StatementEntry]:
+    """Return the credits and reversals by their keys, or the debits. Counting them apart keeps stored keys valid."""
+    equal_payments = EqualPaymentCounter()
+    entries: dict[str, StatementEntry] = {}
+    for section in sections:
+        for entry in _parse_section_entries(section, equal_payments, today, is_debit):
+            entries.setdefault(entry.key, entry)
+    return entries
+
+
 def _parse_section_entries(
-    section: camt.CamtSection, equal_payments: EqualPaymentCounter, today: date
+    section: camt.CamtSection, equal_payments: EqualPaymentCounter, today: date, is_debit: bool
 ) -> Iterator[StatementEntry]:
     """Yield the payments of one of the file's statements."""
     coverage = Coverage(
@@ -164,12 +179,18 @@ def _parse_section_entries(
         start=parse_bank_datetime(section["start"]),
         end=parse_bank_datetime(section["end"]),
     )
-    for entry in section["entries"]:
-        day, total = _parse_day_and_amount(entry, today)
+    for entry in section["debits"] if is_debit else section["entries"]:
+        try:
+            day, total = _parse_day_and_amount(entry, today)
+        except ValidationError:
+            # Hardly any debit concerns fees, so an unreadable one must not keep the credits out.
+            if is_debit:
+                continue
+            raise
         if not total:
             continue
         for transfer in split_entry_into_transfers(entry, total):
-            amount = -transfer.amount if entry["is_reversal"] else transfer.amount
+            amount = -transfer.amount if entry["is_reversal"] or is_debit else transfer.amount
             first = first_occurrence_key(
                 section["account"], transfer.reference, day, amount, transfer.payer_iban, transfer.position
             )
@@ -188,6 +209,7 @@ def _parse_section_entries(
                 account=section["account"],
                 reference=transfer.reference,
                 batch_position=transfer.position,
+                is_debit=is_debit,
             )
 
 

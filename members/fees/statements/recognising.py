@@ -2,15 +2,15 @@
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from functools import cache
 from itertools import accumulate
 
-from cluster_portal.base.text.cleaning import fold_case_and_accents
-from cluster_portal.country.lt.search import LEGAL_FORMS
 from members.fees.statements.findings import Clues, MatchReason
+from members.fees.statements.invoices import InvoiceIndex
 from members.fees.statements.ledger_snapshot import LedgerSnapshot
 from members.fees.statements.reading import StatementEntry
+from members.fees.statements.wording import LETTERS_OR_DIGITS, NameIndex, name_words_without_legal_form, normalise_text
 from members.models import Fee
 from members.models.fees import NOTICE_PREFIX
 
@@ -26,30 +26,9 @@ _FURTHER_NUMBERS = re.compile(r"(?:\W{1,3}(?:ir |and )?[0-9]{3}(?![0-9]))+")
 _THREE_DIGITS = re.compile(r"(?<![0-9])(?P<digits>[0-9]{3})(?![0-9])")
 _END_OF_AN_AMOUNT = re.compile(r"[.,][0-9]{2}(?![0-9])| ?(?:€|eur)")
 _COMPANY_CODE = re.compile(r"(?<![0-9])(?:[0-9]{9}|[0-9]{7})(?![0-9])")
-_LEGAL_FORM = re.compile(LEGAL_FORMS.replace(r"\m", r"\b").replace(r"\M", r"\b"))
-_LETTERS_OR_DIGITS = re.compile(r"[^\W\d_]+|[0-9]+")
-# An invoice's number is looked for in up to this many parts, as in "SF A 2027/15". A short one could be anything.
-_INVOICE_PARTS = 5
-_INVOICE_LENGTH_MIN = 5
-
-
-def normalise_text(text: str) -> str:
-    """Return the text in lower case, without diacritics and with single spaces."""
-    text = " ".join(text.split())
-    if text.isascii():
-        return text.lower()
-    return fold_case_and_accents(text)
-
-
-def letters_and_digits(text: str) -> str:
-    """Return only the letters and digits of the text, in which the formats of one bank agree."""
-    return "".join(_LETTERS_OR_DIGITS.findall(normalise_text(text)))
-
-
-def name_words_without_legal_form(name: str) -> frozenset[str]:
-    """Return the words of an organisation's name without its legal form, which may stand first, last or nowhere."""
-    words = " ".join(_LETTERS_OR_DIGITS.findall(normalise_text(name)))
-    return frozenset(_LEGAL_FORM.sub("", words).split())
+_WORD = re.compile(r"[^\W\d_]+")
+_WORDS_BEFORE_ANY_NUMBER = frozenset(["nr", "no", "ir", "and", "pagal", "uz"])
+_WORD_FOR_A_NOTICE = re.compile(rf"{NOTICE_PREFIX.lower()}|pranesim.*|mokes.*|notice|fee")
 
 
 class Recogniser:
@@ -61,19 +40,19 @@ class Recogniser:
         # Payers and purposes recur in a long statement, and parsing them is slow.
         self.numbers_in = cache(self._find_fees_by_notice_number)
         self.words_of = cache(name_words_without_legal_form)
-        self.invoices: dict[str, list[Fee]] = defaultdict(list)
+        self.invoices = InvoiceIndex(books.fees.values())
+        self.names_in_purposes = NameIndex(books.cluster_names)
         # These three lead to the primary keys of members.
         self.codes: dict[str, set[int]] = defaultdict(set)
         self.names: dict[frozenset[str], set[int]] = defaultdict(set)
         self.ibans: dict[str, set[int]] = defaultdict(set)
-        for fee in books.fees.values():
-            if len(number := letters_and_digits(fee.invoice_number)) >= _INVOICE_LENGTH_MIN:
-                self.invoices[number].append(fee)
         for member in books.members.values():
             if member.company_code:
                 self.codes[member.company_code].add(member.pk)
-            for words in filter(None, map(name_words_without_legal_form, (member.name, member.legal_name))):
-                self.names[words].add(member.pk)
+            for name in (member.name, member.legal_name):
+                self.names_in_purposes.add(name, member.pk)
+                if words := name_words_without_legal_form(name):
+                    self.names[words].add(member.pk)
         for key, entry in books.entries.items():
             if entry.payer_iban and entry.amount > 0:
                 self.ibans[entry.payer_iban] |= {fee.member_id for fee in books.fees_paid_by_entry(key)}
@@ -82,7 +61,11 @@ class Recogniser:
         """Return the fees that the entry names, and every member that it points to."""
         purpose = normalise_text(entry.purpose)
         named, similar = self.numbers_in(purpose)
-        invoiced = list(dict.fromkeys(self._find_fees_by_invoice_number(purpose)))
+        words = LETTERS_OR_DIGITS.findall(purpose)
+        invoiced = self.invoices.find_fees(words)
+        # An invoice "2027-051" is not the notice MP-2027-051.
+        if invoiced and not named:
+            similar = []
         fees = named or similar or invoiced
         pointed_to = {
             MatchReason.NOTICE: _member_pks_of_fees(named),
@@ -98,7 +81,7 @@ class Recogniser:
         in_purpose = [pk for code in _COMPANY_CODE.findall(purpose) for pk in self.codes.get(code, ())]
         debtors = [*self.codes.get(entry.debtor_code, ()), *self.names.get(self.words_of(entry.debtor_name), ())]
         pointed_to[MatchReason.INVOICE] = _member_pks_of_fees(invoiced)
-        pointed_to[MatchReason.ON_BEHALF] = debtors
+        pointed_to[MatchReason.ON_BEHALF] = [*debtors, *self.names_in_purposes.find_members(words)]
         pointed_to[MatchReason.CODE] = [*in_purpose, *by_code]
         pointed_to[MatchReason.NAME] = sorted(by_name)
         # An accounting office pays for many members. If the entry names one of them, it does not point to the others.
@@ -131,7 +114,8 @@ class Recogniser:
             for further in _THREE_DIGITS.finditer(purpose, found.start("digits"), listed.end()):
                 similar += self._exact_and_near_notice_matches(year, further)[0]
         for found in _BARE_NUMBER.finditer(purpose):
-            similar += self._exact_and_near_notice_matches(int(found["year"]), found)[0]
+            if _may_introduce_a_notice(purpose[: found.start()]):
+                similar += self._exact_and_near_notice_matches(int(found["year"]), found)[0]
         return list(dict.fromkeys(named)), [fee for fee in dict.fromkeys(similar) if fee not in named]
 
     def _exact_and_near_notice_matches(self, year: int, found: re.Match[str]) -> tuple[list[Fee], list[Fee]]:
@@ -153,14 +137,11 @@ class Recogniser:
                 inexact.append(fee)
         return exact, inexact
 
-    def _find_fees_by_invoice_number(self, purpose: str) -> Iterator[Fee]:
-        """Yield the fees whose invoice the purpose names, however the parts of the number are separated."""
-        if not self.invoices:
-            return
-        parts = _LETTERS_OR_DIGITS.findall(purpose)
-        for start in range(len(parts)):
-            for number in accumulate(parts[start : start + _INVOICE_PARTS]):
-                yield from self.invoices.get(number, ())
+
+def _may_introduce_a_notice(text: str) -> bool:
+    """Return whether a number after this text may be a notice's. Invoices such as "KLA-2027-051" look alike."""
+    words = [word for word in _WORD.findall(text) if word not in _WORDS_BEFORE_ANY_NUMBER]
+    return not words or bool(_WORD_FOR_A_NOTICE.fullmatch(words[-1]))
 
 
 def _member_pks_of_fees(fees: Iterable[Fee]) -> list[int]:

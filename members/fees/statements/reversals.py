@@ -1,4 +1,4 @@
-"""Finding the payment that a bank's reversal or return takes back."""
+"""Finding the payment that a bank's reversal, a returned transfer or a refund takes back."""
 
 from collections import defaultdict
 from collections.abc import Hashable, Sequence
@@ -19,7 +19,8 @@ from members.fees.statements.findings import (
 )
 from members.fees.statements.ledger_snapshot import LedgerSnapshot
 from members.fees.statements.reading import StatementEntry
-from members.fees.statements.recognising import Recogniser, letters_and_digits, normalise_text
+from members.fees.statements.recognising import Recogniser
+from members.fees.statements.wording import letters_and_digits, normalise_text
 from members.models import BankEntry, Fee
 
 # A reversal is compared with this many credits, and a question offers this many payments.
@@ -62,7 +63,9 @@ def pair_reversals_with_credits(findings: Sequence[EntryFinding], recogniser: Re
         if not reversal.dismissal and (refunds := _matching_manual_refunds(reversal, candidates, books)):
             reversal.doubt = Doubt.LOOKS_RECORDED
             reversal.lookalikes = [*reversal.lookalikes, *refunds]
-        if reversal.doubt or reversal.assigned or any((pk, -reversal.amount) in unknown for pk in members):
+        if reversal.doubt or reversal.assigned or reversal.entry.is_debit:
+            continue
+        if any((pk, -reversal.amount) in unknown for pk in members):
             continue
         if -reversal.amount in dismissed or not _is_certain_pair(reversal, candidates, in_file, recogniser):
             continue
@@ -96,6 +99,7 @@ def add_reversal_options(findings: Sequence[EntryFinding], books: LedgerSnapshot
             finding = in_file.get(str(credit.identity))
             for member_pk in {*_member_pks_of_credit(credit, in_file), *(finding.member_pks if finding else ())}:
                 receipts_of[member_pk].append(credit)
+    refunded: dict[Receipt, Decimal] = defaultdict(Decimal)
     for reversal in unpaired:
         possible = [
             receipt
@@ -104,10 +108,31 @@ def add_reversal_options(findings: Sequence[EntryFinding], books: LedgerSnapshot
             if (receipt.day <= reversal.entry.day or not receipt.entry) and receipt.reversible_amount
         ]
         possible.sort(key=lambda one: (one.reversible_amount != -reversal.amount, abs(one.day - reversal.entry.day)))
-        large_enough = [one for one in possible if one.amount >= -reversal.amount]
-        reversal.bookings = [
-            _build_reversal_booking(reversal, receipt) for receipt in (large_enough or possible)[:CREDITS_COMPARED_MAX]
-        ]
+        if reversal.entry.is_debit:
+            offered = _receipts_to_refund(reversal, possible, refunded, books)
+        else:
+            offered = [one for one in possible if one.amount >= -reversal.amount] or possible
+        reversal.bookings = [_build_reversal_booking(reversal, receipt) for receipt in offered[:CREDITS_COMPARED_MAX]]
+
+
+def _receipts_to_refund(
+    refund: EntryFinding, possible: Sequence[Receipt], refunded: dict[Receipt, Decimal], books: LedgerSnapshot
+) -> list[Receipt]:
+    """Return the new credits that the refund can come from, and for each member the likeliest payment in the books.
+
+    Any of a member's payments gives the same balance, so the coordinator need not choose among them. `refunded` counts
+    what the file's earlier refunds would take, so that two of them do not depend on one payment.
+    """
+    large_enough = [one for one in possible if one.reversible_amount >= -refund.amount and one.day <= refund.entry.day]
+    likeliest = []
+    for member_pk in refund.member_pks:
+        stored = [one for one in large_enough if member_pk in one.member_pks]
+        untouched = [one for one in stored if one.remaining - refunded[one] >= -refund.amount]
+        overpaying = [one for one in untouched if any(books.paid_for[fee] > fee.amount for fee in one.standing)]
+        for receipt in (overpaying or untouched or stored)[:1]:
+            refunded[receipt] -= refund.amount
+            likeliest.append(receipt)
+    return [*dict.fromkeys(likeliest), *(one for one in large_enough if not one.standing)]
 
 
 def _reversible_credits(findings: Sequence[EntryFinding], books: LedgerSnapshot) -> list[Receipt]:

@@ -45,8 +45,8 @@ def record_bookings(choices: Sequence[Choice], *, by: User) -> None:
             deducted = -sum(row.amount for row in by_bank[finding.entry])
             if deducted < min(-finding.amount, booking.reverses.reversible_amount):
                 message = _(
-                    "Nothing was saved, because the payment that you chose for the reversal of %(amount)s on %(day)s "
-                    "is not recorded or is already undone. Check that reversal."
+                    "Nothing was saved, because the payment from which %(amount)s went back on %(day)s "
+                    "is not recorded or is already undone. Check that answer."
                 )
                 raise StepRefused(message % {"amount": euros(-finding.amount), "day": short_date(finding.entry.day)})
     stored = _get_or_create_bank_entries([entry for entry, reversals in by_bank.items() if reversals])

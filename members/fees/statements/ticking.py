@@ -7,6 +7,7 @@ from decimal import Decimal
 
 from members.fees.statements.credits import build_credit_booking, unconfirmed_manual_payments
 from members.fees.statements.findings import MONTH, WEEK, Doubt, EntryFinding, MatchReason
+from members.fees.statements.invoices import has_invoice_with_series
 from members.fees.statements.ledger_snapshot import LedgerSnapshot
 from members.models import Fee
 
@@ -53,15 +54,18 @@ def _reason_not_to_preselect(
         return None
     if not credit.reversal and any(day >= entry.day for day in days.get((member_pk, -entry.amount), {}).values()):
         return Doubt.MAY_BE_REVERSED
-    if clues.ground is not MatchReason.NOTICE:
-        return Doubt.NO_NOTICE
     if any(key != entry.key and abs(day - entry.day) <= WEEK for key, day in days[member_pk, entry.amount].items()):
         return Doubt.EQUAL_CREDIT
     if member_pk not in clues.payers:
         return Doubt.UNKNOWN_PAYER
     if len(clues.payers) > 1:
         return Doubt.SHARED_ACCOUNT
-    if credit.amount > sum(left[fee] for fee in clues.fees):
+    still_open = sum(left[fee] for fee in clues.fees)
+    # An invoice may charge other things besides the fee, so a part of it proves nothing.
+    names_an_invoice = clues.ground is MatchReason.INVOICE and all(map(has_invoice_with_series, clues.fees))
+    if clues.ground is not MatchReason.NOTICE and not (names_an_invoice and credit.amount == still_open):
+        return Doubt.NO_NOTICE
+    if credit.amount > still_open:
         return Doubt.MORE_THAN_OPEN
     return None
 

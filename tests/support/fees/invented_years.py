@@ -20,6 +20,7 @@ FIRST_DAY = date(2023, 1, 10)
 AMOUNTS = [Decimal(300), Decimal(600), Decimal(600)]
 # Two members differ only in their legal form, and one has no company code.
 MEMBERS = {"UAB Alfa": "110053842", "MB Alfa": "121215434", "Beta": "301844044", "Gama": "", "Delta": "900000011"}
+TRAINING = ["Už mokymus", "Pavedimas", "Už mokymus, sąsk. SEM-2023-002"]
 ACCOUNTANT = {"payer_name": "UAB Apskaita", "payer_iban": "LT9", "payer_code": ""}
 
 
@@ -33,6 +34,7 @@ class Transfer:
     reported: ExampleEntry
     reverses: "Transfer | None" = None
     is_reversed: bool = False
+    is_refund: bool = False
     # The coordinator has typed it as these payments. One of them may also stand for another transfer.
     by_hand: list[Payment] = field(default_factory=list)
     is_part: bool = False
@@ -55,7 +57,10 @@ class History:
         """Send the year's notices, which are numbered in another order than the last year's."""
         self.today = max(self.today, FIRST_DAY.replace(year=year))
         for member in self.random.sample(self.members, len(self.members)):
-            fee = fees.fee(member, self.random.choice([600, 600, 1200]), year=year)
+            # The accountant's invoices look like notices, and have the numbers of other members' notices.
+            series = self.random.choice(["KLA-", "KLA-", ""])
+            invoice = f"{series}{year}-{self.members.index(member) + 1:03}"
+            fee = fees.fee(member, self.random.choice([600, 600, 1200]), year=year, invoice_number=invoice)
             # A fee that an overpayment covers gets no notice.
             self.numbers[fee] = fees.notice(fee).number if fee.left else "Nario mokestis"
 
@@ -100,17 +105,53 @@ class History:
     def pay_without_a_number(self):
         self._pay(self._any_fee(), self.random.choice(["Nario mokestis", "Pavedimas", ""]))
 
+    def pay_an_invoice(self):
+        fee = self._any_fee()
+        number = self.random.choice([fee, fee, fee, self._any_fee()]).invoice_number
+        purpose = self.random.choice([number, f"Pagal sąskaitą {number}", number.replace("KLA-", "KLA Nr. ")])
+        self._pay(fee, purpose, amount=self.random.choice([fee.amount, None]))
+
     def pay_for_another(self):
         fee = self._any_fee()
         payer = self.random.choice([ACCOUNTANT, {"payer_name": ""}, self._payer(self.random.choice(self.members))])
-        self._pay(fee, self.numbers[fee], payer)
+        self._pay(fee, self.random.choice([self.numbers[fee], f"Nario mokestis už {fee.member.name}"]), payer)
 
     def pay_for_training(self):
-        self._pay(None, self.random.choice(["Už mokymus", "Pavedimas"]), self._payer(self.random.choice(self.members)))
+        self._pay(None, self.random.choice(TRAINING), self._payer(self.random.choice(self.members)))
+
+    def pay_a_member_for_work(self):
+        recipient = self._payer(self.random.choice(self.members))
+        self._book(ExampleEntry(self.today, -self.random.choice(AMOUNTS), "Už paslaugas", **recipient), None)
+
+    def refund_by_transfer(self):
+        """Send a credit, or a part of it, back by an ordinary transfer. The coordinator sometimes types that too."""
+        credits = [one for one in self.transfers if one.fee and one.entry.amount > 0 and not one.is_reversed]
+        if not credits:
+            return
+        credit = self.random.choice(credits)
+        member = credit.fee.member
+        # The portal may deduct a refund from any payment of the member, so none of them can go back a second time.
+        if any(one.fee and one.fee.member == member and one.entry.amount < 0 for one in self.transfers):
+            return
+        for transfer in self.transfers:
+            transfer.is_reversed |= bool(transfer.fee) and transfer.fee.member == member
+        self.today = max(self.today, *(transfer.reported.day for transfer in self.transfers))
+        amount = self.random.choice([credit.entry.amount, Decimal(100)])
+        purposes = ["Permokos grąžinimas", f"Pagal {self.numbers[credit.fee]}"]
+        charged = sum(fee.amount for fee in self.numbers if fee.member == member)
+        if len(self.numbers) > len(self.members) and self.paid[member.pk] - amount > charged:
+            purposes = ["Pavedimas"]
+        entry = ExampleEntry(self.today, -amount, self.random.choice(purposes), **self._payer(member))
+        refund = self._book(entry, credit.fee)
+        refund.is_refund = True
+        if (payment := self.payment_of(credit)) and self.random.random() < 0.3:
+            cause = Payment.Cause.RETURNED
+            ledger.record_payments([ledger.build_reversal(payment, cause, day=self.today, by=self.by, amount=amount)])
+            refund.key = "by hand"
 
     def send_back(self):
         """Let the bank reverse a recent credit. The coordinator sometimes records that by hand at once."""
-        if credits := [one for one in self.transfers[-4:] if not one.reverses and not one.is_reversed]:
+        if credits := [one for one in self.transfers[-4:] if one.entry.amount > 0 and not one.is_reversed]:
             credit = self.random.choice(credits)
             self.today = max(self.today, credit.reported.day)
             purpose = self.random.choice([credit.entry.purpose, credit.entry.purpose, "Grąžinimas"])
@@ -143,7 +184,7 @@ class History:
 
     def type_a_transfer(self):
         """Record a transfer by hand, however old it is: rightly, with a wrong amount, in halves or with another one."""
-        missing = [one for one in self.transfers if one.fee and not (one.key or one.by_hand or one.reverses)]
+        missing = [one for one in self.transfers if one.fee and one.entry.amount > 0 and not (one.key or one.by_hand)]
         if not missing:
             return
         transfer = self.random.choice(missing)

@@ -20,25 +20,38 @@ def upload_file(desk, content):
     return desk.post(URL, {"file": SimpleUploadedFile("israsas.xml", content)})
 
 
-def _labelled_inputs(page):
-    for label in html.fromstring(page.text).xpath("//*[@id='content']//label[input]"):
-        yield label.find("input"), " ".join(label.text_content().split())
+def _options(page):
+    """Yield the name, the value, the label and the state of each checkbox, radio button and answer in a list."""
+    content = html.fromstring(page.text).get_element_by_id("content")
+    for element in content.xpath(".//label[input] | .//select[not(starts-with(@name, 'fee-'))]/option[@value != '']"):
+        words = " ".join(element.text_content().split())
+        if element.tag == "option":
+            yield element.getparent().name, element.get("value"), words, "selected" in element.attrib
+        else:
+            field = element.find("input")
+            yield field.name, field.get("value"), words, field.checked
 
 
 def ticked(page):
     """Return the labels of all that is chosen on the page."""
-    return [words for field, words in _labelled_inputs(page) if field.checked]
+    return [words for _name, _value, words, is_chosen in _options(page) if is_chosen]
 
 
 def offered(page, name="answer-0"):
     """Return the labels of this field's options."""
-    return [words for field, words in _labelled_inputs(page) if field.name == name]
+    return [words for field, _value, words, _is_chosen in _options(page) if field == name]
 
 
 def choice(page, words, name=""):
     """Return the POST data of the only option with these words, in the field with this name or in any."""
-    [field] = [field for field, label in _labelled_inputs(page) if words in label and name in ("", field.name)]
-    return {field.name: field.get("value")}
+    [chosen] = [{field: value} for field, value, label, _ in _options(page) if words in label and name in ("", field)]
+    return chosen
+
+
+def groups(page):
+    """Return the purposes in each table, by its title."""
+    tables = html.fromstring(page.text).find_class("review")
+    return {table.find(".//h2").text.strip(): table.xpath(".//td/b/text()") for table in tables}
 
 
 def form_of(page, *answers):

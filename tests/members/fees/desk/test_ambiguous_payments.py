@@ -77,7 +77,7 @@ def test_a_payer_that_types_another_members_number_is_a_question(desk, alfa, bet
         typed(alfa, DAY, DAY)
     page = upload(desk, replace(OF_ALFA, purpose="MP-2024-002"))
     assert ticked(page) == []
-    save(desk, page, SAME if is_typed else "A new payment: Alfa")
+    save(desk, page, SAME if is_typed else "Alfa – Membership fee")
     assert held(alfa, beta) == [600, 0]
 
 
@@ -100,6 +100,7 @@ def test_next_years_fee_does_not_replace_what_was_marked_as_paid(desk, alfa):
         "The same money as was recorded by hand (€600, 1 March 2024): Alfa – Membership fee for 2024",
         "A new payment: Alfa – Membership fee for 2025",
         "Not a fee",
+        "Choose the member…",
         "Decide later",
     ]
     save(desk, page, "A new payment")
@@ -213,7 +214,7 @@ def test_a_payment_by_hand_that_the_wrong_credit_replaced_can_pass_to_the_right_
     save(desk, upload(desk, replace(OF_ALFA, purpose="Už mokymus")), SAME)
     training = Payment.objects.get(bank_entry__isnull=False)
     real = replace(OF_ALFA, day=DAY + timedelta(60))
-    save(desk, upload(desk, real), "A new payment")
+    save(desk, upload(desk, real), "more than is left")
     undo(desk, "as another payment", paid=training, cause="mistake")
     assert held(alfa) == [600 - refund]
     assert offered(upload(desk, real)) == []
@@ -261,7 +262,7 @@ def test_one_transfer_with_two_days_is_a_question_once(desk, alfa, days, amount)
 def test_the_member_for_which_a_parent_company_pays_is_suggested(desk, alfa, debtor):
     parties = camt.tags("Dbtr/Nm", "AB Grupė") + camt.tags("UltmtDbtr", camt.tags(*debtor))
     page = upload_file(desk, camt.document(camt.section(camt.entry("600", camt.tags("TxDtls/RltdPties", parties)))))
-    assert "Is this €600 the fee of Alfa?" in page.text
+    assert offered(page)[0] == "Membership fee for 2024"
     assert ticked(page) == []
 
 
@@ -371,7 +372,7 @@ def test_a_question_is_listed_until_it_is_dismissed_and_that_can_be_taken_back(d
     save(desk, upload(desk, mistyped), "Not a fee")
     page = upload(desk, mistyped)
     assert offered(page) == []
-    save(desk, desk.post(URL, form_of(page) | {"open": "0"}), "A new payment: Alfa")
+    save(desk, desk.post(URL, form_of(page) | {"open": "0"}), "Alfa – Membership fee")
     assert held(alfa, beta) == [600, 0]
 
 
@@ -430,10 +431,10 @@ def test_a_match_that_was_left_out_is_not_ticked_again_on_any_day(desk, alfa, an
 
 def test_the_reversal_of_a_credit_that_was_unticked_is_not_forgotten(desk, alfa):
     desk.post(URL, form_of(upload(desk, OF_ALFA, returned(600, 2))) | {"answer-0": ""})
-    assert "has since taken an equal amount back" in upload(desk, OF_ALFA).text
+    assert "An equal amount has since gone back" in upload(desk, OF_ALFA).text
 
 
-@pytest.mark.parametrize("answer", ["A new payment", "Not a fee"])
+@pytest.mark.parametrize("answer", ["Membership fee", "Not a fee"])
 def test_a_question_closes_when_its_transfer_is_answered_with_another_day(desk, alfa, answer):
     half = replace(UNNUMBERED, amount=Decimal(300))
     save(desk, upload(desk, half))
@@ -458,7 +459,7 @@ def test_two_entries_cannot_both_repeat_one_credit(desk, alfa):
 def test_the_undone_rest_of_a_partly_returned_credit_can_be_recorded_again(desk, alfa):
     save(desk, upload(desk, OF_ALFA, returned(100, 2)), "Deduct it")
     undo(desk, cause="mistake")
-    save(desk, upload(desk, OF_ALFA), "A new payment")
+    save(desk, upload(desk, OF_ALFA), "Membership fee")
     assert held(alfa) == [500]
 
 
@@ -551,7 +552,7 @@ def test_a_reversal_that_was_deducted_from_the_wrong_member_can_pass_to_the_righ
     payment(beta, day=DAY)
     save(desk, upload(desk, OF_ALFA))
     save(desk, upload(desk, returned(600, 2)))
-    press_undo(desk, alfa, "Sent back by the bank")
+    press_undo(desk, alfa, "Sent back, as")
     assert held(alfa, beta) == [600, 600]
     assert BankEntry.objects.get(amount__lt=0).payer_name == ""
     assert [entry.amount for entry in desk.get(URL).context["unanswered"]] == [-600]
@@ -568,7 +569,7 @@ def test_a_reversal_of_a_split_credit_is_undone_whole(desk, alfa):
     overdue(alfa.member, 2025)
     both = replace(OF_ALFA, amount=Decimal(1200), purpose="MP-2024-001, MP-2025-001")
     save(desk, upload(desk, both, replace(returned(1200, 2), purpose=both.purpose)))
-    assert "2025: €600 counts" in press_undo(desk, alfa, "Sent back by the bank")
+    assert "2025: €600 counts" in press_undo(desk, alfa, "Sent back, as")
     assert list(alfa.member.fees.values_list("paid", flat=True)) == [600, 600]
 
 
@@ -607,6 +608,7 @@ def test_a_credit_cannot_correct_a_payment_of_which_more_has_gone_back(desk, alf
         "A part of what was recorded by hand",
         "A new payment",
         "Not a fee",
+        "Choose the member…",
         "Decide later",
     ]
 
@@ -642,7 +644,7 @@ def test_one_refund_stands_for_only_one_reversal(desk, alfa):
 def test_a_reversal_cannot_be_dismissed_as_a_smaller_refund(desk, alfa):
     save(desk, upload(desk, OF_ALFA))
     undo(desk, cause="returned", amount=50, day=DAY)
-    assert offered(upload(desk, returned(600, 2)))[1:] == ["Not a fee", "Decide later"]
+    assert offered(upload(desk, returned(600, 2)))[1:] == ["Not a fee", "Choose the member…", "Decide later"]
 
 
 def test_undoing_a_refund_warns_if_the_rest_of_its_payment_was_a_mistake(desk, alfa):
@@ -658,7 +660,7 @@ def test_a_refund_is_not_undone_while_a_reversal_has_made_room_for_it(desk, alfa
     url = f"/admin/fees/payments/{last_refund().pk}/undo/"
     save(desk, upload(desk, returned(600, 2)), "Deduct it")
     assert "Undo that reversal first" in desk.post(url).text
-    press_undo(desk, alfa, "Sent back by the bank")
+    press_undo(desk, alfa, "Sent back, as")
     assert desk.post(url).status_code == 302
     save(desk, upload(desk, returned(600, 2)), "Deduct it")
     assert held(alfa) == [0]

@@ -9,7 +9,6 @@ from django.contrib.messages import get_messages
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
-from lxml import html
 
 from members.fees import ledger
 from members.fees.desk import statement_review
@@ -17,7 +16,7 @@ from members.fees.statements.example import ExampleEntry
 from members.models import BankEntry, FeeSettings, Payment
 from tests.support import factories
 from tests.support.fees.factories import fee, notice, payment
-from tests.support.fees.statement_review import URL, choice, form_of, ticked, upload
+from tests.support.fees.statement_review import URL, choice, form_of, groups, ticked, upload
 from tests.support.sql_statements import writing
 
 DAY = date(2024, 3, 1)
@@ -37,10 +36,6 @@ def fees(desk):
     return created
 
 
-def values_of(page, name):
-    return html.fromstring(page.text).xpath(f"//input[@name='{name}']/@value")
-
-
 def result_of(response):
     assert response.url.partition("?")[0] == "/admin/fees/"
     return str(list(get_messages(response.wsgi_request))[-1])
@@ -57,7 +52,7 @@ def test_the_review_stores_nothing_and_one_press_saves_only_the_matches(desk, fe
     with CaptureQueriesContext(connection) as queries:
         page = upload(desk, MATCH, SUGGESTION, UNMATCHED, wage, dollars)
     assert [sql for sql in writing([query["sql"] for query in queries]) if not sql.endswith("FOR KEY SHARE")] == []
-    assert "Is this €300 the fee of Vario gija?" in page.text
+    assert groups(page)["Answer one by one"] == [SUGGESTION.purpose]
     assert "Skipped, not in euros: 1." in page.text
     assert "&lt;b&gt;Nuoma" in page.text
     assert "Atlyginimas" not in page.text
@@ -73,7 +68,7 @@ def test_the_review_stores_nothing_and_one_press_saves_only_the_matches(desk, fe
 
 def test_a_match_can_be_unticked_a_suggestion_ticked_and_a_credit_assigned(desk, fees):
     page = upload(desk, MATCH, SUGGESTION, UNMATCHED)
-    data = form_of(page) | {"answer-1": values_of(page, "answer-1")[0], "fee-2": fees[2].pk}
+    data = form_of(page) | choice(page, "Membership fee", "answer-1") | {"fee-2": fees[2].pk}
     del data["answer-0"]
     desk.post(URL, data)
     assert owed(fees) == [600, 0, 0]
@@ -107,7 +102,7 @@ def test_a_credit_assigned_by_hand_is_asked_about_if_the_member_has_one_like_it(
 
 def test_a_payment_recorded_meanwhile_refuses_the_page_once_and_keeps_the_other_choices(desk, fees):
     page = upload(desk, MATCH, SUGGESTION, UNMATCHED)
-    data = form_of(page) | {"answer-1": values_of(page, "answer-1")[0], "fee-2": fees[2].pk}
+    data = form_of(page) | choice(page, "Membership fee", "answer-1") | {"fee-2": fees[2].pk}
     payment(fees[0], day=DAY)
     page = desk.post(URL, data)
     assert "have changed in the meantime" in page.text
@@ -127,18 +122,20 @@ def test_equal_pairs_are_answered_together_and_a_rows_own_answer_wins(desk, fees
 
 
 def test_an_answer_to_a_group_is_void_for_a_member_that_was_marked_as_paid_meanwhile(desk, fees):
-    page = upload(desk, *[ExampleEntry(DAY, one.amount, "Mokestis", one.member.name) for one in fees])
+    page = upload(desk, *[ExampleEntry(DAY, one.amount, "Nario mokestis", one.member.name) for one in fees])
     payment(fees[1], day=DAY)
-    page = desk.post(URL, form_of(page, "Each is a new payment"))
+    page = desk.post(URL, form_of(page, "All are fees"))
     desk.post(URL, form_of(page))
     assert owed(fees) == [0, 0, 0]
 
 
 def test_the_answer_to_a_group_can_still_be_changed_when_the_page_is_shown_again(desk, fees):
+    for one in fees:
+        payment(one, day=DAY)
     page = upload(desk, *[ExampleEntry(DAY, one.amount, "Mokestis", one.member.name) for one in fees])
-    page = desk.post(URL, form_of(page, "None of them") | {"open": "0"})
-    assert ticked(page) == ["None of them is a fee"]
-    desk.post(URL, form_of(page, "Each is a new payment"))
+    page = desk.post(URL, form_of(page, "Each is a new payment") | {"open": "0"})
+    assert ticked(page) == ["Each is a new payment"]
+    desk.post(URL, form_of(page, "Each is the same money"))
     assert owed(fees) == [0, 0, 0]
 
 
@@ -183,10 +180,10 @@ def test_saving_takes_the_ledgers_lock_before_it_matches(desk, fees):
 def test_an_unmatched_reversal_is_asked_about_and_can_be_assigned(desk, fees):
     payment(fees[2], day=DAY)
     page = upload(desk, ExampleEntry(DAY, Decimal(-450), is_reversal=True))
-    assert "The bank has reversed €450" in page.text
+    assert "The bank has reversed a credit" in page.text
     page = desk.post(URL, form_of(page) | {"fee-0": fees[0].pk})
     assert "no payment that could be reversed" in page.text
-    assert result_of(desk.post(URL, form_of(page) | {"fee-0": fees[2].pk})) == "Reversed by the bank: 1."
+    assert result_of(desk.post(URL, form_of(page) | {"fee-0": fees[2].pk})) == "Refunded or reversed: 1."
     assert owed(fees) == [600, 300, 450]
 
 

@@ -18,7 +18,7 @@ from members.fees.statements.questions import store_questions
 from members.fees.statements.reading import StatementEntry
 from members.fees.statements.recognising import Recogniser
 from members.fees.statements.saving import record_bookings
-from members.models import BankEntry, FeeSettings, Member, Payment
+from members.models import BankEntry, Fee, FeeSettings, Member, Payment
 from tests.support import factories
 from tests.support.fees.factories import IBAN, fee, fee_settings, notice, payment, staff_member
 
@@ -110,12 +110,13 @@ def test_only_the_whole_number_of_a_notice_is_sure(first):
     suggested = {
         "2024-010": 10,
         "MP-2024-10": 10,
-        "KOMP-2024-010": 10,
+        "Pagal pranešimą Nr. 2024-010": 10,
         "MP-2024-100 1": 100,
         "MP 2024 100,00": 100,
         "MP 2024 100 Eur": 100,
     }
     unknown = ["MP-2024-0107", "MP-2024-01055", "MP-2023-010", "12024-010", "Už 2024 100 proc.", "2024-01-05", ""]
+    unknown += ["KOMP-2024-010", "KLA-2024-010", "KLA Nr. 2024-010 ir 2024-011", "Sąskaita 2024/010"]
     expected = (
         {purpose: ([fees[sequence]], MatchReason.NOTICE) for purpose, sequence in sure.items()}
         | {purpose: ([fees[sequence]], MatchReason.LIKE_A_NOTICE) for purpose, sequence in suggested.items()}
@@ -152,6 +153,39 @@ def test_other_clues_are_suggestions_that_are_not_preselected(first):
 
 
 @pytest.mark.parametrize(
+    ("noted", "purpose", "amount", "is_ticked"),
+    [
+        ("KLA-2024-002", "Pagal sąskaitą KLA-2024-002", "600", True),
+        ("KLA-2024-002", "kla2024002", "600", True),
+        ("KLA-000157", "KLA Nr. 157", "600", True),
+        ("Serija KLA Nr. 157", "KLA000157", "600", True),
+        ("KLA-000157", "KLA-000157", "300", False),
+        ("2024-002", "2024-002", "600", False),
+    ],
+)
+def test_an_invoice_is_ticked_if_it_has_a_series_and_is_paid_in_full(first, noted, purpose, amount, is_ticked):
+    other = asked()
+    Fee.objects.filter(pk=first.pk).update(invoice_number=noted)
+    finding = only(entry(amount, purpose))
+    assert (finding.clues.fees, finding.member_pks, finding.is_certain_match) == ([first], [first.member_id], is_ticked)
+    Fee.objects.filter(pk=other.pk).update(invoice_number=noted)
+    assert only(entry(amount, purpose)).doubt is Doubt.SEVERAL_MEMBERS
+
+
+def test_a_name_in_the_purpose_points_to_its_member_unless_any_payer_may_write_it(first):
+    names = ["Minijos baldai", "Minija", "VšĮ „Slėnis“", "UAB Mokymai", "3D"]
+    furniture, river, *_others = [factories.member(name).pk for name in names]
+    expected = {
+        "Nario mokestis 2024 už UAB „Minijos baldai“": [furniture],
+        "MINIJOS BALDU nario mokestis": [furniture],
+        "už Miniją": [river],
+        "Asociacijai Slėnis už mokymus, 3D spauda": [],
+        "Už baldus": [],
+    }
+    assert {purpose: only(entry(purpose=purpose, payer_name="Rimas")).member_pks for purpose in expected} == expected
+
+
+@pytest.mark.parametrize(
     ("fields", "doubt"),
     [
         ({}, None),
@@ -163,6 +197,7 @@ def test_other_clues_are_suggestions_that_are_not_preselected(first):
         ({"payer_name": "Be mokesčio", "payer_iban": ACCOUNT}, Doubt.SEVERAL_MEMBERS),
         ({"debtor_name": "Be mokesčio"}, Doubt.SEVERAL_MEMBERS),
         ({"purpose": f"{FIRST} už 121215434"}, Doubt.SEVERAL_MEMBERS),
+        ({"purpose": f"{FIRST} už UAB Be mokesčio"}, Doubt.SEVERAL_MEMBERS),
         ({"purpose": "", "payer_name": "Be mokesčio"}, Doubt.NO_FEE),
         ({"amount": "500.01"}, Doubt.MORE_THAN_OPEN),
         ({"amount": "100", "days": 7}, Doubt.EQUAL_CREDIT),
@@ -466,14 +501,14 @@ def test_a_reversal_to_another_payer_does_not_take_the_members_own_credit(first)
 
 
 def test_a_credit_is_a_question_if_its_reversal_was_uploaded_first(first):
-    store_questions([only(entry("-600", days=1))], set(), {})
+    store_questions([only(entry("-600", days=1))], [], {})
     assert only(entry()).doubt is Doubt.MAY_BE_REVERSED
 
 
 def test_a_dismissal_does_not_hide_an_equal_payment_that_takes_over_its_key(first):
     training = entry(purpose="Už mokymus")
     finding = only(training)
-    store_questions([finding], set(), {finding: Dismissal.NOT_A_FEE})
+    store_questions([finding], [], {finding: Dismissal.NOT_A_FEE})
     assert only(training).dismissal is Dismissal.NOT_A_FEE
     whole_day = [replace(entry(), key=training.key), replace(training, key=next_occurrence_key(training.key))]
     assert [finding.dismissal for finding in match_entries(whole_day).findings] == [None, None]

@@ -13,6 +13,7 @@ from django.utils.http import urlencode
 
 from members.fees import ledger, refunds, undoing
 from members.fees.desk.statement_review import LATER, StatementReview
+from members.fees.statements.debits import keep_possible_refunds
 from members.fees.statements.example import statement_xml
 from members.fees.statements.findings import Dismissal
 from members.models import Fee, Payment
@@ -42,8 +43,11 @@ class Coordinator:
         entries = {one: one.reported if kind == "052" else one.entry for one in self.history.transfers}
         entries = {one: entry for one, entry in entries.items() if first_day <= entry.day <= self.history.today}
         layout = {"kind": kind, "version": self.random.choice([2, 8]), "period": (first_day, self.history.today)}
-        statement = read(statement_xml(fees.IBAN, list(entries.values()), **layout))
-        self.shown = list(entries)
+        whole = read(statement_xml(fees.IBAN, list(entries.values()), **layout))
+        statement = keep_possible_refunds(whole)
+        debits = [one for one in entries if one.entry.amount < 0 and not one.reverses]
+        self.shown = [one for one in entries if one not in debits]
+        self.shown += [one for one, debit in zip(debits, whole.debits, strict=True) if debit in statement.entries]
         self.put_off = {transfer for transfer in self.shown if self.random.random() < putting_off}
 
         review = StatementReview(statement)
@@ -93,15 +97,27 @@ class Coordinator:
             return Dismissal.DUPLICATE if finding.possible_duplicate else None
         if transfer.reverses:
             return self.answer_reversal(answer, transfer)
+        if transfer.is_refund:
+            return self.answer_refund(answer, transfer)
         for value, booking in answer.bookings.items():
             replaced = {payment.hand_payment_pk for payment in booking.replaces}
             if (
                 {fee.member for fee, _amount in booking.shares} == {transfer.fee.member}
+                and not booking.rest
                 and replaced == {payment.pk for payment in transfer.by_hand}
                 and (booking.is_part == transfer.is_part or booking.replaces_equal_amount)
             ):
                 return value
         return None
+
+    def answer_refund(self, answer, transfer):
+        """Choose a payment of the member: one in the books, or a credit that she is about to record."""
+        member = transfer.fee.member
+        recorded = {key for one, key in self.keys.items() if one.fee and one.fee.member == member}
+        for value, booking in answer.bookings.items():
+            if member.pk in booking.reverses.member_pks or booking.reverses.identity in recorded:
+                return value
+        return LATER
 
     def answer_reversal(self, answer, transfer):
         """Choose the reversed credit. If an earlier reversal has taken that, one with the same purpose will do."""
@@ -150,8 +166,8 @@ class Coordinator:
             refunds.cancel_refund(Payment.objects.get(pk=self.wrong_refunds.pop().pk), by=self.history.by)
 
     def undo_a_reversal(self):
-        """Undo a bank's reversal by a slip. A later statement shows it again."""
-        reversals = {transfer.key: transfer for transfer in self.history.transfers if transfer.reverses}
+        """Undo a bank's reversal or a refund by a slip. A later statement shows it again."""
+        reversals = {transfer.key: transfer for transfer in self.history.transfers if transfer.entry.amount < 0}
         if rows := list(refunds.uncancelled_refunds().filter(bank_entry__key__in=reversals)):
             row = self.random.choice(rows)
             refunds.cancel_refund(row, by=self.history.by)
@@ -169,12 +185,15 @@ def test_each_members_books_equal_the_truth(seed):
         history.pay_twice: 1,
         history.pay_with_a_wrong_number: 2,
         history.pay_without_a_number: 1,
+        history.pay_an_invoice: 2,
         history.pay_for_another: 1,
         history.pay_for_training: 1,
         history.pay_in_cash: 1,
         history.type_a_transfer: 3,
         history.send_back: 2,
         history.refund: 1,
+        history.refund_by_transfer: 2,
+        history.pay_a_member_for_work: 1,
         coordinator.upload_recent_days: 5,
         coordinator.undo_a_credit: 1,
         coordinator.refund_by_a_slip: 2,

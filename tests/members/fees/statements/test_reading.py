@@ -58,13 +58,21 @@ def test_only_booked_credits_in_euros_and_their_reversals_are_read_and_the_rest_
     assert (found.other_accounts, found.other_currencies, found.not_booked) == (2, 1, 3)
 
 
-def test_debits_and_other_accounts_never_leave_the_restricted_process():
-    wage = part("1", purpose="Atlyginimas", more="<CdtDbtInd>DBIT</CdtDbtInd>")
-    ours = section(entry(parts=wage, way="DBIT") + entry("9", part("10") + wage))
-    content = document(ours, section(entry(parts=part(purpose="Atlyginimas")), account=OTHER))
+def test_other_accounts_never_leave_the_restricted_process():
+    content = document(section(entry()), section(entry(parts=part(purpose="Atlyginimas")), account=OTHER))
     printed = str(camt.extract_statements(content.encode(), [IBAN]))
     assert "MP-2025-001" in printed
     assert "Atlyginimas" not in printed
+
+
+def test_debits_are_read_apart_with_their_recipients_and_an_absurd_one_refuses_nothing():
+    parties = tags("Dbtr/Nm", "Klasteris") + tags("Cdtr/Nm", "Ąžuolas") + tags("CdtrAcct/Id/IBAN", PAYER)
+    details = tags("TxDtls/RltdPties", parties)
+    charge = part("1", more="<CdtDbtInd>DBIT</CdtDbtInd>")
+    debits = entry("5", details, way="DBIT") + entry("99999999999", way="DBIT") + entry(way="DBIT", status="PDNG")
+    found = read(document(section(debits + entry("9", part("10") + charge))))
+    assert [each.amount for each in found.entries] == [9]
+    assert [(each.amount, each.payer_name, each.payer_iban) for each in found.debits] == [(-5, "Ąžuolas", PAYER)]
 
 
 def test_a_returned_transfer_is_read_by_either_mark_and_without_the_wages_of_its_batch():

@@ -1,0 +1,57 @@
+"""Sorting the credits that are questions by how much they look like fees. Nothing is recorded without an answer."""
+
+import re
+from collections import defaultdict
+from collections.abc import Sequence
+
+from members.fees.statements.findings import Doubt, EntryFinding, Evidence
+from members.fees.statements.ledger_snapshot import LedgerSnapshot
+from members.fees.statements.wording import ANY_FEE, MEMBERSHIP_FEE, normalise_text
+
+_YEAR = re.compile(r"(?<![0-9])20[0-9]{2}(?![0-9])")
+
+
+def weigh_evidence(findings: Sequence[EntryFinding], books: LedgerSnapshot) -> None:
+    """Set the `evidence` of the credits that need an answer. They must have their doubts and bookings."""
+    possible_fees: dict[int, list[EntryFinding]] = defaultdict(list)
+    for credit in findings:
+        if credit.is_reversal or credit.is_certain_match or credit.dismissal or not credit.member_pks:
+            continue
+        if _looks_like_no_fee(credit, books):
+            credit.evidence = Evidence.NO_FEE
+        else:
+            for member_pk in credit.member_pks:
+                possible_fees[member_pk].append(credit)
+
+    keys = {finding.entry.key for finding in findings}
+    unanswered = {(row.member_id, row.amount) for row in books.unanswered if row.key not in keys}
+    for member_pk, (credit, *others) in possible_fees.items():
+        # Of two credits for one fee, each equals what is owed, but only one of them pays it.
+        if not others and (member_pk, credit.amount) not in unanswered and _looks_like_the_fee(credit, books):
+            credit.evidence = Evidence.FEE
+
+
+def _looks_like_the_fee(credit: EntryFinding, books: LedgerSnapshot) -> bool:
+    """Return whether the credit says "membership fee", equals what is owed, and lacks only a number to be ticked."""
+    if credit.doubt is not Doubt.NO_NOTICE or credit.reversal or books.was_dismissed_or_unanswered(credit.entry):
+        return False
+    new_payments = [booking for booking in credit.bookings if booking.is_new_payment]
+    if len(new_payments) != 1 or new_payments[0].left:
+        return False
+    purpose = normalise_text(credit.entry.purpose)
+    years = set(map(int, _YEAR.findall(purpose)))
+    is_for_its_year = not years or any(fee.year in years for fee, _amount in new_payments[0].shares)
+    return is_for_its_year and bool(MEMBERSHIP_FEE.search(purpose))
+
+
+def _looks_like_no_fee(credit: EntryFinding, books: LedgerSnapshot) -> bool:
+    """Return whether the credit mentions no fee, and equals no fee, no rest of one and no payment by hand."""
+    if credit.clues.fees or credit.assigned or credit.doubt in (Doubt.LOOKS_RECORDED, Doubt.UNDONE, Doubt.LUMP):
+        return False
+    purpose = normalise_text(credit.entry.purpose)
+    if not purpose or ANY_FEE.search(purpose):
+        return False
+    for booking in credit.bookings:
+        if booking.replaces_equal_amount or (booking.is_new_payment and not booking.left):
+            return False
+    return all(fee.amount != credit.amount for pk in credit.member_pks for fee in books.fees_of.get(pk, ()))
