@@ -70,7 +70,7 @@ class MemberAdmin(MemberList, CertificateSteps):
             _("Public contacts"),
             {"fields": ["public_contact", "website", "email", "phone", "address", "takes_messages"]},
         ),
-        (_("Contact person"), {"fields": ["contact_name", "contact_email", "contact_phone"]}),
+        (_("Contact person"), {"fields": ["contact_name", "contact_email", "contact_phone", "language"]}),
         (
             _("What it does"),
             {"fields": ["summary_lt", "summary_en", "offers", "certifications", "seeks", "areas", "logo"]},

@@ -69,6 +69,7 @@ FIELDS = (
     "phone",
     "public_contact",
     *PRIVATE_COLUMNS,
+    "language",
     "areas",
     "summary_lt",
     "summary_en",
@@ -317,9 +318,12 @@ class Merge(TouchesFees):
         """Return whether the member that remains after the merge has a value in this field.
 
         The contact person's fields count as one, so that one person's name is not combined with another's phone number.
+        The language goes with them, because it is the one that this person reads.
         """
         kept = self.stored["kept"]
-        if name in PRIVATE_COLUMNS:
+        if name == "language" and not self.stored["other"]["contact_email"]:
+            return True
+        if name in (*PRIVATE_COLUMNS, "language"):
             return any(kept[column] for column in PRIVATE_COLUMNS)
         return bool(kept[name])
 

@@ -209,6 +209,7 @@ MemberManager = _WithoutMistakes.from_queryset(MemberQuerySet)
         "updated_at",
         "edited_at",
         "confirmed_on",
+        "language",
         # The contact persons' details must be erasable, and history rows are not.
         "contact_name",
         "contact_email",
@@ -248,6 +249,13 @@ class Member(Organisation):
     joined_on = models.DateField(_("joined on"), null=True, blank=True, validators=[day_until_now])
     logo = RowImageField(_("logo"), upload_to="logos/", blank=True)
     takes_messages = models.BooleanField(_("takes messages through the portal"), default=True, db_default=True)
+    language = models.CharField(
+        _("language of emails"),
+        max_length=2,
+        choices=settings.LANGUAGES,
+        default=settings.LANGUAGE_CODE,
+        db_default=settings.LANGUAGE_CODE,
+    )
     created_at = models.DateTimeField(_("created"), auto_now_add=True)
     updated_at = models.DateTimeField(_("changed"), auto_now=True)
     edited_at = models.DateTimeField(_("changed by its representatives"), null=True, editable=False)

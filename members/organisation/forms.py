@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.forms.changes import get_forward_field, snapshot_field_values
-from cluster_portal.base.forms.editing import EditForm
+from cluster_portal.base.forms.editing import EditForm, copy_data_with_value
 from cluster_portal.base.forms.groups import FieldGroup, fields_named
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.typed_lists import join_phrases, split_at_commas, split_phrases
@@ -148,8 +148,15 @@ class MemberForm(EditForm):
             "public_contact": _(
                 "Optional: a name, and a job title if you wish. Everyone will see it, so get the person’s agreement"
                 " first."
-            )
+            ),
+            "language": _("For the contact and billing addresses. People with an account choose their own."),
         }
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Keep the member's language if the submitted form has none, as in earlier releases."""
+        super().__init__(*args, **kwargs)
+        if self.is_bound and "language" in self.fields and "language" not in self.data:
+            self.data = copy_data_with_value(self.data, "language", self.instance.language)
 
     def clean_company_code(self) -> str:
         """Reject a company code that another member already has."""

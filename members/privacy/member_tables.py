@@ -15,7 +15,7 @@ OF_MEMBER = [
         fields="number name legal_name kind company_code vat_code status is_founder joined_on municipality__name_lt"
         " address website email phone summary_lt summary_en description_lt description_en offers seeks founded"
         " employees logo contact_name contact_email contact_phone created_at confirmed_on public_contact"
-        " certifications",
+        " certifications language",
         of="pk",
     ),
     DownloadTable(

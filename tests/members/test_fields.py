@@ -39,12 +39,13 @@ WORKED_OUT = {
     "former_names",
     "search_vector",
 }
-CONTACT = {"contact_name", "contact_email", "contact_phone"}  # These are personal data, which no public page shows.
+# These say how to reach the contact person, and no public page shows them.
+CONTACT = {"contact_name", "contact_email", "contact_phone", "language"}
 DESCRIPTIONS = {"description_lt", "description_en"}
 SUMMARIES = {"summary_lt", "summary_en"}
 NO_COLUMN = {"logo", "takes_messages"}
 # The released formats of spreadsheets and of the cluster's file have no place for these. Members enter them themselves.
-NOT_IN_FILES = {"certifications", "public_contact", *NO_COLUMN}
+NOT_IN_FILES = {"certifications", "public_contact", "language", *NO_COLUMN}
 PAGE = ("detail", "page/head", "page/details", "page/contact", "page/facts")
 
 
