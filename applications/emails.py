@@ -8,7 +8,6 @@ from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime
 from typing import Any
 
-from django.conf import settings
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 from django.utils.text import format_lazy
@@ -30,6 +29,7 @@ from cluster_portal.mail.outbox import (
 from cluster_portal.mail.words import Words
 from members.models import Member, Representative, User
 from members.people.invitations import find_active_user_by_email
+from members.people.languages import account_languages, address_as_recipient
 from members.people.represented import listed_access_addresses
 from news.mail.audiences import reader_roles
 from news.models import Post
@@ -198,8 +198,10 @@ def admission_recipients(application: Application) -> list[Recipient]:
         .distinct()
         .order_by("email")
     )
-    listed = listed_access_addresses(Member.objects.public()).values()
-    contacts = [Recipient(address, settings.LANGUAGE_CODE) for address in listed]
+    listed = listed_access_addresses(Member.objects.public())
+    languages = account_languages(listed.values())
+    members = Member.objects.filter(pk__in=listed).only("language")
+    contacts = [address_as_recipient(member, listed[member.pk], languages) for member in members]
     welcomed, *others = applicant_recipients(application)
     others += [*map(recipient_for_user, representatives), *contacts]
     return deduplicate_recipients([welcomed, *deliverable_recipients(Announcement.MEMBERS, others)])

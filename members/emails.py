@@ -31,6 +31,7 @@ from members.models import (
     User,
     YearlyConfirmation,
 )
+from members.people.languages import address_as_recipient
 from members.people.represented import listed_access_address
 
 # This is the `OutgoingMail.kind` of the email that confirms an erasure.
@@ -156,11 +157,11 @@ def email_membership_changed(step: MembershipStep, put: Callable[..., None] = qu
 
 
 def _listed_recipients(member: Member) -> list[Recipient]:
-    """Return the member's listed address, if it has one, in the language of its account or else the main language."""
+    """Return the member's listed address, if it has one, as a recipient."""
     address = listed_access_address(member)
     if not address:
         return []
-    return [contact_as_recipient(address, User.objects.filter(email__iexact=address).first())]
+    return [address_as_recipient(member, address)]
 
 
 def email_account_created(user: User) -> None:
@@ -290,16 +291,19 @@ def invitation_outbox_key(invitation: Invitation) -> str:
 def email_invitation(invitation: Invitation, person: User | None, token: str) -> None:
     """Email the link for accepting an invitation. `person` is the invitee's account, if they have one.
 
-    The email is in the language of that account, or else in the inviter's current language. A contact person gets
-    the email that introduces the portal.
+    The email is in the language of that account. Without one, it is in the member's language if staff invite, and in
+    the current language if a colleague does. A contact person gets the email that introduces the portal.
     """
+    recipient = Recipient(invitation.email, person.language if person else get_language())
+    if isinstance(invitation, MemberInvitation) and (invitation.is_to_contact or invitation.invited_by.is_staff):
+        recipient = address_as_recipient(invitation.organisation, invitation.email)
     if isinstance(invitation, MemberInvitation) and invitation.is_to_contact:
-        email_contact_invitation(invitation, contact_as_recipient(invitation.email, person), token)
+        email_contact_invitation(invitation, recipient, token)
         return
     queue_mails(
         # The key includes the time, because an invitation may be sent again.
         key=f"{invitation_outbox_key(invitation)}:{invitation.invited_at.isoformat()}",
-        recipients=[Recipient(invitation.email, person.language if person else get_language())],
+        recipients=[recipient],
         template=f"{invitation._meta.app_label}/emails/invitation",
         context={"invitation": invitation, "page": ("invitation", token)},
         topic=organisation_topic(invitation.organisation),
@@ -307,11 +311,6 @@ def email_invitation(invitation: Invitation, person: User | None, token: str) ->
         roles=roles_at(invitation.organisation, "invited"),
         confidential=True,
     )
-
-
-def contact_as_recipient(address: str, account: User | None) -> Recipient:
-    """Return a contact person as a recipient, in the language of their account or else in that of the portal."""
-    return Recipient(address, account.language if account else settings.LANGUAGE_CODE)
 
 
 def email_contact_invitation(

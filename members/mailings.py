@@ -1,10 +1,9 @@
 """Sends a `Mailing`, an email that the coordinator has written, and works out whom it reaches among members."""
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable
 from dataclasses import astuple
 from hashlib import sha256
 
-from django.conf import settings
 from django.db import transaction
 from django.db.models import QuerySet
 from django.urls import reverse
@@ -23,7 +22,8 @@ from members.addressees import Addressees, Readers, addressees_of
 from members.emails import users_as_recipients
 from members.mailing_recipients import find_recipients_and_left_out
 from members.models import Mailing, Member, MembershipStep, Representative, User
-from members.people.represented import listed_access_address, listed_access_addresses
+from members.people.languages import account_languages, address_as_recipient
+from members.people.represented import listed_access_addresses
 
 TEXT = "{text}"
 
@@ -39,32 +39,28 @@ def departed_members(mailing: Mailing) -> QuerySet[Member]:
     return mailing.members.exclude(status=Member.Status.ACTIVE).filter(pk__in=steps.values("member"))
 
 
-def member_recipients(member: Member, roles: list[str], listed: Mapping[int, str] | None = None) -> list[Recipient]:
-    """Return the member's representatives who have one of the `roles`, as recipients, main representatives first.
+def recipients_by_member(members: QuerySet[Member], roles: list[str] | None = None) -> dict[Member, list[Recipient]]:
+    """Map each member to its representatives who have one of the `roles`, using a fixed number of queries.
 
-    With empty `roles`, return all representatives. The member's contact or public email address is then added last, if
-    it gives access to members-only content. To save queries in a loop, pass the result of `listed_access_addresses` as
-    `listed`, which maps members' primary keys to those email addresses.
+    Without `roles`, all representatives are included. The member's contact or public email address is then added last,
+    if it gives access to members-only content.
     """
+    listed = {} if roles else listed_access_addresses(members)
+    languages = account_languages(listed.values())
+    found = {}
+    for member in members.prefetch_related("representatives__user"):
+        people = _representatives_as_recipients(member, roles)
+        if member.pk in listed:
+            people.append(address_as_recipient(member, listed[member.pk].lower(), languages))
+        found[member] = deduplicate_recipients(people)
+    return found
+
+
+def _representatives_as_recipients(member: Member, roles: list[str] | None) -> list[Recipient]:
+    """Return the member's representatives, or those who have one of the `roles`, main representatives first."""
     order = Representative.Role.values
     rows = sorted(member.representatives.all(), key=lambda row: (order.index(row.role), row.pk))
-    if roles:
-        return deduplicate_recipients(users_as_recipients(row.user for row in rows if row.role in roles))
-    people = users_as_recipients(row.user for row in rows)
-    if listed is None:
-        address = listed_access_address(member)
-    else:
-        address = listed.get(member.pk, "")
-    if address:
-        people.append(Recipient(address.lower(), settings.LANGUAGE_CODE))
-    return deduplicate_recipients(people)
-
-
-def recipients_by_member(members: QuerySet[Member], roles: list[str] | None = None) -> dict[Member, list[Recipient]]:
-    """Map each member to its email recipients, limited to `roles` if given, using a fixed number of queries."""
-    listed = listed_access_addresses(members)
-    rows = members.prefetch_related("representatives__user")
-    return {member: member_recipients(member, roles or [], listed) for member in rows}
+    return users_as_recipients(row.user for row in rows if not roles or row.role in roles)
 
 
 class ChosenMembers(Addressees):

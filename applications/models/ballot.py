@@ -209,7 +209,7 @@ class Ballot(models.Model):
         if self.question_id is None:
             return self.entitled.all()
         fields = ("number", "name", "legal_name", "company_code", "slug", "status", "is_founder", "merged_into")
-        return Member.with_mistakes.filter(ballots=self).only(*fields)
+        return Member.with_mistakes.filter(ballots=self).only(*fields, "language")
 
     def stand_of(self, founder: Member) -> FoundersVote:
         """Return the `FoundersVote` (vote or recusal) of this founder, which must be entitled to vote."""

@@ -9,7 +9,6 @@ from datetime import datetime, timedelta
 from typing import NamedTuple
 from uuid import uuid4
 
-from django.conf import settings
 from django.db.models import prefetch_related_objects
 from django.utils import timezone
 
@@ -27,6 +26,7 @@ from members.models import Member, MemberInvitation, Representative, User
 from members.models.member import MemberQuerySet
 from members.people.contact_persons import Contact, classify_contacts
 from members.people.invitations import make_invitation_token
+from members.people.languages import account_languages, address_as_recipient
 from members.people.represented import listed_access_address, listed_access_addresses, was_removed
 
 TEMPLATE_PREFIX = "applications/emails/question_"
@@ -132,7 +132,8 @@ def email_new_representative(question: Question, right: VotingRight) -> None:
     addresses = [listed_access_address(member), *_contacts_at_opening(question, member)]
     unanswered = member.memberinvitations.filter(is_to_contact=True, accepted_at=None, revoked_at=None)
     invited = {invitation.email.lower() for invitation in unanswered} - {right.role.user.email}
-    for address, recipient in _contact_recipients(filter(None, addresses)).items():
+    for address in dict.fromkeys(address.lower() for address in addresses if address):
+        recipient = _contact_recipient(member, address)
         about = {"right": right, "was_invited": address in invited}
         _queue(question, "new_representative", _copies_for_member(question, member, [recipient]), about)
 
@@ -140,7 +141,8 @@ def email_new_representative(question: Question, right: VotingRight) -> None:
 def _warn_replaced_contact(question: Question, member: Member, witnesses: list[Recipient]) -> None:
     """Tell the contact person at the opening that a paper vote was recorded, unless they are among its witnesses."""
     addresses = _contacts_at_opening(question, member) - {witness.email for witness in witnesses}
-    _queue(question, "contact_replaced", _copies_for_member(question, member, _contact_recipients(addresses).values()))
+    recipients = [_contact_recipient(member, address) for address in addresses]
+    _queue(question, "contact_replaced", _copies_for_member(question, member, recipients))
 
 
 def _contacts_at_opening(question: Question, member: Member) -> set[str]:
@@ -243,19 +245,18 @@ def _witnesses_besides(rights: list[VotingRight], members: list[Member]) -> dict
     roles = Representative.objects.filter(member__in=active.exclude(pk__in=can_vote), user__is_staff=False)
     found = {(pk, address.lower()) for pk, address in [*contacts.items(), *roles.values_list("member", "user__email")]}
     found -= {(right.role.member_id, right.role.user.email) for right in rights}
-    recipients = _contact_recipients(address for _pk, address in found)
+    languages = account_languages(address for _pk, address in found)
+    members_by_pk = {member.pk: member for member in members}
     witnesses: dict[int, list[Recipient]] = {member.pk: [] for member in members}
     for pk, address in sorted(found):
-        witnesses[pk].append(recipients[address])
+        witnesses[pk].append(_contact_recipient(members_by_pk[pk], address, languages))
     return witnesses
 
 
-def _contact_recipients(addresses: Iterable[str]) -> dict[str, Recipient]:
-    """Return a recipient for each address, in lower case. It gets no link, because the page may be closed to it."""
-    lowered = [address.lower() for address in addresses]
-    languages = dict(User.objects.filter(email__in=lowered).values_list("email", "language"))
-    alone = {"is_contact": True, "got_because": GAVE_ADDRESS}
-    return {one: Recipient(one, languages.get(one, settings.LANGUAGE_CODE), alone=alone) for one in lowered}
+def _contact_recipient(member: Member, address: str, languages: Mapping[str, str] | None = None) -> Recipient:
+    """Return the address as a recipient, in lower case. It gets no link, because the page may be closed to it."""
+    recipient = address_as_recipient(member, address.lower(), languages)
+    return recipient._replace(alone={"is_contact": True, "got_because": GAVE_ADDRESS})
 
 
 def _copies_for_member(

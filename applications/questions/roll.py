@@ -124,7 +124,9 @@ def draw_up_roll(question: Question) -> None:
 
 def _load_roles(members: Iterable[Member]) -> list[Representative]:
     roles = voting_roles().filter(member__in=members).select_related("user", "member")
-    member_fields = [f"member__{name}" for name in ("name", "slug", "status", "is_founder", "is_coordinator")]
+    member_fields = [
+        f"member__{name}" for name in ("name", "slug", "status", "is_founder", "is_coordinator", "language")
+    ]
     roles = roles.only("role", "votes_from", "user", *member_fields)
     return list(roles.order_by("member__sort_key", "member_id", "user__email"))
 

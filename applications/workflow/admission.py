@@ -107,6 +107,7 @@ def build_unsaved_member(application: Application) -> Member:
     if application.employees is not None:
         member.employees = application.employees
     member.joined_on = member.confirmed_on = timezone.localdate()
+    member.language = application.applicant.language
     member.is_example = application.is_example
     member.is_founder = False
     member.status = Member.Status.ACTIVE

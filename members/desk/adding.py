@@ -15,11 +15,12 @@ from cluster_portal.country.lt.search import normalised_name_words
 from members.desk.duplicates import find_possible_duplicates
 from members.fees.joining import FirstFees
 from members.models import Member, MembershipStep, User
+from members.organisation.forms import KeepsLanguage
 from members.people.contact_persons import invite_contacts
 from members.people.own_access import alerting_on_self_granted_access
 
 
-class EntryForm(Prompts, forms.ModelForm):
+class EntryForm(Prompts, KeepsLanguage):
     """A form for the essential fields of a new member and the decision that admitted it.
 
     The caller must lock the member table.
@@ -27,7 +28,16 @@ class EntryForm(Prompts, forms.ModelForm):
 
     class Meta:
         model = Member
-        fields = ("name", "kind", "company_code", "municipality", "contact_name", "contact_email", "joined_on")
+        fields = (
+            "name",
+            "kind",
+            "company_code",
+            "municipality",
+            "contact_name",
+            "contact_email",
+            "language",
+            "joined_on",
+        )
         help_texts = {
             "contact_name": "",
             "contact_email": _("This person is invited to represent the member."),

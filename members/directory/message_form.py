@@ -12,7 +12,6 @@ from uuid import uuid4, uuid5
 from allauth.account.adapter import get_adapter
 from allauth.core.internal.cryptokit import compare_user_code
 from django import forms
-from django.conf import settings
 from django.contrib import messages
 from django.contrib.auth.decorators import login_not_required
 from django.core.cache import cache
@@ -36,6 +35,7 @@ from cluster_portal.mail.outbox import Recipient, deliverable_recipients
 from members import emails
 from members.directory.tags import deduplicate_by_name, translate_tags
 from members.models import Member, ReceivedMessage, Representative, User
+from members.people.languages import address_as_recipient
 from members.people.represented import listed_access_address
 from members.permissions import members_user_acts_for
 
@@ -276,7 +276,7 @@ def recipients(member: Member) -> list[Recipient]:
         return editors
     address = listed_access_address(member)
     if address and not bad.filter(address=address.lower()).exists():
-        listed = deliverable_recipients("", [Recipient(address, settings.LANGUAGE_CODE)])
+        listed = deliverable_recipients("", [address_as_recipient(member, address)])
         if listed:
             return listed
     return emails.users_as_recipients(reachable.filter(pk__in=member.representatives.values("user")))

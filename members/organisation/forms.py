@@ -111,7 +111,17 @@ def validate_joining_date(day: date | None, member: Member, before: date | None)
         )
 
 
-class MemberForm(EditForm):
+class KeepsLanguage(forms.ModelForm):
+    """A form of a member that can be submitted without the field `language`, which earlier releases did not have."""
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        """Fill in the member's present language if the submitted data has none."""
+        super().__init__(*args, **kwargs)
+        if self.is_bound and "language" in self.fields and "language" not in self.data:
+            self.data = copy_data_with_value(self.data, "language", self.instance.language)
+
+
+class MemberForm(KeepsLanguage, EditForm):
     """The base of the forms that edit a member.
 
     The caller must lock the members table, so that two concurrent requests cannot take the same company code or slug.
@@ -151,12 +161,6 @@ class MemberForm(EditForm):
             ),
             "language": _("For the contact and billing addresses. People with an account choose their own."),
         }
-
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Keep the member's language if the submitted form has none, as in earlier releases."""
-        super().__init__(*args, **kwargs)
-        if self.is_bound and "language" in self.fields and "language" not in self.data:
-            self.data = copy_data_with_value(self.data, "language", self.instance.language)
 
     def clean_company_code(self) -> str:
         """Reject a company code that another member already has."""

@@ -9,7 +9,8 @@ from members.people.access import AccessLoss, apply_access_loss, cleaning_up_los
 from members.people.contact_persons import Contact, open_invitations, send_invitations
 from members.people.email_addresses import current_and_past_addresses
 from members.people.entered import EnteredPerson, split_job_title
-from members.people.invitations import describe_why_invalid, find_active_user_by_email, revoke_invitation
+from members.people.invitations import describe_why_invalid, revoke_invitation
+from members.people.languages import address_as_recipient
 from members.people.named_fields import CONTACT_FIELDS
 from members.people.represented import listed_access_address
 from members.people.roles import emailing_role_changes
@@ -136,7 +137,7 @@ class PeopleChange:
         notify_of_voter_changes()
 
     def _invite_contact(self, contact: EnteredPerson, year: int | None) -> None:
-        recipient = emails.contact_as_recipient(contact.email, find_active_user_by_email(contact.email))
+        recipient = address_as_recipient(self.member, contact.email)
         invited = Contact(self.member, recipient, earlier=None, has_valid_invitation=False)
         send_invitations([invited], self.by, year=year)
 

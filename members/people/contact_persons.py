@@ -4,7 +4,6 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from hashlib import sha256
 
-from allauth.account.models import EmailAddress
 from django.core.exceptions import PermissionDenied
 from django.db import transaction
 from django.db.models import Exists, OuterRef, Q, QuerySet, TextChoices
@@ -22,9 +21,10 @@ from cluster_portal.mail.outbox import (
     deactivated_account_addresses,
     deduplicate_recipients,
 )
-from members.emails import contact_as_recipient, email_contact_invitation
+from members.emails import email_contact_invitation
 from members.models import Member, MemberInvitation, MemberRole, Representative, User
 from members.people.invitations import make_invitation_token, passes_to_successor_q
+from members.people.languages import account_languages, address_as_recipient
 from members.people.represented import removed_or_closed_account_q
 
 # Each email is rendered while tables are locked, so one press sends no more than the largest cluster needs.
@@ -130,7 +130,7 @@ def classify_contacts(members: QuerySet[Member]) -> Contacts:
     usable_pks = set(with_invitable_contact(members).values_list("pk", flat=True))
     closed_addresses = deactivated_account_addresses()
     bad_addresses = set(BadAddress.objects.values_list("address", flat=True))
-    accounts = _accounts_by_address([address.lower() for address in members.values_list("contact_email", flat=True)])
+    languages = account_languages(members.values_list("contact_email", flat=True))
     unanswered = MemberInvitation.objects.filter(role=MemberRole.OWNER, accepted_at=None, revoked_at=None)
     earlier_invitations = {(one.organisation_id, one.email.lower()): one for one in unanswered}
     valid_invitations: dict[int, list[MemberInvitation]] = {}
@@ -138,7 +138,7 @@ def classify_contacts(members: QuerySet[Member]) -> Contacts:
         valid_invitations.setdefault(invitation.organisation_id, []).append(invitation)
 
     found = Contacts()
-    for member in members.only("name", "slug", "contact_name", "contact_email", "is_example"):
+    for member in members.only("name", "slug", "contact_name", "contact_email", "language", "is_example"):
         address = member.contact_email.lower()
         earlier = earlier_invitations.get((member.pk, address))
         valid = valid_invitations.get(member.pk, [])
@@ -154,17 +154,11 @@ def classify_contacts(members: QuerySet[Member]) -> Contacts:
             # The staff's other invitations would end as soon as the member had a main representative.
             obstacle = Obstacle.OTHER_INVITATION
         else:
-            recipient = contact_as_recipient(member.contact_email, accounts.get(address))
+            recipient = address_as_recipient(member, member.contact_email, languages)
             found.invitable.append(Contact(member, recipient, earlier, has_valid_invitation=earlier in valid))
             continue
         found.left_out.setdefault(obstacle, []).append(member)
     return found
-
-
-def _accounts_by_address(addresses: list[str]) -> dict[str, User]:
-    """Return the account of each of these lower-case addresses that is a primary or a verified one."""
-    verified = EmailAddress.objects.filter(email__in=addresses, verified=True).select_related("user")
-    return {one.email: one.user for one in verified} | User.objects.in_bulk(addresses, field_name="email")
 
 
 @transaction.atomic

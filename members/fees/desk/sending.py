@@ -4,7 +4,6 @@ from dataclasses import dataclass
 from decimal import Decimal
 from hashlib import sha256
 
-from django.conf import settings
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponseBase
 from django.shortcuts import get_object_or_404
@@ -225,6 +224,6 @@ class SendOneNotice(FeeStep):
 def notice_pdf(fee_admin: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponseBase:
     """Serve a notice's PDF in the language of the member's first recipient, for whom the coordinator may fetch it."""
     notice = get_object_or_404(PaymentNotice.objects.select_related("fee"), pk=pk, fee__in=Fee.objects.all())
-    recipients = payer_of(notice.fee.member_id).recipients
-    language = recipients[0].language if recipients else settings.LANGUAGE_CODE
+    payer = payer_of(notice.fee.member_id)
+    language = payer.recipients[0].language if payer.recipients else payer.member.language
     return pdf_response(request, notice, language)

@@ -3,11 +3,10 @@
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from django.conf import settings
-
 from cluster_portal.mail.outbox import Recipient, deactivated_account_addresses
 from members.emails import users_as_recipients
 from members.models import Billing, Member, Representative
+from members.people.languages import account_languages, address_as_recipient
 from members.people.represented import listed_access_addresses
 
 
@@ -32,6 +31,7 @@ def payers_by_member(member_pks: Collection[int]) -> dict[int, Payer]:
     closed = deactivated_account_addresses()
     billing_emails = dict(Billing.objects.filter(member__in=member_pks).values_list("member", "email"))
     listed = listed_access_addresses(members)
+    languages = account_languages([*billing_emails.values(), *listed.values()])
     found = {}
     for member in members.prefetch_related("representatives__user"):
         roles = [role for role in member.representatives.all() if role.user.is_active]
@@ -39,11 +39,11 @@ def payers_by_member(member_pks: Collection[int]) -> dict[int, Payer]:
         people = owners + users_as_recipients(role.user for role in roles)
         billing_email = billing_emails.get(member.pk, "")
         if billing_email and billing_email.lower() not in closed:
-            recipients = [_recipient_for_address(billing_email, people)]
+            recipients = [_recipient_for_address(member, billing_email, people, languages)]
         elif owners:
             recipients = owners
         elif member.pk in listed and listed[member.pk].lower() not in closed:
-            recipients = [_recipient_for_address(listed[member.pk], people)]
+            recipients = [_recipient_for_address(member, listed[member.pk], people, languages)]
         else:
             recipients = []
         are_owners = all(recipient in owners for recipient in recipients)
@@ -57,9 +57,11 @@ def payer_of(member_pk: int) -> Payer:
     return payers_by_member([member_pk])[member_pk]
 
 
-def _recipient_for_address(address: str, people: list[Recipient]) -> Recipient:
-    """Return the one of a member's people who has this email address, or else a reader of the main language."""
+def _recipient_for_address(
+    member: Member, address: str, people: list[Recipient], languages: dict[str, str]
+) -> Recipient:
+    """Return the one of a member's people who has this email address, or else the address by itself."""
     for person in people:
         if person.email.lower() == address.lower():
             return person
-    return Recipient(address, settings.LANGUAGE_CODE)
+    return address_as_recipient(member, address, languages)

@@ -155,6 +155,8 @@ class AddAttendee(EventStep):
         )
         if account := person.account():
             row.language = account.language
+        elif row.member:
+            row.language = row.member.language
         if row.member is None:
             row.organisation = clean_line(typed["organisation"])
         row = registering.add_by_hand(self.record, row, is_here=typed.get("is_here", False))

@@ -5,7 +5,7 @@ from django.test import Client
 from django.urls import reverse
 
 from members.accounts.undoing_changes import undo_change_url
-from members.mailings import member_recipients
+from members.mailings import recipients_by_member
 from members.models import Member, Representative, User
 from members.people.represented import addresses_with_member_access, members_of_address, members_represented_by
 from tests.support import factories
@@ -20,8 +20,8 @@ def represent(member: Member, who: str, role: str = "editor", **fields) -> User:
 
 def with_access(member: Member) -> set[str]:
     """Return the email addresses that get the member's emails, after checking that exactly those have page access."""
-    member = Member.objects.get(pk=member.pk)
-    emailed = {to.email.lower() for to in member_recipients(member, [])}
+    [(member, recipients)] = recipients_by_member(Member.objects.filter(pk=member.pk)).items()
+    emailed = {to.email.lower() for to in recipients}
     known = {member.email, member.contact_email, *EmailAddress.objects.values_list("email", flat=True)}
     assert {address.lower() for address in known if member in members_represented_by(address)} == emailed
     assert {address.lower() for address in known if member in members_of_address(address).active} == emailed

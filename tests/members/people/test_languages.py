@@ -1,0 +1,77 @@
+"""Tests that a member's addresses get their emails in its language, unless they have an account."""
+
+import pytest
+from allauth.account.models import EmailAddress
+from django.urls import reverse
+
+from applications.emails import admission_recipients
+from applications.workflow.admission import build_unsaved_member
+from cluster_portal.mail.models import OutgoingMail
+from members.desk.merging import Merge
+from members.directory import message_form
+from members.fees.mail.recipients import payer_of
+from members.mailings import recipients_by_member
+from members.models import Billing, Member, MemberInvitation
+from members.people.contact_persons import classify_contacts
+from members.people.invitations import save_and_send_invitation
+from tests.support import factories
+from tests.support.members.access import edit_member
+
+pytestmark = pytest.mark.django_db
+CONTACT = "janis@example.org"
+
+
+@pytest.fixture
+def foreign() -> Member:
+    return factories.member(contact_email=CONTACT.title(), language="en")
+
+
+@pytest.mark.parametrize(("account", "language"), [(None, "en"), (CONTACT, "lt"), ("other@example.org", "lt")])
+def test_every_email_to_the_contact_has_the_same_language(foreign, applicant, account, language):
+    if account:
+        person = factories.person(account, language="lt")
+        EmailAddress.objects.get_or_create(user=person, email=CONTACT, verified=True)
+    members = Member.objects.filter(pk=foreign.pk)
+    recipients = [
+        classify_contacts(members).invitable[0].recipient,
+        *recipients_by_member(members)[foreign],
+        *payer_of(foreign.pk).recipients,
+        *message_form.recipients(foreign),
+        admission_recipients(factories.application(applicant))[-1],
+    ]
+    assert [(one.email.lower(), one.language) for one in recipients] == [(CONTACT, language)] * 5
+
+
+def test_the_billing_address_reads_the_members_language(foreign):
+    Billing.objects.create(member=foreign, email="accounts@example.org")
+    assert [(one.email, one.language) for one in payer_of(foreign.pk).recipients] == [("accounts@example.org", "en")]
+
+
+def test_staff_invite_a_new_person_in_the_members_language(foreign, coordinator):
+    invitation = MemberInvitation(organisation=foreign, email="new@example.org", role="editor", invited_by=coordinator)
+    save_and_send_invitation(invitation, coordinator)
+    assert OutgoingMail.objects.get(to="new@example.org").language == "en"
+
+
+def test_a_member_entered_at_the_desk_is_invited_in_its_language(client, coordinator):
+    client.force_login(coordinator)
+    typed = {"name": "Serviss", "kind": "company", "decision": "Nr. 3", "decided_on": "2021-06-01"}
+    client.post(reverse("admin:members_member_add"), {**typed, "contact_email": CONTACT, "language": "en"})
+    assert OutgoingMail.objects.get(to=CONTACT).language == "en"
+
+
+@pytest.mark.parametrize(("sent", "stored"), [("lt", "lt"), (None, "en")])
+def test_the_desk_changes_the_language_only_if_the_form_has_one(foreign, sent, stored):
+    edit_member(foreign, {"language": sent})
+    assert Member.objects.get(pk=foreign.pk).language == stored
+
+
+def test_an_admitted_member_gets_its_applicants_language():
+    application = factories.application(factories.person(language="en"))
+    assert build_unsaved_member(application).language == "en"
+
+
+@pytest.mark.parametrize(("own_contact", "choice"), [("", "other"), ("ona@example.org", "kept")])
+def test_a_merge_proposes_the_language_of_the_contact_who_stays(foreign, own_contact, choice):
+    kept = factories.member(contact_email=own_contact)
+    assert Merge(record=kept, initial={"other": foreign.pk})["language"].value() == choice
