@@ -4,6 +4,7 @@ from typing import TYPE_CHECKING, Any, TypedDict
 
 from django import forms
 from django.contrib import admin, messages
+from django.contrib.postgres.expressions import ArraySubquery
 from django.db import models
 from django.forms.widgets import Script
 from django.http import HttpRequest, HttpResponse
@@ -12,9 +13,11 @@ from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.editing import EditForm
-from cluster_portal.desk.admin import DeskAdmin
+from cluster_portal.base.text.bilingual import fields_current_language_first
+from cluster_portal.desk.admin import DeskAdmin, parse_pk
 from cluster_portal.desk.permissions import DeskArea
-from members.models import Member, Tag, TagGroup
+from members.desk.tag_groups import GroupChoiceForm, place_keeping_coverage
+from members.models import Member, Tag, TagCoverage, TagGroup
 from members.organisation.forms import TagsField
 from members.vocabulary.english import member_uses_outer_tag_q
 
@@ -22,10 +25,11 @@ if TYPE_CHECKING:
     from django_stubs_ext import WithAnnotations
 
 
-class MemberCount(TypedDict):
-    """The annotation that `TagAdmin.get_queryset` adds to each tag."""
+class TagColumns(TypedDict):
+    """The annotations that `TagAdmin.get_queryset` adds to each tag."""
 
     number: int | None
+    listed_under: list[str]
 
 
 class TagForm(EditForm):
@@ -92,6 +96,23 @@ class UsedFilter(admin.SimpleListFilter):
         return queryset
 
 
+class GroupFilter(admin.SimpleListFilter):
+    """A filter by the group in which visitors find a tag, also if it is there only by its wording."""
+
+    title = _("group")
+    parameter_name = "group__id__exact"
+
+    def lookups(self, request: HttpRequest, model_admin: admin.ModelAdmin) -> list[tuple[str, str]]:
+        """Return the groups."""
+        return [(str(group.pk), group.name) for group in TagGroup.objects.all()]
+
+    def queryset(self, request: HttpRequest, queryset: models.QuerySet) -> models.QuerySet:
+        """Keep the tags that are listed under the chosen group, if the filter is set."""
+        if group_pk := parse_pk(TagGroup, self.value() or ""):
+            return queryset.filter(pk__in=TagCoverage.objects.filter(groups__contains=[group_pk]).values("tag"))
+        return queryset
+
+
 @admin.register(Tag)
 class TagAdmin(DeskAdmin):
     """The admin for tags, which say what members offer and look for.
@@ -102,17 +123,16 @@ class TagAdmin(DeskAdmin):
 
     section = "settings"
     area = DeskArea.MEMBERS
-    purpose = _("What members offer and look for: names, and merging those that mean the same")
+    purpose = _("What members offer and look for: names, groups, and merging those that mean the same")
     form = TagForm
     list_title = _("Vocabulary of products and services")
     change_title = _("Edit the tag")
     list_display = ["name_lt", "name_en", "group_name", "members_with"]
-    list_select_related = ["group"]
     list_editable = ["name_en"]
-    list_filter = [UsedFilter, ("name_en", admin.EmptyFieldListFilter), "group"]
+    list_filter = [UsedFilter, ("name_en", admin.EmptyFieldListFilter), GroupFilter]
     search_fields = ["name_lt", "name_en"]
     search_help_text = _("Search by name")
-    actions = ["merge"]
+    actions = ["merge", "move"]
 
     class Media:
         js = [Script("js/forms.js", defer=True)]
@@ -126,32 +146,31 @@ class TagAdmin(DeskAdmin):
         return False
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet:
-        """Annotate each tag with `number`, the count of members that offer or look for it."""
+        """Annotate each tag with `number`, the count of members that offer or look for it, and with its groups."""
         members = Member.objects.unmerged().order_by().filter(member_uses_outer_tag_q())
         # Grouping by a constant makes the subquery return one row with the total.
         count = members.annotate(group=models.Value(1)).values("group").annotate(total=models.Count("pk"))
-        return super().get_queryset(request).annotate(number=models.Subquery(count.values("total")))
+        coverage = TagCoverage.objects.filter(tag=models.OuterRef(models.OuterRef("pk")))
+        groups = TagGroup.objects.filter(pk__in=coverage.values(group=models.Func("groups", function="unnest")))
+        name_field, _other_field = fields_current_language_first("name")
+        tags = super().get_queryset(request).annotate(number=models.Subquery(count.values("total")))
+        return tags.annotate(listed_under=ArraySubquery(groups.values(name_field)))
 
-    @admin.display(description=_("group"), ordering="group__position")
-    def group_name(self, tag: Tag) -> str:
-        """Return the name of the tag's group, or an empty string for a tag outside the vocabulary."""
-        return str(tag.group or "")
+    @admin.display(description=_("group"), ordering="listed_under")
+    def group_name(self, tag: "WithAnnotations[Tag, TagColumns]") -> str:
+        """Return the names of the groups in which visitors find the tag."""
+        return "; ".join(tag.listed_under)
 
     @admin.display(description=_("members"), ordering="number")
-    def members_with(self, tag: "WithAnnotations[Tag, MemberCount]") -> int:
+    def members_with(self, tag: "WithAnnotations[Tag, TagColumns]") -> int:
         """Return the number of members that use the tag."""
         return tag.number or 0
 
     def save_model(self, request: HttpRequest, obj: Tag, form: forms.ModelForm, change: bool) -> None:
         """Save the tag's names and its place in the vocabulary, and update the members that use the tag."""
         obj.rename(obj.name_lt, obj.name_en)
-        if not {"group", "broader"} & set(form.changed_data):
-            return
-        broader = set(Tag.meant_by(obj.broader).values())
-        if obj.group and not form.initial["group"]:
-            # A term covers only its broader terms, so the tag would lose those that it has covered by its wording.
-            broader.update(obj.covered_terms())
-        obj.place(obj.group, sorted(broader, key=lambda term: term.sort_key))
+        if {"group", "broader"} & set(form.changed_data):
+            place_keeping_coverage(obj, obj.group, was_term=form.initial["group"] is not None)
 
     def get_fields(self, request: HttpRequest, obj: Tag | None = None) -> tuple[str, ...]:
         """Ask for the tag's place in the vocabulary only if the cluster has one."""
@@ -180,4 +199,17 @@ class TagAdmin(DeskAdmin):
             return self.show(request, "admin/members/tag/merge.html", _("Merge tags"), tags=tags, was_asked=was_asked)
         kept.absorb(Tag.objects.filter(pk__in=[tag.pk for tag in tags]))
         self.message_user(request, _("The chosen tags are now “%(tag)s”.") % {"tag": kept.name_lt}, messages.SUCCESS)
+        return None
+
+    @admin.action(description=_("Move to a group…"), permissions=["change"])
+    def move(self, request: HttpRequest, queryset: models.QuerySet) -> HttpResponse | None:
+        """Ask for an existing group or the names of a new one, then move the selected tags to it."""
+        tags = list(queryset)
+        form = GroupChoiceForm(request.POST if "asked" in request.POST else None)
+        if not form.is_valid():
+            return self.show(request, "admin/members/tag/move.html", _("Move to a group"), tags=tags, form=form)
+        group = form.move(tags)
+        for tag in tags:
+            self.log_change(request, tag, [{"changed": {"fields": ["Group"]}}])
+        self.message_user(request, _("The chosen tags are now in “%(group)s”.") % {"group": group}, messages.SUCCESS)
         return None

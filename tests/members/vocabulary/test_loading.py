@@ -248,3 +248,63 @@ def test_a_file_with_a_fault_is_refused_as_a_whole(tmp_path, capsys, old, new, f
         call_command("load_vocabulary", file)
     assert fault in capsys.readouterr().err
     assert english() == {}
+
+
+BOATS = {"name_lt": "Laivai ir jų įranga", "name_en": "Boats"}
+
+
+@pytest.fixture
+def desk(client, coordinator):
+    client.force_login(coordinator)
+    return client
+
+
+def move(desk, names: list[str], **typed):
+    chosen = {"action": "move", "_selected_action": [tag(name).pk for name in names]}
+    return desk.post(reverse("admin:members_tag_changelist"), {**chosen, "asked": "1", **typed})
+
+
+def members_by_group() -> dict[str, int]:
+    return {group.name_en: group.member_count for group in TagGroup.objects.with_members()}
+
+
+def test_a_group_of_her_own_and_its_tags_outlast_an_upgrade_and_another_vocabulary(desk, food):
+    upgrade()
+    member = factories.member(offers=["sraigtų frezavimas", "tekinimas"])
+    metal = TagGroup.objects.get()
+    listed = desk.get(reverse("admin:members_tag_changelist"), {"group__id__exact": metal.pk, "used": "yes"})
+    assert [(row.name_lt, row.listed_under) for row in listed.context["cl"].result_list] == [
+        (offer, ["Metalas"]) for offer in member.offers
+    ]
+    move(desk, member.offers, **BOATS)
+    upgrade()
+    assert members_by_group() == {"Boats": 1}
+    assert list(Member.objects.offering(["frezavimas"])) == [member]
+    loading.load_vocabulary(food)
+    assert members_by_group() == {"Boats": 1}
+
+
+def test_a_moved_offer_still_meets_the_need_that_it_names(desk):
+    offers = ["jachtų dažymas ir remontas", "jachtų remontas"]
+    factories.member(offers=offers)
+    move(desk, offers, **BOATS)
+    assert Tag.covering(["jachtų remontas"]) == {"jachtų remontas": set(offers)}
+
+
+@pytest.mark.parametrize("slip", [{"name_lt": "Laviai"}, {"name_en": "Baots"}])
+def test_a_slip_in_her_groups_name_is_corrected_by_moving_again(desk, slip):
+    factories.member(offers=["burės"])
+    move(desk, ["burės"], **BOATS | slip)
+    move(desk, ["burės"], **BOATS)
+    assert list(TagGroup.objects.values("name_lt", "name_en")) == [BOATS]
+
+
+def test_moving_needs_either_a_group_or_both_names(desk):
+    upgrade()
+    metal = TagGroup.objects.get()
+    factories.member(offers=["burės"])
+    assert list(move(desk, ["burės"], name_lt="Laivai").context["form"].errors) == ["name_en"]
+    assert list(move(desk, ["burės"], name_lt="Laivai", group=metal.pk).context["form"].errors) == ["name_lt"]
+    assert members_by_group() == {}
+    move(desk, ["burės"], group=metal.pk)
+    assert members_by_group() == {"Metal": 1}
