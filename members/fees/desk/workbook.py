@@ -1,4 +1,4 @@
-"""The accountant's workbook: a year's fees on one sheet, and the payments on another."""
+"""The accountant's workbook: a year's fees, its payments and the members' balances, each on a sheet."""
 
 from collections.abc import Sequence
 from datetime import date
@@ -18,6 +18,7 @@ from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.reports.documents import formula_safe_cells
 from members.export_limit import EXPORTS
 from members.fees.desk.base import YEARS
+from members.fees.year_balances import load_year_balances
 from members.models import Billing, Fee, FeeSettings, Payment
 
 DOWNLOADED = gettext_noop("The accountant’s workbook was downloaded.")
@@ -36,7 +37,12 @@ def download(fee_admin: DeskAdmin, request: HttpRequest, year: int) -> HttpRespo
     if fee_settings is None or year not in YEARS:
         raise Http404
     with EXPORTS.occupy_slot():
-        content = _build_workbook({_("Fees"): _fee_rows(year), capfirst(_("payments")): _payment_rows(year)})
+        sheets = {
+            _("Fees"): _fee_rows(year),
+            capfirst(_("payments")): _payment_rows(year),
+            _("Balances"): _balance_rows(year),
+        }
+        content = _build_workbook(sheets)
     fee_admin.log_change(request, fee_settings, DOWNLOADED)
     name = pgettext("file name", "fees")
     return FileResponse(BytesIO(content), as_attachment=True, filename=f"{name}-{year}.xlsx")
@@ -131,6 +137,25 @@ def _payment_rows(year: int) -> SheetRows:
                 *payer,
             ]
         )
+    return rows
+
+
+def _balance_rows(year: int) -> SheetRows:
+    """Return the titles and a row for each member's balance over the year."""
+    rows: SheetRows = [
+        [
+            _("Legal name"),
+            capfirst(_("company code")),
+            _("Opening balance, €"),
+            _("Charged, €"),
+            _("Received, €"),
+            _("Closing balance, €"),
+        ]
+    ]
+    for balance in load_year_balances(year):
+        member = balance.member
+        amounts = [balance.opening, balance.charged, balance.received, balance.closing]
+        rows.append([member.legal_name or member.name, member.company_code, *amounts])
     return rows
 
 

@@ -210,7 +210,7 @@ def test_the_workbook_has_numbers_days_and_plain_text_and_is_logged(desk):
     payment(fee(year=2025), day=TODAY.replace(year=2025))
     Member.objects.filter(pk=fee().member_id).update(status="mistake")
 
-    fees, payments = load_workbook(BytesIO(desk.get(reverse("admin:fees-workbook", args=[2026])).getvalue()))
+    fees, payments, balances = load_workbook(BytesIO(desk.get(reverse("admin:fees-workbook", args=[2026])).getvalue()))
     (_titles, values) = fees.values
     assert values[:7] == (
         "=UAB Alfa",
@@ -227,6 +227,8 @@ def test_the_workbook_has_numbers_days_and_plain_text_and_is_logged(desk):
         (-50, 2026, "Returned to the payer"),
         (70, 2025, None),
     ]
+    assert ("=UAB Alfa", "012345678", 0, 600.5, 250, 350.5) in balances.values
+    assert not [cell for cell in balances["A"] if cell.data_type != "s"]
     assert (fees["A2"].data_type, payments["L2"].data_type, payments["L2"].value) == ("s", "s", "=1+1")
     log = desk.get(reverse("admin:log"), {"of": "members.feesettings"}).context["lines"]
     assert ["The accountant’s workbook was downloaded"] in [line.sentences for line in log]
