@@ -169,7 +169,7 @@ class AsksAboutFeesOnLeaving(DatedStep):
         return cleaned
 
     def preview(self) -> Preview:
-        """Add a sentence about each open fee, and the email about the debt, to the step's preview."""
+        """Add a sentence about each open fee or an overpayment, and the email about the debt, to the step's preview."""
         preview = super().preview()
         sentences = list(preview.sentences)
         for fee in self.open_fees:
@@ -177,6 +177,9 @@ class AsksAboutFeesOnLeaving(DatedStep):
             if fee.paid:
                 message = _("%(fee)s: %(amount)s, of which %(paid)s is paid.")
             sentences.append(message % {"fee": fee.title, "amount": euros(fee.amount), "paid": euros(fee.paid)})
+        if overpaid := self._overpayment_to_mention():
+            message = _("It has overpaid %(amount)s. If you return the money, record the refund on the fee’s page.")
+            sentences.append(message % {"amount": euros(overpaid)})
         if self.shows_fees:
             sentences += open_question_warnings(self.record.pk)
         last = MembershipStep.last_effective_status_change(self.record)
@@ -186,6 +189,12 @@ class AsksAboutFeesOnLeaving(DatedStep):
                 message = _("If you undo the readmission, these fees are dropped even if they are paid: %(fees)s.")
                 sentences.append(message % {"fees": ", ".join(titles)})
         return replace(preview, sentences=sentences, letters=[*preview.letters, *self._debt_letters()])
+
+    def _overpayment_to_mention(self) -> Decimal:
+        """Return what the member has overpaid, or zero if the user may not see it or the answers already state it."""
+        if not self.shows_fees or self.open_fees:
+            return ZERO
+        return max(-ledger.balance(self.record), ZERO)
 
     def _debt_letters(self) -> list[Letter]:
         """Render the email about the debt for the answer in the form, if a membership ends with this press."""
@@ -231,7 +240,7 @@ class AsksAboutFeesOnLeaving(DatedStep):
         access.update_notices_for_departure(self.record, by)
         if self._tells_of_debt():
             access.notify_of_remaining_debt(self.record)
-        if not self.open_fees:
+        if not self.open_fees and not self._overpayment_to_mention():
             return message
         return f"{message} " + _("Fees: %(balance)s.") % {"balance": _describe_balance(ledger.balance(self.record))}
 

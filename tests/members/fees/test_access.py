@@ -122,6 +122,14 @@ def test_other_staff_neither_see_nor_change_the_fee(client, fee):
     assert outcome(fee) == ("former", 600)
 
 
+@pytest.mark.parametrize(("areas", "is_told"), [(["members", "fees"], True), (["members"], False)])
+def test_an_overpayment_is_mentioned_only_to_staff_who_see_fees(client, fee, areas, is_told):
+    fees.payment(fee, "700")
+    client.force_login(factories.person(is_staff=True, language="en", desk_areas=areas))
+    assert ("It has overpaid €100." in client.get(end_url(fee)).text) == is_told
+    assert ("overpaid: €100" in client.post(end_url(fee), ENDING, follow=True).text) == is_told
+
+
 def test_a_fee_that_the_page_did_not_show_is_not_waived_unseen(client, fee):
     data = {**filled_in(client.get(end_url(fee)), "reason"), **ENDING, "open_fees": "waive"}
     fees.fee(fee.member, year=2022, kind=Fee.Reason.DEBT)
