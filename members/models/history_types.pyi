@@ -24,6 +24,7 @@ class BillingEvent(HistoryRow):
 
 class FeeClassEvent(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
+    pgh_obj_id: int
     name_lt: str
     name_en: str
     amount: Decimal

@@ -1,5 +1,6 @@
 """The steps that create fees: a whole year's from the proposals, or a single one by hand."""
 
+from decimal import Decimal
 from hashlib import sha256
 from typing import Any
 
@@ -12,10 +13,12 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from cluster_portal.base.money import CENT, ZERO, AmountField, euros
+from cluster_portal.base.forms.editing import copy_data_with_value
+from cluster_portal.base.money import CENT, ZERO, AmountField, euros, format_amount
 from cluster_portal.desk.steps import Preview
 from members.fees import ledger, notices
 from members.fees.desk.base import YEARS, YearStep, year_url
+from members.fees.special_amounts import find_special_amounts
 from members.fees.yearly_amounts import SuggestedFee, members_without_yearly_fee, suggest_yearly_fees
 from members.models import Fee, FeeClass, Member, User
 
@@ -29,25 +32,41 @@ class CreateYearlyFees(YearStep):
         "The list of members without a fee has changed, so nothing was saved. Check it and save again."
     )
     template = "admin/members/fee/propose.html"
+    # The value of `_keep` is the primary key of the member whose field gets last year's amount.
+    preview_buttons = ("_preview", "_keep")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Add a field with the proposed amount for each member."""
+        """Add a field with the proposed amount for each member, and fill in the amount that was just kept."""
         super().__init__(*args, **kwargs)
         for proposal in self.suggested_fees:
             name = f"amount_{proposal.member.pk}"
             self.fields[name] = AmountField(label=str(proposal.member), initial=proposal.amount, required=False)
             # A screen reader then reads the reasons for the amount, and its error if it has one.
             self.fields[name].widget.attrs["aria-describedby"] = f"why-{proposal.member.pk} id_{name}_error"
+        for member_pk, amount in self.special_amounts.items():
+            if self.data.get("_keep") == str(member_pk):
+                name = f"amount_{member_pk}"
+                self.data = copy_data_with_value(self.data, name, format_amount(amount))
+                self.fields[name].widget.attrs["autofocus"] = True
 
     @cached_property
     def suggested_fees(self) -> list[SuggestedFee]:
         """Return a suggested fee for each member that still needs a fee."""
         return suggest_yearly_fees(list(members_without_yearly_fee(self.year)), self.year)
 
+    @cached_property
+    def special_amounts(self) -> dict[int, Decimal]:
+        """Return last year's exemptions and amounts set by hand, by the member's primary key."""
+        return find_special_amounts(self.suggested_fees, self.year)
+
     @property
-    def suggested_fees_with_fields(self) -> list[tuple[SuggestedFee, forms.BoundField]]:
-        """Return each suggested fee with the field for its amount."""
-        return [(proposal, self[f"amount_{proposal.member.pk}"]) for proposal in self.suggested_fees]
+    def rows(self) -> list[tuple[SuggestedFee, forms.BoundField, Decimal | None]]:
+        """Return each suggested fee with its field and last year's special amount. Those that have one come first."""
+        rows = []
+        for proposal in sorted(self.suggested_fees, key=lambda one: one.member.pk not in self.special_amounts):
+            member_pk = proposal.member.pk
+            rows.append((proposal, self[f"amount_{member_pk}"], self.special_amounts.get(member_pk)))
+        return rows
 
     def state(self) -> str:
         """Return a checksum of the listed members, so that a changed list cannot silently drop a typed amount."""
@@ -77,6 +96,10 @@ class CreateYearlyFees(YearStep):
             _("You can change any amount. Enter 0 to waive a fee, or leave the field empty to decide later."),
             _("Saving sends nothing. You send the payment notices afterwards."),
         ]
+        if self.special_amounts:
+            sentences.append(
+                _("Last year’s exemptions and special amounts come first. They lapse unless you keep them.")
+            )
         guesses = [proposal for proposal in self.suggested_fees if proposal.is_guess]
         if guesses:
             message = _("Members whose class is not known: %(count)d. They got the class “%(name)s”, so check them.")
@@ -90,8 +113,8 @@ class CreateYearlyFees(YearStep):
     def take(self, by: User) -> str:
         """Save a fee for each amount that is filled in."""
         fees = []
-        for proposal, field in self.suggested_fees_with_fields:
-            amount = self.cleaned_data[field.name]
+        for proposal in self.suggested_fees:
+            amount = self.cleaned_data[f"amount_{proposal.member.pk}"]
             if amount is not None:
                 fees.append(proposal.as_fee(amount))
         ledger.charge_fees(fees)

@@ -1,6 +1,6 @@
 """Tests of the proposed yearly fees, and of the step that saves them."""
 
-from datetime import date
+from datetime import date, timedelta
 from decimal import Decimal
 
 import pytest
@@ -10,13 +10,14 @@ from django.urls import reverse
 from django.utils import timezone, translation
 
 from cluster_portal.mail.models import OutgoingMail
+from members.fees.special_amounts import find_special_amounts
 from members.fees.yearly_amounts import (
     members_without_yearly_fee,
     months_to_charge,
     prorate_amount,
     suggest_yearly_fees,
 )
-from members.models import Billing, Departure, Fee, FeeClass, Member, YearlyFigures
+from members.models import Billing, Departure, Fee, FeeClass, FeeClassEvent, Member, YearlyFigures
 from tests.support import factories
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
@@ -103,6 +104,39 @@ def test_one_press_saves_proposed_changed_and_waived_amounts_and_sends_nothing(d
     assert saved() == {"A": 600, "B": Decimal("1200.50"), "C": 0}
     assert list(members_without_yearly_fee(YEAR)) == [later]
     assert not OutgoingMail.objects.exists()
+
+
+def test_last_years_amount_is_special_unless_the_class_cost_that_then(monkeypatch):
+    fees.fee_settings("660")
+    charged_at = timezone.now() - timedelta(days=365)
+    with monkeypatch.context() as patch:
+        patch.setattr("django.utils.timezone.now", lambda: charged_at)
+        FeeClassEvent.objects.create(pgh_obj=FeeClass.objects.get(), pgh_label="insert", id=0, amount=600)
+
+    def charged(amount, joined_on=None):
+        return fees.fee(factories.member(joined_on=joined_on), amount, year=YEAR - 1, created_at=charged_at).member
+
+    exempt, lowered = charged("0"), charged("300")
+    charged("600")
+    charged("660")
+    charged("150", joined_on=date(YEAR - 1, 10, 5))
+    charged("250", joined_on=date(YEAR, 2, 1))
+    fees.fee(charged("600"), "0", year=YEAR - 1)
+    factories.member()
+    suggestions = suggest_yearly_fees(list(Member.objects.all()), YEAR)
+    assert find_special_amounts(suggestions, YEAR) == {exempt.pk: 0, lowered.pk: 300}
+
+
+def test_special_amounts_come_first_and_one_press_keeps_one(desk):
+    usual, exempt, lowered = (factories.member(name, joined_on=None) for name in "ABC")
+    fees.fee(exempt, "0", year=YEAR - 1)
+    fees.fee(lowered, "250.50", year=YEAR - 1)
+    page = desk.get(URL)
+    assert [proposal.member for proposal, _field, _amount in page.context["step"].rows] == [exempt, lowered, usual]
+    page = desk.post(URL, {**filled_in(page, "seen"), f"amount_{usual.pk}": "450", "_keep": lowered.pk})
+    assert saved() == {}
+    desk.post(URL, filled_in(page, "seen"))
+    assert saved() == {"A": 450, "B": 600, "C": Decimal("250.50")}
 
 
 def test_a_wrong_amount_saves_nothing_and_keeps_what_was_typed(desk):
