@@ -49,7 +49,7 @@ class MemberAccount:
     @property
     def first_due(self) -> Fee | None:
         """Return the unpaid fee whose last day comes first, or None if none has a last day."""
-        return min((fee for fee in self.unpaid if fee.due_on), key=attrgetter("due_on"), default=None)
+        return min((fee for fee in self.unpaid if fee.last_day), key=attrgetter("last_day"), default=None)
 
     @property
     def overpaid(self) -> Decimal:

@@ -94,7 +94,7 @@ OF_MEMBER = [
         key="fees",
         model="members.Fee",
         title=_("Fees"),
-        fields="year kind amount due_on invoice_number",
+        fields="year kind amount due_on deferred_until invoice_number",
         of=lambda member: Q(pk__in=visible_fees(member).values("pk")),
     ),
     DownloadTable(

@@ -77,14 +77,15 @@ def _without_reminded_members(fees: FeeQuerySet) -> FeeQuerySet:
 
 def sums_to_remind_of() -> list[Decimal]:
     """Return for each member what is left of `fees_in_reminders(fees_not_reminded_lately())`, with a plainer query."""
-    members = _without_reminded_members(sent_fees_and_debts()).values("member").annotate(first_due_on=Min("due_on"))
+    fees = _without_reminded_members(sent_fees_and_debts().not_deferred())
+    members = fees.values("member").annotate(first_due_on=Min("due_on"))
     sums = members.annotate(owed=Sum(F("amount") - F("paid"))).filter(first_due_on__lt=timezone.localdate())
     return [member["owed"] for member in sums]
 
 
 def fees_in_reminders(overdue: FeeQuerySet) -> FeeQuerySet:
-    """Return all sent fees and entered debts that are open, of the members that have these overdue fees."""
-    return sent_fees_and_debts().filter(member__in=overdue.values("member"))
+    """Return the open sent fees and entered debts of the members that have these overdue fees, except deferred ones."""
+    return sent_fees_and_debts().not_deferred().filter(member__in=overdue.values("member"))
 
 
 def debtors(overdue: FeeQuerySet) -> list[Debtor]:

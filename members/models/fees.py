@@ -1,5 +1,6 @@
 """What members owe, and the notices that ask them to pay. Only `members/fees/ledger.py` changes amounts."""
 
+from datetime import date
 from decimal import Decimal
 from typing import TYPE_CHECKING, Self
 
@@ -30,6 +31,12 @@ NOTICE_PREFIX = "MP"
 NOT_SENT = Q(due_on=None) | Q(is_notice_cancelled=True)
 
 
+def overdue_filter() -> Q:
+    """Return the condition that an unpaid fee meets if `Fee.last_day` has passed."""
+    today = timezone.localdate()
+    return Q(due_on__lt=today, is_notice_cancelled=False) & ~Q(deferred_until__gte=today)
+
+
 class FeeQuerySet(models.QuerySet["Fee"]):
     def unpaid(self) -> Self:
         """Return the fees of which something is left to pay."""
@@ -41,7 +48,11 @@ class FeeQuerySet(models.QuerySet["Fee"]):
 
     def overdue(self) -> Self:
         """Return the unpaid fees whose last day to pay has passed."""
-        return self.unpaid().filter(due_on__lt=timezone.localdate(), is_notice_cancelled=False)
+        return self.unpaid().filter(overdue_filter())
+
+    def not_deferred(self) -> Self:
+        """Leave out the fees whose members have agreed to pay by today or a later day."""
+        return self.exclude(deferred_until__gte=timezone.localdate())
 
 
 class _OfRealMembers(models.Manager["Fee"]):
@@ -85,6 +96,10 @@ class Fee(models.Model):
     paid = EuroField(default=ZERO, editable=False)
     # The last day to pay, as the latest notice states it. It is null until a notice has been sent.
     due_on = models.DateField(_("last day to pay"), null=True, blank=True, validators=[day_or_moment_to_come])
+    # The member has agreed to pay the rest by this day. No notice states it.
+    deferred_until = models.DateField(
+        _("agreed day to pay"), null=True, blank=True, db_default=None, validators=[day_or_moment_to_come]
+    )
     # The notice was recalled before it reached anybody, so the fee counts as not sent.
     is_notice_cancelled = models.BooleanField(default=False, db_default=False, editable=False)
     reminded_at = models.DateTimeField(_("last reminder"), null=True, blank=True)
@@ -127,15 +142,27 @@ class Fee(models.Model):
         return self.amount - self.paid
 
     @property
+    def last_day(self) -> date | None:
+        """Return the notice's last day to pay, or the agreed day if that is later. Without a notice there is none."""
+        if self.due_on and self.deferred_until:
+            return max(self.due_on, self.deferred_until)
+        return self.due_on
+
+    @property
+    def is_deferred(self) -> bool:
+        """Return whether the member has agreed to pay by today or a later day."""
+        return self.deferred_until is not None and self.deferred_until >= timezone.localdate()
+
+    @property
     def state(self) -> "Fee.Standing":
         """Return how the fee stands today. A fee that is paid in part has the state of the rest."""
         if not self.amount:
             return Fee.Standing.WAIVED
         if not self.left:
             return Fee.Standing.PAID
-        if self.due_on is None or self.is_notice_cancelled:
+        if self.last_day is None or self.is_notice_cancelled:
             return Fee.Standing.UNSENT
-        if self.due_on < timezone.localdate():
+        if self.last_day < timezone.localdate():
             return Fee.Standing.OVERDUE
         return Fee.Standing.DUE
 

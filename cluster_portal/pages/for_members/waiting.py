@@ -72,7 +72,7 @@ def _payment_item(member: Member, fees: list[Fee]) -> WaitingItem:
     """Return the item that asks for one payment of all these fees, by the earliest of their last days."""
     details = [fee.title for fee in fees]
     overdue = ""
-    due_days = [fee.due_on for fee in fees if fee.due_on]
+    due_days = [fee.last_day for fee in fees if fee.last_day]
     if any(fee.state == Fee.Standing.OVERDUE for fee in fees):
         overdue = _("The last day to pay was %(day)s") % {"day": date_format(min(due_days))}
     elif due_days:

@@ -93,7 +93,8 @@ def _describe_fee_change(row: FeeEvent, before: FeeEvent | None) -> Words:
     if row.reminded_at and (before.reminded_at is None or row.reminded_at > before.reminded_at):
         sentences.append(_("Reminder sent"))
     _sentence, changes = describe_history_row(row, before)
-    return ". ".join(sentences), [change for change in changes if change.field.name in ("kind", "invoice_number")]
+    listed_fields = ("kind", "invoice_number", "deferred_until")
+    return ". ".join(sentences), [change for change in changes if change.field.name in listed_fields]
 
 
 def describe_notice(notice: PaymentNotice, before: None) -> Words:

@@ -32,7 +32,7 @@ class Badge(NamedTuple):
 class FeeRow:
     """A fee with its state in words, and with the steps that it allows. Load many with `load_fee_rows`.
 
-    The URLs come from a cache, because each row of a year's table has five links.
+    The URLs come from a cache, because each row of a year's table has six links.
     """
 
     fee: Fee
@@ -73,13 +73,13 @@ class FeeRow:
             return Badge(pgettext("fee", "Waived"), "neutral", "minus")
         if self.state == Fee.Standing.PAID:
             return Badge(pgettext("fee", "Paid"), "good", "check")
-        if self.fee.due_on is None or self.state == Fee.Standing.UNSENT:
+        if self.fee.last_day is None or self.state == Fee.Standing.UNSENT:
             return Badge(_("No notice yet"), "neutral", "circle-dashed")
         if self.state == Fee.Standing.DUE:
             # The day lies ahead, so it is clear without its year.
-            day = date_format(self.fee.due_on, "MONTH_DAY_FORMAT")
+            day = date_format(self.fee.last_day, "MONTH_DAY_FORMAT")
             return Badge(_("Due %(day)s") % {"day": day}, "neutral", "clock")
-        days = (timezone.localdate() - self.fee.due_on).days
+        days = (timezone.localdate() - self.fee.last_day).days
         word = ngettext("%(days)d day overdue", "%(days)d days overdue", days) % {"days": days}
         return Badge(word, "late", "triangle-alert")
 
@@ -150,6 +150,8 @@ class FeeRow:
             links.append(Link(_("Mark paid"), cached_reverse("admin:fee-pay", self.fee.pk)))
         elif self.fee.left:
             links.append(Link(_("Send the notice again"), cached_reverse("admin:fee-notice", self.fee.pk)))
+        if self.fee.left:
+            links.append(Link(_("Allow more time to pay"), cached_reverse("admin:fee-defer", self.fee.pk)))
         links.append(Link(_("Change the amount"), cached_reverse("admin:fee-amount", self.fee.pk)))
         return links
 

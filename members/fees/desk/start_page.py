@@ -21,7 +21,7 @@ from members.fees.notices import fees_awaiting_first_notice
 from members.fees.reminders import fees_not_reminded_lately, sums_to_remind_of
 from members.fees.yearly_amounts import members_without_yearly_fee
 from members.models import Fee, FeeSettings, Member, PaymentNotice
-from members.models.fees import NOTICE_PREFIX
+from members.models.fees import NOTICE_PREFIX, overdue_filter
 
 FEE_PAGE = "admin:members_fee_overview"
 LEFT = F("amount") - F("paid")
@@ -30,10 +30,9 @@ NOTICE_NUMBER = re.compile(rf"(?:{NOTICE_PREFIX}\W*)?([0-9]{{4}})\W*([0-9]{{1,6}
 
 def _unpaid_fees_figure() -> Figure | None:
     """Add up what is left to pay of all years' fees, and count those that are overdue."""
-    is_overdue = Q(due_on__lt=timezone.localdate(), is_notice_cancelled=False)
     debts = Sum(LEFT, filter=Q(kind=Fee.Reason.DEBT, due_on=None))
     fees = Fee.objects.unpaid().aggregate(
-        left=Sum(LEFT), debts=debts, count=Count("pk"), overdue=Count("pk", filter=is_overdue)
+        left=Sum(LEFT), debts=debts, count=Count("pk"), overdue=Count("pk", filter=overdue_filter())
     )
     if not fees["count"]:
         return None

@@ -13,6 +13,7 @@ from members.fees.desk import (
     amounts,
     billing,
     creating,
+    deferring,
     dismissing,
     erasing,
     invoice,
@@ -54,6 +55,7 @@ STEPS: dict[str, type[Step[Fee]]] = {
     "pay": payments.RecordPayment,
     "amount": amounts.ChangeAmount,
     "waive": amounts.WaiveFee,
+    "defer": deferring.DeferFee,
     "invoice": invoice.NoteInvoice,
 }
 

@@ -108,11 +108,11 @@ def _describe_notice(notice: PaymentNotice, first_day: date) -> str:
 def _describe_unpaid(fee: Fee) -> str:
     """Return the lines on one unpaid fee, with its last day if it has had a notice."""
     lines = _describe_amount_and_paid(fee.title, fee.amount, fee.left)
-    if fee.due_on:
+    if fee.last_day:
         message = _("This fee may be paid by %(day)s")
         if fee.state == Fee.Standing.OVERDUE:
             message = _("The last day to pay was %(day)s")
-        lines.append(message % {"day": date_format(fee.due_on, "DATE_FORMAT")})
+        lines.append(message % {"day": date_format(fee.last_day, "DATE_FORMAT")})
     return "\n".join(lines)
 
 

@@ -46,7 +46,10 @@ def _facts_of_fee(fee: Fee) -> dict[str, object]:
 
 
 def find_outdated_emails(mails: Collection[OutgoingMail]) -> list[OutgoingMail]:
-    """Return the emails whose facts differ from the books, whose fee is on hold, or whose recipient is wrong."""
+    """Return the emails whose facts differ from the books, whose fee is on hold, or whose recipient is wrong.
+
+    A reminder is also outdated if one of its fees has been deferred.
+    """
     fee_pks = {mail: [stated["pk"] for stated in mail.facts["fees"]] for mail in mails if mail.facts}
     if not fee_pks:
         return []
@@ -57,6 +60,8 @@ def find_outdated_emails(mails: Collection[OutgoingMail]) -> list[OutgoingMail]:
     outdated = []
     for mail, pks in fee_pks.items():
         fees = [books[pk] for pk in pks if pk in books]
+        if mail.kind == REMINDER:
+            fees = [fee for fee in fees if not fee.is_deferred]
         is_entitled = fees and mail.to.lower() in payers[fees[0].member_id].entitled_addresses
         if not is_entitled or mail.facts != facts_of_email(mail.kind, fees[0].member, fees, account):
             outdated.append(mail)
