@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext
 
 from cluster_portal.base.dates import day_in_words
-from cluster_portal.base.money import euros
+from cluster_portal.base.money import ZERO, euros
 from members.fees.desk.choices import disambiguate_member_names
 from members.fees.desk.statement_review import NEW_MONEY, SAME_MONEY, StatementReview
 from members.fees.statements.credits import amounts_left_after_matches
@@ -94,7 +94,7 @@ class ReviewTexts:
     def _describe_open_amounts_of_member(self, member_pk: int, is_money_back: bool) -> str:
         """Return the member's open fees. For money that goes back, return what it has paid too much, if it has."""
         fees = self._books.fees_of.get(member_pk, [])
-        overpaid = sum(max(self._books.paid_for[fee] - fee.amount, 0) for fee in fees)
+        overpaid = sum(max(self._books.paid_for[fee] - fee.amount, ZERO) for fee in fees)
         if is_money_back and overpaid:
             return _("%(amount)s overpaid") % {"amount": euros(overpaid)}
         message = _("%(amount)s for %(year)s")

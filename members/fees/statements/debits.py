@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from decimal import Decimal
 
+from cluster_portal.base.money import ZERO
 from members.fees.statements.findings import Clues, MatchReason
 from members.fees.statements.ledger_snapshot import LedgerSnapshot
 from members.fees.statements.reading import Statement, StatementEntry
@@ -53,7 +54,7 @@ def _members_that_may_have_overpaid(entries: Sequence[StatementEntry], recognise
         for member_pk in clues.members:
             named = [fee for fee in clues.fees if fee.member_id == member_pk]
             for fee in (named or books.unpaid_fees_or_latest(member_pk))[:1]:
-                added[fee.pk] += max(amount, 0)
+                added[fee.pk] += max(amount, ZERO)
                 if added[fee.pk] > fee.left:
                     overpaid.add(member_pk)
     return overpaid

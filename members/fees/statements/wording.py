@@ -16,6 +16,7 @@ ANY_FEE = re.compile(
 REFUND = re.compile(r"grazin|permok|refund|overpa")
 _LEGAL_FORM = re.compile(LEGAL_FORMS.replace(r"\m", r"\b").replace(r"\M", r"\b"))
 _CASE_ENDING = re.compile(r"(?<=...)[aeiouy]+s?$")
+_QUOTED = re.compile(r'[„“"](.+)[“”"]')
 # Any purpose may have these words, so a name that has no others says nothing about who is meant.
 _EVERYDAY_WORDS = "klasterio metinis nario narystes mokestis uz pagal saskaita nr seminara mokymus renginys projektas"
 
@@ -65,6 +66,9 @@ class NameIndex:
 
     def add(self, name: str, member_pk: int) -> None:
         """Add one of a member's names, unless any purpose could have it."""
+        # Of 'Lietuvos ir Vokietijos UAB "Prūsa"', a payer writes only the last word.
+        if quoted := _QUOTED.search(name):
+            name = quoted[1]
         stems = self._stems_of_name(name)
         telling = "".join(stem for stem in stems if stem not in self._everyday)
         if telling and not telling.isdigit() and len("".join(stems)) > 2:

@@ -130,7 +130,7 @@ class History:
             return
         credit = self.random.choice(credits)
         member = credit.fee.member
-        # The portal may deduct a refund from any payment of the member, so none of them can go back a second time.
+        # The portal may deduct a refund from any earlier payment of the member, so none of those goes back too.
         if any(one.fee and one.fee.member == member and one.entry.amount < 0 for one in self.transfers):
             return
         for transfer in self.transfers:
@@ -148,6 +148,8 @@ class History:
             cause = Payment.Cause.RETURNED
             ledger.record_payments([ledger.build_reversal(payment, cause, day=self.today, by=self.by, amount=amount)])
             refund.key = "by hand"
+        # Later credits can go back, so they must be later in every kind of statement.
+        self.today += timedelta(days=3)
 
     def send_back(self):
         """Let the bank reverse a recent credit. The coordinator sometimes records that by hand at once."""

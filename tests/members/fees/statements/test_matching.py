@@ -173,7 +173,7 @@ def test_an_invoice_is_ticked_if_it_has_a_series_and_is_paid_in_full(first, note
 
 
 def test_a_name_in_the_purpose_points_to_its_member_unless_any_payer_may_write_it(first):
-    names = ["Minijos baldai", "Minija", "VšĮ „Slėnis“", "UAB Mokymai", "3D"]
+    names = ["Minijos baldai", 'Lietuvos ir Vokietijos UAB "Minija"', "VšĮ „Slėnis“", "UAB Mokymai", "3D"]
     furniture, river, *_others = [factories.member(name).pk for name in names]
     expected = {
         "Nario mokestis 2024 už UAB „Minijos baldai“": [furniture],
