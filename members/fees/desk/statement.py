@@ -80,7 +80,10 @@ def statement_page(fee_admin: DeskAdmin, request: HttpRequest) -> HttpResponse:
         raise Http404
     form = StatementForm(request)
     if form.is_valid():
-        return _show_review(fee_admin, request, StatementReview(form.statement), form.packed)
+        review = StatementReview(form.statement)
+        if not review.has_too_many_questions:
+            return _show_review(fee_admin, request, review, form.packed)
+        form.add_error("file", reading.REFUSALS[camt.EXIT_TOO_MANY])
     if "statement" in request.POST:
         try:
             statement = _load_signed_statement(request.POST["statement"], logged_in_user_or_403(request))

@@ -33,6 +33,8 @@ SAME_MONEY = "same"
 NEW_MONEY = "new"
 # A request may have 5,000 fields. If there are more matches than this, they have no checkboxes and count as ticked.
 CHECKBOXES_MAX = 2_000
+# A question sends a field even without an answer.
+QUESTIONS_MAX = 2_500
 
 
 @dataclass
@@ -158,6 +160,12 @@ class StatementReview:
     def entries_to_record(self) -> list[Choice]:
         """Return the entries to record, each with its booking."""
         return [(answer.finding, answer.booking) for answer in self.answers if answer.booking]
+
+    @property
+    def has_too_many_questions(self) -> bool:
+        """Return whether the review's form would have more fields than a request may have."""
+        findings = self.matching.findings
+        return sum(1 for finding in findings if finding.member_pks and not finding.is_certain_match) > QUESTIONS_MAX
 
     @property
     def newly_dismissed_count(self) -> int:

@@ -224,6 +224,12 @@ def test_a_file_that_cannot_be_read_or_carried_is_refused_with_the_reason(desk, 
     assert "too many entries" in upload(desk, MATCH).text
 
 
+def test_more_questions_than_a_request_can_answer_are_refused_at_the_upload(desk, fees, monkeypatch):
+    monkeypatch.setattr(statement_review, "QUESTIONS_MAX", 1)
+    assert "too many entries" not in upload(desk, MATCH, SUGGESTION, UNMATCHED).text
+    assert "too many entries" in upload(desk, SUGGESTION, replace(SUGGESTION, reference="9")).text
+
+
 @pytest.mark.slow
 def test_a_long_statement_needs_no_more_fields_or_queries_and_every_row_can_be_changed(desk, fees, monkeypatch):
     monkeypatch.setattr(statement_review, "CHECKBOXES_MAX", 5)
