@@ -12,7 +12,7 @@ from members.import_export.billing_emails import BILLING_EMAIL, field_of_column
 from members.import_export.downloads import PORTAL_COLUMNS
 from members.import_export.rows import TEXT_LENGTH_MAX
 
-COLUMNS = (*CSV_COLUMNS, *PRIVATE_COLUMNS, BILLING_EMAIL)
+COLUMNS = (*CSV_COLUMNS, *PRIVATE_COLUMNS, BILLING_EMAIL, "language")
 # A remark in brackets or after a comma is normally ignored, but not if the title contains one of these words. They
 # either change its meaning, as in "Aprašymas (EN)" and "Kodas (pašto)", or show that the text is a company's name.
 SIGNIFICANT_WORD = re.compile(r"\b(en|eng|angl\w*|pašt\w*|el|buv\w*|uab|ab|mb|vši|iį)\b", re.IGNORECASE)
@@ -116,8 +116,11 @@ TITLES = {
         " el pastas, buhalterio el pastas, el pastas mokejimo pranesimams, billing el mail address, invoice el mail,"
         " invoicing el mail, el mail for invoices, accounting el mail, el pastas buhalterijos, el pastas buhalterijai"
     ),
+    "language": "kalba, bendravimo kalba, laisku kalba, susirasinejimo kalba, preferred language, el mail language",
     "": "nr, eil nr, eiles nr",
 }
+# A column with such a title may describe the members instead of listing their products, so it is only proposed.
+ACTIVITY_TITLES = ("veikla", "imones veikla", "pagrindine veikla", "activity", "activities")
 
 
 def normalise_title(title: str) -> str:
@@ -201,3 +204,12 @@ def match_titles_to_fields(titles: list[str]) -> list[str | None]:
     if "name" not in columns and "legal_name" in columns:
         columns[columns.index("legal_name")] = "name"
     return columns
+
+
+def propose_fields(titles: list[str], columns: list[str | None]) -> list[str]:
+    """Return the member field to preselect for each column, where a person confirms them. "" leaves a column out."""
+    proposed = [column or "" for column in columns]
+    for index, title in enumerate(titles):
+        if columns[index] is None and "offers" not in proposed and normalise_title(title) in ACTIVITY_TITLES:
+            proposed[index] = "offers"
+    return proposed

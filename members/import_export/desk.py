@@ -4,6 +4,7 @@ The import has four stages: upload a file, match its columns to member fields, r
 between, the file's contents are stored in the user's `Upload` row.
 """
 
+from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from django import forms
@@ -13,26 +14,35 @@ from django.core.files.uploadedfile import UploadedFile
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import URLPattern, path, reverse
-from django.utils.text import capfirst
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
-from cluster_portal.base.forms.changes import Change
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import StaffReads
 from cluster_portal.desk.permissions import DeskArea
-from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
-from members.import_export.billing_emails import BILLING_EMAIL, field_of_column, may_transfer_billing_emails
-from members.import_export.column_titles import match_titles_to_fields
-from members.import_export.importing import Importer, RowEffect
+from members.directory.export import CSV_COLUMNS
+from members.import_export.billing_emails import BILLING_EMAIL
+from members.import_export.column_titles import match_titles_to_fields, propose_fields
+from members.import_export.preview import (
+    changes_apart_from,
+    describe_left_out_values,
+    dry_run_and_store_outcome,
+    find_left_out_values,
+    has_wrong_cells,
+    member_field_label,
+    permitted_private_columns,
+    store_answers,
+    summarise_in_figures,
+)
 from members.import_export.reading import TOO_LONG, MemberTable, read_table
 from members.import_export.unreadable import note_left_out_values
-from members.models import Member, Tag, Transfer, Upload
+from members.models import Kind, Member, Transfer, Upload
 from members.people.contact_persons import has_contacts_to_invite, invitations_to_former_contacts
 from members.people.invitations import revoke_invitation
 from members.people.own_access import alerting_on_self_granted_access
 from members.permissions import logged_in_user_or_403
+from members.vocabulary.english import untranslated_tags
 
 BYTES_MAX = 10 * 1024 * 1024
 # The most rows that can be imported within one request. The command `import_members` accepts more.
@@ -78,16 +88,17 @@ class ColumnMatchingForm(Prompts, forms.Form):
         super().__init__(*args)
         choices = [("", gettext("Leave out"))]
         for column in CSV_COLUMNS:
-            choices.append((column, _member_field_label(column)))
-        for column in _private_columns(upload):
-            choices.append((column, gettext("%(column)s – not public") % {"column": _member_field_label(column)}))
-        for index, (title, column) in enumerate(zip(upload.titles, upload.columns, strict=True)):
+            choices.append((column, member_field_label(column)))
+        for column in permitted_private_columns(upload):
+            choices.append((column, gettext("%(column)s – not public") % {"column": member_field_label(column)}))
+        proposed = propose_fields(upload.titles, upload.columns)
+        for index, (title, column) in enumerate(zip(upload.titles, proposed, strict=True)):
             distinct_values = list(dict.fromkeys(cells[index] for _line, cells in upload.rows if cells[index]))
             self.fields[str(index)] = forms.ChoiceField(
                 label=title or gettext("Column %(number)d, without a title") % {"number": index + 1},
                 choices=choices,
                 required=False,
-                initial=column or "",
+                initial=column,
                 help_text="; ".join(distinct_values[:EXAMPLES_SHOWN]),
             )
 
@@ -151,7 +162,7 @@ class TransferAdmin(StaffReads):
         elif "leave_out" in request.POST:
             self.leave_out_unreadable(request, upload)
         elif "recheck" in request.POST and upload.state == Upload.State.CHECKED:
-            dry_run_and_store_outcome(upload)
+            self.check_again(request, upload)
         else:
             self.confirm_import(request, upload)
         return redirect("admin:members_transfer_import")
@@ -197,13 +208,24 @@ class TransferAdmin(StaffReads):
         if not form.is_valid():
             return self.render_stage(request, upload, form)
         upload.columns = form.columns
-        upload.outcome["leaves_out"] = False
+        upload.outcome |= {"leaves_out": False, "answers": {}}
         request.session[MATCHING_SESSION_KEY] = (upload.titles, upload.columns)
         dry_run_and_store_outcome(upload)
         return redirect("admin:members_transfer_import")
 
+    def check_again(self, request: HttpRequest, upload: Upload) -> None:
+        """Work out the import again with the typed corrections, unless the page showed another file."""
+        if request.POST["recheck"] == upload.changed_at.isoformat():
+            store_answers(upload, request.POST.dict())
+        elif request.POST["recheck"]:
+            messages.warning(request, OUT_OF_DATE)
+        dry_run_and_store_outcome(upload)
+
     def leave_out_unreadable(self, request: HttpRequest, upload: Upload) -> None:
-        """Work out the import again without the values that cannot be read, unless the page showed another file."""
+        """Work out the import again without the values that cannot be read, unless the page showed another file.
+
+        Only the form of earlier versions asks for this.
+        """
         if upload.state == Upload.State.CHECKED and request.POST["leave_out"] == upload.changed_at.isoformat():
             upload.outcome["leaves_out"] = True
             dry_run_and_store_outcome(upload)
@@ -216,10 +238,11 @@ class TransferAdmin(StaffReads):
         If the changes are no longer those that the user reviewed, import nothing and show a warning.
         """
         page_is_current = request.POST.get("import") == upload.changed_at.isoformat()
-        imported = False
-        if page_is_current and can_import(upload):
-            imported = import_upload(upload)
-        if not imported:
+        if page_is_current and can_import(upload) and import_upload(upload, request.POST.dict()):
+            return
+        if page_is_current and has_wrong_cells(upload):
+            messages.error(request, _("Nothing is imported yet. Correct the marked cells."))
+        else:
             messages.warning(request, OUT_OF_DATE)
 
     def render_stage(self, request: HttpRequest, upload: Upload | None, form: forms.Form | None = None) -> HttpResponse:
@@ -235,33 +258,39 @@ class TransferAdmin(StaffReads):
         if upload.state == Upload.State.CHECKED:
             # The user can go back from the review to matching the columns.
             is_matching = "columns" in request.GET
+            if "cells" not in upload.outcome:
+                # An earlier version has checked this file.
+                dry_run_and_store_outcome(upload)
         else:
             is_matching = upload.state != Upload.State.IMPORTED
         if form is None:
             form = ColumnMatchingForm(upload) if is_matching else UploadForm()
         context = upload_context(upload)
+        if upload.state == Upload.State.CHECKED and not is_matching:
+            title = _("Check the list")
         return self.show(request, template, title, upload=upload, form=form, is_matching=is_matching, **context)
 
 
 def upload_context(upload: Upload) -> dict[str, Any]:
     """Return the template context that summarises an upload: its errors, its columns and what to do next."""
     columns = list(zip(upload.titles, upload.columns, strict=True))
-    private_columns = _private_columns(upload)
+    private_columns = permitted_private_columns(upload)
     errors = upload.outcome.get("errors", [])
     without_address = Member.objects.public().filter(pk__in=upload.outcome.get("without_address", []), contact_email="")
     tags_without_english = 0
     if upload.state == Upload.State.IMPORTED:
-        tags_without_english = Tag.objects.filter(name_en="").count()
+        tags_without_english = untranslated_tags().count()
     return {
         "faults": errors,
         "faulty_rows": len({error[0] for error in errors}),
         "can_import": can_import(upload),
-        "is_broken": upload.state == Upload.State.CHECKED and not can_import(upload) and bool(errors),
+        "figures": summarise_in_figures(upload),
+        "has_codes_to_check": any(cell["column"] == "company_code" for cell in upload.outcome.get("cells", [])),
+        "kinds": Kind.choices,
         "seen": upload.changed_at.isoformat(),
         "left_out": [title for title, column in columns if title and not column],
-        "private": [title or _member_field_label(column) for title, column in columns if column in private_columns],
+        "private": [title or member_field_label(column) for title, column in columns if column in private_columns],
         "billing_is_refused": BILLING_EMAIL in upload.columns and BILLING_EMAIL not in private_columns,
-        "can_leave_out": upload.state == Upload.State.CHECKED and upload.outcome.get("can_leave_out", False),
         "left_out_values": upload.outcome.get("left_out_values", []),
         "has_contacts_to_invite": has_contacts_to_invite(),
         "uninvitable": without_address.lacking("owner").only("name"),
@@ -274,74 +303,39 @@ def can_import(upload: Upload) -> bool:
     return upload.state == Upload.State.CHECKED and bool(upload.outcome.get("changes"))
 
 
-def dry_run_and_store_outcome(upload: Upload) -> Importer:
-    """Work out what importing the uploaded member list would change, and return the `Importer` that can save it.
-
-    No member is changed. The result is saved in `upload.outcome` for review, with its texts in the active language, and
-    the upload is marked as checked. Possible duplicates are listed first, then the updated members, then the other new
-    members.
-    """
-    failed_cells = upload.outcome.get("failed_cells", [])
-    leaves_out = upload.outcome.get("leaves_out", False)
-    permitted = (*CSV_COLUMNS, *_private_columns(upload))
-    columns = [column if column in permitted else "" for column in upload.columns]
-    importer = Importer(upload.titles, columns, upload.rows, failed_cells, leave_out_unreadable=leaves_out)
-    duplicates = importer.possible_duplicates()
-    changes = []
-    for effect in sorted(importer.effects, key=lambda effect: (effect.line not in duplicates, effect.is_new)):
-        similar_name = duplicates.get(effect.line, "")
-        changes.append(
-            [effect.line, effect.member.name, effect.is_new, _field_changes_for_review(effect, similar_name)]
-        )
-    upload.outcome = {
-        "errors": [[line, _title_of(upload, column), reason, name] for line, column, reason, name in importer.errors],
-        # The names are stored apart from the errors, which go when a person whom they quote is erased.
-        "refused": list({line: name for line, _column, _reason, name in importer.errors}.items()),
-        "changes": changes,
-        "left_out": importer.left_out,
-        "alike": len(duplicates),
-        "added": len(importer.added_members),
-        "updated": len(importer.updated_members),
-        "unchanged": importer.unchanged,
-        "inactive": [f"{member} ({member.get_status_display()})" for member in importer.inactive_members],
-        "replaced_contacts": importer.names_with_replaced_contacts(
-            is_repeated=Transfer.objects.filter(what=Transfer.What.IMPORT).exists()
-        ),
-        "to_suspend": [member.name for member in importer.members_to_suspend],
-        "unread": upload.outcome.get("unread", []),
-        "failed_cells": failed_cells,
-        "skipped_cells": [[line, _title_of(upload, column)] for line, column in importer.skipped_cells],
-        "missing_founders": [[founder.pk, founder.name] for founder in importer.missing_founders],
-        "can_leave_out": bool(importer.unreadable) and not leaves_out,
-        "leaves_out": leaves_out,
-        "left_out_values": _describe_left_out_values(upload, importer),
-    }
-    upload.state = Upload.State.CHECKED
-    upload.save()
-    return importer
-
-
-def import_upload(upload: Upload) -> bool:
+def import_upload(upload: Upload, posted: Mapping[str, str] | None = None) -> bool:
     """Lock the member table, import the upload's members, log the import and return True.
 
-    Invitations to replaced contact email addresses are revoked. Return False without importing if the changes differ
-    from those that the user reviewed.
+    `posted` has the inputs of the cells to check. Invitations to replaced contact email addresses are revoked. Return
+    False without importing if a cell has an error, or if the changes differ from those that the user reviewed in more
+    than what the user has just typed.
     """
     lock_table(Member)
-    reviewed_changes = upload.outcome["changes"]
+    posted = posted or {}
+    retyped = store_answers(upload, posted)
+    reviewed_changes = changes_apart_from(upload, retyped)
     importer = dry_run_and_store_outcome(upload)
-    if reviewed_changes != upload.outcome["changes"]:
+    cells = upload.outcome["cells"]
+    if reviewed_changes != changes_apart_from(upload, retyped):
+        return False
+    if cells and not any(cell["field_name"] in posted for cell in cells):
+        # The form of earlier versions has no cells. It accepts no proposal, so their rows stay out.
+        importer = dry_run_and_store_outcome(upload, with_corrections=False)
+        if not importer.effects:
+            return False
+    if has_wrong_cells(upload):
         return False
     with alerting_on_self_granted_access(upload.person):
         upload.outcome["consequences"] = importer.save_members()
     if "contact_email" in upload.columns:
         upload.outcome["without_address"] = [one.pk for one in importer.listed_members if not one.contact_email]
-    if importer.leave_out_unreadable:
-        note_left_out_values(importer.unreadable, upload.person)
-        # Only now do the new members have the primary keys for the list's links.
-        upload.outcome["left_out_values"] = _describe_left_out_values(upload, importer)
-        # This result is stored for weeks, so it drops the personal data that it does not show.
-        upload.outcome["changes"] = []
+    left_out = find_left_out_values(upload, importer)
+    note_left_out_values(left_out, upload.person)
+    # Only now do the new members have the primary keys for the list's links.
+    upload.outcome["left_out_values"] = describe_left_out_values(upload, left_out)
+    # With this mark the result is stored for weeks, so it drops the personal data that it does not show.
+    upload.outcome["leaves_out"] = bool(left_out)
+    upload.outcome |= {"changes": [], "new_members": [], "changed_members": [], "cells": [], "answers": {}}
 
     for invitation in invitations_to_former_contacts(importer.old_contact_emails):
         revoke_invitation(invitation, upload.person)
@@ -358,55 +352,3 @@ def import_upload(upload: Upload) -> bool:
     upload.rows = []
     upload.save()
     return True
-
-
-def _private_columns(upload: Upload) -> tuple[str, ...]:
-    """Return the columns that are not public and that the upload's user may import."""
-    if may_transfer_billing_emails(upload.person):
-        return (*PRIVATE_COLUMNS, BILLING_EMAIL)
-    return PRIVATE_COLUMNS
-
-
-def _title_of(upload: Upload, column: str) -> str:
-    """Return the column's title in the file, or the field's label if it has no title."""
-    return upload.titles[upload.columns.index(column)] or _member_field_label(column)
-
-
-def _describe_left_out_values(upload: Upload, importer: Importer) -> list[dict[str, object]]:
-    """Return the rows of the table of values that the user has chosen to leave out."""
-    if not importer.leave_out_unreadable:
-        return []
-    return [
-        {
-            "member_pk": value.member.pk,
-            "name": value.member.name,
-            "title": _title_of(upload, value.column),
-            "cell": value.cell,
-            "reason": value.reason,
-        }
-        for value in importer.unreadable
-    ]
-
-
-def _field_changes_for_review(effect: RowEffect, similar_name: str) -> list[list[str]]:
-    """Return [label, old value, new value] for each field that one row of the file changes.
-
-    If `similar_name` is given, the list starts with a warning that the new member may be a duplicate of that one.
-    """
-    rows = []
-    if similar_name:
-        rows.append([gettext("Another member has a similar name"), "", similar_name])
-    for column, (old, new) in effect.changes.items():
-        if column != "name" or not effect.is_new:
-            rows.append(
-                [
-                    _member_field_label(column),
-                    *Change(field_of_column(column), old, new).shortened_old_and_new,
-                ]
-            )
-    return rows
-
-
-def _member_field_label(column: str) -> str:
-    """Return the capitalised verbose name of the member field with this name."""
-    return str(capfirst(field_of_column(column).verbose_name))

@@ -109,12 +109,13 @@ def is_members_download(titles: Sequence[str]) -> bool:
 def translated_member_rows(members: QuerySet[Member], reader: User) -> Iterator[list[Any]]:
     """Yield a header row and then one row for each member, with titles and values in the active language.
 
-    The last column has the billing emails, if there are any and the reader works on fees.
+    The billing emails are included if there are any and the reader works on fees.
     """
     columns = [*PORTAL_COLUMNS, *CSV_COLUMNS, *PRIVATE_COLUMNS]
     billing_emails = load_billing_emails() if may_transfer_billing_emails(reader) else {}
     if billing_emails:
         columns.append(BILLING_EMAIL)
+    columns.append("language")
     yield [column_title(field_of_column(column)) for column in columns]
     for member in with_municipality_and_areas(members):
         formatted = {
@@ -126,6 +127,7 @@ def translated_member_rows(members: QuerySet[Member], reader: User) -> Iterator[
             "seeks": join_phrases(member.seeks),
             "phone": format_phone_compact(member.phone),
             "contact_phone": format_phone_compact(member.contact_phone),
+            "language": member.get_language_display(),
             BILLING_EMAIL: billing_emails.get(member.pk, ""),
         }
         row = []

@@ -1,7 +1,7 @@
 """Adding and updating members from the rows of a file. Rows are matched to members by company code, or else by name."""
 
 from collections import defaultdict
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -69,18 +69,24 @@ class Importer:
         failed_cells: Iterable[tuple[Line, int]] = (),
         *,
         leave_out_unreadable: bool = False,
+        corrections: Mapping[Line, dict[str, str]] | None = None,
+        propose_places: bool = False,
     ) -> None:
         """Validate the rows of a member list and work out what they change, without saving anything.
 
         `titles` are the file's column titles, and `columns` names the member field of each. `failed_cells` has the line
         and column index of each cell with a formula error. Such cells leave the stored values unchanged. With
         `leave_out_unreadable`, so do the cells that cannot be read, which otherwise keep their whole rows out.
+        `corrections` has texts by line and member field, which are read instead of the file's. With `propose_places`, a
+        file without municipalities gives a member that has none the one that its address names.
         """
         members = Member.objects.unmerged().select_related("municipality").defer("search_vector")
         self.members = list(members.prefetch_related("areas", "steps"))
         self.index = MemberIndex(self.members)
+        self.columns = columns
         self.billing_emails = load_billing_emails() if BILLING_EMAIL in columns else {}
         self.leave_out_unreadable = leave_out_unreadable
+        self.propose_places = propose_places and "municipality" not in columns
         # The line of each member in the file. The key is `id(member)`, because new members have no primary key yet.
         self.lines: dict[int, Line] = {}
 
@@ -96,6 +102,8 @@ class Importer:
 
         # `left_out` has the line and text of each row that is not about a member, such as a heading.
         member_rows, self.left_out = split_member_rows(titles, columns, rows, self.is_existing_member)
+        if corrections:
+            member_rows = [(line, cells | corrections.get(line, {})) for line, cells in member_rows]
         self.suspended_lines = find_suspended_lines(titles, rows)
         self.parser = CellParser(months_come_first(cells.get("joined_on", "") for _line, cells in member_rows))
         failed = {(line, columns[index]) for line, index in failed_cells}
@@ -191,6 +199,9 @@ class Importer:
         values = {column: value for column, value in row.values.items() if column not in skipped}
         areas = values.pop("areas", None)
         billing_email = values.pop(BILLING_EMAIL, None)
+        if values.get("language") == "":
+            # Every member has a language, so an empty cell cannot erase it.
+            del values["language"]
         matches = self.index.find(*row.name_and_code)
         errors = self.matching_errors(row, matches) | row.errors
         if "name" in errors or "company_code" in errors:
@@ -201,6 +212,8 @@ class Importer:
         member = Member() if is_new else matches[0]
         if "legal_name" not in row.cells:
             values |= self.derive_names(values["name"], member)
+        if self.propose_places and member.municipality is None:
+            values["municipality"] = self.parser.places.find(values.get("address", ""))
         old_values = {column: getattr(member, column) for column in values}
         if errors := self.set_valid_fields(member, row, values, old_values):
             return errors
@@ -271,7 +284,10 @@ class Importer:
             reasons = errors | hold_back_partial_contact(member, old_values, errors)
             for column, cell in row.cells.items():
                 if column in reasons:
-                    self.unreadable.append(UnreadableValue(row.line, member, column, cell, reasons[column]))
+                    is_held_back = column not in errors
+                    self.unreadable.append(
+                        UnreadableValue(row.line, member, column, cell, reasons[column], is_held_back)
+                    )
             if self.leave_out_unreadable:
                 set_fields(member, {column: old for column, old in old_values.items() if column in reasons})
                 return {}

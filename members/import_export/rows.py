@@ -16,7 +16,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
-from cluster_portal.base.text.cleaning import AddressField
+from cluster_portal.base.text.cleaning import AddressField, unaccented_lower_words
 from cluster_portal.country.lt.codes import clean_code, clean_vat_code
 from cluster_portal.country.lt.date_parsing import parse_possible_dates
 from cluster_portal.country.lt.names import collapse_whitespace
@@ -83,6 +83,7 @@ STATUS_TITLE = re.compile(r"\b(išstoj|narystės pabaiga|būsena|statusas|status
 SUSPENDED = re.compile(r"\b(sustabdyt|suspend)", re.IGNORECASE)
 # The portal's own statuses of records that are no members.
 VOID_RECORD = re.compile(r"per klaidą|by mistake|prijungtas prie kito|merged into", re.IGNORECASE)
+EMAIL = re.compile(r"[^\s<>(),;:]+@[^\s<>(),;]*[^\s<>(),;.]")
 LETTER = re.compile(r"[^\W\d_]")
 
 Line = int | str  # A row's number, or its number and sheet name as in "12 (Members)".
@@ -256,6 +257,8 @@ KINDS = {
     ),
     Kind.OTHER: "asociacija, fondas, savivaldybė, viešoji įstaiga, vši, association",
 }
+# The words that name each language, without diacritics.
+LANGUAGE_WORDS = {"lt": "lt|lit|lietuv.*|lithuanian", "en": "en|eng|angl.*|english"}
 
 
 def _normalise_integer_text(cell: str) -> str:
@@ -280,6 +283,12 @@ def _normalise_integer_text(cell: str) -> str:
 def parse_tags(cell: str) -> list[str]:
     """Split a cell into tags, removing any bullets or list numbers."""
     return TagsField(required=False).clean(cell)
+
+
+def split_phones(cell: str) -> list[str]:
+    """Return the parts of the cell that have enough digits to be phone numbers."""
+    parts = re.split(r"[,;/\n]|\b(?:ir|arba|and|or)\b", cell)
+    return [part for part in parts if len(re.findall("[0-9]", part)) > 5]
 
 
 class CellParser:
@@ -307,12 +316,13 @@ class CellParser:
         for language, _name in settings.LANGUAGES:
             with override(language):
                 self.kinds |= {str(label).casefold(): value for value, label in Kind.choices}
+        self.places = Places(Municipality.objects.all())
         self.readers: dict[str, Callable[[str], Any]] = {
             "name": self.parse_name,
             "kind": self.parse_kind,
             "company_code": self.parse_company_code,
             "vat_code": clean_vat_code,
-            "municipality": partial(find_municipality_by_name, places=Places(Municipality.objects.all())),
+            "municipality": partial(find_municipality_by_name, places=self.places),
             "website": self.parse_website,
             "email": self.parse_email,
             "contact_email": self.parse_email,
@@ -325,6 +335,7 @@ class CellParser:
             "founded": self.parse_year,
             "employees": self.parse_integer,
             "joined_on": self.parse_date,
+            "language": self.parse_language,
         }
 
     def parse_cell(self, column: str, cell: str) -> Any:
@@ -357,6 +368,17 @@ class CellParser:
             raise ValidationError(_("“%(cell)s” is not one of: %(known)s.") % {"cell": cell, "known": known})
         return self.kinds[cell.casefold()]
 
+    def parse_language(self, cell: str) -> str:
+        """Return the code of the one language that a cell such as "EN" or "anglų k." names, or "" if it is empty."""
+        if not cell:
+            return ""
+        words = unaccented_lower_words(cell)
+        codes = [code for code, pattern in LANGUAGE_WORDS.items() if any(re.fullmatch(pattern, word) for word in words)]
+        if len(codes) != 1:
+            known = ", ".join(LANGUAGE_WORDS)
+            raise ValidationError(_("“%(cell)s” is not one of: %(known)s.") % {"cell": cell, "known": known})
+        return codes[0]
+
     def parse_company_code(self, cell: str) -> str:
         """Return the company code, also from a text such as "į. k. 301844044"."""
         code = clean_code(_normalise_integer_text(cell))
@@ -377,7 +399,7 @@ class CellParser:
 
     def parse_email(self, cell: str) -> str:
         """Return the email address in the cell, also from a text such as "Ona <ona@example.org>"."""
-        address = _extract_single_match(r"[^\s<>(),;:]+@[^\s<>(),;]*[^\s<>(),;.]", cell)
+        address = _extract_single_match(EMAIL.pattern, cell)
         if not address:
             return ""
         try:
@@ -387,9 +409,7 @@ class CellParser:
 
     def parse_phone(self, cell: str) -> str:
         """Return the phone number without labels or remarks. A cell with several numbers is an error."""
-        parts = re.split(r"[,;/\n]|\b(?:ir|arba|and|or)\b", cell)
-        numbers = [part for part in parts if len(re.findall("[0-9]", part)) > 5]
-        if len(numbers) > 1:
+        if len(split_phones(cell)) > 1:
             raise several_values_error(cell)
         # "Vid." is Lithuanian for an extension, but the phone number library only knows "ext.".
         cell = re.sub(r"(?i)[(,]? *\bvid(inis)?\b\.? *((tel|nr)\b\.?)?(?= *[0-9])", " ext.", cell)

@@ -25,6 +25,8 @@ class UnreadableValue:
     column: str
     cell: str
     reason: str
+    # True for a detail of a contact person that can be read, but is left out together with one that cannot.
+    is_held_back: bool
 
 
 def hold_back_partial_contact(

@@ -99,9 +99,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     file = {"name": "registras.csv", "mimeType": "text/csv", "buffer": REGISTER.encode("cp1257")}
     desk.set_input_files("[name=file]", file)
     hand.press("button", "Tikrinti failą")
-    # The page reloads itself until the worker has finished.
-    expect(desk.get_by_text("200 naujų narių")).to_be_visible()
-    hand.press("button", "Importuoti viską")
+    hand.press("button", "Importuoti 200 narių")
     expect(desk.get_by_role("heading", name="Nariai importuoti")).to_be_visible()
     before = hand.presses  # Invite the imported members' contact people.
     hand.press("link", "Pakviesti kontaktinius asmenis")

@@ -104,7 +104,7 @@ def test_from_one_command_and_a_workbook_to_the_first_admission(new_portal):
     set_up(hand, new_portal.printed_url("Set up your cluster: "))
     take_first_steps(hand)
     assert hand.presses <= 30
-    tables = {"member": 24, "representative": 5, "paymentnotice": 24, "memberinvitation": 23, "area": 0, "taggroup": 0}
+    tables = {"member": 24, "representative": 5, "paymentnotice": 24, "memberinvitation": 24, "area": 0, "taggroup": 0}
     assert {table: len(new_portal.sql(f"SELECT FROM members_{table}")) for table in tables} == tables
 
     # The applicant and the voters do without JavaScript.
@@ -145,8 +145,7 @@ def take_first_steps(hand: CarefulHand) -> None:
     hand.take_next_step("Importuokite narių sąrašą")
     hand.choose_file("file", "nariai.xlsx", food_cluster.workbook())
     hand.press("button", "Tikrinti failą")
-    hand.press("button", "Praleisti neperskaitytas reikšmes")
-    hand.press("button", "Importuoti visa kita")
+    hand.press("button", "Importuoti 24 narius")
     expect(page.locator("main")).to_contain_text("Ariogala")
 
     hand.take_next_step("balsuotoj")

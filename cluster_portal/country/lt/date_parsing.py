@@ -26,6 +26,7 @@ REMARKS = re.compile(r"^(nuo|from|since) |\(.*\)$")
 TIME_OF_DAY = re.compile(r"[ t,]+[0-9]{1,2}:[0-9]{2}.*$")
 # Filler words and ordinal endings, as in "2020 m. balandžio 27 d." and "April 27th".
 FILLERS = re.compile(r"(?<![a-z])(m|metu|metai|men|d|diena|of|st|nd|rd|th)\b")
+YEAR = re.compile("(19|20)[0-9]{2}")
 YEAR_LAST = re.compile(r"([0-9]{1,2})[/-]([0-9]{1,2})[/-][0-9]{4}")
 # A spreadsheet cell that is not formatted as a date contains the number of days since SERIAL_ZERO.
 SERIAL = re.compile("[1-9][0-9]{4}")
@@ -72,6 +73,18 @@ def parse_possible_dates(text: str) -> list[date]:
         if candidate and candidate not in dates:
             dates.append(candidate)
     return dates
+
+
+def parse_year_or_month(text: str) -> str:
+    """Return "2019" for a bare year such as "2019 m.", "2020-10" for a bare month, and "" for any other text."""
+    parts = sorted(_date_parts(text[:100]), key=lambda part: not YEAR.fullmatch(part))
+    if not 1 <= len(parts) <= 2 or not YEAR.fullmatch(parts[0]):
+        return ""
+    if len(parts) == 1:
+        return parts[0]
+    year, month = parts
+    first_day = _date_or_none(year, _month_number(month) or month, "1")
+    return f"{first_day:%Y-%m}" if first_day else ""
 
 
 def _date_parts(text: str) -> list[str]:

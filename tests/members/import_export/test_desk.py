@@ -24,7 +24,7 @@ from members.tasks import UPLOADS_KEPT, forget_uploads
 from news.mail.emails import queue_invitations
 from tests.support import factories
 from tests.support.markup import markup
-from tests.support.members.import_export import PAGE, choose, download, press
+from tests.support.members.import_export import PAGE, cells_to_check, choose, download, press
 
 pytestmark = pytest.mark.django_db
 
@@ -124,7 +124,7 @@ def test_what_stands_above_the_titles_of_the_columns_is_passed_over(desk):
         desk,
         "Nariai, 2026 m., Kaunas, parengė Ona\n\nPavadinimas;Įmonės kodas;Rūšis\nAlfa;301844044;Įmonė\nBeta;x;Įmonė\n",
     )
-    assert [error[:2] for error in page.context["upload"].outcome["errors"]] == [[5, "Įmonės kodas"]]
+    assert cells_to_check(page, "line", "title") == [(5, "Įmonės kodas")]
 
 
 @pytest.mark.parametrize(
@@ -146,7 +146,7 @@ def test_a_number_is_read_as_spreadsheets_write_it_unless_it_may_be_two(desk, ty
     if read:
         assert ["Darbuotojai", "", str(read)] in outcome["changes"][0][3]
     else:
-        assert outcome["errors"] == [[2, "Darbuotojai", f"„{typed}“ nėra sveikasis skaičius.", "Alfa"]]
+        assert [cell["hint"] for cell in outcome["cells"]] == [f"„{typed}“ nėra sveikasis skaičius."]
 
 
 def test_rows_with_faults_stay_out_and_are_named_by_row_and_column_until_they_are_corrected(desk):
@@ -161,20 +161,18 @@ def test_rows_with_faults_stay_out_and_are_named_by_row_and_column_until_they_ar
         [6, "Įstojo", "„20200-01-01“ nėra data: rašykite taip – 2026-01-31.", "Paskutinis"],
         [6, "Įkūrimo metai", "Įrašykite metus nuo 1000 iki šių metų.", "Paskutinis"],
     ]
-    assert page.context["upload"].outcome["errors"] == faults
-    assert "1 eilutė kol kas neimportuojama" in text(page)
-    imported = press(desk, page)
+    imported = desk.post(PAGE, {"import": page.context["seen"]}, follow=True)
+    assert imported.context["faults"] == faults
     assert Member.objects.count() == 4
     # The invalid row is still shown, so that it can be corrected.
     assert "Neteisingas kodo „301844045“" in text(imported)
     # The corrected file is uploaded on the same page.
     fixed = choose(desk, "Pavadinimas;Įmonės kodas\nPaskutinis;301844044\n")
-    assert "1 naujas narys" in text(fixed)
+    assert "Importuoti 1 narį" in text(fixed)
 
 
 def test_a_file_with_nothing_but_faults_imports_nothing(desk):
-    page = choose(desk, "name;company_code;contact_email\nAlfa;301844045;ona@\n")
-    assert "1 eilutė kol kas neimportuojama" in text(page)
+    page = choose(desk, "name;company_code;contact_email\n;301844044;ona@\n")
     assert "„ona@“ nėra el. pašto adresas" in text(page)
     press(desk, page)
     assert Member.objects.count() == 0
@@ -252,7 +250,7 @@ def test_unknown_columns_are_matched_by_hand_or_left_out(desk):
     again = choose(desk, "Klientas;Pastabos;Kodas\nBeta;;121215434\n")  # The column mapping is remembered.
     assert [change[1] for change in again.context["upload"].outcome["changes"]] == ["Beta"]
     desk.post(PAGE, {"discard": ""})
-    assert '<a href="?columns">' in text(choose(desk, "Klientas;Pastabos;Kodas\nBeta;;1\n"))
+    assert 'href="?columns"' in text(choose(desk, "Klientas;Pastabos;Kodas\nBeta;;1\n"))
 
 
 def test_the_contacts_in_an_offices_list_are_the_contact_persons_and_not_public(desk, client):

@@ -188,11 +188,11 @@ def test_an_erased_person_leaves_the_list_and_others_stay(desk, has_account):
 
 
 def test_a_firm_that_was_not_imported_is_named_first_even_after_an_erasure(desk):
-    preview = choose(desk, "name;contact_email\nUAB Alfa;ona@a.lt, b@a.lt\nUAB Beta;\n")
+    preview = choose(desk, "name;contact_email\nUAB Beta;\nUAB „Beta“;ona@a.lt, b@a.lt\n")
     press(desk, preview)
     call_command("forget", "ona@a.lt")
-    for page in (preview, desk.get(PAGE)):
-        assert page.text.index("UAB Alfa") < page.text.index("1 naujas narys")
+    result = desk.get(PAGE).text
+    assert result.index("UAB „Beta“") < result.index("1 naujas narys")
 
 
 def test_the_result_links_to_a_missing_address_until_it_is_entered(desk):

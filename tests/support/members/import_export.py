@@ -16,9 +16,16 @@ def choose(desk, content: bytes | str, name: str = "nariai.csv") -> Any:
     return desk.post(PAGE, {"file": file, "choose": ""}, follow=True)
 
 
-def press(desk, page) -> Any:
-    """Confirm the import that `page` previews."""
-    return desk.post(PAGE, {"import": page.context["seen"]}, follow=True)
+def press(desk, page, button: str = "import", typed: dict[str, str] | None = None) -> Any:
+    """Send the form of the preview `page`. `typed` has new values for its cells, by names such as "2-joined_on"."""
+    cells = {cell["field_name"]: cell["value"] for cell in page.context["upload"].outcome.get("cells", [])}
+    cells |= {f"cell-{name}": value for name, value in (typed or {}).items()}
+    return desk.post(PAGE, {button: page.context["seen"], **cells}, follow=True)
+
+
+def cells_to_check(page, *keys: str) -> list[tuple]:
+    """Return these details of each cell that the preview `page` asks to check."""
+    return [tuple(cell[key] for key in keys) for cell in page.context["upload"].outcome["cells"]]
 
 
 def download(desk, question: str = "", **chosen) -> bytes:

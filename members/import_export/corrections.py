@@ -1,0 +1,146 @@
+"""The cells of a member list that the coordinator checks in the preview, and the values that the portal proposes.
+
+A value is proposed only where the portal has none, so that an old list never undoes a correction.
+"""
+
+import re
+from collections import defaultdict
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import date
+
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from cluster_portal.base.forms.changes import format_field_value
+from cluster_portal.country.lt.date_parsing import parse_year_or_month
+from cluster_portal.identity.current import identity
+from members.directory.export import PRIVATE_COLUMNS
+from members.import_export.billing_emails import BILLING_EMAIL, field_of_column
+from members.import_export.importing import Importer, RowEffect
+from members.import_export.rows import EMAIL, TEXT_LENGTH_MAX, Line, split_phones
+from members.import_export.unreadable import UnreadableValue
+from members.models import Kind
+
+INSTITUTION = re.compile("universitetas|kolegija|institutas", re.IGNORECASE)
+
+
+@dataclass
+class CellToCheck:
+    """A row of the preview's form. `value` is read instead of the file's `cell`, and an empty one leaves it out."""
+
+    line: Line
+    column: str
+    name: str
+    cell: str
+    value: str = ""
+    hint: str = ""
+    error: str = ""
+    is_required: bool = False
+
+    @property
+    def field_name(self) -> str:
+        """Return the name of the cell's input."""
+        return f"cell-{self.line}-{self.column}"
+
+
+class Corrections:
+    """The cells to check in one file, with what the coordinator has typed or else what the portal proposes."""
+
+    def __init__(self, importer: Importer, answers: Mapping[str, str]) -> None:
+        """Find the cells in an import of the uncorrected file. `answers` has the typed values by input name."""
+        self.importer = importer
+        self.formed_on = identity().formed_on or date.min
+        self.cells: list[CellToCheck] = []
+        # The texts to read instead of the file's, by line and member field.
+        self.texts: dict[Line, dict[str, str]] = defaultdict(dict)
+        for value in importer.unreadable:
+            if not value.is_held_back:
+                self._add_unreadable(value)
+        for effect in importer.effects:
+            if "kind" not in importer.columns and _may_be_institution(effect):
+                name = effect.member.name
+                self.cells.append(CellToCheck(effect.line, "kind", name, cell="", value=Kind.INSTITUTION.value))
+
+        for cell in self.cells:
+            cell.value = answers.get(cell.field_name, cell.value)
+            if cell.value:
+                self.texts[cell.line][cell.column] = cell.value
+            elif cell.is_required and cell.field_name in answers:
+                cell.error = _("Enter a date like 2026-01-31.")
+
+    def mark_errors(self, corrected: Importer) -> None:
+        """Say at each cell what the import of the corrected file finds wrong with its value."""
+        reasons = {(line, column): reason for line, column, reason, _name in corrected.errors}
+        held_back = {}
+        for value in corrected.unreadable:
+            if value.is_held_back:
+                held_back[value.line] = value.reason
+            else:
+                reasons[value.line, value.column] = value.reason
+        for cell in self.cells:
+            if cell.value:
+                cell.error = reasons.get((cell.line, cell.column), "")
+            if cell.line in held_back and cell.column in PRIVATE_COLUMNS:
+                cell.hint = held_back[cell.line]
+
+    def _add_unreadable(self, value: UnreadableValue) -> None:
+        """Add a cell to check, unless the portal already has one of the values that the cell may mean."""
+        cell = CellToCheck(value.line, value.column, value.member.name, value.cell)
+        stored = self._find_stored_value(value)
+        choices = self._split_cell(value)
+        period = parse_year_or_month(value.cell) if value.column == "joined_on" else ""
+        if stored:
+            if _is_among(stored, choices) or (period and str(stored).startswith(period)):
+                self.texts[value.line][value.column] = str(stored)
+                return
+            shown = format_field_value(field_of_column(value.column), stored)
+            cell.hint = value.reason + " " + _("Left empty, it stays as it is: %(value)s") % {"value": shown}
+        elif len(choices) > 1:
+            cell.value = choices[0]
+        elif period == str(timezone.localdate().year):
+            cell.hint = _("On which day did it join? This year’s fee depends on the month.")
+            cell.is_required = True
+        elif period and period <= timezone.localdate().isoformat():
+            year, _dash, month = period.partition("-")
+            cell.value = max(date(int(year), int(month or 1), 1), self.formed_on).isoformat()
+        elif value.column == "company_code":
+            cell.hint = _("Not a Lithuanian company code")
+        else:
+            cell.hint = value.reason
+        self.cells.append(cell)
+
+    def _find_stored_value(self, value: UnreadableValue) -> object:
+        """Return what the portal has in the place of the unreadable value."""
+        if value.member.pk is None:
+            return None
+        if value.column == BILLING_EMAIL:
+            return self.importer.billing_emails.get(value.member.pk)
+        if value.column == "areas":
+            return list(value.member.areas.all())
+        return getattr(value.member, value.column)
+
+    def _split_cell(self, value: UnreadableValue) -> list[str]:
+        """Return the emails or phones in a cell of such a column."""
+        text = value.cell[:TEXT_LENGTH_MAX]
+        if value.column.endswith("email"):
+            return EMAIL.findall(text)
+        if value.column.endswith("phone"):
+            return [self.importer.parser.parse_phone(part) for part in split_phones(text)]
+        return []
+
+
+def _is_among(stored: object, choices: list[str]) -> bool:
+    """Return whether a stored email or phone is one of these. A phone number equals every spelling of itself."""
+    return stored in choices or str(stored).lower() in [choice.lower() for choice in choices]
+
+
+def _may_be_institution(effect: RowEffect) -> bool:
+    """Return whether the member has an institution's name, and is a company only because that is the default.
+
+    That is so for a new member, and for a founder of which the portal knows little more than its name.
+    """
+    member = effect.member
+    old_code, _new_code = effect.changes.get("company_code", (member.company_code, ""))
+    old_address, _new_address = effect.changes.get("address", (member.address, ""))
+    return member.kind == Kind.COMPANY and not (old_code or old_address) and bool(INSTITUTION.search(member.name))

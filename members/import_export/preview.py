@@ -1,0 +1,237 @@
+"""Working out what an uploaded member list would change, and storing that in `Upload.outcome` for the preview."""
+
+from collections.abc import Collection, Mapping
+from dataclasses import asdict
+from functools import partial
+
+from django.utils.text import capfirst
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
+
+from cluster_portal.base.forms.changes import Change
+from cluster_portal.desk.figures import Figure
+from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
+from members.import_export.billing_emails import BILLING_EMAIL, field_of_column, may_transfer_billing_emails
+from members.import_export.corrections import CellToCheck, Corrections
+from members.import_export.importing import Importer, RowEffect
+from members.import_export.reading import clean_cell
+from members.import_export.rows import Line
+from members.import_export.unreadable import UnreadableValue
+from members.models import Transfer, Upload
+
+# Each cell to check is a form field, of which Django accepts a limited number. A file with more is corrected in Excel.
+CELLS_TO_CHECK_MAX = 3_000
+# The preview folds a member's first values if there are several, but still shows those of these columns.
+SHOWN_WHEN_FOLDED = ("municipality", "contact_email", BILLING_EMAIL)
+
+
+def dry_run_and_store_outcome(upload: Upload, *, with_corrections: bool = True) -> Importer:
+    """Work out what importing the uploaded member list would change, and return the `Importer` that can save it.
+
+    No member is changed. The result is saved in `upload.outcome` for review, with its texts in the active language, and
+    the upload is marked as checked. Possible duplicates are listed first.
+    """
+    importer, cells = _work_out_import(upload, with_corrections=with_corrections)
+    duplicates = importer.possible_duplicates()
+    effects = sorted(importer.effects, key=lambda effect: (effect.line not in duplicates, effect.is_new))
+    # An error in a typed value is shown at its cell, and does not send the user back to the file.
+    wrong_lines = {cell.line for cell in cells if cell.error}
+    errors = [error for error in importer.errors if error[0] not in wrong_lines]
+    changes = []
+    new_members = []
+    changed_members = []
+    for effect in effects:
+        similar_name = duplicates.get(effect.line, "")
+        changes.append([effect.line, effect.member.name, effect.is_new, _list_field_changes(effect, similar_name)])
+        if effect.is_new:
+            new_members.append(_describe_new_member(effect, similar_name))
+        else:
+            changed_members.append(_describe_changed_member(effect))
+    left_out = [] if cells else find_left_out_values(upload, importer)
+    upload.outcome = {
+        "errors": [[line, _title_of(upload, column), reason, name] for line, column, reason, name in errors],
+        # The names are stored apart from the errors, which go when a person whom they quote is erased.
+        "refused": list({line: name for line, _column, _reason, name in errors}.items()),
+        # These are all the changes, which must still be the same when the user confirms them.
+        "changes": changes,
+        "new_members": new_members,
+        "changed_members": changed_members,
+        "cells": [
+            asdict(cell) | {"field_name": cell.field_name, "title": _title_of(upload, cell.column)} for cell in cells
+        ],
+        "answers": upload.outcome.get("answers", {}),
+        "left_out": importer.left_out,
+        "alike": len(duplicates),
+        "added": len(importer.added_members),
+        "updated": len(importer.updated_members),
+        "unchanged": importer.unchanged,
+        "inactive": [f"{member} ({member.get_status_display()})" for member in importer.inactive_members],
+        "replaced_contacts": importer.names_with_replaced_contacts(
+            is_repeated=Transfer.objects.filter(what=Transfer.What.IMPORT).exists()
+        ),
+        "to_suspend": [member.name for member in importer.members_to_suspend],
+        "unread": upload.outcome.get("unread", []),
+        "failed_cells": upload.outcome.get("failed_cells", []),
+        "skipped_cells": [[line, _title_of(upload, column)] for line, column in importer.skipped_cells],
+        "missing_founders": [[founder.pk, founder.name] for founder in importer.missing_founders],
+        "leaves_out": upload.outcome.get("leaves_out", False),
+        "left_out_values": describe_left_out_values(upload, left_out),
+    }
+    upload.state = Upload.State.CHECKED
+    upload.save()
+    return importer
+
+
+def _work_out_import(upload: Upload, *, with_corrections: bool) -> tuple[Importer, list[CellToCheck]]:
+    """Return the import of the file with its corrected and proposed values, and the cells that have them."""
+    permitted = (*CSV_COLUMNS, *permitted_private_columns(upload))
+    columns = [column if column in permitted else "" for column in upload.columns]
+    failed_cells = upload.outcome.get("failed_cells", [])
+    read_rows = partial(Importer, upload.titles, columns, upload.rows, failed_cells, propose_places=True)
+    leaves_out = upload.outcome.get("leaves_out", False)
+    if leaves_out or not with_corrections:
+        return read_rows(leave_out_unreadable=leaves_out), []
+
+    importer = read_rows(leave_out_unreadable=True)
+    corrections = Corrections(importer, upload.outcome.get("answers", {}))
+    if len(corrections.cells) > CELLS_TO_CHECK_MAX:
+        return read_rows(), []
+    if corrections.texts:
+        importer = read_rows(leave_out_unreadable=True, corrections=corrections.texts)
+    corrections.mark_errors(importer)
+    return importer, corrections.cells
+
+
+def store_answers(upload: Upload, posted: Mapping[str, str]) -> set[tuple[Line, str]]:
+    """Put what the user has typed into the unsaved upload, and return the line and field label of each such cell.
+
+    An untouched proposal is no answer, so it lapses if the member gets a value in the meantime.
+    """
+    retyped = set()
+    for cell in upload.outcome.get("cells", []):
+        answer = clean_cell(posted.get(cell["field_name"], cell["value"]))
+        if answer != cell["value"] or cell["is_required"]:
+            upload.outcome["answers"][cell["field_name"]] = answer
+            retyped.add((cell["line"], member_field_label(cell["column"])))
+    return retyped
+
+
+def changes_apart_from(upload: Upload, retyped: Collection[tuple[Line, str]]) -> list[object]:
+    """Return the upload's changes, without those of the cells with these lines and field labels."""
+    changes: list[object] = []
+    for line, name, is_new, fields in upload.outcome["changes"]:
+        other_fields = [[label, old, new] for label, old, new in fields if (line, label) not in retyped]
+        if is_new or other_fields:
+            changes.append([line, name, is_new, other_fields])
+    return changes
+
+
+def has_wrong_cells(upload: Upload) -> bool:
+    """Return whether a cell to check has a value that cannot be saved, or lacks one that it needs."""
+    return any(cell["error"] for cell in upload.outcome.get("cells", []))
+
+
+def summarise_in_figures(upload: Upload) -> list[Figure]:
+    """Return the preview's figures. Those with nothing to count are left out."""
+    outcome = upload.outcome
+    erased = sum(len(member["erased"]) for member in outcome.get("changed_members", []))
+    erasures = ""
+    if erased:
+        erasures = ngettext("%(count)d value will be erased", "%(count)d values will be erased", erased)
+        erasures %= {"count": erased}
+    figures = [
+        Figure(_("New members"), outcome.get("added", 0), "#new"),
+        Figure(_("Changed members"), outcome.get("updated", 0), "#changed", line=erasures),
+        Figure(_("Without changes"), outcome.get("unchanged", 0)),
+        Figure(_("Cells to check"), len(outcome.get("cells", [])), "#cells"),
+    ]
+    return [figure for figure in figures if figure.number]
+
+
+def find_left_out_values(upload: Upload, importer: Importer) -> list[UnreadableValue]:
+    """Return the values that the import leaves out, and that the user should enter later."""
+    if not importer.leave_out_unreadable:
+        return []
+    if upload.outcome.get("leaves_out"):
+        return importer.unreadable
+    # The user was asked for the codes, and a foreign firm or a sole trader has none to enter later.
+    return [value for value in importer.unreadable if value.column != "company_code"]
+
+
+def describe_left_out_values(upload: Upload, values: list[UnreadableValue]) -> list[dict[str, object]]:
+    """Return the rows of the table of values that are left out."""
+    return [
+        {
+            "member_pk": value.member.pk,
+            "name": value.member.name,
+            "title": _title_of(upload, value.column),
+            "cell": value.cell,
+            "reason": value.reason,
+        }
+        for value in values
+    ]
+
+
+def permitted_private_columns(upload: Upload) -> tuple[str, ...]:
+    """Return the columns that are not public and that the upload's user may import."""
+    if may_transfer_billing_emails(upload.person):
+        return (*PRIVATE_COLUMNS, BILLING_EMAIL, "language")
+    return (*PRIVATE_COLUMNS, "language")
+
+
+def member_field_label(column: str) -> str:
+    """Return the capitalised verbose name of the member field with this name."""
+    return str(capfirst(field_of_column(column).verbose_name))
+
+
+def _title_of(upload: Upload, column: str) -> str:
+    """Return the column's title in the file, or the field's label if it has none there."""
+    titles = dict(zip(upload.columns, upload.titles, strict=True))
+    return titles.get(column) or member_field_label(column)
+
+
+def _list_field_changes(effect: RowEffect, similar_name: str) -> list[list[str]]:
+    """Return [label, old value, new value] for each field that one row of the file changes.
+
+    If `similar_name` is given, the list starts with a warning that the new member may be a duplicate of that one.
+    """
+    rows = []
+    if similar_name:
+        rows.append([_("Another member has a similar name"), "", similar_name])
+    for column, (old, new) in effect.changes.items():
+        if column != "name" or not effect.is_new:
+            change = Change(field_of_column(column), old, new)
+            rows.append([change.label, *change.shortened_old_and_new])
+    return rows
+
+
+def _describe_new_member(effect: RowEffect, similar_name: str) -> dict[str, str]:
+    member = effect.member
+    return {
+        "name": member.name,
+        "similar_name": similar_name,
+        "place": str(member.municipality or ""),
+        "offers": ", ".join(member.offers),
+        "contact": member.contact_email or member.contact_name,
+        "joined_on": str(member.joined_on or ""),
+    }
+
+
+def _describe_changed_member(effect: RowEffect) -> dict[str, object]:
+    """Sort a member's changes into the values that it gets for the first time, those replaced and those erased."""
+    filled = []
+    shown = []
+    replaced = []
+    erased = []
+    for column, values in effect.changes.items():
+        change = Change(field_of_column(column), *values)
+        old, new = change.shortened_old_and_new
+        if old and new:
+            replaced.append([change.label, old, new])
+        elif old:
+            erased.append([change.label, old])
+        else:
+            filled.append([change.label, new])
+            if column in SHOWN_WHEN_FOLDED:
+                shown.append(new)
+    return {"name": effect.member.name, "filled": filled, "shown": shown, "replaced": replaced, "erased": erased}
