@@ -198,7 +198,7 @@ class History:
                 part.by_hand = [total]
                 part.is_part = True
             return
-        amounts = self.random.choice([*4 * [[amount]], [900 - amount], [amount / 2, amount / 2]])
+        amounts = self.random.choice([*4 * [[amount]], [abs(900 - amount)], [amount / 2, amount / 2]])
         transfer.by_hand = [self._type(transfer.fee, typed, transfer.entry.day) for typed in amounts]
 
     def refundable(self):
