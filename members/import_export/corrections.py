@@ -106,6 +106,8 @@ class Corrections:
             cell.value = max(date(int(year), int(month or 1), 1), self.formed_on).isoformat()
         elif value.column == "company_code":
             cell.hint = _("Not a Lithuanian company code")
+            if may_be_mistyped_code(value):
+                cell.hint = _("This code may have a typo")
         else:
             cell.hint = value.reason
         self.cells.append(cell)
@@ -128,6 +130,11 @@ class Corrections:
         if value.column.endswith("phone"):
             return [self.importer.parser.parse_phone(part) for part in split_phones(text)]
         return []
+
+
+def may_be_mistyped_code(value: UnreadableValue) -> bool:
+    """Return whether an unreadable company code is written as a Lithuanian one is: in digits only."""
+    return value.cell.isdigit()
 
 
 def _is_among(stored: object, choices: list[str]) -> bool:

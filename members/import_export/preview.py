@@ -12,7 +12,7 @@ from cluster_portal.base.forms.changes import Change
 from cluster_portal.desk.figures import Figure
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
 from members.import_export.billing_emails import BILLING_EMAIL, field_of_column, may_transfer_billing_emails
-from members.import_export.corrections import CellToCheck, Corrections
+from members.import_export.corrections import CellToCheck, Corrections, may_be_mistyped_code
 from members.import_export.importing import Importer, RowEffect
 from members.import_export.reading import clean_cell
 from members.import_export.rows import Line
@@ -154,8 +154,8 @@ def find_left_out_values(upload: Upload, importer: Importer) -> list[UnreadableV
         return []
     if upload.outcome.get("leaves_out"):
         return importer.unreadable
-    # The user was asked for the codes, and a foreign firm or a sole trader has none to enter later.
-    return [value for value in importer.unreadable if value.column != "company_code"]
+    # A foreign firm or a sole trader has no code to enter later.
+    return [value for value in importer.unreadable if value.column != "company_code" or may_be_mistyped_code(value)]
 
 
 def describe_left_out_values(upload: Upload, values: list[UnreadableValue]) -> list[dict[str, object]]:

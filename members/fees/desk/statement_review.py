@@ -147,6 +147,7 @@ class StatementReview:
         self._read_group_answers(is_outdated)
         self._flag_payments_claimed_twice()
         self._flag_excess_duplicates()
+        self._flag_refunds_of_dismissed_parts()
         has_errors = any(answer.error for answer in self.answers)
         # After a double press nothing is left to choose, and saving nothing does no harm.
         if is_outdated and (self.entries_to_record or has_errors):
@@ -251,3 +252,11 @@ class StatementReview:
             if len(answers) > 1 and sum(abs(answer.finding.amount) for answer in answers) > recorded:
                 for answer in answers:
                     answer.error = _("The statement has more such entries than are recorded. Change one answer.")
+
+    def _flag_refunds_of_dismissed_parts(self) -> None:
+        """Mark each refund that equals the part of its member's credit which was just called no fee."""
+        parts = {(pk, one.rest) for credit, one in self.entries_to_record if one.rest for pk in credit.member_pks}
+        for answer in self.answers:
+            debit = answer.finding
+            if debit.entry.is_debit and answer.booking and any((pk, -debit.amount) in parts for pk in debit.member_pks):
+                answer.error = _("You leave an equal credit unrecorded. If this returns it, answer “Not a fee”.")

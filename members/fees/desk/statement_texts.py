@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 from datetime import date
+from decimal import Decimal
 from functools import cache
 
 from django.utils.formats import date_format
@@ -9,7 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext
 
 from cluster_portal.base.dates import day_in_words
-from cluster_portal.base.money import ZERO, euros
+from cluster_portal.base.money import euros
 from members.fees.desk.choices import disambiguate_member_names
 from members.fees.desk.statement_review import NEW_MONEY, SAME_MONEY, StatementReview
 from members.fees.statements.credits import amounts_left_after_matches
@@ -93,13 +94,29 @@ class ReviewTexts:
 
     def _describe_open_amounts_of_member(self, member_pk: int, is_money_back: bool) -> str:
         """Return the member's open fees. For money that goes back, return what it has paid too much, if it has."""
+        if is_money_back and (excess := self._excess_payments(member_pk)):
+            message = _("%(amount)s too much was paid for %(year)s")
+            return ", ".join(message % {"amount": euros(amount), "year": fee.year} for fee, amount in excess.items())
         fees = self._books.fees_of.get(member_pk, [])
-        overpaid = sum(max(self._books.paid_for[fee] - fee.amount, ZERO) for fee in fees)
-        if is_money_back and overpaid:
-            return _("%(amount)s overpaid") % {"amount": euros(overpaid)}
         message = _("%(amount)s for %(year)s")
         amounts = [message % {"amount": euros(self._left[fee]), "year": fee.year} for fee in fees if self._left[fee]]
         return ", ".join(amounts) or pgettext("left to pay", "Nothing")
+
+    def _excess_payments(self, member_pk: int) -> dict[Fee, Decimal]:
+        """Return how much more than its amount was paid for each overpaid fee. That may since have covered another."""
+        paid_for = self._books.paid_for
+        fees = self._books.fees_of.get(member_pk, [])
+        return {fee: paid_for[fee] - fee.amount for fee in fees if paid_for[fee] > fee.amount}
+
+    def _explain_debit(self, debit: EntryFinding) -> str:
+        """Return a warning if the debit cannot be recorded, or if it may return money that never counted as a fee."""
+        if debit.possible_duplicate:
+            return ""
+        if not debit.bookings:
+            return _("No earlier payment is this large. If it is a refund, record it on the fee’s page.")
+        if any(sum(self._excess_payments(pk).values()) >= -debit.amount for pk in debit.member_pks):
+            return ""
+        return _("No such overpayment is recorded. If this returns money that you did not record, answer “Not a fee”.")
 
     def explain_doubt(self, finding: EntryFinding) -> str:
         """Return why the entry is a question, or "" if its row shows that."""
@@ -127,8 +144,7 @@ class ReviewTexts:
             message = _("The bank has reversed the payment of %(day)s.")
             notes.append(message % {"day": self.day(finding.preselected.reverses.day)})
         elif finding.entry.is_debit:
-            if not finding.bookings and not finding.possible_duplicate:
-                notes.append(_("No earlier payment is this large. If it is a refund, record it on the fee’s page."))
+            notes.append(self._explain_debit(finding))
         elif finding.is_reversal and not finding.possible_duplicate:
             notes.append(_("The bank has reversed a credit."))
             notes.append(_("If its payment is in an earlier statement, upload that first, and then this one again."))

@@ -10,7 +10,7 @@ from members.fees.statements.findings import Clues, MatchReason
 from members.fees.statements.ledger_snapshot import LedgerSnapshot
 from members.fees.statements.reading import Statement, StatementEntry
 from members.fees.statements.recognising import Recogniser
-from members.fees.statements.wording import MEMBERSHIP_FEE, REFUND, normalise_text
+from members.fees.statements.wording import MEMBERSHIP_FEE, REFUND, WAGE, normalise_text
 
 
 def keep_possible_refunds(statement: Statement) -> Statement:
@@ -32,10 +32,15 @@ def keep_possible_refunds(statement: Statement) -> Statement:
 
 def _may_be_refund(debit: StatementEntry, clues: Clues, overpaid: set[int], books: LedgerSnapshot) -> bool:
     """Return whether the debit names a notice, goes to one of the `overpaid` members, or calls itself a refund."""
-    if clues.ground is MatchReason.NOTICE or not overpaid.isdisjoint(clues.members):
+    if clues.ground is MatchReason.NOTICE:
+        return True
+    purpose = normalise_text(debit.purpose)
+    # An employee may once have paid a member's fee, so that the account is known as that member's.
+    if WAGE.search(purpose):
+        return False
+    if not overpaid.isdisjoint(clues.payers):
         return True
     # A second payment may have been recorded for next year's fee, and then no fee looks overpaid.
-    purpose = normalise_text(debit.purpose)
     says_so = REFUND.search(purpose) or MEMBERSHIP_FEE.search(purpose)
     return bool(says_so) and any(member_pk in books.fees_of for member_pk in clues.members)
 

@@ -45,7 +45,7 @@ def _looks_like_the_fee(credit: EntryFinding, books: LedgerSnapshot) -> bool:
 
 
 def _looks_like_no_fee(credit: EntryFinding, books: LedgerSnapshot) -> bool:
-    """Return whether the credit mentions no fee, and equals no fee, no rest of one and no payment by hand."""
+    """Return whether the credit mentions no fee, and equals no fee, no half or rest of one and no payment by hand."""
     if credit.clues.fees or credit.assigned or credit.doubt in (Doubt.LOOKS_RECORDED, Doubt.UNDONE, Doubt.LUMP):
         return False
     purpose = normalise_text(credit.entry.purpose)
@@ -54,4 +54,5 @@ def _looks_like_no_fee(credit: EntryFinding, books: LedgerSnapshot) -> bool:
     for booking in credit.bookings:
         if booking.replaces_equal_amount or (booking.is_new_payment and not booking.left):
             return False
-    return all(fee.amount != credit.amount for pk in credit.member_pks for fee in books.fees_of.get(pk, ()))
+    fees = [fee for member_pk in credit.member_pks for fee in books.fees_of.get(member_pk, ())]
+    return all(fee.amount not in (credit.amount, 2 * credit.amount) for fee in fees)

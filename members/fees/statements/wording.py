@@ -8,12 +8,14 @@ from cluster_portal.base.text.cleaning import fold_case_and_accents
 from cluster_portal.country.lt.search import LEGAL_FORMS
 
 LETTERS_OR_DIGITS = re.compile(r"[^\W\d_]+|[0-9]+")
-MEMBERSHIP_FEE = re.compile(r"\bnari[ou]\W*(?:\w+ )?mok|\bnaryst|\bmembership|\bmember fee")
-# A participant's fee („dalyvio mokestis“) is paid for an event.
+# These two leave out a participant's fee („dalyvio mokestis“), which is paid for an event.
+MEMBERSHIP_FEE = re.compile(r"\bnari[ou]\W*(?:(?!dalyv)\b\w+ )?mok(?:es|\b)|\bnaryst|\bmembership|\bmember fee")
 ANY_FEE = re.compile(
-    r"\bnar(?:io|iu|yst)|(?<!dalyvio )(?<!dalyvavimo )mokes|stojam|\bskol|pranesim|\bmember|\bfees?\b|\bdebt"
+    r"\bnar(?:io|iu|yst)|(?<!dalyvio )(?<!dalyvavimo )mokes|stojam|pranesim"
+    r"|\b(?:skol|inas|imok|metin|dalis|dalin|pusm|ketv|member|fees?\b|debt)"
 )
 REFUND = re.compile(r"grazin|permok|refund|overpa")
+WAGE = re.compile(r"uzmokest|atlyginim|salary")
 _LEGAL_FORM = re.compile(LEGAL_FORMS.replace(r"\m", r"\b").replace(r"\M", r"\b"))
 _CASE_ENDING = re.compile(r"(?<=...)[aeiouy]+s?$")
 _QUOTED = re.compile(r'[„“"](.+)[“”"]')

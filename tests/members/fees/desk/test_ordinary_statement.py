@@ -51,7 +51,9 @@ def test_an_ordinary_month_takes_six_answers_and_leaves_every_balance_right(desk
     [
         [{"purpose": "Už stendą parodoje"}],
         [{"purpose": "Nario mokestis už 2025 m."}],
-        [{"amount": Decimal(300)}],
+        [{"purpose": "Nario dalyvio mokestis parodoje"}],
+        [{"amount": Decimal(300), "purpose": "Pagal sąskaitą KLA-17"}],
+        [{"amount": Decimal(250), "purpose": "Metinis įnašas"}],
         [{"payer_name": "Rimas Pavyzdys", "purpose": "Nario mokestis už Alfą"}],
         [{"payer_name": "Rimas Pavyzdys"}],
         [{}, {"day": DAY + timedelta(20), "reference": "2"}],
@@ -85,7 +87,8 @@ def test_a_refund_by_transfer_leaves_next_years_fee_open(desk, alfa):
     next_year = fee(alfa.member, year=2025)
     page = upload(desk, REFUND)
     assert ticked(page) == []
-    assert "€600 overpaid" in page.text
+    assert "€600 too much was paid for 2024" in page.text
+    assert "No such overpayment" not in page.text
     save(desk, page, "A refund")
     next_year.refresh_from_db()
     assert next_year.left == 600
@@ -97,6 +100,23 @@ def test_a_refund_is_found_beside_the_two_credits_that_caused_it(desk, alfa):
     data = form_of(page, "A refund of this statement’s credit: €600, 21 March")
     desk.post(URL, data | choice(page, "Membership fee", "answer-0") | choice(page, "Membership fee", "answer-1"))
     assert list(Payment.objects.values_list("amount", flat=True)) == [600, 600, -600]
+
+
+def test_the_return_of_money_that_is_no_fee_is_not_deducted_from_the_fee(desk, alfa):
+    entries = [replace(IN_WORDS, amount=Decimal(660)), replace(REFUND, amount=Decimal(-60))]
+    page = upload(desk, *entries)
+    assert "No such overpayment is recorded" in page.text
+    page = desk.post(URL, form_of(page, "Only €600", "A refund"))
+    assert "You leave an equal credit unrecorded" in page.text
+    desk.post(URL, form_of(page) | choice(page, "Not a fee", "answer-1"))
+    assert ledger.balance(alfa.member) == 0
+
+
+def test_an_overpayment_makes_no_question_of_a_wage_or_of_a_debit_that_only_names_the_member(desk, alfa):
+    payment(alfa, "700", day=DAY)
+    wage = replace(REFUND, purpose="Darbo užmokestis")
+    to_another = replace(REFUND, purpose="Projektas su Alfa", payer_name="Ona", payer_iban="LT2")
+    assert groups(upload(desk, wage, to_another)) == {}
 
 
 def test_a_refund_that_was_typed_by_hand_is_not_counted_twice(desk, alfa):
