@@ -133,8 +133,8 @@ class Corrections:
 
 
 def may_be_mistyped_code(value: UnreadableValue) -> bool:
-    """Return whether an unreadable company code is written as a Lithuanian one is: in digits only."""
-    return value.cell.isdigit()
+    """Return whether an unreadable company code is nearly a Lithuanian one, which has nine digits."""
+    return value.cell.isdigit() and 8 <= len(value.cell) <= 10
 
 
 def _is_among(stored: object, choices: list[str]) -> bool:

@@ -18,7 +18,7 @@ from django.utils.translation import override
 
 from cluster_portal.base.text.cleaning import AddressField, unaccented_lower_words
 from cluster_portal.country.lt.codes import clean_code, clean_vat_code
-from cluster_portal.country.lt.date_parsing import parse_possible_dates
+from cluster_portal.country.lt.date_parsing import parse_possible_dates, parse_year_or_month
 from cluster_portal.country.lt.names import collapse_whitespace
 from cluster_portal.country.lt.places import Places
 from members.import_export.billing_emails import BILLING_EMAIL
@@ -466,7 +466,7 @@ class CellParser:
         if not cell:
             return None
         days = parse_possible_dates(cell)
-        if not days:
+        if not days or parse_year_or_month(cell):
             raise ValidationError(_("“%(cell)s” is not a date like 2026-01-31.") % {"cell": cell})
         if len(days) > 1 and self.months_first is None:
             message = _("“%(cell)s” may be %(one)s or %(other)s: write one of the two.")

@@ -26,15 +26,17 @@ window.addEventListener("beforeunload", (event) =>
 );
 
 // Have the browser ask before leaving a form with unsaved changes, whether by a link or by submitting another form.
-// At the desk this applies to every change form.
-for (const form of document.querySelectorAll("form[data-asks], .change-form #content form[method=post]")) {
+// At the desk this applies to every change form, and to what is typed into a list.
+const guarded = "form[data-asks], .change-form #content form[method=post], #changelist-form";
+for (const form of document.querySelectorAll(guarded)) {
   // A form that was refused and is shown again still has unsaved changes.
   let changed = form.dataset.asks === "changed" || Boolean(form.querySelector(".errorlist"));
-  form.addEventListener("input", () => {
-    changed = true;
+  form.addEventListener("input", ({ target }) => {
+    changed ||= !target.matches(".action-select, #action-toggle");
   });
   form.addEventListener("submit", ({ submitter }) => {
-    changed &&= Boolean(submitter?.formTarget);
+    // An action on a list's selected rows saves nothing that was typed.
+    changed &&= Boolean(submitter?.formTarget) || submitter?.name === "index";
   });
   window.addEventListener("beforeunload", (event) => {
     if (changed) event.preventDefault();

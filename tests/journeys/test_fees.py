@@ -101,7 +101,7 @@ def test_an_ordinary_statement_fits_three_screens_and_is_answered_by_keyboard_wi
     wide.set_viewport_size({"width": 360, "height": 800})
     assert faults(wide) == []
 
-    for group_answer in ("Visos įplaukos – mokesčiai", "Nė viena iš šių įplaukų nėra mokestis"):
+    for group_answer in ("Visos šios įplaukos – nario mokesčiai", "Nė viena iš šių įplaukų nėra mokestis"):
         phone.get_by_label(group_answer).press("Space")
     for purpose, steps_down in {"už UAB": 1, "I pusm.": 1, "ir seminaras": 2, "KLA-2024-017": 2}.items():
         for _step in range(steps_down):

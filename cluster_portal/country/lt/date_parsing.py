@@ -77,6 +77,10 @@ def parse_possible_dates(text: str) -> list[date]:
 
 def parse_year_or_month(text: str) -> str:
     """Return "2019" for a bare year such as "2019 m.", "2020-10" for a bare month, and "" for any other text."""
+    # A spreadsheet turns a year that is typed into a column of dates into a day of 1905.
+    days = parse_possible_dates(text)
+    if days and days[0].year == 1905:
+        return str((days[0] - SERIAL_ZERO).days)
     parts = sorted(_date_parts(text[:100]), key=lambda part: not YEAR.fullmatch(part))
     if not 1 <= len(parts) <= 2 or not YEAR.fullmatch(parts[0]):
         return ""

@@ -107,6 +107,8 @@ class RowAnswer:
             NEW_MONEY: [value for value, booking in self.bookings.items() if booking.is_new_payment],
             **{dismissal.value: [dismissal.value] for dismissal in self.dismissals},
         }
+        if self.finding.likeliest:
+            values[NEW_MONEY] = [value for value, booking in self.bookings.items() if booking is self.finding.likeliest]
         return {answer: found[0] for answer, found in values.items() if len(found) == 1}
 
     @property

@@ -14,7 +14,7 @@ from members.fees.desk.statement_review import NEW_MONEY, RowAnswer, StatementRe
 from members.fees.desk.statement_rows import EntryRow, RowBuilder, RowOption, may_be_in_the_books
 from members.fees.desk.statement_texts import GROUP_ANSWERS, ReviewTexts
 from members.fees.statements.findings import Dismissal, Evidence, MatchReason
-from members.fees.statements.wording import MEMBERSHIP_FEE, normalise_text
+from members.fees.statements.wording import ANY_FEE, normalise_text
 
 # More matches than this are folded away even if there are no questions.
 MATCHES_SHOWN = 20
@@ -42,7 +42,7 @@ class ReviewPage:
         self.review = review
         self._words = ReviewTexts(review)
         self._rows = RowBuilder(review, self._words)
-        self.matches = EntryTable(_("Recognised payments"), _("Their notice or invoice, payer and amount agree."))
+        self.matches = EntryTable(_("Recognised payments"), _("The notice or invoice and the payer agree."))
         self.unmatched = EntryTable(_("Other money received"), _("It is recorded only if you assign it to a member."))
         self.dismissed = EntryTable(_("Dismissed earlier"), "")
         questions = []
@@ -51,9 +51,8 @@ class ReviewPage:
             if finding.is_certain_match:
                 row = self._rows.build_match_row(answer)
                 self.matches.rows.append(row)
-                # Money that went back must be seen, and so must whatever the coordinator has changed.
-                is_unusual = finding.is_reversal or finding.reversal or not answer.booking
-                self.matches.is_open |= bool(is_unusual or row.error or row.shows_fees)
+                # A note says that money went back or is missing. That must be seen, and so must her own changes.
+                self.matches.is_open |= bool(row.note or row.error or row.shows_fees or not answer.booking)
             elif finding.dismissal and not (answer.value or answer.error or self._rows.has_focus(finding)):
                 row = self._rows.build_plain_row(answer)
                 row.note = self._words.dismissal_label(finding, finding.dismissal)
@@ -174,7 +173,7 @@ def _is_question(answer: RowAnswer) -> bool:
     finding = answer.finding
     if finding.is_reversal or finding.clues.members or (finding.assigned and not answer.needs_no_tick):
         return True
-    return bool(MEMBERSHIP_FEE.search(normalise_text(finding.entry.purpose)))
+    return bool(ANY_FEE.search(normalise_text(finding.entry.purpose)))
 
 
 def _duplicate_group_key(answer: RowAnswer) -> Hashable:

@@ -143,6 +143,8 @@ class ReviewTexts:
         elif finding.preselected and finding.preselected.reverses:
             message = _("The bank has reversed the payment of %(day)s.")
             notes.append(message % {"day": self.day(finding.preselected.reverses.day)})
+        elif finding.preselected and finding.preselected.left:
+            notes.append(_("Left to pay after it: %(amount)s.") % {"amount": euros(finding.preselected.left)})
         elif finding.entry.is_debit:
             notes.append(self._explain_debit(finding))
         elif finding.is_reversal and not finding.possible_duplicate:

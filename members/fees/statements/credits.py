@@ -85,6 +85,11 @@ def build_credit_booking(
     return Booking(shares, sum(room.values(), ZERO) - credit.amount, replaces, is_part)
 
 
+def is_asked_for(fee: Fee) -> bool:
+    """Return whether the member knows of the fee: it has had a notice, or is an earlier debt."""
+    return bool(fee.due_on) or fee.kind == Fee.Reason.DEBT
+
+
 def _candidate_fees(credit: EntryFinding, books: LedgerSnapshot, left: dict[Fee, Decimal]) -> list[list[Fee]]:
     """Return each fee, or list of fees, that the credit may be for."""
     if credit.assigned:
@@ -97,7 +102,7 @@ def _candidate_fees(credit: EntryFinding, books: LedgerSnapshot, left: dict[Fee,
         its_named = [fee for fee in named if fee.member_id == member_pk]
         others = [fee for fee in books.fees_of.get(member_pk, ()) if left[fee] and fee not in its_named]
         # A reminder asks for one payment of several fees, and a debt among them may have no number.
-        asked_for = its_named + [fee for fee in others if fee.due_on or fee.kind == Fee.Reason.DEBT]
+        asked_for = its_named + [fee for fee in others if is_asked_for(fee)]
         still_open = [fee for fee in asked_for if left[fee]]
         if asked_for != its_named and len(still_open) > 1 and credit.amount == sum(left[fee] for fee in still_open):
             targets.append(still_open)

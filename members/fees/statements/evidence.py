@@ -4,7 +4,8 @@ import re
 from collections import defaultdict
 from collections.abc import Sequence
 
-from members.fees.statements.findings import Doubt, EntryFinding, Evidence
+from members.fees.statements.credits import is_asked_for
+from members.fees.statements.findings import Booking, Doubt, EntryFinding, Evidence
 from members.fees.statements.ledger_snapshot import LedgerSnapshot
 from members.fees.statements.wording import ANY_FEE, MEMBERSHIP_FEE, normalise_text
 
@@ -27,21 +28,29 @@ def weigh_evidence(findings: Sequence[EntryFinding], books: LedgerSnapshot) -> N
     unanswered = {(row.member_id, row.amount) for row in books.unanswered if row.key not in keys}
     for member_pk, (credit, *others) in possible_fees.items():
         # Of two credits for one fee, each equals what is owed, but only one of them pays it.
-        if not others and (member_pk, credit.amount) not in unanswered and _looks_like_the_fee(credit, books):
+        if not others and (member_pk, credit.amount) not in unanswered:
+            credit.likeliest = _find_booking_of_the_fee(credit, books)
+        if credit.likeliest:
             credit.evidence = Evidence.FEE
 
 
-def _looks_like_the_fee(credit: EntryFinding, books: LedgerSnapshot) -> bool:
-    """Return whether the credit says "membership fee", equals what is owed, and lacks only a number to be ticked."""
-    if credit.doubt is not Doubt.NO_NOTICE or credit.reversal or books.was_dismissed_or_unanswered(credit.entry):
-        return False
-    new_payments = [booking for booking in credit.bookings if booking.is_new_payment]
-    if len(new_payments) != 1 or new_payments[0].left:
-        return False
+def _find_booking_of_the_fee(credit: EntryFinding, books: LedgerSnapshot) -> Booking | None:
+    """Return the booking of a credit that says "membership fee", equals what is owed, and lacks only a number."""
     purpose = normalise_text(credit.entry.purpose)
+    if credit.doubt is not Doubt.NO_NOTICE or not MEMBERSHIP_FEE.search(purpose):
+        return None
+    if credit.reversal or books.was_dismissed_or_unanswered(credit.entry):
+        return None
+    new_payments = [booking for booking in credit.bookings if booking.is_new_payment]
+    # Next year's fee may have been calculated, but it is not owed before its notice is sent.
+    asked_for = [booking for booking in new_payments if any(is_asked_for(fee) for fee, _amount in booking.shares)]
+    candidates = asked_for or new_payments
+    if len(candidates) != 1 or candidates[0].left:
+        return None
     years = set(map(int, _YEAR.findall(purpose)))
-    is_for_its_year = not years or any(fee.year in years for fee, _amount in new_payments[0].shares)
-    return is_for_its_year and bool(MEMBERSHIP_FEE.search(purpose))
+    if years and not any(fee.year in years for fee, _amount in candidates[0].shares):
+        return None
+    return candidates[0]
 
 
 def _looks_like_no_fee(credit: EntryFinding, books: LedgerSnapshot) -> bool:

@@ -188,6 +188,8 @@ class EntryFinding:
     reversal: StatementEntry | None = None
     bookings: list[Booking] = field(default_factory=list)
     preselected: Booking | None = None
+    # If the credit looks like a fee, this is what the answer "All are fees" records.
+    likeliest: Booking | None = None
 
     @property
     def is_reversal(self) -> bool:

@@ -18,6 +18,7 @@ REFUND = re.compile(r"grazin|permok|refund|overpa")
 WAGE = re.compile(r"uzmokest|atlyginim|salary")
 _LEGAL_FORM = re.compile(LEGAL_FORMS.replace(r"\m", r"\b").replace(r"\M", r"\b"))
 _CASE_ENDING = re.compile(r"(?<=...)[aeiouy]+s?$")
+_SOLE_TRADER = re.compile(r"\bind(?:\.|ividuali) ?veikla", re.IGNORECASE)
 _QUOTED = re.compile(r'[„“"](.+)[“”"]')
 # Any purpose may have these words, so a name that has no others says nothing about who is meant.
 _EVERYDAY_WORDS = "klasterio metinis nario narystes mokestis uz pagal saskaita nr seminara mokymus renginys projektas"
@@ -38,7 +39,7 @@ def letters_and_digits(text: str) -> str:
 
 def _name_words_in_order(name: str) -> list[str]:
     """Return the words of an organisation's name without its legal form, which may stand first, last or nowhere."""
-    words = " ".join(LETTERS_OR_DIGITS.findall(normalise_text(name)))
+    words = " ".join(LETTERS_OR_DIGITS.findall(normalise_text(_SOLE_TRADER.sub("", name))))
     return _LEGAL_FORM.sub("", words).split()
 
 

@@ -49,6 +49,11 @@ def test_the_proposals_import_the_whole_list_and_never_undo_a_correction(desk):
     assert [cell for cell in cells_to_check(again, "name", "value") if cell[0] == "Alfa" or cell[1]] == []
 
 
+def test_a_year_that_a_spreadsheet_took_for_a_day_of_1905_is_proposed_as_that_year(desk):
+    page = choose(desk, "name;joined_on\nUAB Beta;1905-07-11\n")
+    assert cells_to_check(page, "name", "value") == [("Beta", "2019-01-01")]
+
+
 def test_a_mistyped_code_that_is_left_out_is_noted_on_its_member(desk):
     press(desk, choose(desk, "name;company_code\nUAB Beta;301844045\n"))
     assert "kodas" in Note.objects.get().text

@@ -64,6 +64,18 @@ def test_a_credit_that_only_nearly_looks_like_the_fee_is_answered_by_itself(desk
     assert list(groups(upload(desk, *[replace(IN_WORDS, **change) for change in changes]))) == ["Answer one by one"]
 
 
+def test_a_fee_without_a_notice_does_not_keep_the_sent_one_from_its_group(desk, alfa):
+    fee(alfa.member, year=2025)
+    beta = fee(factories.member("Beta Betaitė (ind. veikla)"), year=2024)
+    save(desk, upload(desk, IN_WORDS, ExampleEntry(DAY, beta.amount, "Nario mokestis", "BETAITE BETA")), "All are fees")
+    assert {paid.fee for paid in Payment.objects.all()} == {alfa, beta}
+
+
+def test_a_recognised_payment_that_falls_short_says_so(desk, alfa):
+    page = upload(desk, replace(IN_WORDS, amount=Decimal(585), purpose="MP-2024-001"))
+    assert "Left to pay after it: €15." in page.text
+
+
 def test_the_part_of_a_credit_that_is_no_fee_is_asked_about_again_only_if_the_fee_is_undone(desk, alfa):
     with_seminar = replace(IN_WORDS, amount=Decimal(660))
     save(desk, upload(desk, with_seminar), "Only €600")
