@@ -2,6 +2,7 @@
 
 The portal learns of them only from payments by hand and from statements in real XML. Amounts are round and often equal.
 The histories leave out the cases that `docs/fees.md` lists under "What no statement can show".
+No member has both a refund by transfer and a reversal, because the refund may then have to be recorded by hand.
 """
 
 import random
@@ -130,7 +131,7 @@ class History:
             return
         credit = self.random.choice(credits)
         member = credit.fee.member
-        # The portal may deduct a refund from any earlier payment of the member, so none of those goes back too.
+        # The portal may deduct a refund from any earlier payment of the member, so no other money of it goes back.
         if any(one.fee and one.fee.member == member and one.entry.amount < 0 for one in self.transfers):
             return
         for transfer in self.transfers:
@@ -148,12 +149,12 @@ class History:
             cause = Payment.Cause.RETURNED
             ledger.record_payments([ledger.build_reversal(payment, cause, day=self.today, by=self.by, amount=amount)])
             refund.key = "by hand"
-        # Later credits can go back, so they must be later in every kind of statement.
-        self.today += timedelta(days=3)
 
     def send_back(self):
         """Let the bank reverse a recent credit. The coordinator sometimes records that by hand at once."""
-        if credits := [one for one in self.transfers[-4:] if one.entry.amount > 0 and not one.is_reversed]:
+        refunded = {one.fee.member for one in self.transfers if one.is_refund}
+        recent = [one for one in self.transfers[-4:] if not (one.fee and one.fee.member in refunded)]
+        if credits := [one for one in recent if one.entry.amount > 0 and not one.is_reversed]:
             credit = self.random.choice(credits)
             self.today = max(self.today, credit.reported.day)
             purpose = self.random.choice([credit.entry.purpose, credit.entry.purpose, "Grąžinimas"])
