@@ -19,7 +19,7 @@ def first_occurrence_key(
     """Return the key of the day's first payment with these facts.
 
     `position` counts from 1 in a batch whose parts share a reference. It is 0 for any other payment, so that a part
-    with a reference of its own keeps its key in a file that lists it alone.
+    with a reference of its own keeps its key in a file that lists it alone. Debits count down from -1.
     """
     facts = [account, reference, day.isoformat(), f"{amount:.2f}", payer_iban, position]
     return hashlib.sha256(json.dumps(facts).encode()).hexdigest()

@@ -152,14 +152,12 @@ def build_statement(found: camt.CamtFile, ibans: Collection[str]) -> Statement:
         last_day=max(days, default=None),
         periods=covered_periods(found["sections"]),
         # The sum of a batch of debits cannot be one member's refund.
-        debits=[
-            debit for key, debit in debits.items() if debit.day <= today and not debit.is_lump and key not in entries
-        ],
+        debits=[debit for debit in debits.values() if debit.day <= today and not debit.is_lump],
     )
 
 
 def _parse_entries(sections: list[camt.CamtSection], today: date, *, is_debit: bool) -> dict[str, StatementEntry]:
-    """Return the credits and reversals by their keys, or the debits. Counting them apart keeps stored keys valid."""
+    """Return the credits and reversals by their keys, or else the debits."""
     equal_payments = EqualPaymentCounter()
     entries: dict[str, StatementEntry] = {}
     for section in sections:
@@ -191,8 +189,10 @@ def _parse_section_entries(
             continue
         for transfer in split_entry_into_transfers(entry, total):
             amount = -transfer.amount if entry["is_reversal"] or is_debit else transfer.amount
+            # A debit's position is negative, so that it never takes the key of an equal reversal.
+            position = -1 - transfer.position if is_debit else transfer.position
             first = first_occurrence_key(
-                section["account"], transfer.reference, day, amount, transfer.payer_iban, transfer.position
+                section["account"], transfer.reference, day, amount, transfer.payer_iban, position
             )
             yield StatementEntry(
                 key=equal_payments.assign_key(first, coverage, day, has_reference=bool(transfer.reference)),
@@ -208,7 +208,7 @@ def _parse_section_entries(
                 debtor_code=clean_and_truncate(transfer.debtor_code, CODE_LENGTH),
                 account=section["account"],
                 reference=transfer.reference,
-                batch_position=transfer.position,
+                batch_position=position,
                 is_debit=is_debit,
             )
 

@@ -75,6 +75,13 @@ def test_debits_are_read_apart_with_their_recipients_and_an_absurd_one_refuses_n
     assert [(each.amount, each.payer_name, each.payer_iban) for each in found.debits] == [(-5, "Ąžuolas", PAYER)]
 
 
+def test_a_debit_has_another_key_than_an_equal_reversal():
+    nameless = part(name="", iban="")
+    debit = entry(parts=nameless, way="DBIT")
+    found = read(document(section(debit + entry(parts=nameless, way="DBIT", more="<RvslInd>true</RvslInd>"))))
+    assert len({each.key for each in found.entries + found.debits}) == 2
+
+
 def test_a_returned_transfer_is_read_by_either_mark_and_without_the_wages_of_its_batch():
     returned = part("3", more="<RtrInf/>")
     debits = [
