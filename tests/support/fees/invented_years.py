@@ -35,7 +35,7 @@ class Transfer:
     reported: ExampleEntry
     reverses: "Transfer | None" = None
     is_reversed: bool = False
-    is_refund: bool = False
+    refunds: "Transfer | None" = None
     # The coordinator has typed it as these payments. One of them may also stand for another transfer.
     by_hand: list[Payment] = field(default_factory=list)
     is_part: bool = False
@@ -144,7 +144,7 @@ class History:
             purposes = ["Pavedimas"]
         entry = ExampleEntry(self.today, -amount, self.random.choice(purposes), **self._payer(member))
         refund = self._book(entry, credit.fee)
-        refund.is_refund = True
+        refund.refunds = credit
         if (payment := self.payment_of(credit)) and self.random.random() < 0.3:
             cause = Payment.Cause.RETURNED
             ledger.record_payments([ledger.build_reversal(payment, cause, day=self.today, by=self.by, amount=amount)])
@@ -152,7 +152,7 @@ class History:
 
     def send_back(self):
         """Let the bank reverse a recent credit. The coordinator sometimes records that by hand at once."""
-        refunded = {one.fee.member for one in self.transfers if one.is_refund}
+        refunded = {one.fee.member for one in self.transfers if one.refunds}
         recent = [one for one in self.transfers[-4:] if not (one.fee and one.fee.member in refunded)]
         if credits := [one for one in recent if one.entry.amount > 0 and not one.is_reversed]:
             credit = self.random.choice(credits)

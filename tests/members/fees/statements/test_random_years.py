@@ -97,7 +97,7 @@ class Coordinator:
             return Dismissal.DUPLICATE if finding.possible_duplicate else None
         if transfer.reverses:
             return self.answer_reversal(answer, transfer)
-        if transfer.is_refund:
+        if transfer.refunds:
             return self.answer_refund(answer, transfer)
         for value, booking in answer.bookings.items():
             replaced = {payment.hand_payment_pk for payment in booking.replaces}
@@ -111,13 +111,11 @@ class Coordinator:
         return None
 
     def answer_refund(self, answer, transfer):
-        """Choose a payment of the member: one in the books, or a credit that she is about to record."""
-        member = transfer.fee.member
-        recorded = {key for one, key in self.keys.items() if one.fee and one.fee.member == member}
-        for value, booking in answer.bookings.items():
-            if member.pk in booking.reverses.member_pks or booking.reverses.identity in recorded:
-                return value
-        return LATER
+        """Choose the refunded credit if it is offered, or else the member's payment that the portal proposes."""
+        offered = {booking.reverses: value for value, booking in answer.bookings.items()}
+        true_ones = [receipt for receipt in offered if receipt.identity == self.keys[transfer.refunds]]
+        proposed = [receipt for receipt in offered if transfer.fee.member_id in receipt.member_pks]
+        return next((offered[receipt] for receipt in true_ones + proposed), LATER)
 
     def answer_reversal(self, answer, transfer):
         """Choose the reversed credit. If an earlier reversal has taken that, one with the same purpose will do."""
