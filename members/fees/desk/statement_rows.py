@@ -43,6 +43,11 @@ class EntryRow:
     fee: str = ""
     has_focus: bool = False
 
+    @property
+    def is_being_changed(self) -> bool:
+        """Return whether a row that needs no answer shows its lists, instead of the button that asks for them."""
+        return bool(self.shows_fees or self.options or self.error)
+
 
 def may_be_in_the_books(finding: EntryFinding) -> bool:
     """Return whether the entry may repeat money that is recorded, so that its answers must be read in full."""

@@ -33,6 +33,11 @@ class EntryTable:
     # The rows can be given one of these answers together.
     options: list[RowOption] = field(default_factory=list)
 
+    @cached_property
+    def no_answer(self) -> str:
+        """Return what a row's list of answers shows until one is chosen."""
+        return _("As the group") if self.options else _("Choose…")
+
 
 class ReviewPage:
     """The entries of a review in their tables: groups of questions, matches, other credits and dismissed entries."""
@@ -52,7 +57,7 @@ class ReviewPage:
                 row = self._rows.build_match_row(answer)
                 self.matches.rows.append(row)
                 # A note says that money went back or is missing. That must be seen, and so must her own changes.
-                self.matches.is_open |= bool(row.note or row.error or row.shows_fees or not answer.booking)
+                self.matches.is_open |= bool(row.note or row.is_being_changed or not answer.booking)
             elif finding.dismissal and not (answer.value or answer.error or self._rows.has_focus(finding)):
                 row = self._rows.build_plain_row(answer)
                 row.note = self._words.dismissal_label(finding, finding.dismissal)
@@ -63,7 +68,7 @@ class ReviewPage:
             else:
                 row = self._rows.build_plain_row(answer)
                 self.unmatched.rows.append(row)
-                self.unmatched.is_open |= bool(row.error or row.shows_fees)
+                self.unmatched.is_open |= row.is_being_changed
         self.questions = self._group_questions(questions)
         self.matches.is_open |= not questions and len(self.matches.rows) <= MATCHES_SHOWN
         if len(self.unmatched.rows) <= UNMATCHED_WITH_FEES:
