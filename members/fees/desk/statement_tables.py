@@ -56,7 +56,7 @@ class ReviewPage:
             if finding.is_certain_match:
                 row = self._rows.build_match_row(answer)
                 self.matches.rows.append(row)
-                # A note says that money went back or is missing. That must be seen, and so must her own changes.
+                # A note says that money went back or is missing. That must be seen, and so must a changed row.
                 self.matches.is_open |= bool(row.note or row.is_being_changed or not answer.booking)
             elif finding.dismissal and not (answer.value or answer.error or self._rows.has_focus(finding)):
                 row = self._rows.build_plain_row(answer)

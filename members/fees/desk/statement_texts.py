@@ -68,9 +68,9 @@ class ReviewTexts:
 
     def describe_payer(self, entry: StatementEntry) -> str:
         """Return who has paid the entry, or who has received a debit."""
-        payer = entry.payer_name or _("Unnamed payer")
         if entry.is_debit:
             return _("To: %(name)s") % {"name": entry.payer_name or entry.payer_iban}
+        payer = entry.payer_name or _("Unnamed payer")
         if entry.debtor_name:
             return f"{payer}, " + _("on behalf of %(name)s") % {"name": entry.debtor_name}
         return payer
@@ -79,10 +79,11 @@ class ReviewTexts:
         """Return the name of the entry's only member, or "" if the payer's name says the same."""
         if len(finding.member_pks) != 1:
             return ""
-        name = self._names[finding.member_pks[0]]
-        if self._words_of(name) == self._words_of(finding.entry.payer_name):
+        member = self._books.members[finding.member_pks[0]]
+        payer = self._words_of(finding.entry.payer_name)
+        if payer and payer in (self._words_of(member.name), self._words_of(member.legal_name)):
             return ""
-        return name
+        return self._names[member.pk]
 
     def describe_open_amounts(self, finding: EntryFinding) -> str:
         """Return what the entry's members owe or have overpaid, once the ticked credits are recorded."""

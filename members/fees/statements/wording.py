@@ -68,7 +68,7 @@ class NameIndex:
         return tuple(map(self._stem, _name_words_in_order(name)))
 
     def add(self, name: str, member_pk: int) -> None:
-        """Add one of a member's names, unless any purpose could have it."""
+        """Index one of a member's names. Skip a name that is very short, or has only everyday words and digits."""
         # Of 'Lietuvos ir Vokietijos UAB "Prūsa"', a payer writes only the last word.
         if quoted := _QUOTED.search(name):
             name = quoted[1]
