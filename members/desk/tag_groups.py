@@ -7,6 +7,7 @@ from django.db import transaction
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.slugs import free_slug
 from members.models import Member, Tag, TagGroup
 
@@ -24,7 +25,7 @@ def place_keeping_coverage(tag: Tag, group: TagGroup | None, *, was_term: bool) 
     tag.place(group, sorted(broader, key=lambda term: term.sort_key))
 
 
-class GroupChoiceForm(forms.Form):
+class GroupChoiceForm(Prompts, forms.Form):
     """The choice of an existing group, or the names of a new one."""
 
     group = forms.ModelChoiceField(TagGroup.objects.all(), label=_("Group"), required=False, empty_label=_("New group"))

@@ -15,6 +15,7 @@ from cluster_portal.base.dates import short_date
 from cluster_portal.base.forms.changes import get_forward_field, snapshot_field_values
 from cluster_portal.base.forms.editing import EditForm, copy_data_with_value
 from cluster_portal.base.forms.groups import FieldGroup, fields_named
+from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.typed_lists import join_phrases, split_at_commas, split_phrases
 from members import emails
@@ -111,7 +112,7 @@ def validate_joining_date(day: date | None, member: Member, before: date | None)
         )
 
 
-class KeepsLanguage(forms.ModelForm):
+class KeepsLanguage(Prompts, forms.ModelForm):
     """A form of a member that can be submitted without the field `language`, which earlier releases did not have."""
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:

@@ -31,13 +31,9 @@ DAYS_OF_STEPS = {
 }
 
 
-# These fields must not be in the future. The excluded ones are future dates that their forms check, or due dates that
-# the portal calculates.
-PAST = [
-    name
-    for name in (*DAYS, *DAYS_OF_STEPS)
-    if not name.endswith((".answer_by", ".due_on", ".desk_until", "Departure.day", ".confirmed_day", ".last_day"))
-]
+# These are future dates that their forms check, or due dates that the portal calculates. No other day may be to come.
+TO_COME = (".answer_by", ".due_on", ".deferred_until", ".desk_until", "Departure.day", ".confirmed_day", ".last_day")
+PAST = [name for name in (*DAYS, *DAYS_OF_STEPS) if not name.endswith(TO_COME)]
 
 
 @pytest.mark.parametrize("name", PAST)
