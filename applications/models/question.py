@@ -30,7 +30,7 @@ TEXT_LENGTH = 5000
 @pghistory.track(
     pghistory.InsertEvent("opened"),
     pghistory.UpdateEvent("status"),
-    exclude=["token"],
+    exclude=["token", "corrects", "remarks"],
     obj_field=pghistory.ObjForeignKey(related_name="history"),
     model_name="QuestionHistory",
 )
@@ -58,6 +58,17 @@ class Question(MayBeExample, models.Model):
     repeats = models.ForeignKey(
         "self", models.PROTECT, null=True, blank=True, related_name="repetitions", verbose_name=_("earlier vote")
     )
+    # This is the cancelled vote that this one replaces. Unlike `repeats`, it lends no files and waives no quorum.
+    corrects = models.OneToOneField(
+        "self",
+        models.PROTECT,
+        null=True,
+        blank=True,
+        related_name="correction",
+        verbose_name=_("earlier vote"),
+    )
+    # The sealed history does not track this, so that a remark can be taken back until the minutes are issued.
+    remarks = LongTextField(_("remarks for the minutes"), max_length=TEXT_LENGTH, blank=True, default="", db_default="")
     is_example = models.BooleanField(_("example"), default=False)
     # The form carries this value, so that sending it twice opens one vote.
     token = models.UUIDField(default=uuid4, unique=True, editable=False)
@@ -74,7 +85,7 @@ class Question(MayBeExample, models.Model):
         ]
         triggers = [
             workflow_only_write_trigger(),
-            pgtrigger.ReadOnly(name="fixed_at_opening", fields=["title", "text", "electorate", "repeats"]),
+            pgtrigger.ReadOnly(name="fixed_at_opening", fields=["title", "text", "electorate", "repeats", "corrects"]),
         ]
 
     def __str__(self) -> str:
@@ -94,6 +105,15 @@ class Question(MayBeExample, models.Model):
     def is_open(self) -> bool:
         """Whether votes are still accepted."""
         return self.status == self.Status.VOTING and not self.ballot.is_over
+
+    @property
+    def next_vote(self) -> "Question | None":
+        """The vote that has corrected this one, or has repeated it and is not cancelled."""
+        if self.status == self.Status.CANCELLED:
+            return getattr(self, "correction", None)
+        if self.status == self.Status.LAPSED:
+            return self.repetitions.exclude(status=self.Status.CANCELLED).first()
+        return None
 
     @property
     def documents(self) -> "models.QuerySet[QuestionFile]":

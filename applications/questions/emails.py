@@ -4,7 +4,7 @@ Each member's emails are a series of their own, so a person who acts for two mem
 """
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from datetime import datetime, timedelta
 from typing import NamedTuple
 from uuid import uuid4
@@ -108,7 +108,9 @@ def email_rights(
     _queue(question, mail, copies, about, confidential=True)
 
 
-def email_members(question: Question, mail: str, stands: list[FoundersVote], **about: object) -> None:
+def email_members(
+    question: Question, mail: str, stands: list[FoundersVote], *, without: Collection[str] = (), **about: object
+) -> None:
     """Tell the active members how the vote has ended, each with its own stand, through its people and its contact."""
     members = [stand.founder for stand in stands]
     rights = voting_rights(question, members)
@@ -119,7 +121,14 @@ def email_members(question: Question, mail: str, stands: list[FoundersVote], **a
     copies = []
     for stand in stands:
         copies += _copies_for_member(question, stand.founder, recipients[stand.founder.pk], stand=stand)
-    _queue(question, mail, copies, about)
+    _queue(question, mail, [copy for copy in copies if copy.recipient.email.lower() not in without], about)
+
+
+def addresses_emailed_about(question: Question) -> set[str]:
+    """Return the addresses, in lower case, to which any email about the question has been queued."""
+    return {
+        address.lower() for address in OutgoingMail.objects.filter(topic=question.topic).values_list("to", flat=True)
+    }
 
 
 def email_new_representative(question: Question, right: VotingRight) -> None:

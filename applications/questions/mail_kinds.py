@@ -36,15 +36,29 @@ def _describe_files(context: Context) -> str:
 
 
 def _describe_repetition(context: Context) -> str:
+    if cancelled := context["question"].corrects:
+        sentence = gettext(
+            "This question replaces “%(title)s”, whose vote was cancelled. Votes cast in it are void, so everybody"
+            " votes again. The reason: %(reason)s"
+        )
+        return sentence % {"title": cancelled.title, "reason": cancelled.cancellation_reason}
     if context["question"].repeats_id is None:
         return ""
     return gettext("The question is asked again because too few took part. Votes from the earlier vote do not count.")
 
 
 def _mark_repetition(context: Context) -> str:
+    if context["question"].corrects_id:
+        return gettext("Corrected question.")
     if context["question"].repeats_id is None:
         return ""
     return gettext("Repeated vote.")
+
+
+def _describe_correction(context: Context) -> str:
+    if context["question"].next_vote is None:
+        return ""
+    return gettext("A corrected question has been put to a new vote. Those who vote on it get an email of their own.")
 
 
 def _describe_request(context: Context) -> str:
@@ -238,6 +252,7 @@ KINDS = [
         TITLE,
         MEMBER,
         _reason_placeholder("question.cancellation_reason"),
+        Placeholder("repeated", _("a sentence if the question is asked again; may be empty"), "", _describe_correction),
     ),
     _define("voting_closed", _("To the coordinator: the result of a written vote"), *RESULT, DESK),
     _define(

@@ -27,6 +27,12 @@ def complete_content(question: Question, content: MinutesData) -> MinutesData:
     repeats = None
     if question.repeats:
         repeats = serialise_attributes(question.repeats.minutes.get(), "number", "issued_at")
+    corrects = None
+    if question.corrects:
+        corrects = {
+            "opened_at": question.corrects.ballot.opened_at.isoformat(),
+            "reason": question.corrects.cancellation_reason,
+        }
     _add_earlier_deadlines(question.ballot, content["course"])
     _add_who_appointed_voters(question.ballot, content["course"])
     course = [
@@ -36,9 +42,10 @@ def complete_content(question: Question, content: MinutesData) -> MinutesData:
     ]
     return {
         **content,
-        "question": serialise_attributes(question, "title", "text", "electorate", "status"),
+        "question": serialise_attributes(question, "title", "text", "electorate", "status", "remarks"),
         "files": [serialise_attributes(file, "name", "sha256") for file in question.documents],
         "repeats": repeats,
+        "corrects": corrects,
         "uncalled": _numbers_of_uncalled_members(question),
         "course": sorted(course, key=itemgetter("at")),
     }

@@ -29,7 +29,7 @@ def word_content(minutes: Minutes) -> MinutesData:
     question = Question(**content["question"])
     rule = DecisionRule.from_data(content["rule"])
     return {
-        "title": _("Minutes of the written vote no. %(number)s") % {"number": minutes.number},
+        "title": _title(question) % {"number": minutes.number},
         "subject": question.title,
         "example": _("Example: no real vote, no real decision") if content["is_example"] else "",
         "edition": "",
@@ -39,8 +39,8 @@ def word_content(minutes: Minutes) -> MinutesData:
             "grounds": describe_votes_and_quorum(numbers, needs_quorum=bool(rule.quorum)),
         },
         "sections": [
-            {"heading": capfirst(_("proposed decision")), "text": question.text},
-            *_files_section(content["files"]),
+            *_decision_sections(question, content["files"]),
+            *_remarks_section(question),
             {"heading": _("How the vote was held"), "facts": _convening_rows(question, content)},
             {
                 "heading": _("Quorum and majority"),
@@ -59,11 +59,31 @@ def word_content(minutes: Minutes) -> MinutesData:
     }
 
 
-def _files_section(files: list[MinutesData]) -> list[MinutesData]:
-    """Return the section that identifies the files as a one-item list, which is empty without files."""
-    if not files:
+def _title(question: Question) -> str:
+    """Return the title, which names the body that decided. It has a placeholder for the number."""
+    if question.electorate == Question.Electorate.FOUNDERS:
+        return _("Minutes of the founders’ written vote no. %(number)s")
+    return _("Minutes of the general meeting’s written vote no. %(number)s")
+
+
+def _decision_sections(question: Question, files: list[MinutesData]) -> list[MinutesData]:
+    """Return the sections with the text and its files, if any. Only a text that has passed is called a decision."""
+    text_heading = capfirst(_("proposed decision"))
+    files_heading = _("Files of the proposed decision")
+    if question.status == Question.Status.APPROVED:
+        text_heading = pgettext("minutes", "Resolved")
+        files_heading = _("Files of the decision")
+    sections: list[MinutesData] = [{"heading": text_heading, "text": question.text}]
+    if files:
+        sections.append({"heading": files_heading, "files": files})
+    return sections
+
+
+def _remarks_section(question: Question) -> list[MinutesData]:
+    """Return the section with the coordinator's remarks as a one-item list, which is empty without any."""
+    if not question.remarks:
         return []
-    return [{"heading": _("Files of the proposed decision"), "files": files}]
+    return [{"heading": _("The coordinator’s remarks"), "text": question.remarks}]
 
 
 def _convening_rows(question: Question, content: MinutesData) -> list[list[str]]:
@@ -84,6 +104,13 @@ def _convening_rows(question: Question, content: MinutesData) -> list[list[str]]
         )
         cited = {"number": earlier["number"], "day": format_iso_date(earlier["issued_at"])}
         rows.append([_("Repeated vote"), sentence % cited])
+    if cancelled := content.get("corrects"):
+        sentence = _("This vote replaced that of %(day)s, which was cancelled. No vote from it was counted.")
+        lines = [
+            sentence % {"day": format_iso_date(cancelled["opened_at"])},
+            prefix_with_label(_("Reason"), cancelled["reason"]),
+        ]
+        rows.append([_("Corrected question"), "\n".join(lines)])
     return rows
 
 

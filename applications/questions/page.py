@@ -72,10 +72,8 @@ def _logged_in_context(request: HttpRequest, question: Question) -> dict[str, ob
         "minutes": question.minutes.listed(),
         "may_manage": may_manage_questions(request.user),
     }
-    if question.repeats and may_read_question(request.user, question.repeats):
-        context["earlier"] = question.repeats
-    if question.status == Question.Status.LAPSED:
-        repetition = question.repetitions.exclude(status=Question.Status.CANCELLED).first()
-        if repetition and may_read_question(request.user, repetition):
-            context["repetition"] = repetition
+    neighbours = {"earlier": question.repeats or question.corrects, "next_vote": question.next_vote}
+    for name, other in neighbours.items():
+        if other and may_read_question(request.user, other):
+            context[name] = other
     return context

@@ -8,7 +8,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from applications.ballot.paper import BallotPaper, posted_free_text
-from applications.models import Question, VoteHistory
+from applications.models import VoteHistory
 from applications.questions.wording import describe_outcome
 from applications.vote_links import VoteLink
 from cluster_portal.base.required import require_not_none
@@ -32,8 +32,9 @@ def refuse_ended_link(request: HttpRequest, paper: BallotPaper, link: VoteLink) 
         context["why"] = describe_outcome(question) or _("The time to vote is over; the result is not here yet.")
         if ballot.closed_at:
             context["tally"] = ballot.tally()
-        repetitions = question.repetitions.exclude(status=Question.Status.CANCELLED)
-        context["repetition"] = repetitions.filter(ballot__entitled=paper.founder).first()
+        next_vote = question.next_vote
+        if next_vote and next_vote.ballot.entitled.contains(paper.founder):
+            context["next_vote"] = next_vote
     elif not link.is_spent(ballot):
         return None
     elif ballot.votes.filter(founder=paper.founder, objected_at=None).exists():

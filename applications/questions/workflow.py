@@ -1,10 +1,10 @@
-"""What only a question has: its opening, its cancelling, asking it again, and removing a paper vote.
+"""What only a question has: its opening, cancelling, correcting and repeating, its remarks, and removing a paper vote.
 
 Voting, reminding, extending and closing are the verbs of every ballot, in `applications/workflow/`.
 """
 
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import date
 from uuid import UUID, uuid4
 
@@ -65,10 +65,13 @@ def open_question(
     files: Sequence[CheckedFile] = (),
     token: UUID | None = None,
     is_example: bool = False,
+    corrects: Question | None = None,
+    reason: str = "",
 ) -> Question:
     """Put a proposed decision to the founders or to all active members, and email them. `majority` is a `NamedRule`.
 
-    If a question was opened with this `token` already, return that one and change nothing.
+    If a question was opened with this `token` already, return that one and change nothing. The open vote that this one
+    `corrects` is cancelled for the given `reason`.
     """
     _require_manager(by)
     lock_electorate()
@@ -84,7 +87,16 @@ def open_question(
         token=token,
         is_example=is_example,
     )
-    _save_and_open(question, by, majority, last_day, files)
+    if corrects is None:
+        _save_and_open(question, by, majority, last_day, files)
+        return question
+    with cancel_question.locked_transaction(corrects, by) as earlier:
+        _save_cancellation(earlier, reason)
+        question.corrects = earlier
+        question.is_example = earlier.is_example
+        _save_and_open(question, by, majority, last_day, files)
+        # A cancellation with the same title, read after the new call, would seem to cancel the new vote.
+        _announce_cancellation(earlier, without=emails.addresses_emailed_about(question))
     return question
 
 
@@ -174,12 +186,33 @@ def _why_cannot_cancel(question: Question) -> str:
 )
 def cancel_question(question: Question, by: User, reason: str) -> Question:
     """End the vote without a decision or minutes, and email the `reason` to the electorate."""
+    _save_cancellation(question, reason)
+    _announce_cancellation(question)
+    return question
+
+
+def _save_cancellation(question: Question, reason: str) -> None:
     reason = require_non_blank_text(reason, _("Write the reason; those who vote will read it."))
     save_fields(question, status=Question.Status.CANCELLED, cancellation_reason=reason)
+
+
+def _announce_cancellation(question: Question, *, without: Collection[str] = ()) -> None:
+    """Email the electorate, except the addresses in `without`, and forget the roll."""
     emails.recall_emails(question, *emails.ABOUT_OPEN_VOTE)
-    emails.email_members(question, "voting_cancelled", question.ballot.stands())
+    emails.email_members(question, "voting_cancelled", question.ballot.stands(), without=without)
     question.roll.all().delete()
-    return question
+
+
+@verb(
+    Actor.COORDINATOR,
+    sources=(Status.VOTING,),
+    targets=(Status.VOTING,),
+    subjects=(Question,),
+    obstacle=_why_too_late,
+)
+def save_remarks(question: Question, by: User, remarks: str) -> None:
+    """Replace the remarks that the minutes will quote. They have no effect on the result."""
+    save_fields(question, remarks=remarks.strip())
 
 
 @verb(

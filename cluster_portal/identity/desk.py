@@ -50,6 +50,7 @@ NAME_FIELDS = [
     *_bilingual_field_pairs("name"),
     "name_genitive_lt",
     *_bilingual_field_pairs("short_name", "official_name"),
+    ("company_code", "seat"),
     "formed_on",
 ]
 HOME_FIELDS = [

@@ -89,6 +89,8 @@ class IdentityForm(EditForm):
             "name_lt": _("At the head of every page, in emails and documents."),
             "short_name_lt": _("At the head of the desk."),
             "official_name_lt": _("On the page about the cluster, if it differs from the name."),
+            "company_code": _("In the minutes, if the cluster is a legal entity."),
+            "seat": _("In the minutes. Without it, they give the postal address."),
             "formed_on": _("On the page about the cluster."),
             "contact_person": _("On the home page, “About” and “How to join”, and in the welcome email."),
             "contact_email": _("At the foot of every page."),

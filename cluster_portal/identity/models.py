@@ -128,6 +128,8 @@ class Identity(models.Model):
     short_name_en = _single_line_field(_("short name (English)"), length=60)
     official_name_lt = _single_line_field(_("official name (Lithuanian)"), _("If it differs from the name."))
     official_name_en = _single_line_field(_("official name (English)"))
+    company_code = LineField(_("Legal entity code"), max_length=20, blank=True, default="", db_default="")
+    seat = LineField(_("registered office"), max_length=200, blank=True, default="", db_default="")
     formed_on = models.DateField(_("formed on"), null=True, blank=True, validators=[day_until_now])
 
     headline_lt = _single_line_field(_("heading of the home page (Lithuanian)"))

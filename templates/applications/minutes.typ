@@ -49,7 +49,11 @@
   columns: (auto, 1fr),
   column-gutter: 12pt,
   align: left + horizon,
-  pdf.artifact(emblem(34pt)), text(size: 13pt, weight: 600, fill: primary, data.cluster),
+  pdf.artifact(emblem(34pt)),
+  {
+    text(size: 13pt, weight: 600, fill: primary, data.cluster)
+    if data.particulars != "" { block(above: 7pt, text(size: 9pt, fill: muted, data.particulars)) }
+  },
 )
 #v(-4pt)
 #pdf.artifact(notched(17pt * data.mark_ratio))

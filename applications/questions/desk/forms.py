@@ -1,4 +1,4 @@
-"""The form in which the coordinator writes a question."""
+"""The forms in which the coordinator writes and corrects a question."""
 
 from datetime import date, timedelta
 from hashlib import sha256
@@ -28,6 +28,7 @@ from cluster_portal.base.uploads.attachments import CheckedFile, format_size_lim
 from cluster_portal.base.uploads.documents import DocumentsField
 
 CHOOSE_LAST_DAY = _("Choose the last day of voting.")
+WRITE_THE_REASON = _("Write the reason; those who vote will read it.")
 RULE_HINTS = {
     NamedRule.SIMPLE: _("Usual for a budget or a fee. Abstentions count for neither side."),
     NamedRule.TWO_THIRDS: _("Usual for changing the statutes. Abstaining has the effect of voting against."),
@@ -44,6 +45,11 @@ def suggest_last_day() -> date:
 def last_day_field() -> forms.DateField:
     """Return the field for the last day of a vote that opens today."""
     return date_picker_field(label=_("Last day"), initial=suggest_last_day, validators=[validate_last_day])
+
+
+def reason_field() -> forms.CharField:
+    """Return the field for the reason why a vote is extended, cancelled or corrected."""
+    return textarea_field(_("Reason"), _("Those who vote read exactly these words."), max_length=2000, rows=4)
 
 
 def _list_rules_with_hints() -> list[tuple[str, str]]:
@@ -130,6 +136,8 @@ class QuestionForm(Prompts, forms.Form):
             "majority": question.ballot.rule.threshold,
         }
         files = [(one.name, sha256(b"".join(one.content.chunks())).hexdigest()) for one in self.cleaned_data["files"]]
+        if question.corrects:
+            stored["reason"] = question.corrects.cancellation_reason
         return stored == {**self.cleaned_data, "files": files}
 
     def refuse_as_used(self, opened: Question) -> None:
@@ -141,3 +149,34 @@ class QuestionForm(Prompts, forms.Form):
         url = reverse("admin:question", args=[opened.pk])
         self.add_error(None, format_html('{} <a href="{}">{}</a>', message, url, opened))
         self.data = copy_data_with_value(self.data, "token", str(uuid4()))
+
+
+class CorrectionForm(QuestionForm):
+    """A question that will replace an open one. It begins as a copy of that one."""
+
+    prompts = {**QuestionForm.prompts, "reason": WRITE_THE_REASON}
+    field_order = ["reason"]
+
+    reason = reason_field()
+
+    def __init__(
+        self, data: QueryDict | None, files: MultiValueDict[str, UploadedFile] | None, earlier: Question
+    ) -> None:
+        """Fill in the values of the `earlier` question, and offer its files as if they had just been chosen."""
+        super().__init__(data, files)
+        self.initial = {
+            "title": earlier.title,
+            "text": earlier.text,
+            "electorate": earlier.electorate,
+            "majority": earlier.ballot.rule.threshold,
+        }
+        if earlier.ballot.last_day > timezone.localdate():
+            self.initial["last_day"] = earlier.ballot.last_day
+        if not self.is_bound:
+            for document in earlier.documents:
+                with document.file.open() as content:
+                    self.fields["files"].widget.keep(document.name, content)
+
+    def clean_reason(self) -> str:
+        """Return the reason as it will be stored, so that the preview is exact."""
+        return str(self.fields["reason"].clean(clean_text(self.cleaned_data["reason"])))

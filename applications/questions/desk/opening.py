@@ -1,4 +1,4 @@
-"""Opening a written vote after a preview: on a new question, or on one that had no quorum."""
+"""Opening a written vote after a preview: on a new question, a corrected one, or one that had no quorum."""
 
 from datetime import date
 from hashlib import sha256
@@ -14,8 +14,15 @@ from django.utils.translation import gettext_lazy as _
 from applications.models import Question
 from applications.models.application import end_of_day
 from applications.questions import workflow
-from applications.questions.desk.forms import CHOOSE_LAST_DAY, QuestionForm, last_day_field, suggest_last_day
+from applications.questions.desk.forms import (
+    CHOOSE_LAST_DAY,
+    CorrectionForm,
+    QuestionForm,
+    last_day_field,
+    suggest_last_day,
+)
 from applications.questions.desk.reach import describe_waiting
+from applications.questions.desk.steps import CancelQuestion
 from applications.questions.electorate import members_of_electorate, work_out_reach
 from applications.questions.replies import choose_reply_address
 from applications.questions.roll import rights_at_opening
@@ -100,18 +107,26 @@ class OpenQuestion(OpeningStep):
     title = _("Check the written vote")
     template = "admin/applications/question/preview.html"
 
-    def __init__(self, data: QueryDict | None, form: QuestionForm, user: Account) -> None:
-        """Take the question from the valid `form`."""
+    def __init__(self, data: QueryDict | None, form: QuestionForm, user: Account, corrects: Question | None) -> None:
+        """Take the question from the valid `form`. Opening it cancels the vote that it `corrects`."""
         self.form = form
+        self.corrects = corrects
         written = form.cleaned_data
         question = Question(title=written["title"], text=written["text"], electorate=written["electorate"])
         super().__init__(data, question, user, written["last_day"])
+
+    def obstacles(self) -> list[str]:
+        """Also refuse to correct a vote that can no longer be cancelled."""
+        if self.corrects and (obstacle := CancelQuestion.obstacle(self.corrects)):
+            return [obstacle]
+        return super().obstacles()
 
     def preview(self) -> Preview:
         """Describe the ballot, and say that it is final."""
         written = self.form.cleaned_data
         return Preview(
             [
+                *self._describe_cancellation(),
                 *self.describe_ballot(written["majority"], has_quorum=True),
                 gettext("Voting ends on %(day)s.") % {"day": date_format(written["last_day"], "DATE_FORMAT")},
                 gettext(
@@ -121,9 +136,22 @@ class OpenQuestion(OpeningStep):
             ]
         )
 
+    def _describe_cancellation(self) -> list[str]:
+        if self.corrects is None:
+            return []
+        cancelled = gettext(
+            "The earlier vote is cancelled, and everybody votes again. The email gives your reason: %(reason)s"
+        )
+        sentences = [cancelled % self.form.cleaned_data]
+        if voted := self.corrects.ballot.tally().voted:
+            sentences.append(gettext("Votes that will not count: %(count)d.") % {"count": voted})
+        if self.corrects.remarks:
+            sentences.append(gettext("Your remarks stay with the earlier vote. Add again those that still apply."))
+        return sentences
+
     def take(self, by: User) -> str:
         """Open the vote."""
-        self.opened = workflow.open_question(by, **self.form.cleaned_data)
+        self.opened = workflow.open_question(by, corrects=self.corrects, **self.form.cleaned_data)
         return self.describe_success()
 
     def back_url(self) -> str:
@@ -132,8 +160,10 @@ class OpenQuestion(OpeningStep):
 
     def extra_context(self) -> dict[str, object]:
         """Add the form, its files, and an open vote with the same title, which this one may repeat by mistake."""
-        namesake = Question.objects.filter(status=Question.Status.VOTING, title__iexact=self.record.title).first()
-        return {"form": self.form, "files": self.form.keep_files(), "namesake": namesake}
+        namesakes = Question.objects.filter(status=Question.Status.VOTING, title__iexact=self.record.title)
+        if self.corrects:
+            namesakes = namesakes.exclude(pk=self.corrects.pk)
+        return {"form": self.form, "files": self.form.keep_files(), "namesake": namesakes.first()}
 
 
 class AskAgain(OpeningStep):
@@ -168,10 +198,25 @@ class AskAgain(OpeningStep):
 
 def write_and_open(desk: DeskAdmin, request: HttpRequest) -> HttpResponse:
     """Show the form of a new question, then its preview, and open the vote once that is confirmed."""
-    form = QuestionForm(submitted_data(request), request.FILES or None)
+    return _preview_and_open(desk, request, QuestionForm(submitted_data(request), request.FILES or None), None)
+
+
+def cancel_and_correct(desk: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:
+    """Show an open question's copy in the form. The old vote stays open until the new one is confirmed."""
+    earlier = desk.get_editable_or_404(request, pk)
+    if request.method != "POST" and (obstacle := CancelQuestion.obstacle(earlier)):
+        messages.error(request, obstacle)
+        return redirect("admin:question", earlier.pk)
+    form = CorrectionForm(submitted_data(request), request.FILES or None, earlier)
+    return _preview_and_open(desk, request, form, earlier)
+
+
+def _preview_and_open(
+    desk: DeskAdmin, request: HttpRequest, form: QuestionForm, corrects: Question | None
+) -> HttpResponse:
     # Checking the files is slow, so it comes before the lock.
     if not form.is_valid() or "_edit" in request.POST:
-        return _show_form(desk, request, form)
+        return _show_form(desk, request, form, corrects)
     confirmation = None
     # Only the preview has this field.
     if "seen" in request.POST:
@@ -179,16 +224,17 @@ def write_and_open(desk: DeskAdmin, request: HttpRequest) -> HttpResponse:
         workflow.lock_electorate()
     opened = Question.objects.filter(token=form.cleaned_data["token"]).first()
     if opened is None:
-        return desk.run_step(request, OpenQuestion(confirmation, form, request.user))
+        return desk.run_step(request, OpenQuestion(confirmation, form, request.user, corrects))
     if opened.is_open and form.matches(opened):
         messages.info(request, gettext("This vote is open already. No email was sent twice."))
         return redirect("admin:question", opened.pk)
     form.refuse_as_used(opened)
-    return _show_form(desk, request, form)
+    return _show_form(desk, request, form, corrects)
 
 
-def _show_form(desk: DeskAdmin, request: HttpRequest, form: QuestionForm) -> HttpResponse:
-    return desk.show(request, "admin/applications/question/write.html", gettext("New written vote"), form=form)
+def _show_form(desk: DeskAdmin, request: HttpRequest, form: QuestionForm, corrects: Question | None) -> HttpResponse:
+    title = gettext("Cancel and correct") if corrects else gettext("New written vote")
+    return desk.show(request, "admin/applications/question/write.html", title, form=form, corrects=corrects)
 
 
 def ask_question_again(desk: DeskAdmin, request: HttpRequest, pk: int) -> HttpResponse:

@@ -1,29 +1,25 @@
-"""The base of the steps on an open written vote, and those that extend or cancel it."""
+"""The base of the steps on an open written vote, and those that extend it, cancel it or add remarks."""
 
 from datetime import date, timedelta
+from hashlib import sha256
 from typing import ClassVar
 
 from django import forms
 from django.urls import reverse
 from django.utils.formats import date_format
-from django.utils.translation import gettext
+from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from applications.desk.steps.base import date_picker_field, textarea_field
 from applications.models import Question
+from applications.models.question import TEXT_LENGTH
 from applications.questions import workflow
-from applications.questions.desk.forms import CHOOSE_LAST_DAY
+from applications.questions.desk.forms import CHOOSE_LAST_DAY, WRITE_THE_REASON, reason_field
 from applications.workflow import balloting
 from applications.workflow.transitions import Verb
 from cluster_portal.base.dates import short_date
 from cluster_portal.desk.steps import Preview, Step
 from members.models import User
-
-WRITE_THE_REASON = _("Write the reason; those who vote will read it.")
-
-
-def _reason_field() -> forms.CharField:
-    return textarea_field(_("Reason"), _("Those who vote read exactly these words."), max_length=2000, rows=4)
 
 
 class QuestionStep(Step[Question]):
@@ -52,7 +48,7 @@ class ExtendQuestion(QuestionStep):
     prompts = {"last_day": CHOOSE_LAST_DAY, "reason": WRITE_THE_REASON}
 
     last_day = date_picker_field(label=_("New last day"))
-    reason = _reason_field()
+    reason = reason_field()
 
     def state(self) -> str:
         """Return the present last day."""
@@ -94,7 +90,7 @@ class CancelQuestion(QuestionStep):
     is_final = True
     prompts = {"reason": WRITE_THE_REASON}
 
-    reason = _reason_field()
+    reason = reason_field()
 
     def preview(self) -> Preview:
         """Say what is lost, and who is told."""
@@ -110,3 +106,53 @@ class CancelQuestion(QuestionStep):
         """Cancel the vote."""
         self.verb(self.record, by, self.cleaned_data["reason"])
         return gettext("The vote was cancelled; those who vote are being notified.")
+
+
+class WriteRemarks(QuestionStep):
+    """Write, change or remove the remarks that the minutes will quote."""
+
+    verb = workflow.save_remarks
+    title = _("Remarks for the minutes")
+    button = _("Save")
+    log_message = gettext_noop("The remarks for the minutes were changed.")
+
+    remarks = textarea_field(
+        _("Remarks"),
+        _("For example, that a member objects to deciding in writing, or was told by post."),
+        max_length=TEXT_LENGTH,
+        required=False,
+    )
+
+    def get_initial_for_field(self, field: forms.Field, field_name: str) -> object:
+        """Begin with the saved remarks."""
+        if field_name == "remarks":
+            return self.record.remarks
+        return super().get_initial_for_field(field, field_name)
+
+    def state(self) -> str:
+        """Return a fingerprint of the saved remarks."""
+        return sha256(self.record.remarks.encode()).hexdigest()
+
+    def why_stale(self) -> str:
+        """Quote the saved remarks, because saving again would replace them."""
+        message = gettext("The remarks have changed since you opened this page. Saving again replaces these: %(text)s")
+        return message % {"text": self.record.remarks or "–"}
+
+    def preview(self) -> Preview:
+        """Say who will read the remarks, and until when they can be changed."""
+        readers = gettext(
+            "The minutes quote these words. The people of every member that may vote can read them there."
+        )
+        final = gettext("You can change them until the end of %(day)s. Minutes are permanent, and cannot be corrected.")
+        return Preview(
+            [
+                readers,
+                final % {"day": date_format(self.record.ballot.last_day, "DATE_FORMAT")},
+                gettext("Remarks do not stop the vote or change its result."),
+            ]
+        )
+
+    def take(self, by: User) -> str:
+        """Save the remarks."""
+        self.verb(self.record, by, self.cleaned_data["remarks"])
+        return gettext("The remarks were saved.")

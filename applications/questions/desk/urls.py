@@ -16,12 +16,14 @@ PAGES: list[tuple[str, str, Callable[..., HttpResponseBase]]] = [
     ("", "questions", listing.list_questions),
     ("<int:pk>/", "question", overview.show_overview),
     ("new/", "question-new", opening.write_and_open),
+    ("<int:pk>/correct/", "question-correct", opening.cancel_and_correct),
     ("<int:pk>/ask-again/", "question-ask-again", opening.ask_question_again),
 ]
 # A step's URL name is "question-" and its key.
 STEPS: dict[str, type[steps.QuestionStep]] = {
     "record": paper_votes.RecordPaperVote,
     "remove-vote": paper_votes.RemovePaperVote,
+    "remarks": steps.WriteRemarks,
     "extend": steps.ExtendQuestion,
     "cancel": steps.CancelQuestion,
 }

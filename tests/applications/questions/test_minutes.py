@@ -13,12 +13,13 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone, translation
 from pypdf import PdfReader
 
-from applications.minutes import _build_minutes_content
+from applications.minutes import CLUSTER_FIELDS, _build_minutes_content
 from applications.minutes_text import build_minutes_text, format_iso_datetime
 from applications.privacy import _minutes_naming_user_filter
 from applications.questions.minutes import _changes_of_roll
 from applications.questions.workflow import ask_again, remove_paper_vote
 from applications.workflow import balloting, voting
+from cluster_portal.identity.models import Identity
 from cluster_portal.mail import outbox
 from members.desk.merging import describe_merge_obstacles, merge_members
 from members.desk.steps import apply_step_by_kind
@@ -46,7 +47,8 @@ def test_the_minutes_state_what_was_decided_by_whom_and_by_which_rule(coordinato
     for founder, choice in zip(founders, ["for", "for", "against", "abstain"], strict=False):
         voting.cast_vote(question, founder.voter, choice)
     words = read_minutes(question)
-    assert (words["subject"], words["Proposed decision"]["text"]) == (question.title, "1. Pritarti.\n\n2. #panic()")
+    assert (words["subject"], words["Resolved"]["text"]) == (question.title, "1. Pritarti.\n\n2. #panic()")
+    assert words["title"].startswith("Minutes of the general meeting’s written vote")
     assert words["example"].startswith("Example")
     assert words["decision"]["sentence"] == "The decision passed."
     first_page = PdfReader(io.BytesIO(question.minutes.get().pdf_en)).pages[0].extract_text()
@@ -74,6 +76,28 @@ def test_a_repeated_vote_cites_the_first_and_both_are_numbered_with_admissions(a
     assert "quorum" not in words["decision"]["grounds"]
     assert words["Count"]["sentences"] == ["1 of 5 took part; no quorum was needed."]
     assert len(words["Files of the proposed decision"]["files"]) == 1
+    assert (words["Proposed decision"]["text"], "Resolved" in words) == (first.text, False)
+
+
+@pytest.mark.parametrize(
+    ("known", "line"),
+    [
+        ({}, ""),
+        ({"postal_address": "Sodų g. 1"}, "Sodų g. 1"),
+        (
+            {"official_name_lt": "Asociacija „A“", "company_code": "305", "seat": "Upės g. 2", "postal_address": "B"},
+            "Asociacija „A“, legal entity code 305, registered office: Upės g. 2",
+        ),
+    ],
+)
+def test_the_minutes_name_the_cluster_as_it_was_known_when_they_were_issued(coordinator, founders, known, line):
+    unknown = dict.fromkeys(CLUSTER_FIELDS, "")
+    Identity.objects.update(**unknown | known)
+    minutes = closed(opened(coordinator, electorate="founders")).minutes.get()
+    Identity.objects.update(company_code="999")
+    words = build_minutes_text(minutes, "en")
+    assert words["particulars"] == line
+    assert words["title"].startswith("Minutes of the founders’ written vote")
 
 
 def test_equal_names_are_told_apart_and_a_member_that_has_left_is_marked(coordinator):
