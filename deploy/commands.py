@@ -50,7 +50,8 @@ def dispatch(arguments: list[str]) -> None:
 
 def procfile_command(process: str) -> str:
     """Return the shell command that the Procfile gives for the process."""
-    lines = dict(line.split(": ", 1) for line in (RELEASE / "Procfile").read_text().splitlines())
+    procfile = (RELEASE / "Procfile").read_text()
+    lines = dict(line.split(": ", 1) for line in procfile.splitlines() if not line.startswith("#"))
     if process not in lines:
         raise Refusal(f"There is no process “{process}”: {', '.join(lines)}.")
     return lines[process]

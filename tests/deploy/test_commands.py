@@ -7,6 +7,9 @@ from pathlib import Path
 
 import pytest
 
+from deploy.commands import procfile_command
+from deploy.server import Refusal
+
 DEPLOY = Path(__file__).resolve().parents[2] / "deploy"
 # This program keeps running after its command has ended and tries to read from the terminal.
 THIEF = """
@@ -67,3 +70,8 @@ def test_another_user_gets_no_hold_of_roots_terminal(way, tmp_path):
     finally:
         os.close(terminal)
     assert stolen.read_text() == "nothing"
+
+
+def test_the_comment_in_the_procfile_is_no_process():
+    with pytest.raises(Refusal, match=r"“mail”: web, worker, beat, release\.$"):
+        procfile_command("mail")
