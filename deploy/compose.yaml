@@ -12,6 +12,7 @@
 #      docker compose up --build --detach
 # 5. Print a one-time log-in link for the coordinator. Replace EMAIL with their email address:
 #      docker compose run --rm web python manage.py create_coordinator EMAIL
+# 6. Keep .env and the nightly backups on another machine. See “Run in containers” in ../docs/operations.md.
 #
 # To upgrade:
 # 1. docker compose run --rm migrate python manage.py backup
@@ -21,7 +22,8 @@ name: cluster-portal
 
 x-portal: &portal
   image: cluster-portal
-  build: {context: .., dockerfile: deploy/Containerfile}
+  # The service `migrate` builds this image. One of the same name in a registry would be a stranger's.
+  pull_policy: never
   env_file: .env
   environment: &environment
     SITE_URL: https://${PORTAL_HOST:?}
@@ -42,6 +44,15 @@ x-portal: &portal
     migrate: {condition: service_completed_successfully}
     valkey: {condition: service_started}
 
+# Migrations, backups and restores need the owner of the tables.
+x-owner: &owner
+  <<: *portal
+  environment:
+    <<: *environment
+    DATABASE_OWNER_URL: postgres://portal-owner:${OWNER_PASSWORD:?}@postgresql/portal
+    BACKUP_DIR: /var/backups/cluster-portal
+  volumes: ["files:/var/lib/cluster-portal", "backups:/var/backups/cluster-portal"]
+
 services:
   web:
     <<: *portal
@@ -57,18 +68,26 @@ services:
   beat:
     <<: *portal
     command: celery -A cluster_portal beat --schedule /var/lib/cluster-portal/beat-schedule --pidfile= --loglevel INFO
-  # This service also runs backups and restores, because they need the owner of the tables.
   migrate:
-    <<: *portal
+    <<: *owner
+    build: {context: .., dockerfile: deploy/Containerfile}
     command: python manage.py migrate
-    environment:
-      <<: *environment
-      DATABASE_OWNER_URL: postgres://portal-owner:${OWNER_PASSWORD:?}@postgresql/portal
-      BACKUP_DIR: /var/backups/cluster-portal
-    volumes: ["files:/var/lib/cluster-portal", "backups:/var/backups/cluster-portal"]
     restart: "no"
     depends_on:
       postgresql: {condition: service_healthy}
+  # This service makes a backup when it starts, and then at each midnight UTC. After a failure it tries hourly.
+  backup:
+    <<: *owner
+    command:
+      - sh
+      - -c
+      - |
+        while true; do
+          until python manage.py backup; do sleep 1h; done
+          sleep $$((86400 - $$(date +%s) % 86400))
+        done
+    # As the container's first process, the shell would ignore the signal to stop.
+    init: true
 
   postgresql:
     image: docker.io/library/postgres:17

@@ -40,12 +40,18 @@ def test_the_containers_run_what_the_other_servers_run():
     }
 
 
-def test_the_containers_variables_are_the_portals_and_only_the_migration_has_the_owners_password():
+def test_the_containers_variables_are_the_portals_and_only_migrations_and_backups_have_the_owners_password():
     for name, service in PORTAL.items():
         variables = dict(service["environment"])
         assert variables.pop("OWNER_PASSWORD") == ""
         assert variables.keys() <= environment.WANTED.keys()
-        assert ("OWNER_PASSWORD" in str(variables)) == (name == "migrate")
+        assert ("OWNER_PASSWORD" in str(variables)) == (name in ("migrate", "backup"))
+
+
+def test_one_service_builds_the_image_with_the_client_of_the_database_servers_version():
+    assert [name for name, service in SERVICES.items() if "build" in service] == ["migrate"]
+    version = SERVICES["postgresql"]["image"].rpartition(":")[2]
+    assert f" postgresql-client-{version} " in (DEPLOY / "Containerfile").read_text()
 
 
 def test_the_image_has_all_code():
