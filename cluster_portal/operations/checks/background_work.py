@@ -11,6 +11,7 @@ from cluster_portal.mail.claims import queue_age
 from cluster_portal.mail.models import OutgoingMail, Stoppage
 from cluster_portal.mail.outages import MANY_RECIPIENTS, count_refused_recipients
 from cluster_portal.operations import heartbeats
+from cluster_portal.operations.backup.overdue import first_account_if_never_backed_up
 from cluster_portal.operations.checks.finding import Finding, State, fault_finding, ok_finding, warning_finding
 from cluster_portal.operations.models import Backup
 
@@ -115,6 +116,8 @@ def backup() -> Finding:
     last = Backup.objects.order_by("made_at").last()
     remedy = "run “portal backup”; “journalctl -u portal-backup” says why the night has made none"
     if last is None:
+        if first_account_if_never_backed_up().exists():
+            return fault_finding("there is none, although the portal is more than two days old", remedy)
         return warning_finding("there is none", remedy)
     found = f"the last one is {format_age(timezone.now() - last.made_at)} old"
     if last.is_late:

@@ -1,7 +1,7 @@
 """Reminders about backups on the desk's start page, because the coordinator may be the only one who would notice."""
 
 from django.contrib.auth.base_user import AbstractBaseUser
-from django.db.models import Exists, OuterRef, QuerySet
+from django.db.models import Exists, OuterRef, QuerySet, Value
 from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source
 from cluster_portal.desk.start_page import Item
+from cluster_portal.operations.backup.overdue import first_account_if_never_backed_up
 from cluster_portal.operations.models import Backup
 
 CHECKLIST = [
@@ -42,6 +43,19 @@ WAITING = [
         moment="made_at",
         row_title=_("Ask the server administrator why backups have stopped"),
         describe=lambda row: gettext("The last one was made %(when)s") % {"when": row.age},
+        icon="triangle-alert",
+    ),
+    Source(
+        name="backups-never-made",
+        title=_("Ask the server administrator why there are no backups"),
+        records=lambda user: first_account_if_never_backed_up(),
+        page="admin:operations_backup_change",
+        label=Value(""),
+        moment="date_joined",
+        row_title=_("Ask the server administrator why there are no backups"),
+        describe=lambda row: gettext("If the server fails, all data will be lost"),
+        whole_list="admin:operations_backup_changelist",
+        is_done_together=True,
         icon="triangle-alert",
     ),
 ]

@@ -16,6 +16,7 @@ from cluster_portal.desk.rows import SEARCHED, Row, Source
 from cluster_portal.desk.tasks import forget_snoozed
 from cluster_portal.desk.templatetags.components import icon
 from cluster_portal.desk.to_do import ROWS_SHOWN, ToDo
+from cluster_portal.identity.models import Identity, SecondFactor
 from cluster_portal.operations.models import Backup
 from members.models import Member, User
 from news.models import Post
@@ -377,6 +378,17 @@ def test_backups_that_are_no_longer_made_wait_until_there_is_one(desk):
     assert "3.tar" in page.content.decode()
     Backup.objects.create(made_at=now, path="0.tar", size=1, is_apart=True)
     assert "backups-too-old" not in waits(desk)
+
+
+def test_a_live_portal_that_never_had_a_backup_asks_for_one(desk, settings):
+    settings.DEMO = False
+    Identity.objects.update(second_factor=SecondFactor.OFFERED)
+    factories.person("kita@example.org")
+    User.objects.update(date_joined=timezone.now() - timedelta(days=3))
+    (item,) = [item for item in items(desk)["follow-up"] if item.source.name == "backups-never-made"]
+    assert item.button_url == reverse("admin:operations_backup_changelist")
+    Backup.objects.create(made_at=timezone.now(), path="0.tar", size=1, is_apart=True)
+    assert "backups-never-made" not in waits(desk)
 
 
 def test_a_scheduled_post_about_who_left_meanwhile_waits(desk):

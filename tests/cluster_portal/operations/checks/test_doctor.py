@@ -240,8 +240,24 @@ def test_founders_without_voters_and_demo_accounts_on_a_real_portal_are_named(se
 
 
 @pytest.mark.django_db
-def test_a_missing_or_old_backup_is_named():
-    assert is_named(background_work.backup(), State.WARNING, "there is none")
+@pytest.mark.parametrize(
+    ("hours", "is_demo", "is_trial", "state"),
+    [
+        (49, False, False, State.FAULT),
+        (47, False, False, State.WARNING),
+        (49, True, False, State.WARNING),
+        (49, False, True, State.WARNING),
+    ],
+)
+def test_having_no_backup_is_a_fault_of_a_live_portal_after_two_days(settings, hours, is_demo, is_trial, state):
+    settings.DEMO = is_demo
+    settings.TRIAL = is_trial
+    factories.person(date_joined=timezone.now() - timedelta(hours=hours))
+    assert is_named(background_work.backup(), state, "there is none")
+
+
+@pytest.mark.django_db
+def test_an_old_backup_is_named():
     last = Backup.objects.create(made_at=timezone.now(), path="a", size=1, is_apart=True)
     assert background_work.backup().state == State.OK
     Backup.objects.filter(pk=last.pk).update(made_at=timezone.now() - timedelta(days=3))
