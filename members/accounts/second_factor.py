@@ -1,22 +1,24 @@
 """Two-factor authentication with passkeys and authenticator apps, and the checks of who must use it."""
 
 from base64 import urlsafe_b64encode
+from http import HTTPStatus
 from typing import Any
 from urllib.parse import urlsplit
 
 from allauth.account.authentication import get_authentication_records
 from allauth.account.internal.flows.login import record_authentication
 from allauth.account.utils import get_next_redirect_url
+from allauth.core.exceptions import ImmediateHttpResponse
 from allauth.mfa.adapter import DefaultMFAAdapter
 from allauth.mfa.models import Authenticator
 from allauth.mfa.signals import authenticator_added
-from cryptography.fernet import Fernet, MultiFernet
+from cryptography.fernet import Fernet, InvalidToken, MultiFernet
 from django.conf import settings
 from django.contrib.auth import logout
 from django.contrib.auth.views import redirect_to_login
 from django.dispatch import receiver
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import redirect
+from django.shortcuts import redirect, render
 from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_POST
@@ -41,8 +43,17 @@ class SecondFactorAdapter(DefaultMFAAdapter):
         return _authenticator_secret_cipher().encrypt(text.encode()).decode()
 
     def decrypt(self, encrypted_text: str) -> str:
-        """Decrypt an authenticator's stored secret, with whichever of ENCRYPTION_KEYS fits."""
-        return _authenticator_secret_cipher().decrypt(encrypted_text).decode()
+        """Decrypt an authenticator's stored secret, with whichever of ENCRYPTION_KEYS fits.
+
+        If none fits, end the request with a page that explains this. Outside a request, raise InvalidToken.
+        """
+        try:
+            return _authenticator_secret_cipher().decrypt(encrypted_text).decode()
+        except InvalidToken:
+            if self.request is None:
+                raise
+            page = render(self.request, "mfa/missing_key.html", status=HTTPStatus.CONFLICT)
+            raise ImmediateHttpResponse(page) from None
 
     def get_totp_issuer(self) -> str:
         """Return the cluster's short name, under which authenticator apps list the account."""

@@ -9,7 +9,15 @@ from dataclasses import replace
 
 from django.db import Error
 
-from cluster_portal.operations.checks import background_work, configuration, database, disk_space, history, services
+from cluster_portal.operations.checks import (
+    background_work,
+    configuration,
+    database,
+    disk_space,
+    history,
+    keys,
+    services,
+)
 from cluster_portal.operations.checks.finding import Finding, State, fault_finding
 
 Check = Callable[[], Finding]
@@ -34,6 +42,7 @@ OF_DATABASE: list[Check] = [
     background_work.worker,
     background_work.mail,
     background_work.backup,
+    keys.encryption_keys,
     history.roles,
     history.guards,
     history.record,

@@ -24,6 +24,8 @@ from applications.models import Attachment
 from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.models import Identity, SecondFactor
 from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.operations.checks.finding import State
+from cluster_portal.operations.checks.keys import encryption_keys
 from members.accounts.second_factor import SecondFactorAdapter
 from members.models import AccountChange, User
 from tests.support import factories
@@ -186,6 +188,24 @@ def test_secrets_are_encrypted_and_the_keys_can_be_changed(settings, applicant):
     assert SecondFactorAdapter().decrypt(later) == secret
     with pytest.raises(InvalidToken):
         SecondFactorAdapter().decrypt(app.instance.data["secret"])
+
+
+def test_without_the_old_key_the_pages_and_the_doctor_explain_it_until_the_key_is_back(settings, applicant):
+    first_code, second_code, *_others = enrol(applicant)
+    logged_in = log_in(applicant, first_code)
+    old_keys = settings.ENCRYPTION_KEYS
+    settings.ENCRYPTION_KEYS = ["a new one"]
+    client = log_in(applicant)
+    entering_a_code = client.post(reverse("mfa_authenticate"), {"code": second_code})
+    viewing_the_codes = logged_in.get(reverse("mfa_view_recovery_codes"))
+    for page in (entering_a_code, viewing_the_codes):
+        assert (page.status_code, "Portalas negali patikrinti Jūsų kodų" in page.text) == (409, True)
+    assert client.get(reverse("my-details")).status_code == 302
+    assert f"codes of {applicant.email} do not work" in encryption_keys().found
+
+    settings.ENCRYPTION_KEYS = ["a new one", *old_keys]
+    assert encryption_keys().state == State.OK
+    assert log_in(applicant, second_code).get(reverse("my-details")).status_code == 200
 
 
 def reset_address(person: User) -> str:

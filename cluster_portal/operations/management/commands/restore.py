@@ -12,6 +12,8 @@ from cluster_portal.base.database import connect_as_table_owner
 from cluster_portal.base.folders import is_running
 from cluster_portal.base.restored import resume_command
 from cluster_portal.operations.backup.restoring import KEEP_REPLACED_FOR, restore
+from cluster_portal.operations.checks.finding import State
+from cluster_portal.operations.checks.keys import encryption_keys
 from cluster_portal.operations.command import ServerCommand
 
 
@@ -55,6 +57,7 @@ class Command(ServerCommand):
                 stood_still=options["stood_still"],
                 report=self.print_progress,
             )
+            keys = encryption_keys()
         how_to_delete = f"; to delete that now: runuser -u portal-owner -- dropdb {replaced_name}"
         if is_running(settings.DATA_DIR):
             # A portal on the user's own computer has no system users.
@@ -63,6 +66,8 @@ class Command(ServerCommand):
             f"The portal is restored. What it had before is kept for {KEEP_REPLACED_FOR.days} days as the database"
             f" “{replaced_name}”{how_to_delete}"
         )
+        if keys.state != State.OK:
+            self.print_progress(f"Warning: {keys.found}. To let them in again, {keys.remedy}.")
         if options["drill"]:
             self.print_progress("This copy is for a drill: it emails nobody and does nothing by the clock, for ever.")
         elif not options["stood_still"]:

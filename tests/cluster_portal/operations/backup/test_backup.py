@@ -2,8 +2,10 @@
 
 import json
 import os
+import re
 import resource
 import shutil
+import sys
 import tarfile
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
@@ -15,6 +17,8 @@ from unittest.mock import Mock, call
 
 import psycopg2
 import pytest
+import yaml
+from allauth.mfa.totp.internal.auth import TOTP, generate_totp_secret
 from django.core.files.base import ContentFile
 from django.core.management import CommandError, call_command
 from django.db import connection
@@ -22,6 +26,7 @@ from django.db.migrations.recorder import MigrationRecorder
 from django.utils import timezone
 
 from cluster_portal.base.database import connect_as_table_owner, override_connection_settings
+from cluster_portal.local_services.processes import Child, stop, wait_until
 from cluster_portal.operations.backup import archive, files, making
 from cluster_portal.operations.checks import history
 from cluster_portal.operations.checks.finding import State
@@ -40,6 +45,38 @@ def test_a_restored_portal_has_all_that_was_backed_up(portal):
     assert [check().state for check in (history.roles, history.guards, history.record)] == [State.OK] * 3
     assert portal.archive.stat().st_mode & 0o777 == 0o600
     assert factories.member("Po atkūrimo").number  # The sequences were restored too.
+
+
+def test_the_backup_service_of_the_containers_makes_an_archive_that_restores(portal, settings, tmp_path):
+    services = yaml.safe_load((settings.BASE_DIR / "deploy/compose.yaml").read_text())["services"]
+    # Compose reads two dollar signs as one.
+    command = [word.replace("$$", "$") for word in services["backup"]["command"]]
+    variables = {
+        "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}",
+        "DATABASE_URL": database_url(),
+        "DATABASE_OWNER_URL": settings.DATABASE_OWNER_URL,
+        "DATA_DIR": str(portal.folder),
+        "BACKUP_DIR": str(tmp_path / "volume"),
+    }
+    before = state()
+    service = Child("backup", command, tmp_path, env=os.environ | variables)
+    try:
+        wait_until(lambda: "read back and whole" in service.log.read_text(), [service], 120, "the backup")
+    finally:
+        stop([service], 1)
+    factories.member("Po naktinės kopijos")
+    [made] = (tmp_path / "volume").iterdir()
+    call_command("restore", made, "--replace", "--stood-still")
+    assert state() == before
+
+
+def test_a_restore_without_the_old_keys_says_who_is_locked_out_and_what_to_do(portal, settings, capsys):
+    person = factories.person("su.programele@example.org")
+    TOTP.activate(person, generate_totp_secret())
+    made = portal.back_up()
+    settings.ENCRYPTION_KEYS = ["a new one"]
+    call_command("restore", made, "--replace", "--stood-still")
+    assert re.search(f"{person.email} do not work.+add the old server’s ENCRYPTION_KEYS", capsys.readouterr().out)
 
 
 def test_a_backup_from_after_a_rollback_is_fit_for_the_version_that_made_it(portal):
