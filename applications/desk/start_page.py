@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from django.db.models import Count, Exists, F, Min, OuterRef, Q, QuerySet, Value
+from django.db.models import Count, Exists, F, Min, OuterRef, Q, QuerySet, Subquery, Value
 from django.db.models.expressions import Combinable
 from django.db.models.functions import Coalesce
 from django.http import HttpRequest
@@ -13,12 +13,14 @@ from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, ApplicationAccessRequest, Ballot, DecisionRule, Recusal, Status, Vote
+from applications.models.application import ApplicationQuerySet
+from applications.workflow.balloting import why_cannot_close_voting
 from cluster_portal.base.database import count_subquery
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.base.text.bilingual import BilingualF
 from cluster_portal.country.lt.search import normalised_text_expression
 from cluster_portal.desk.figures import Figure
-from cluster_portal.desk.permissions import DeskArea
+from cluster_portal.desk.permissions import Account, DeskArea
 from cluster_portal.desk.rows import Row, Source, Urgency, join_with_dots
 from cluster_portal.desk.start_page import FigureSource, Item
 
@@ -60,6 +62,19 @@ VOTED = count_subquery(_counted_votes())
 IN_FAVOUR = count_subquery(_counted_votes().filter(choice=Vote.Choice.FOR))
 
 
+def _voting_with_recorded_votes() -> ApplicationQuerySet:
+    return Application.objects.filter(status=Status.VOTING, ballot__votes__manner=Vote.Manner.RECORDED)
+
+
+def _ready_to_close(person: Account) -> QuerySet[Application]:
+    """Return the applications that a meeting's votes have decided. Their ballots do not close early by themselves."""
+    applications = _voting_with_recorded_votes().distinct().with_ballot()
+    # Counting needs no further query, so it comes before the verb's own check.
+    decided = [one for one in applications if not one.ballot.tally(settled=True).can_change]
+    ready_pks = [one.pk for one in decided if not one.ballot.is_over and not why_cannot_close_voting(one)]
+    return Application.objects.filter(pk__in=ready_pks)
+
+
 def _describe_approval(row: Row) -> str:
     """Say how many founders approved the application, and when."""
     return join_with_dots(gettext("Founders approved it, %(in_favour)d of %(entitled)d") % row.details, row.age)
@@ -85,6 +100,20 @@ WAITING = [
         urgency=Urgency.DECISION,
         button=_("Admit…"),
         button_page="admin:applications_application_admit",
+    ),
+    Source(
+        name="applications-decided",
+        title=_("Close the votes whose result is clear"),
+        records=_ready_to_close,
+        only_if=_voting_with_recorded_votes,
+        page=PAGE,
+        moment=Subquery(Vote.objects.filter(ballot=OuterRef("ballot")).order_by("-cast_at").values("cast_at")[:1]),
+        row_title=_("Close the vote on %(name)s"),
+        hint=_("The result is clear"),
+        icon="vote",
+        urgency=Urgency.DECISION,
+        button=_("Close the vote"),
+        button_page="admin:applications_application_close_voting",
     ),
     Source(
         name="applications-new",

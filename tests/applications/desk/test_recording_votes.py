@@ -14,6 +14,7 @@ from applications.workflow import balloting, voting
 from cluster_portal.mail.models import BadAddress, OutgoingMail
 from tests.support import factories
 from tests.support.applications.desk import record_votes_url, votes_form_data
+from tests.support.desk_pages import waits
 from tests.support.forms import filled_in
 from tests.support.markup import markup
 from tests.support.uploads import PDF, locked_pdf, png_bomb
@@ -186,7 +187,9 @@ def test_the_page_says_when_the_vote_can_be_closed(desk, clock, application, coo
     voting.record_votes(application, coordinator, dict.fromkeys(founders, "for"), timezone.localdate(), "Nr. 7")
     until = timezone.localtime(clock.moment + timedelta(days=2))
     assert f"Balsavimą galėsite užbaigti nuo {until:%Y-%m-%d %H:%M}" in markup(desk.get(page))
+    assert "applications-decided" not in waits(desk)
     clock.move(days=2.1)
+    assert waits(desk)["applications-decided"] == [application.name]
     assert 'class="button" href="' + reverse(
         "admin:applications_application_close_voting", args=[application.pk]
     ) in markup(desk.get(page))
