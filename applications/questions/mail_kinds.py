@@ -105,6 +105,8 @@ def _describe_wait(context: Context) -> str:
 
 def _describe_own_vote(context: Context) -> str:
     stand = context["stand"]
+    if stand.vote is None:
+        return gettext("“%(member)s” did not vote.") % {"member": stand.founder}
     if not stand.is_counted:
         return gettext("No vote of “%(member)s” was counted.") % {"member": stand.founder}
     values = {"member": stand.founder, "choice": stand.vote.get_choice_display(), "person": stand.vote.voter}

@@ -134,6 +134,16 @@ def test_a_repeated_vote_says_so_and_the_old_link_leads_to_it(coordinator, clien
     assert reverse("ballots:question-vote", args=[repeated.pk, member.pk]) in page
 
 
+def test_the_result_tells_a_missing_vote_from_a_disputed_one(coordinator, alfa):
+    beta = member_with_owner("Beta")
+    question = opened(coordinator)
+    record_paper_vote(question, beta, coordinator)
+    voting.object_to_vote(question, beta.owner, "Nesiuntėme")
+    results = emails(closed(question), "ballot_result")
+    assert "„Alfa“ nebalsavo." in results.get(to=CONTACT).content.text
+    assert "tarp suskaičiuotųjų nėra" in results.get(to=beta.owner.email).content.text
+
+
 def test_the_link_says_that_another_organisation_votes_separately(coordinator, client):
     owner = member_with_owner(owner=member_with_owner().owner).owner
     member_with_owner()
