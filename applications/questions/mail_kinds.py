@@ -129,6 +129,11 @@ def _vote_path(context: Context) -> str:
     return str(context["vote_link"].path)
 
 
+def _invitation_path(context: Context) -> str:
+    paper_path = reverse("ballots:question-vote", args=[context["question"].pk, context["founder"].pk])
+    return reverse("invitation", args=[context["token"]], query={"next": paper_path})
+
+
 def _page_path(context: Context) -> str:
     if context.get("is_contact"):
         return ""
@@ -193,7 +198,7 @@ KINDS = [
             "request", _("the request to vote or the extension, with the last day"), _("Please vote"), _describe_request
         ),
         Placeholder("standing", _("a sentence if the member has voted; may be empty"), "", _describe_standing_vote),
-        link_placeholder("link", _("link: the invitation"), view_path_getter("invitation", "token"), required=True),
+        link_placeholder("link", _("link: the invitation"), _invitation_path, required=True),
         reason=GAVE_ADDRESS,
     ),
     _define("ballot_reminder", _("Written vote: a reminder"), *QUESTION, VOTE),

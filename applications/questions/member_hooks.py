@@ -49,7 +49,7 @@ def page_for_new_owner(member: Member) -> str:
     if not questions:
         return ""
     if len(questions) > 1:
-        # The emails about all of them have the same invitation, so the person chooses on the start page.
+        # The start page lists them all.
         return reverse("for-members")
     return reverse("ballots:question-vote", args=[questions[0].pk, member.pk])
 

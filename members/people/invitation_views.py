@@ -5,9 +5,11 @@ from typing import TYPE_CHECKING, Any, cast
 
 from django import forms
 from django.contrib import messages
+from django.contrib.auth.views import redirect_to_login
 from django.core.exceptions import ValidationError
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import get_object_or_404, redirect, render
+from django.utils.http import url_has_allowed_host_and_scheme
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -96,12 +98,19 @@ def accept_invitation_view(request: HttpRequest, token: str) -> HttpResponse:
 
     Only a logged-in user who has verified the invited address can accept. They must also enter their name if the
     account lacks it. Only a POST accepts, because email programs open links automatically.
+
+    Several emails can carry one invitation, so each names the page that it is about in the query parameter `next`.
     """
     found = invitations.find_invitation_by_token(token)
     if found is None:
         why = NOT_VALID if token else OPEN_AGAIN
         return render(request, "members/people/invitation.html", {"why": why}, status=404)
     person = request.user if request.user.is_authenticated else None
+    if person is None and found.accepted_at and not found.revoked_at:
+        return redirect_to_login(request.get_full_path())
+    next_url = request.GET.get("next", "")
+    if not url_has_allowed_host_and_scheme(next_url, allowed_hosts=None):
+        next_url = ""
     is_mine = person is not None and invitations.is_addressed_to(found, person)
     form = None
     if person and is_mine:
@@ -112,9 +121,11 @@ def accept_invitation_view(request: HttpRequest, token: str) -> HttpResponse:
                 messages.success(
                     request, _("The invitation is accepted: “%(organisation)s”.") % {"organisation": found.organisation}
                 )
-                return redirect(found.welcome_url)
+                return HttpResponseRedirect(next_url or found.welcome_url)
 
     accepted_by_me = person is not None and found.accepted_by_id == person.pk and found.revoked_at is None
+    if accepted_by_me and next_url:
+        return HttpResponseRedirect(next_url)
     refusal = invitations.describe_why_invalid(found)
     if not refusal and person and is_mine:
         refusal = found.obstacle(person)

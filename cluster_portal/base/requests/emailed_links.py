@@ -84,7 +84,10 @@ def moves_url_token_to_cookie(view: View) -> View:
         """
         is_reference = REFERENCE.fullmatch(token) is not None
         if not is_reference and request.method != "POST":
-            return _redirect_with_token_cookie(_path_with_token_hash(request, token), request, token)
+            url = _path_with_token_hash(request, token)
+            if request.GET:
+                url += f"?{request.GET.urlencode()}"
+            return _redirect_with_token_cookie(url, request, token)
         if is_reference:
             token = token_in_cookie(request, token)
         try:

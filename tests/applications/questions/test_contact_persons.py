@@ -1,5 +1,7 @@
 """Tests of written votes in a cluster whose members mostly have only a contact person."""
 
+import re
+
 import pytest
 from django.urls import reverse
 
@@ -100,6 +102,23 @@ def test_accepting_leads_to_the_question_and_the_next_email_is_the_receipt(coord
     assert recipients(question, "vote_receipt") == [CONTACT]
     opened(coordinator)
     assert invitation.welcome_url == reverse("for-members")
+
+
+def test_each_email_leads_to_its_own_question_before_and_after_accepting(coordinator, alfa, client):
+    links, papers = [], []
+    for question in (opened(coordinator), opened(coordinator)):
+        links.append(re.search(r"/kvietimas/[^\s>]+", emails(question, "please_vote").get().content.text)[0])
+        papers.append(reverse("ballots:question-vote", args=[question.pk, alfa.pk]))
+    client.force_login(person := factories.person(CONTACT, first_name="Ona", last_name="Onaitė"))
+    assert client.post(client.get(links[0]).url).url == papers[0]
+
+    client.logout()
+    log_in = client.get(links[1], follow=True)
+    assert log_in.request["PATH_INFO"] == reverse("account_login")
+    client.force_login(person)
+    invitation_url = log_in.context["redirect_field_value"]
+    assert client.get(invitation_url).url == papers[1]
+    assert client.get(invitation_url.partition("?")[0], {"next": "//example.org/"}).status_code == 200
 
 
 def test_the_invitation_lasts_as_long_as_the_vote(coordinator, alfa, clock):
