@@ -11,6 +11,7 @@ from django.utils import timezone
 from applications.exceptions import Refused
 from applications.form.reminders import send_draft_reminders
 from applications.models import Application, Question, Status, Subject
+from applications.questions.turnout import email_turnout
 from applications.workflow import balloting, joining
 from applications.workflow.transitions import S, Verb
 from cluster_portal.base.required import require_not_none
@@ -29,8 +30,10 @@ def close_due_ballots() -> int:
 
 @shared_task
 def remind_voters() -> int:
-    """Send the due reminders to founders that have not voted, and return the number of ballots concerned."""
-    return run_verb_on_each(balloting.remind_voters, _subjects_in_voting())
+    """Send the due reminders to voters and the turnout to staff. Return on how many ballots voters were reminded."""
+    count = run_verb_on_each(balloting.remind_voters, _subjects_in_voting())
+    email_turnout()
+    return count
 
 
 @shared_task

@@ -123,6 +123,19 @@ def _describe_new_right(context: Context) -> str:
     return gettext("From %(moment)s, this person can cast your organisation’s vote.") % {"moment": moment}
 
 
+def _describe_turnout(context: Context) -> str:
+    lines = []
+    for question in context["questions"]:
+        tally = question.ballot.tally()
+        line = gettext("“%(title)s”: %(voted)d of %(entitled)d voted.")
+        if question.ballot.rule.quorum and tally.voted < tally.needed:
+            line = gettext("“%(title)s”: %(voted)d of %(entitled)d voted, and a quorum needs %(needed)d.")
+        lines.append(
+            line % {"title": question, "voted": tally.voted, "entitled": tally.entitled, "needed": tally.needed}
+        )
+    return "\n".join(lines)
+
+
 def _vote_path(context: Context) -> str:
     if context.get("is_contact"):
         return ""
@@ -181,7 +194,7 @@ def _reason_placeholder(lookup: str) -> Placeholder:
 def _define(
     name: str, title: str | Promise, *placeholders: Placeholder, reason: str | Promise = HAS_ACCOUNT
 ) -> EmailKind:
-    if name in (*CALLS, "invitation"):
+    if name in (*CALLS, "invitation", "turnout"):
         return EmailKind(TEMPLATE_PREFIX + name, title, placeholders, reason=reason, deadline=end_of_voting)
     return EmailKind(TEMPLATE_PREFIX + name, title, placeholders, reason=reason)
 
@@ -260,6 +273,19 @@ KINDS = [
         MEMBER,
         _reason_placeholder("question.cancellation_reason"),
         Placeholder("repeated", _("a sentence if the question is asked again; may be empty"), "", _describe_correction),
+    ),
+    _define(
+        "turnout",
+        _("To the coordinator: a written vote ends soon"),
+        DEADLINE,
+        Placeholder(
+            "turnout",
+            _("a line for each question, with how many have voted"),
+            _("Next year’s budget"),
+            _describe_turnout,
+            required=True,
+        ),
+        link_placeholder("desk", _("link: the written votes at the desk"), view_path_getter("admin:questions")),
     ),
     _define("voting_closed", _("To the coordinator: the result of a written vote"), *RESULT, DESK),
     _define(

@@ -1,15 +1,17 @@
 """What written votes add to the desk's start page and search."""
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 
-from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery, Value
+from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery, Value
+from django.db.models.lookups import LessThan
 from django.utils import timezone
+from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
-from django.utils.translation import pgettext_lazy
 
 from applications.desk.start_page import describe_ballot
 from applications.models import Question, Vote
 from applications.questions.desk.listing import TURNOUT
+from applications.questions.turnout import NOTICE_PERIOD, questions_ending_soon
 from applications.questions.wording import describe_outcome
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.country.lt.search import normalised_text_expression
@@ -47,6 +49,14 @@ def _uninvited_to_vote(person: Account) -> QuerySet[Member]:
     votes = Vote.objects.filter(ballot=OuterRef("ballot"), founder=OuterRef(OuterRef("pk")), objected_at=None)
     awaiting = _open_questions().filter(~Exists(votes), ballot__entitled=OuterRef("pk"))
     return with_invitable_contact(uninvited).filter(Exists(awaiting))
+
+
+def _describe_time_for_paper(row: Row) -> str:
+    last_day = day_in_words(datetime.fromisoformat(row.details["closes_at"]))
+    return join_with_dots(
+        gettext("Only until the end of %(day)s") % {"day": last_day},
+        gettext("%(voted)d of %(entitled)d voted") % row.details,
+    )
 
 
 def _describe_result(row: Row) -> str:
@@ -90,6 +100,20 @@ WAITING = [
         icon="vote",
         urgency=Urgency.DECISION,
         button=pgettext_lazy("to do", "Decide"),
+    ),
+    Source(
+        name="questions-ending",
+        title=_("Record any paper votes"),
+        records=lambda person: questions_ending_soon().filter(LessThan(TURNOUT["voted"], TURNOUT["entitled"])),
+        only_if=questions_ending_soon,
+        page=PAGE,
+        area=DeskArea.APPLICATIONS,
+        label="title",
+        moment=F("ballot__closes_at") - NOTICE_PERIOD,
+        row_title=_("Record any paper votes: %(name)s"),
+        describe=_describe_time_for_paper,
+        details={**TURNOUT, "closes_at": "ballot__closes_at"},
+        icon="vote",
     ),
     Source(
         name="questions-objected",
