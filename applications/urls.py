@@ -55,6 +55,7 @@ ballot_urls = [
     path(pgettext_lazy("url", "<int:pk>/object/"), ballot_views.object_by_log_in, name="object"),
     path(pgettext_lazy("url", "<int:pk>/take-back/"), ballot_views.take_back_by_log_in, name="take-back"),
     path(pgettext_lazy("url", "questions/<int:pk>/"), question_views.question_page, name="question"),
+    path(pgettext_lazy("url", "questions/<int:pk>/paper/"), question_views.printable_paper, name="question-paper"),
     path(
         pgettext_lazy("url", "questions/<int:pk>/<int:member_pk>/"), question_views.vote_by_log_in, name="question-vote"
     ),

@@ -330,6 +330,7 @@ def create_questions(person, member, other_scan) -> dict[str, list[Any]]:
     )
     return {
         "ballots:question": [question.pk],
+        "ballots:question-paper": [question.pk],
         "ballots:question-file": [question.pk, question.files.get().pk],
         "ballots:question, for founders": [decided.pk],
         "ballots:question-file, for founders": [decided.pk, decided.files.get().pk],

@@ -6,10 +6,12 @@ from django.shortcuts import render
 from applications.ballot.paper import BallotPaper
 from applications.models import Question
 from applications.models.ballot import FoundersVote
+from applications.questions.own_votes import awaited_votes, own_questions, own_stands
 from applications.questions.permissions import active_members_of, may_manage_questions, may_read_question
 from applications.questions.replies import reply_address_of
 from applications.questions.roll import voting_rights, voting_roles
 from applications.questions.wording import describe_outcome, describe_what_it_takes
+from members.models import User
 from members.namesakes import distinct_names
 
 
@@ -63,7 +65,18 @@ def _paper_context(
     else:
         roles = voting_roles().filter(user=paper.person, member__ballots=question.ballot)
         context["votes_for_others"] = roles.exclude(member=paper.founder).exists()
+    if context["has_voted"]:
+        context |= _other_questions_context(request, question, paper.person)
     return context
+
+
+def _other_questions_context(request: HttpRequest, question: Question, person: User) -> dict[str, object]:
+    """Return the person's missing votes on other questions. A link may be forwarded, so it gives only a count."""
+    others = [other for other in own_questions(person) if other != question and other.is_open]
+    awaited = awaited_votes(person, own_stands(person, others))
+    if request.user == person:
+        return {"awaited_votes": awaited}
+    return {"awaited_count": len({vote.question for vote in awaited})}
 
 
 def _logged_in_context(request: HttpRequest, question: Question) -> dict[str, object]:

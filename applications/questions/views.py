@@ -3,7 +3,7 @@
 from functools import wraps
 
 from django.http import Http404, HttpRequest, HttpResponseBase
-from django.shortcuts import get_object_or_404
+from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_safe
 
 from applications.ballot.authentication import View
@@ -14,6 +14,7 @@ from applications.questions.own_votes import awaited_votes, own_stands
 from applications.questions.page import render_question_page
 from applications.questions.permissions import active_members_of, may_read_question
 from applications.questions.refusals import refuse_former_voter
+from applications.questions.replies import reply_address_of
 from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.base.uploads.kept import attachment_response
 from cluster_portal.desk.entry_checks import staff_entry_checks_required
@@ -41,6 +42,17 @@ def question_page(request: HttpRequest, pk: int) -> HttpResponseBase:
     if len(members) > 1:
         member = next((vote.member for vote in awaited_votes(user, stands) if not vote.obstacle), member)
     return render_question_page(request, question, BallotPaper(question, user, member))
+
+
+@require_safe
+@staff_entry_checks_required
+def printable_paper(request: HttpRequest, pk: int) -> HttpResponseBase:
+    """Show a blank ballot paper that is printed and signed, for as long as its vote could be recorded."""
+    question = _readable_question_or_404(request, pk)
+    if not question.is_open:
+        return redirect(question)
+    context = {"question": question, "reply_address": reply_address_of(question)}
+    return render(request, "applications/questions/printable_paper.html", context)
 
 
 def _authenticate_representative(view: View) -> View:

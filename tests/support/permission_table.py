@@ -194,6 +194,7 @@ TABLE = {
     "applications:attachment, on the ballot": only("other applicant", "voter", "second voter", *STAFF, others=404),
     "ballots:list": only(*QUESTIONS_READERS, *VOTERS),
     "ballots:question": only(*QUESTIONS_READERS, others=404),
+    "ballots:question-paper": only(*QUESTIONS_READERS, others=404),
     "ballots:question-file": only(*QUESTIONS_READERS, others=404),
     "ballots:question, for founders": only(*FOUNDERS_PEOPLE, *STAFF, others=404),
     "ballots:question-file, for founders": only(*FOUNDERS_PEOPLE, *STAFF, others=404),

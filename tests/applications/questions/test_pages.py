@@ -292,3 +292,23 @@ def test_members_with_equal_names_are_told_apart_as_at_the_desk(desk, coordinato
     assert page.count("ALFA (nario Nr.\xa077)") == 2
     for name in ("admin:question", "admin:question-record"):
         assert "ALFA (nario Nr.\xa077)" in desk.get(reverse(name, args=[question.pk])).text
+
+
+def test_a_voter_is_told_of_the_other_questions_but_a_link_does_not_name_them(client, question, alfa, coordinator):
+    answered, awaited = (questions.opened(coordinator, title=title) for title in ("Ataskaita", "Mokesčiai"))
+    cast_vote(answered, alfa.owner, "for")
+    page = markup(client.post(open_link(client, question, alfa), VOTE, follow=True))
+    assert "laukia dar 1 klausimas" in page
+    assert awaited.title not in page
+    page = read(alfa.owner, paper_of(question, alfa))
+    assert [paper_of(other, alfa) in page for other in (answered, awaited)] == [False, True]
+
+
+def test_a_ballot_paper_can_be_printed_until_the_vote_ends(desk, question):
+    url = reverse("ballots:question-paper", args=[question.pk])
+    assert url in desk.get(reverse("admin:question", args=[question.pk])).text
+    page = markup(desk.get(url))
+    for words in (question.title, "&lt;b&gt;viską", "Biudžetas.pdf", "Susilaik", "Parašas", "El. paštu"):
+        assert words in page
+    questions.reach_deadline(question)
+    assert desk.get(url).url == question.get_absolute_url()
