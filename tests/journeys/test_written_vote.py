@@ -1,4 +1,4 @@
-"""Browser test of a budget that is put to all members, from the desk through real emails to the minutes."""
+"""Browser test of a yearly meeting in writing, from the desk through real emails to the minutes."""
 
 import re
 
@@ -6,6 +6,7 @@ import pytest
 from playwright.sync_api import expect
 
 from applications.models import Question
+from cluster_portal.identity.models import Identity
 from tests.journeys.audit import faults
 from tests.journeys.hand import Hand
 from tests.support import factories, pdf
@@ -14,6 +15,10 @@ from tests.support.processes import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 TITLE = "Kitų metų biudžetas"
+REPORT = "Metinė ataskaita"
+FEES = "Nario mokesčiai"
+FEE_TABLE = "Nustatyti mokesčius:\nDarbuotojai\tEur\n10–49\t300\nnuo 50\t{}\n* be PVM"
+REMARK = "„Gama“ apie balsavimą informuota paštu."
 BUDGET = b"%PDF-1.4\nbudget\n%%EOF"
 
 
@@ -41,50 +46,91 @@ def fetch(hand, name):
     return hand.page.request.get(hand.page.get_by_role("link", name=name).first.get_attribute("href")).body()
 
 
-def test_a_budget_is_put_to_all_members_and_passes(committed, person, inbox, coordinator, settings, live_server):
-    settings.SITE_URL = live_server.url
-    founder = factories.founder("Alfa")
-    ona = questions.member_with_owner("Beta", factories.person(first_name="Ona", last_name="Onaitė")).owner
-    factories.member("Gama")
-
-    desk = Hand(person(coordinator.email))
+def write_question(desk, title, text):
     desk.begin()
     desk.new("Balsavimas raštu")
-    desk.page.fill("[name=title]", TITLE)
-    desk.page.fill("[name=text]", "Patvirtinti pridėtą biudžetą.")
+    desk.page.fill("[name=title]", title)
+    desk.page.fill("[name=text]", text)
+
+
+def preview_and_open(desk, *words):
+    desk.press("button", "Peržiūra")
+    for expected in words:
+        expect(desk.page.locator("#content")).to_contain_text(expected)
+    desk.press("button", "Pradėti balsavimą")
+    desk.said("Balsavimas pradėtas")
+
+
+def choose_under_more(desk, name):
+    desk.page.locator("summary", has_text="Daugiau").first.click()
+    desk.press("link", name)
+
+
+def test_a_report_a_budget_and_fees_are_put_to_all_members(
+    committed, person, inbox, coordinator, settings, live_server
+):
+    settings.SITE_URL = live_server.url
+    Identity.objects.update(company_code="305000001", seat="Sodų g. 1, Kaunas")
+    founder = factories.founder("Alfa")
+    ona = questions.member_with_owner("Beta", factories.person(first_name="Ona", last_name="Onaitė")).owner
+    by_post = factories.member("Gama")
+
+    desk = Hand(person(coordinator.email))
+    write_question(desk, TITLE, "Patvirtinti pridėtą biudžetą.")
     desk.page.set_input_files("[type=file]", {"name": "Sąmata.pdf", "mimeType": "application/pdf", "buffer": BUDGET})
     desk.presses += 1
-    assert faults(desk.page) == []
-    desk.press("button", "Peržiūra")
-    for words in ("bent 2 iš 3", "Sąmata.pdf", "Gama"):
-        expect(desk.page.locator("#content")).to_contain_text(words)
-    assert faults(desk.page) == []
-    desk.press("button", "Pradėti balsavimą")
-    expect(desk.page.locator("h1")).to_contain_text(TITLE)
+    preview_and_open(desk, "bent 2 iš 3", "Sąmata.pdf", "Gama")
     assert desk.presses == 5
-    assert faults(desk.page) == []
+    write_question(desk, REPORT, "Patvirtinti metinę ataskaitą.")
+    preview_and_open(desk)
+    write_question(desk, FEES, FEE_TABLE.format(6000))
+    preview_and_open(desk)
 
     phone = Hand(person(width=360))
-    follow_email(phone, inbox, ona, "Prašome balsuoti")
-    assert faults(phone.page) == []
+    follow_email(phone, inbox, ona, TITLE)
     vote(phone, "for")
     assert phone.presses == 3
     assert fetch(phone, "Sąmata.pdf") == BUDGET
+    expect(phone.page.locator("main")).to_contain_text("dar 2 klausimai")
+    assert faults(phone.page) == []
+    follow_email(phone, inbox, ona, FEES)
+    vote(phone, "against")
+
+    choose_under_more(desk, "Atšaukti ir pataisyti")
+    expect(desk.page.locator("[name=text]")).to_have_value(FEE_TABLE.format(6000))
+    desk.page.fill("[name=text]", FEE_TABLE.format(600))
+    desk.page.fill("[name=reason]", "Lentelėje buvo įrašyta 6000 Eur vietoj 600 Eur.")
+    assert faults(desk.page) == []
+    desk.press("button", "Peržiūra")
+    expect(desk.page.locator("#content")).to_contain_text("nebus skaičiuojami: 1")
+    assert faults(desk.page) == []
+    desk.press("button", "Pradėti balsavimą")
 
     without_scripts = Hand(person(width=360, java_script_enabled=False))
-    follow_email(without_scripts, inbox, founder.voter, "Prašome balsuoti")
+    follow_email(without_scripts, inbox, founder.voter, "Pataisytas klausimas")
     vote(without_scripts, "for")
+    desk.press("link", "Įrašyti popieriuje gautą balsą")
+    desk.page.select_option("[name=member]", str(by_post.pk))
+    desk.page.check("[name=choice][value=for]")
+    desk.page.fill("[name=decided_on]", questions.in_days(0).isoformat())
+    desk.page.fill("[name=reference]", "Balsavimo lapas")
+    desk.press("button", "Įrašyti popieriuje gautą balsą")
+    choose_under_more(desk, "Pastabos protokolui")
+    desk.page.fill("[name=remarks]", REMARK)
+    desk.press("button", "Išsaugoti")
+    expect(desk.page.locator("#content")).to_contain_text(REMARK)
+    assert faults(desk.page) == []
 
-    questions.closed(Question.objects.get())
+    for question in Question.objects.filter(status="voting"):
+        questions.closed(question)
     reader = Hand(person(ona.email, 360))
-    follow_email(reader, inbox, ona, "Sprendimas priimtas")
+    follow_email(reader, inbox, ona, f"Sprendimas priimtas: {FEES}")
     assert faults(reader.page) == []
     minutes = fetch(reader, "Lietuvių kalba")
     assert reader.presses == 2
-    for words in ("Sprendimas priimtas", "Ona Onaitė", "Sąmata.pdf", "(parašas)"):
-        assert words in pdf.text(minutes)
+    text = " ".join(pdf.text(minutes).split())
+    for words in ("305000001", "Visuotinio narių", "Nutarta", "Už – 2, prieš – 0", REMARK, "6000 Eur", "(parašas)"):
+        assert words in text
 
-    desk.begin()
-    desk.open(TITLE)
+    desk.page.reload()
     assert fetch(desk, "Atverti protokolą") == minutes
-    assert desk.presses == 2
