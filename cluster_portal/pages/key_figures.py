@@ -12,6 +12,7 @@ from cluster_portal.identity.models import Identity
 from members.figures.disclosure import published_totals
 from members.figures.outliers import describe_doubtful_answers
 from members.figures.publishing import preview_published_totals
+from members.figures.stated_employees import sum_stated_employees
 from members.models import Member, PublishedTotal
 
 FIGURES_SHOWN = 3
@@ -90,13 +91,12 @@ def _preview_totals_for_year(year: int) -> dict[str, PublishedTotal]:
 
 def _employees_from_member_pages(members: Sequence[CountedMember]) -> PublicFigure | None:
     """Return the sum of the employees that the members' own pages state, if at least half of them do."""
-    stated = [member.employees for member in members if member.employees is not None]
-    count = sum(stated)
-    if not count or 2 * len(stated) < len(members):
+    stated = sum_stated_employees([member.employees for member in members])
+    if stated is None:
         return None
-    figure = PublicFigure(format_amount(count), npgettext("key figure", "employee", "employees", count))
-    if len(stated) < len(members):
-        return figure._replace(given_by=len(stated))
+    figure = PublicFigure(format_amount(stated.total), npgettext("key figure", "employee", "employees", stated.total))
+    if stated.given_by < len(members):
+        return figure._replace(given_by=stated.given_by)
     return figure
 
 

@@ -1,13 +1,17 @@
 """The yearly report's chapter with the members' totals. The report leaves the desk, so only published ones appear."""
 
+from django.utils import timezone
+from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.money import format_amount
 from cluster_portal.desk.permissions import Account
 from cluster_portal.reports.parts import Chapter, ChapterPart, Listing, Prose
 from cluster_portal.reports.tables import ReportRow, Value
 from members.figures.disclosure import published_totals
+from members.figures.stated_employees import sum_stated_employees
 from members.figures.totals import figure_label
-from members.models import PublishedTotal
+from members.models import Member, PublishedTotal
 
 
 def chapter(year: int, reader: Account) -> Chapter | None:
@@ -15,6 +19,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
 
     Members learn their figures months after a year has ended. Until then, the chapter shows the previous year's.
     """
+    title = _("Members’ figures in total")
     parts: list[ChapterPart] = []
     shown_year = year
     totals = published_totals(year)
@@ -23,8 +28,11 @@ def chapter(year: int, reader: Account) -> Chapter | None:
         totals = published_totals(shown_year)
         sentence = _("There are no totals for %(year)s yet, so these are for %(earlier)s.")
         parts.append(Prose(sentence % {"year": year, "earlier": shown_year}))
+    public_sum = None
+    if not any(total.name == "employees" for total in totals):
+        public_sum = _describe_stated_employees(year)
     if not totals:
-        return None
+        return Chapter(title, [public_sum]) if public_sum else None
 
     earlier = {total.name: total for total in published_totals(shown_year - 1)}
     compared = [total for total in totals if total.name in earlier]
@@ -34,14 +42,33 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     rows = []
     for total in totals:
         rows += _total_and_answer_count_rows(total, earlier.get(total.name), has_two_years=bool(compared))
-    title = _("Members’ figures in total")
     parts.append(Listing(title, _("Indicator"), columns, rows))
 
     if any(total.checksums.keys() != earlier[total.name].checksums.keys() for total in compared):
         warning = _("The members that answered differ between the two years, so the totals are not comparable.")
         parts.append(Prose(warning))
+    if public_sum:
+        parts.append(public_sum)
     note = _("The figures come from the members. Totals are rounded, and each comes from at least four.")
     return Chapter(title, parts, [note])
+
+
+def _describe_stated_employees(year: int) -> Prose | None:
+    """Give the home page's sum of employees. It is today's, so it says nothing about the years before the last."""
+    today = timezone.localdate()
+    if year < today.year - 1:
+        return None
+    numbers = list(Member.objects.public().order_by().values_list("employees", flat=True))
+    stated = sum_stated_employees(numbers)
+    if stated is None:
+        return None
+    sentence = _("Employees, as stated on the members’ public pages: %(total)s.")
+    source = _("As of %(day)s. Members that state a number: %(given_by)s of %(members)s.")
+    return Prose(
+        sentence % {"total": format_amount(stated.total)},
+        line=source
+        % {"day": date_format(today, "SHORT_DATE_FORMAT"), "given_by": stated.given_by, "members": len(numbers)},
+    )
 
 
 def _total_and_answer_count_rows(

@@ -316,6 +316,20 @@ def test_totals_need_four_answers_and_say_when_the_years_differ_in_them(year):
 
 
 @pytest.mark.slow
+def test_the_public_sum_of_employees_stands_in_for_their_total_in_the_last_two_reports(year):
+    title = "Members’ figures in total"
+    everybody = members(5, since=year - 3)
+    Member.objects.filter(pk__in=[member.pk for member in everybody[:3]]).update(employees=400)
+    [public_sum] = parts(year - 1, title, Prose)
+    assert public_sum.text == "Employees, as stated on the members’ public pages: 1,200."
+    assert public_sum.line.endswith("Members that state a number: 3 of 5.")
+    assert sentences(year - 2, title) == []
+    Member.objects.update(employees=400)
+    answer(year, everybody, turnover=Decimal(5))
+    assert sentences(year, title) == ["Employees, as stated on the members’ public pages: 2,000."]
+
+
+@pytest.mark.slow
 def test_it_names_no_applicant_debtor_participant_or_vote(client, year, applicant, coordinator, founders):
     application = factories.approved(applicant, coordinator, founders)
     members(30, since=year - 1)
