@@ -3,6 +3,7 @@
 import { HEADINGS, create, hasWords, inPoints, nodesIn, parse, rename, unwrap } from "./editor-dom.js";
 import { buildWordLists, repairLists } from "./editor-lists.js";
 import { UNREADABLE, withRealSymbols } from "./editor-symbols.js";
+import { unwrapLayoutTables } from "./editor-tables.js";
 
 // The marker of a list item in text without formatting. Before a number, "Ø" is a diameter and "§" a section.
 const MARKER = /^\s*(?:[•·▪●○◦‣■\uf0b7]|(?![§Ø\uf0c6]\s*\d)(?:[-–—o§Ø\uf000-\uf0ff]|\d{1,3}[.)])(?=\t|[ \xa0]{2}))\s*/;
@@ -12,6 +13,7 @@ const NOT_FOR_READERS = `[class^=MsoCom i], [data-style*='mso-element:comment'],
   .msoDel, del[cite^=mailto], [hidden], [data-style*='mso-hide:all']`;
 const FORMULAS = "math, m\\:omath, .katex, mjx-container";
 const NOTE_NUMBERS = ".MsoFootnoteReference, .MsoEndnoteReference, a[class^=sdfootnote], a[class^=sdendnote]";
+const INLINE = "span, font, a, b, strong, i, em, small";
 const DEFAULT_COLOUR = /^(black|white|window(text)?|transparent|initial|inherit|rgba?\((0, 0, 0|255, 255, 255)\b.*)$/;
 const KEPT_ATTRIBUTES = /^(href|src|alt|start|colspan|rowspan|align|data-pm-slice)$/;
 
@@ -121,9 +123,23 @@ const shiftOf = ({ verticalAlign, fontVariantPosition, position, top, bottom }) 
   if ([verticalAlign, fontVariantPosition].includes("sub") || height <= -2) return "sub";
 };
 
+// Put a bar between the items of a row that a style lays out. With a space, "2" and "150 Eur" would read as one sum.
+const separateRowItems = (body, bareText) => {
+  body.normalize();
+  const itemsOf = (row) => [...row.childNodes].filter(hasWords);
+  const isInline = (item) => item.nodeType === Node.TEXT_NODE || item.matches(`${INLINE}, time, label`);
+  const rows = [...body.querySelectorAll("[style]")].filter((one) => /flex|grid|table-row/.test(one.style.display));
+  // Chromium copies a single row without its element. Only the clipboard's bare text then has a line for each item.
+  const lines = itemsOf(body).map((item) => item.textContent.trim());
+  if (lines.join("\n") === bareText.trim().replaceAll("\r", "") && !body.querySelector("br")) rows.push(body);
+  for (const items of rows.map(itemsOf)) {
+    if (items.every(isInline)) for (const item of items.slice(1)) item.before(" | ");
+  }
+};
+
 const stylesToTags = (body) => {
   nodesIn(body).filter(hasWords).forEach(applyStyles);
-  for (const element of body.querySelectorAll("span, font, a, b, strong, i, em, small")) {
+  for (const element of body.querySelectorAll(INLINE)) {
     const shift = shiftOf(element.style);
     if (shift && hasWords(element) && !element.closest(shift) && !element.querySelector(shift)) {
       element.append(create(shift, element.childNodes));
@@ -174,7 +190,7 @@ const removePictures = (body, takesPictures, losses) => {
 };
 
 // Return pasted HTML as a <body>, and add the names of the notices that it needs to the set `losses`.
-export const readHtml = (html, takesPictures, losses) => {
+export const readHtml = (html, takesPictures, losses, bareText = "") => {
   const body = parseWithStyles(html);
   for (const space of body.querySelectorAll(".Apple-converted-space")) space.replaceWith(" ");
   replaceObjects(body);
@@ -182,6 +198,7 @@ export const readHtml = (html, takesPictures, losses) => {
   // In brackets, the number of a footnote can be read neither as a power nor as one more digit.
   for (const note of body.querySelectorAll(NOTE_NUMBERS)) note.replaceWith(note.textContent.replace(/^\w+$/, "[$&]"));
   if (hasColoursOrTabStops(body)) losses.add("formatting");
+  separateRowItems(body, bareText);
   stylesToTags(body);
   repairTables(body);
   repairLists(body);
@@ -189,7 +206,10 @@ export const readHtml = (html, takesPictures, losses) => {
   removePictures(body, takesPictures, losses);
   if (body.textContent.includes(UNREADABLE)) losses.add("symbols");
   // What was copied from an editor keeps its languages, and its links to placeholders and to the portal's pages.
-  if (!body.querySelector("[data-pm-slice]")) tidy(body);
+  if (!body.querySelector("[data-pm-slice]")) {
+    unwrapLayoutTables(body);
+    tidy(body);
+  }
   for (const element of body.querySelectorAll("[style]")) element.removeAttribute("style");
   return body;
 };

@@ -43,10 +43,15 @@ export const pastingProps = (tiptap, box, editor, addPicture) => {
   // Whether the text on its way in must not join the paragraph at the cursor. The first item of a list would pass its
   // number on to the second, and a table's row would gain that paragraph's words.
   let needsOwnLines = false;
+  // ProseMirror hands over the HTML of a paste or a drop without the bare text that came with it.
+  let bareText = "";
+  const noteBareText = (view, event) => {
+    bareText = (event.clipboardData ?? event.dataTransfer)?.getData("text/plain") ?? "";
+  };
 
   const fitted = (html) => {
     const losses = new Set();
-    const body = readHtml(html, Boolean(addPicture), losses);
+    const body = readHtml(html, Boolean(addPicture), losses, bareText);
     fitToSchema(body, editor.schema, losses);
     showNotices(box, losses);
     const isFromEditor = Boolean(body.querySelector("[data-pm-slice]"));
@@ -80,6 +85,7 @@ export const pastingProps = (tiptap, box, editor, addPicture) => {
   };
 
   return {
+    handleDOMEvents: { paste: noteBareText, drop: noteBareText },
     transformPastedHTML: fitted,
     clipboardTextParser: (text) => {
       const html = textAsHtml(text);

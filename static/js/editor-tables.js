@@ -1,6 +1,6 @@
 // Tables on their way into the editor. Each value stays in its column, also beside empty and merged cells.
 
-import { BLOCKS, create, hasWords, innermostFirst, nodesIn } from "./editor-dom.js";
+import { BLOCKS, HEADINGS, create, hasWords, innermostFirst, nodesIn } from "./editor-dom.js";
 import { writeOutMarkers } from "./editor-lists.js";
 
 // Add empty cells to the end of short rows, where the editor might add them to the start. Return the cells of each row,
@@ -57,4 +57,22 @@ export const flattenTable = (table) => {
   }
   table.remove();
   return rows.some(isDivided);
+};
+
+// Return whether a table only lays out a newsletter. A table of values within one has several rows of plain cells.
+const isLayout = (table) => {
+  const rows = [...table.rows];
+  if (rows.every((row) => row.cells.length === 1)) return true;
+  if (!table.matches("table table, :has(table), [role=presentation]")) return false;
+  const hasValues = (row) => [...row.cells].filter(hasWords).length > 1 && !row.querySelector(`table, ${HEADINGS}`);
+  return rows.filter(hasValues).length < 2;
+};
+
+// Replace each layout table by the content of its cells, one below the other.
+export const unwrapLayoutTables = (body) => {
+  for (const table of innermostFirst(body, "table").filter(isLayout)) {
+    const parts = [table.caption, ...[...table.rows].flatMap((row) => [...row.cells])];
+    const filled = parts.filter((part) => part && (hasWords(part) || part.querySelector("img")));
+    table.replaceWith(...filled.map((part) => create("div", part.childNodes)));
+  }
 };

@@ -121,6 +121,7 @@ CLIPBOARDS = [
         "struck table",
     ),
     ("<table><caption>A</caption><tr><td>12</table>", "A 12", ""),
+    ("<div style='display:flex'><span>A</span> <span>2</span>150<!-- --> Eur</div>", "A | 2 | 150 Eur", ""),
     # Whatever else an editor has no place for.
     ("<center>12</center><center>500</center>", "12 500", ""),
     ("<input type=checkbox checked>A", "A", "formatting"),
@@ -218,6 +219,19 @@ def test_a_block_of_code_keeps_the_meaning_of_a_text_and_the_spaces_of_code(pers
 def test_a_row_stays_one_line_whatever_its_cells_contain(person):
     html = "<table><tr><td><p>12</p>\n<p>300<br>A|B</p><td><ol start=4><li>C<li>D</ol><tr><td colspan=2>E</table>"
     assert OpenEditor(person(), SIMPLE).paste(html, before="5") == "5\n\n12; 300; A¦B | 4. C; 5. D\n\nE"
+
+
+def test_a_newsletter_loses_its_layout_tables_and_keeps_its_table_of_values(person):
+    values = "<table role=presentation><tr><td>A<td>1<tr><td>B<td>2</table>"
+    columns = "<table><tr><td><h2>C</h2>D<td>E</table>"
+    html = f"<table><tr><td>&nbsp;<td><table><tr><td>Sveiki<tr><td>{values}<tr><td>{columns}</table><td></table>"
+    assert OpenEditor(person(), FULL).paste(html) == "Sveiki\n\n| A | 1 |\n| --- | --- |\n| B | 2 |\n\n## C\n\nD\n\nE"
+
+
+def test_a_web_row_that_is_copied_alone_keeps_its_items_apart(person):
+    editor = OpenEditor(person(), SIMPLE)
+    html = "<span>2</span><span>150 Eur</span>"
+    assert [editor.paste(html, bare=bare) for bare in ("2\r\n150 Eur", "2150 Eur")] == ["2 | 150 Eur", "2150 Eur"]
 
 
 def test_a_quoted_list_keeps_its_numbers_after_other_words(person):
