@@ -13,7 +13,6 @@ from applications.desk.waiting_voters import describe_waiting_voters
 from applications.models import Application, Status
 from applications.models.revision import answered_questions
 from applications.workflow import balloting
-from cluster_portal.base.text.rendering import message
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.templatetags import components
 from cluster_portal.desk.timeline import Entry, Timeline
@@ -124,6 +123,6 @@ def _contacts(application: Application) -> list[Contact]:
 def timeline_entries(history: list[log.HistoryEntry]) -> list[Entry]:
     """Return the lines of a history as entries of the timeline."""
     return [
-        Entry(at=event.at, icon=event.icon, what=event.what, who=str(event.who or ""), text=message(event.text))
+        Entry(at=event.at, icon=event.icon, what=event.what, who=str(event.who or ""), text=event.text)
         for event in history
     ]

@@ -16,7 +16,6 @@ from django.db import models
 from django.db.models.fields.related import RelatedField
 from django.http import Http404, HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import redirect
-from django.template.defaultfilters import linebreaksbr
 from django.template.loader import render_to_string
 from django.template.response import TemplateResponse
 from django.utils import translation
@@ -30,6 +29,7 @@ from cluster_portal.base.forms.editing import EditForm, RecordFormSet, writable_
 from cluster_portal.base.forms.editor import EditorField, FormattedField
 from cluster_portal.base.history import recent_revisions, tracked_field_names
 from cluster_portal.base.required import require_not_none
+from cluster_portal.base.text.rendering import as_typed
 from cluster_portal.desk.filter_bar import FilterValues
 from cluster_portal.desk.filters import canonical_query_string
 from cluster_portal.desk.models import SavedFilter
@@ -385,7 +385,7 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
             if isinstance(field, FormattedField):
                 html = field.profile.as_html(field.profile.submitted_markdown(request.POST, field.name))
             else:
-                html = linebreaksbr(request.POST.get(field.name, "").strip(), autoescape=True)
+                html = as_typed(request.POST.get(field.name, "").strip())
             if html and isinstance(field, models.CharField | models.TextField):
                 typed.append((capfirst(field.verbose_name), html))
         if not typed:

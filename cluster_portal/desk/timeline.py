@@ -12,7 +12,6 @@ from urllib.parse import urlencode
 from django.contrib.contenttypes.models import ContentType
 from django.db.models import Model
 from django.http import HttpRequest
-from django.template.defaultfilters import linebreaksbr
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.functional import Promise
@@ -156,7 +155,7 @@ def _note_entries(record: Model) -> list[Entry]:
                 subject=capfirst(title),
                 address=reverse("admin:desk_note_change", args=[note.pk]),
                 who=str(note.author),
-                text=linebreaksbr(note.text),
+                text=note.text,
                 topic=NOTES,
             )
         )

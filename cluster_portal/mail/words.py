@@ -31,8 +31,9 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.text import plain
 from cluster_portal.base.text.cleaning import collapse_doubled_quotes
-from cluster_portal.base.text.rendering import ITEM, LINK, as_html, as_text, message, typed_text_to_markdown
+from cluster_portal.base.text.rendering import ITEM, LINK, as_html, as_text, as_typed, typed_text_to_markdown
 from cluster_portal.base.text.shortening import shorten
+from cluster_portal.base.text.spacing import keep_spacing
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.kinds import Context, EmailKind
 from cluster_portal.mail.models import LEAVE_MARK, Wording
@@ -311,7 +312,7 @@ def _render_paragraphs(text: str, values: dict[str, str]) -> list[Paragraph]:
         elif source.startswith(">") and not source.startswith(">\xa0"):
             # The editor puts a no-break space after a ">" that is meant as text.
             quoted = fill_placeholders(re.sub(r"(?m)^> ?", "", source), values)
-            paragraphs.append(Paragraph("quotation", as_text(quoted), html=message(quoted)))
+            paragraphs.append(Paragraph("quotation", as_text(quoted), html=as_typed(quoted)))
         elif source.startswith("# "):
             paragraphs.append(Paragraph("large", fill_placeholders(source.removeprefix("# "), values)))
         else:
@@ -336,7 +337,7 @@ def _render_ordinary_paragraph(paragraph: str, values: dict[str, str]) -> Paragr
     urls_only = {name: "{" + name + "}" for name in values}
     urls_only.update({name: value for name, value in values.items() if isinstance(value, Url)})
     paragraph = LINK.sub(_label_if_url_is_empty, fill_placeholders(paragraph, urls_only))
-    escaped = {name: linebreaksbr(value, autoescape=True) for name, value in values.items()}
+    escaped = {name: linebreaksbr(keep_spacing(value), autoescape=True) for name, value in values.items()}
     html = mark_safe(fill_placeholders(as_html(paragraph), escaped))
     return Paragraph("paragraph", fill_placeholders(as_text(paragraph), values), html=html)
 

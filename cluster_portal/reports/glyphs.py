@@ -8,6 +8,8 @@ from typing import Any
 
 from PIL import ImageFont
 
+from cluster_portal.base.text.spacing import keep_spacing
+
 FONTS = Path(__file__).with_name("fonts")
 # These are the ranges of code points that Libertinus Serif, the text font, has in every style that the layouts use.
 # Typst refuses to write a PDF/A with a character that no font has, and an unusual name must never block a decision.
@@ -46,7 +48,7 @@ def printable(value: Any) -> Any:
 
 
 def prepare_for_typst(text: str) -> str:
-    """Return the text in a form that Typst can typeset, keeping its line breaks.
+    """Return the text in a form that Typst can typeset, keeping its line breaks, indents and columns.
 
     Invisible characters (control and format characters, including direction marks) are removed. Characters that the
     fonts lack become MARK. Very long words get zero-width spaces, so that they can wrap.
@@ -58,8 +60,8 @@ def prepare_for_typst(text: str) -> str:
 def replace_unsupported(text: str) -> str:
     """Normalise the text and its spaces, and replace or remove the characters that the fonts cannot draw."""
     lines = []
-    for line in unicodedata.normalize("NFC", text).splitlines():
-        line = BLANKS.sub(" ", line).strip()
+    for line in keep_spacing(unicodedata.normalize("NFC", text)).splitlines():
+        line = BLANKS.sub(" ", line).strip(" ")
         lines.append("".join(character_or_fallback(character) for character in line))
     return "\n".join(lines)
 

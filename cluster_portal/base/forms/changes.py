@@ -20,6 +20,7 @@ from django.utils.translation import gettext as _
 from cluster_portal.base.dates import short_date
 from cluster_portal.base.text import plain
 from cluster_portal.base.text.shortening import word_start
+from cluster_portal.base.text.spacing import keep_spacing
 from cluster_portal.base.text.typed_lists import listed
 
 # The number of unchanged characters that are shown around a difference.
@@ -131,8 +132,8 @@ class Change:
 
         Lists truncate long texts, which would otherwise hide the change.
         """
-        old = plain.join_into_one_line(self.old)
-        new = plain.join_into_one_line(self.new)
+        old = plain.join_into_one_line(keep_spacing(self.old))
+        new = plain.join_into_one_line(keep_spacing(self.new))
         common_length = _common_prefix_length(old, new)
         start = word_start(old, common_length - CONTEXT_LENGTH)
         if start == 0:

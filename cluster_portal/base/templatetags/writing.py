@@ -7,7 +7,6 @@ from cluster_portal.base.text import rendering
 from cluster_portal.base.text.shortening import first_words, shorten
 
 register = template.Library()
-register.filter("message", rendering.message)
 register.filter("written", rendering.as_html)
 register.filter("shorten", stringfilter(shorten))
 register.filter("first_words", stringfilter(first_words))

@@ -2,12 +2,14 @@
 
 Paragraphs and lists may be typed or pasted from Word. `[words](https://…)` makes a link, and bare URLs and email
 addresses become links too. Everything else is shown as it was typed. Only posts support the rest of Markdown (see
-`news/text.py`). `plain.py` turns the HTML into plain text.
+`news/text.py`). The text of a plain field goes through `as_typed`, which makes no lists either. `plain.py` turns the
+HTML into plain text.
 """
 
 import re
 from collections.abc import Sequence
 
+from django.template.defaultfilters import linebreaksbr
 from django.utils.html import escape, format_html
 from django.utils.safestring import SafeString, mark_safe
 from markdown_it import MarkdownIt
@@ -17,6 +19,7 @@ from markdown_it.token import Token
 from markdown_it.utils import EnvType, OptionsDict
 
 from cluster_portal.base.text.numbers import add_literal_line_rules, split_lists_at_number_gaps
+from cluster_portal.base.text.spacing import keep_spacing
 from cluster_portal.base.text.tabbed_rows import separate_cells_with_bars
 
 # A list marker pasted from Word: a bullet, or else a dash, a letter from a symbol font or a number that is followed by
@@ -41,6 +44,8 @@ PLUS = re.compile(r"(?m)^[ \t]*\+[ \t]+")
 LINK = re.compile(r"\[([^\[\]]+)\]\(((?:[^()]|\([^()]*\))*)\)")
 # An HTTP, HTTPS or mailto URL. The group captures its host or email address.
 EXTERNAL_URL = re.compile(r"(?:https?://(?:[^/?#]*@)?|mailto:)([^/?#]+)")
+# No plain field takes a longer text. A refused form may show one again, and parsing it could take seconds.
+TYPED_LENGTH_MAX = 30_000
 
 
 def typed_text_to_markdown(text: str) -> str:
@@ -151,7 +156,7 @@ class LinkHostRenderer(RendererHTML):
 
 
 PLAIN = enable_autolinks(Plain())
-MESSAGE = enable_autolinks(Plain(LinkHostRenderer))
+WITH_LINK_HOSTS = enable_autolinks(Plain(LinkHostRenderer))
 
 
 def render(text: str, markdown: MarkdownIt) -> str:
@@ -180,9 +185,11 @@ def as_text(text: str) -> str:
     return re.sub(r" +\n", "\n", LINK.sub(spell_out, separate_cells_with_bars(text)))
 
 
-def message(text: str) -> SafeString:
-    """Render a user-written message as safe HTML, adding the real host in brackets after each link's text.
+def as_typed(text: str) -> SafeString:
+    """Render a user's plain text as safe inline HTML, with its lines, indents and columns. Only links are markup.
 
-    The sender may be unknown, so the reader must see where a link leads.
+    The writer may be unknown, so the real host follows each link's text in brackets.
     """
-    return as_html(text, MESSAGE)
+    if len(text) > TYPED_LENGTH_MAX:
+        return linebreaksbr(text, autoescape=True)
+    return mark_safe(WITH_LINK_HOSTS.renderInline(keep_spacing(text)).replace("\n", ""))

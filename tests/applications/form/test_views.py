@@ -494,7 +494,7 @@ def test_another_new_form_never_overwrites_the_draft(signed_in, draft, path, hea
     assert response.status_code == 409
     assert heading in shown
     assert 'value="121215434"' in shown
-    assert f">{draft.company_code}</span></dd>" in shown
+    assert f">{draft.company_code}</dd>" in shown
     assert codes_of_applications(draft.applicant) == [draft.company_code]
 
 
@@ -689,7 +689,7 @@ def test_an_answer_begun_waits_while_something_is_changed(signed_in, asked):
     asked.refresh_from_db()
     assert (asked.status, asked.answer, asked.contact_phone) == ("submitted", "Atsakymas", "+37061234567")
     shown = page(signed_in.get(back.url))
-    assert shown.index("Kiek turite darbuotojų?") < shown.index("<dd><p>Atsakymas</p></dd>")
+    assert shown.index("Kiek turite darbuotojų?") < shown.index("<dd>Atsakymas</dd>")
     assert not UnsentForm.objects.exists()
 
 

@@ -74,7 +74,7 @@ def test_every_line_end_that_people_type_is_a_line_that_the_reader_sees(inbox, e
     ask(end.join(QUESTIONS))
     text, html, _subject = delivered(inbox)
     assert [line[2:] for line in text.split("\n") if line.startswith("> ")] == QUESTIONS
-    assert "</p><p>".join(QUESTIONS) in html
+    assert "<br>".join(QUESTIONS) in html
 
 
 @pytest.mark.parametrize("end", LINE_ENDS.values(), ids=LINE_ENDS)

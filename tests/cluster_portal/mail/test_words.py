@@ -115,7 +115,7 @@ def test_paragraphs_links_and_quotations():
     assert "One\ntwo\n\nRead on:\nhttps://example.org/a?b=1&c=2\n\nAgain:\n" in mail["text"]
     assert "<p>One<br>two</p>" in mail["html"]
     assert mail["html"].count('href="https://example.org/a?b=1&amp;c=2"') == 2
-    assert "<p>A</p><p>B</p>" in mail["html"]
+    assert "A<br><br>B" in mail["html"]
     # User text is quoted so that it cannot pass for the portal's text.
     assert "\n\n> A\n> \n> B\n\n123\n" in mail["text"]
 

@@ -345,7 +345,7 @@ def test_who_loses_the_role_while_the_form_is_open_is_told_and_can_copy_what_was
     answer = client.post(PAGE, data)
     assert (answer.status_code, Member.objects.get().summary_lt) == (403, "Sena santrauka")
     assert "paprašykite pagrindinio organizacijos atstovo" in markup(answer)
-    assert '<span class="typed">Petro santrauka</span>' in markup(answer)
+    assert "<dd>Petro santrauka</dd>" in markup(answer)
 
 
 @pytest.mark.parametrize("status", ["active", "suspended"])

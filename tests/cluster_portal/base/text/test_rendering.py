@@ -2,7 +2,7 @@
 
 import pytest
 
-from cluster_portal.base.text.rendering import as_html, message
+from cluster_portal.base.text.rendering import as_html, as_typed
 from news import text
 
 WRAPPED = (
@@ -17,7 +17,7 @@ WORD = (
 )
 
 
-@pytest.mark.parametrize("made", [as_html, message, text.markdown_to_html])
+@pytest.mark.parametrize("made", [as_html, text.markdown_to_html])
 def test_what_word_copies_has_its_paragraphs_and_lists(made):
     assert (
         made(WORD).replace("\n", "") == "<p>Kvietimas į parodą<br>Laukiame ir Jūsų.</p><p>Trys"
@@ -53,5 +53,5 @@ def test_links_can_be_pressed_and_all_else_stays_as_typed(typed, shown):
 @pytest.mark.parametrize(
     "target", ["https://klasteris.lt@e.example/a", "https://e.example?klasteris.lt", "mailto:e.example"]
 )
-def test_a_message_says_where_its_links_lead(target):
-    assert message(f"[Klasteris]({target})") == f'<p><a href="{target}">Klasteris</a> (e.example)</p>'
+def test_a_plain_text_says_where_its_links_lead(target):
+    assert as_typed(f"[Klasteris]({target})") == f'<a href="{target}">Klasteris</a> (e.example)'
