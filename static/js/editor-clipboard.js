@@ -1,6 +1,6 @@
 // Reads what other programs put on the clipboard. The result is HTML whose tags and characters alone say what it means.
 
-import { HEADINGS, create, hasWords, inPoints, nodesIn, parse, rename, unwrap } from "./editor-dom.js";
+import { BLOCKS, HEADINGS, create, hasWords, inPoints, nodesIn, parse, rename, unwrap } from "./editor-dom.js";
 import { buildWordLists, repairLists } from "./editor-lists.js";
 import { UNREADABLE, withRealSymbols } from "./editor-symbols.js";
 import { unwrapLayoutTables } from "./editor-tables.js";
@@ -13,7 +13,6 @@ const NOT_FOR_READERS = `[class^=MsoCom i], [data-style*='mso-element:comment'],
   .msoDel, del[cite^=mailto], [hidden], [data-style*='mso-hide:all']`;
 const FORMULAS = "math, m\\:omath, .katex, mjx-container";
 const NOTE_NUMBERS = ".MsoFootnoteReference, .MsoEndnoteReference, a[class^=sdfootnote], a[class^=sdendnote]";
-const INLINE = "span, font, a, b, strong, i, em, small";
 const DEFAULT_COLOUR = /^(black|white|window(text)?|transparent|initial|inherit|rgba?\((0, 0, 0|255, 255, 255)\b.*)$/;
 const KEPT_ATTRIBUTES = /^(href|src|alt|start|colspan|rowspan|align|data-pm-slice)$/;
 
@@ -127,19 +126,23 @@ const shiftOf = ({ verticalAlign, fontVariantPosition, position, top, bottom }) 
 const separateRowItems = (body, bareText) => {
   body.normalize();
   const itemsOf = (row) => [...row.childNodes].filter(hasWords);
-  const isInline = (item) => item.nodeType === Node.TEXT_NODE || item.matches(`${INLINE}, time, label`);
+  const isInline = (item) => item.nodeType === Node.TEXT_NODE || !item.matches(BLOCKS);
   const rows = [...body.querySelectorAll("[style]")].filter((one) => /flex|grid|table-row/.test(one.style.display));
   // Chromium copies a single row without its element. Only the clipboard's bare text then has a line for each item.
   const lines = itemsOf(body).map((item) => item.textContent.trim());
   if (lines.join("\n") === bareText.trim().replaceAll("\r", "") && !body.querySelector("br")) rows.push(body);
   for (const items of rows.map(itemsOf)) {
-    if (items.every(isInline)) for (const item of items.slice(1)) item.before(" | ");
+    items.slice(1).forEach((item, index) => {
+      // Shops set the cents of a price as an item of their own.
+      const isCents = /^[,.]\d/.test(item.textContent);
+      if (isInline(items[index]) && isInline(item) && !isCents) item.before(" | ");
+    });
   }
 };
 
 const stylesToTags = (body) => {
   nodesIn(body).filter(hasWords).forEach(applyStyles);
-  for (const element of body.querySelectorAll(INLINE)) {
+  for (const element of body.querySelectorAll("span, font, a, b, strong, i, em, small")) {
     const shift = shiftOf(element.style);
     if (shift && hasWords(element) && !element.closest(shift) && !element.querySelector(shift)) {
       element.append(create(shift, element.childNodes));

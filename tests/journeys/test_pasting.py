@@ -122,6 +122,7 @@ CLIPBOARDS = [
     ),
     ("<table><caption>A</caption><tr><td>12</table>", "A 12", ""),
     ("<div style='display:flex'><span>A</span> <span>2</span>150<!-- --> Eur</div>", "A | 2 | 150 Eur", ""),
+    ("<div style='display:flex'><div>A</div><span>2</span><span>150</span><span>,50</span></div>", "A 2 | 150,50", ""),
     # Whatever else an editor has no place for.
     ("<center>12</center><center>500</center>", "12 500", ""),
     ("<input type=checkbox checked>A", "A", "formatting"),
