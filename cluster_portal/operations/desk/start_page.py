@@ -15,7 +15,10 @@ from cluster_portal.operations.models import Backup
 CHECKLIST = [
     Item(
         title=_("Backups on another disk"),
-        why=_("If the server’s disk fails, the backups on it are lost too."),
+        why=_(
+            "If the server’s disk fails, the backups on it are lost too. This step stays open if another machine"
+            " fetches the copies, because the portal cannot see that."
+        ),
         is_done=lambda: Exists(Backup.objects.filter(is_apart=True)),
         page="admin:operations_backup_changelist",
         area=DeskArea.SETTINGS,
