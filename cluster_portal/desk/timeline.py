@@ -45,7 +45,7 @@ class Entry:
     # The URL of the subject's page. Leave it empty if the user may not open that page.
     address: str = ""
     who: str = ""
-    # What somebody wrote with it, such as a reason. It is escaped unless it is marked as safe HTML.
+    # What somebody wrote with it, such as a reason. It is plain text.
     text: str = ""
     # Further sentences, and the fields that changed. They are listed below the entry.
     details: Sequence[str] = ()

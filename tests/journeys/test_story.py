@@ -142,7 +142,7 @@ def look_at_the_announcement(desk, pk: str) -> None:
     desk.get_by_role("button", name="Atnaujinti laiško peržiūrą").click()
     announced = desk.locator("#letters details").filter(has_text="Prie klasterio prisijungė")
     announced.locator("summary").click()
-    expect(announced.get_by_role("paragraph").filter(has_text="Džiaugiamės!")).to_be_visible()
+    expect(announced.get_by_role("blockquote").filter(has_text="Džiaugiamės!")).to_be_visible()
     assert "/admit/" in desk.url
 
 

@@ -27,6 +27,7 @@ FUNCTIONS = {
     "cluster_portal.base.money": ["AmountField", "EuroField", "euros", "read_amount", "write_amount"],
     "cluster_portal.base.text.bilingual": ["Bilingual"],
     "cluster_portal.base.text.cleaning": ["AddressField", "LineField", "LongTextField", "WebsiteField"],
+    "cluster_portal.base.text.rendering": ["as_typed"],
     "cluster_portal.base.uploads.chosen": ["KeepsFiles", "KeepsFiles.keep"],
     "cluster_portal.base.uploads.files": ["RowFileField", "RowImageField"],
     "cluster_portal.base.uploads.photos": ["resize_photo"],
