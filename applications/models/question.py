@@ -25,6 +25,8 @@ if TYPE_CHECKING:
 
 TITLE_LENGTH = 150
 TEXT_LENGTH = 5000
+# This finds the votes that were cancelled without a correction.
+ABANDONED = Q(status="closed", correction=None)
 
 
 @pghistory.track(
@@ -108,11 +110,11 @@ class Question(MayBeExample, models.Model):
 
     @property
     def next_vote(self) -> "Question | None":
-        """The vote that has corrected this one, or has repeated it and is not cancelled."""
+        """The vote that has corrected this one, or has repeated it and was not cancelled for good."""
         if self.status == self.Status.CANCELLED:
             return getattr(self, "correction", None)
         if self.status == self.Status.LAPSED:
-            return self.repetitions.exclude(status=self.Status.CANCELLED).first()
+            return self.repetitions.exclude(ABANDONED).first()
         return None
 
     @property

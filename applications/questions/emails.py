@@ -19,7 +19,7 @@ from applications.questions.replies import reply_address_of
 from applications.questions.roll import VotingRight, voting_rights
 from applications.vote_links import VoteLink
 from cluster_portal.mail.kinds import GAVE_ADDRESS
-from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.models import OutgoingMail, Wording
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from members.emails import invitation_outbox_key
 from members.models import Member, MemberInvitation, Representative, User
@@ -124,8 +124,13 @@ def email_members(
     _queue(question, mail, [copy for copy in copies if copy.recipient.email.lower() not in without], about)
 
 
-def addresses_emailed_about(question: Question) -> set[str]:
-    """Return the addresses, in lower case, to which any email about the question has been queued."""
+def addresses_told_of_correction(question: Question) -> set[str]:
+    """Return the addresses, in lower case, whose call to vote on a corrected question says that old votes are void."""
+    own_wordings = Wording.objects.filter(
+        template__in=[TEMPLATE_PREFIX + "please_vote", TEMPLATE_PREFIX + "invitation"]
+    )
+    if own_wordings.exclude(text__contains="{repeated}").exists():
+        return set()
     return {
         address.lower() for address in OutgoingMail.objects.filter(topic=question.topic).values_list("to", flat=True)
     }

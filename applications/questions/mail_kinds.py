@@ -123,6 +123,14 @@ def _describe_new_right(context: Context) -> str:
     return gettext("From %(moment)s, this person can cast your organisation’s vote.") % {"moment": moment}
 
 
+def _describe_next_step(context: Context) -> str:
+    if context["question"].status == Question.Status.LAPSED:
+        return gettext("If your statutes allow it, open the question and press “Ask again without a quorum”.")
+    if context["question"].status == Question.Status.APPROVED:
+        return gettext("The decision changes nothing in the portal by itself.")
+    return ""
+
+
 def _describe_turnout(context: Context) -> str:
     lines = []
     for question in context["questions"]:
@@ -287,7 +295,13 @@ KINDS = [
         ),
         link_placeholder("desk", _("link: the written votes at the desk"), view_path_getter("admin:questions")),
     ),
-    _define("voting_closed", _("To the coordinator: the result of a written vote"), *RESULT, DESK),
+    _define(
+        "voting_closed",
+        _("To the coordinator: the result of a written vote"),
+        *RESULT,
+        Placeholder("next", _("what to do next; may be empty"), "", _describe_next_step),
+        DESK,
+    ),
     _define(
         "vote_objected",
         _("To the coordinator: a member objects to a paper vote"),

@@ -92,8 +92,11 @@ def _convening_rows(question: Question, content: MinutesData) -> list[list[str]]
         "electorate": capfirst(question.get_electorate_display()),
         "entitled": content["count"]["entitled"],
     }
+    manner = _("An open vote in writing, through the cluster’s portal")
+    if any(member["vote"] and member["vote"]["manner"] == Vote.Manner.RECORDED for member in content["founders"]):
+        manner = _("An open vote in writing, through the cluster’s portal and on paper")
     rows = [
-        [_("Manner of voting"), _("An open vote in writing, through the cluster’s portal")],
+        [_("Manner of voting"), manner],
         [_("Entitled to vote"), electorate],
         [_("Date of the invitation"), format_iso_date(content["opened_at"])],
     ]

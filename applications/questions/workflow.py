@@ -17,6 +17,7 @@ from django.utils.translation import gettext as _
 from applications.exceptions import NotEntitled, Refused
 from applications.models import Ballot, Question, QuestionFile, Status, Vote
 from applications.models.application import end_of_day
+from applications.models.question import ABANDONED
 from applications.questions import emails
 from applications.questions.electorate import members_of_electorate
 from applications.questions.permissions import may_manage_questions
@@ -96,13 +97,13 @@ def open_question(
         question.is_example = earlier.is_example
         _save_and_open(question, by, majority, last_day, files)
         # A cancellation with the same title, read after the new call, would seem to cancel the new vote.
-        _announce_cancellation(earlier, without=emails.addresses_emailed_about(question))
+        _announce_cancellation(earlier, without=emails.addresses_told_of_correction(question))
     return question
 
 
 def why_cannot_ask_again(question: Question) -> str:
     """Return why the question cannot be put to a new vote without a quorum, or an empty string if it can."""
-    if question.repetitions.exclude(status=Question.Status.CANCELLED).exists():
+    if question.repetitions.exclude(ABANDONED).exists():
         return _("This question has been asked again already.")
     if question.status != Question.Status.LAPSED:
         return _("A question can be asked again only after its vote has failed for want of a quorum.")

@@ -145,6 +145,10 @@ class OpenQuestion(OpeningStep):
         sentences = [cancelled % self.form.cleaned_data]
         if voted := self.corrects.ballot.tally().voted:
             sentences.append(gettext("Votes that will not count: %(count)d.") % {"count": voted})
+        on_paper = [str(stand.founder) for stand in self.corrects.ballot.stands() if stand.is_recorded]
+        if on_paper:
+            sentence = gettext("Those who voted on paper must sign a new ballot paper: %(members)s.")
+            sentences.append(sentence % {"members": "; ".join(on_paper)})
         if self.corrects.remarks:
             sentences.append(gettext("Your remarks stay with the earlier vote. Add again those that still apply."))
         return sentences

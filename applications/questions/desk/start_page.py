@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.desk.start_page import describe_ballot
 from applications.models import Question, Vote
+from applications.models.question import ABANDONED
 from applications.questions.desk.listing import TURNOUT
 from applications.questions.turnout import NOTICE_PERIOD, questions_ending_soon
 from applications.questions.wording import describe_outcome
@@ -36,7 +37,7 @@ def _recently_closed() -> QuerySet[Question]:
 
 
 def _not_asked_again(person: Account) -> QuerySet[Question]:
-    repetitions = Question.objects.filter(repeats=OuterRef("pk")).exclude(status=Question.Status.CANCELLED)
+    repetitions = Question.objects.filter(repeats=OuterRef("pk")).exclude(ABANDONED)
     return _recently_closed().filter(~Exists(repetitions), status=Question.Status.LAPSED)
 
 

@@ -131,6 +131,7 @@ def test_the_course_has_everything_by_which_the_desk_could_sway_the_vote(coordin
     balloting.call_new_voters(question, None)
     role.delete()
     words = read_minutes(question)
+    assert dict(words["How the vote was held"]["facts"])["Manner of voting"].endswith("and on paper")
     course = [text for _time, text in words["Course of the ballot"]["facts"][1:-1]]
     expected = [
         f"Reason: Šventės.\nEarlier deadline: {first_deadline}",

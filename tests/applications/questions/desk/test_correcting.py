@@ -6,11 +6,13 @@ from django.urls import reverse
 
 from applications.minutes_text import build_minutes_text
 from applications.models import Question
-from applications.questions.workflow import ask_again
+from applications.questions.workflow import ask_again, why_cannot_ask_again
 from applications.workflow import voting
+from cluster_portal.mail.models import Wording
 from tests.support import factories
 from tests.support.applications import questions
 from tests.support.applications.questions import closed, emails, in_days, recipients
+from tests.support.desk_pages import waits
 from tests.support.forms import filled_in
 
 REASON = "Lentelėje buvo klaida."
@@ -34,8 +36,10 @@ def test_a_filled_in_form_replaces_the_vote_once_and_only_when_it_is_confirmed(d
     fields = {"majority": "unanimity", "last_day": in_days(9), "files": [questions.pdf()]}
     question = questions.opened(coordinator, **fields)
     voting.cast_vote(question, members[0].owner, "for")
+    voting.record_votes(question, coordinator, {members[1]: "for"}, in_days(0), "Lapas")
     page = preview(desk, question, text="Patvirtinti kitą biudžetą.")
-    assert "Balsai, kurie nebus skaičiuojami: 1." in page.text
+    assert "Balsai, kurie nebus skaičiuojami: 2." in page.text
+    assert "naują balsavimo lapą: Beta." in page.text
     assert page.context["namesake"] is None
     assert Question.objects.get().is_open
 
@@ -73,6 +77,13 @@ def test_a_voter_gets_one_email_and_the_old_page_and_link_lead_on(desk, client, 
     assert f'"{new.get_absolute_url()}"' in client.get(question.get_absolute_url()).text
 
 
+def test_the_cancellation_is_sent_too_if_the_coordinators_own_call_does_not_mention_it(desk, question, members):
+    template = "applications/emails/question_please_vote"
+    Wording.objects.create(template=template, language="lt", subject="{title}", text="{text} {rule} {vote}")
+    correct(desk, question)
+    assert members[0].owner.email in recipients(question, "voting_cancelled")
+
+
 def test_a_member_that_no_longer_votes_is_told_of_the_cancellation_and_not_led_on(desk, client, question, members):
     factories.founder()
     new = correct(desk, question, electorate="founders")
@@ -85,6 +96,9 @@ def test_a_member_that_no_longer_votes_is_told_of_the_cancellation_and_not_led_o
 def test_the_correction_of_a_repeated_vote_needs_a_quorum_and_its_minutes_give_the_reason(desk, coordinator, question):
     new = correct(desk, ask_again(closed(question), coordinator, in_days(7)))
     assert (new.ballot.rule.votes_for_quorum(3), new.files.count()) == (2, 1)
+    assert "questions-inquorate" not in waits(desk)
+    assert why_cannot_ask_again(Question.objects.get(pk=question.pk))
+    assert "Pataisytas klausimas" in desk.get(reverse("ballots:question-paper", args=[new.pk])).text
     assert f"No vote from it was counted.\\nReason: {REASON}" in str(
         build_minutes_text(closed(new).minutes.get(), "en")
     )

@@ -85,6 +85,7 @@ def test_too_many_files_are_refused(desk, settings):
 def test_a_vote_without_a_quorum_is_asked_again_once_and_both_link_to_each_other(desk, question):
     closed(question)
     assert waits(desk)["questions-inquorate"] == [question.title]
+    assert "Kartoti balsavimą be kvorumo" in OutgoingMail.objects.filter(kind="voting_closed").first().content.text
     url = reverse("admin:question-ask-again", args=[question.pk])
     typed = filled_in(desk.get(url))
     new_url = desk.post(url, typed).url
