@@ -110,7 +110,7 @@ class Question(MayBeExample, models.Model):
 
     @property
     def next_vote(self) -> "Question | None":
-        """The vote that has corrected this one, or has repeated it and was not cancelled for good."""
+        """The vote that corrects or repeats this one. An abandoned repetition does not count."""
         if self.status == self.Status.CANCELLED:
             return getattr(self, "correction", None)
         if self.status == self.Status.LAPSED:
