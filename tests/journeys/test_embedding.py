@@ -6,6 +6,7 @@ from html import unescape
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
+from playwright.sync_api import expect
 
 from cluster_portal.base.required import require_not_none
 from tests.support import factories
@@ -54,8 +55,7 @@ def test_the_snippet_works_in_another_site_under_its_policy(page, path, browser,
         tab.on("console", lambda message: faults.extend([message.text] if message.type == "error" else []))
         tab.goto(f"http://localhost:{server.server_port}/")
         link = tab.frame_locator(f"iframe[src='{live_server.url}{path}']").get_by_role("link", name="Alfa")
-        link.wait_for()
-        assert link.evaluate("node => getComputedStyle(node).display") == "flex"  # The style sheet has loaded.
+        expect(link).to_have_css("display", "flex")  # The style sheet has loaded.
         assert [fault for fault in faults if "favicon" not in fault] == []
         # Any other page of the portal refuses to be framed.
         server.snippet = f'<iframe src="{live_server.url}/nariai/"></iframe>'
