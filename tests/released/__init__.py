@@ -2,15 +2,16 @@
 
 `surface.txt` lists everything that users and programs rely on in any release. Each archive is a backup made by a
 release. Version 1.0.0 is commit 6d153ee, 1.1.0 is cc07788b, 1.2.0 is 755527aa, and 1.3.0 is 4994e8cd. Commit cc07788b
-still called itself 1.0.0, and so does the manifest of its archive. The newest archive is of 1.3.0.
+still called itself 1.0.0, and so does the manifest of its archive. The newest archive is of 1.4.0.
 
 At a release, run `python -m tests.released` to add the new entries to the surface, and then `make snapshot`. If there
-are new tables, make another archive:
+are new tables or columns, make another archive:
 
     export DATA_DIR=/tmp/portal                          # in two terminals
     SECRET_KEY=<that of tests/conftest.py> make run      # in the first
-    xz -dc tests/released/1.3.0.tar.xz > /tmp/last.tar && manage.py restore /tmp/last.tar --replace --stood-still
+    xz -dc tests/released/1.4.0.tar.xz > /tmp/last.tar && manage.py restore /tmp/last.tar --replace --stood-still
     manage.py backup /tmp/new                            # after using the new features; then compress with xz -9
 
-Then add the pages that show the new data to `PAGES` in `test_data.py`.
+Then add the pages that show the new data to `PAGES` in `test_data.py`. After the release, let `tests/deploy/drill.py`
+upgrade from it.
 """

@@ -128,9 +128,19 @@ PAGES_1_3_0 = {
         "/admin/members/fee/24/": ["MP-2027-001", "neatsakyta į klausimą apie banko išrašą"],
     },
 }
-PAGES = {"1.0.0": PAGES_1_0_0, "1.1.0": PAGES_1_1_0, "1.2.0": PAGES_1_2_0, "1.3.0": PAGES_1_3_0}
+PAGES_1_4_0 = {
+    "member": {"/balsavimai/klausimai/4/": ["Nustatyti 600 Eur nario mokestį."]},
+    "coordinator": {
+        "/admin/applications/question/3/": ["Suma buvo nurodyta klaidingai."],
+        "/admin/applications/question/4/": ["Vienas narys siūlė mokėti dalimis."],
+        "/admin/members/fee/12/": ["kovo 1"],
+    },
+}
+PAGES = {"1.0.0": PAGES_1_0_0, "1.1.0": PAGES_1_1_0, "1.2.0": PAGES_1_2_0, "1.3.0": PAGES_1_3_0, "1.4.0": PAGES_1_4_0}
 # These releases had no fees.
 BEFORE_FEES = {"1.0.0", "1.1.0"}
+# These releases had no written votes.
+BEFORE_QUESTIONS = {*BEFORE_FEES, "1.2.0"}
 # The payments of this bank statement are recorded in the archive of 1.2.0.
 STATEMENT = Path(__file__).with_name("statement.xml")
 # The database derives these columns for the search, and an upgrade may work them out differently.
@@ -249,7 +259,7 @@ def _check_that_waiting_emails_stay_while_justified(version: str) -> None:
     check_unsent_emails()
     assert (unsent.count(), unsent.filter(roles__isnull=True).count()) == (count, 0)
     calls = unsent.filter(topic__startswith="question:", kind="please_vote")
-    assert calls.exists() == (version == "1.3.0")
+    assert calls.exists() == (version not in BEFORE_QUESTIONS)
     with transaction.atomic():
         Member.objects.filter(status="active").update(status="suspended")
         check_unsent_emails()
