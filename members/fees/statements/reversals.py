@@ -1,4 +1,8 @@
-"""Finding the payment that a bank's reversal, a returned transfer or a refund takes back."""
+"""Finding the payment that a bank's reversal, a returned transfer or a refund takes back.
+
+A reversal is ticked only if it has the amount and the notice numbers of a credit, names no other payer, and can be
+neither a recorded refund nor the return of a credit that was left out.
+"""
 
 from collections import defaultdict
 from collections.abc import Hashable, Sequence

@@ -1,4 +1,10 @@
-"""The one rule by which the review ticks a credit. `docs/fees.md` states it, and every other credit is a question."""
+"""The one rule by which the review ticks a credit. `docs/fees.md` states it, and every other credit is a question.
+
+A credit may be recorded already, or have gone back, if it looks like a saved one, is the sum of a batch, was undone or
+left out before, or equals another credit of the member within a week. It also may if an equal reversal that is still in
+question follows it, or if the member has a payment by hand that no statement has confirmed. Such a payment raises no
+doubt if it is on another fee and was typed over 31 days before the credit.
+"""
 
 from collections import defaultdict
 from collections.abc import Sequence
