@@ -38,6 +38,11 @@ def test_every_bold_label_is_a_text_of_the_interface(language, column):
     assert bold - labels == set()
 
 
+@pytest.mark.parametrize("language", FILES)
+def test_no_task_links_to_a_document_that_the_desk_does_not_serve(language):
+    assert [task.anchor for task in read_guide_tasks(language) if re.search(r'href="(?!https://)', task.html)] == []
+
+
 @pytest.mark.parametrize("is_demo", [True, False])
 def test_only_a_demo_mentions_the_demo(settings, is_demo):
     settings.DEMO = is_demo
