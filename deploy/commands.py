@@ -116,7 +116,7 @@ def _commands_help_text() -> str:
     """Return the help text, which describes each management command by the first line of its module docstring."""
     commands = {
         "run web|worker|beat": "Starts one of the portal's processes, as Procfile says.",
-        "upgrade VERSION": "Brings another version: a tag, a branch or a commit.",
+        "upgrade VERSION": "Upgrades to a git branch or commit. “main” is the newest version.",
         "rollback": "Goes back to the release before.",
         "reload": "Starts the processes again, with a changed environment file; no request is lost.",
     }

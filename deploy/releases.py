@@ -40,7 +40,9 @@ def fetch_and_resolve_commit(version: str) -> str:
     try:
         return git("rev-parse", "--verify", "--quiet", "--end-of-options", f"{version}^{{commit}}")
     except Refusal:
-        raise Refusal(f"There is no version “{version}”: name a tag, a branch or a commit.") from None
+        raise Refusal(
+            f"The repository has no branch, commit or tag “{version}”. For the newest version: portal upgrade main"
+        ) from None
 
 
 def is_older(commit: str, release: Path) -> bool:

@@ -37,7 +37,7 @@ def main(command: str, words: list[str]) -> None:
     """Parse the options of `upgrade`, `rollback` or `reload`, and run that command under the installation lock."""
     parser = ArgumentParser(f"portal {command}")
     if command == "upgrade":
-        parser.add_argument("version", help="a tag, a branch or a commit")
+        parser.add_argument("version", help="“main” for the newest version, or another git branch or commit")
         parser.add_argument("--anyway", action="store_true", help="although “portal doctor” finds a fault")
     if command != "reload":
         parser.add_argument("--yes", action="store_true", help="restore the backup where it takes that to go back")

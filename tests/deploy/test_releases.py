@@ -51,6 +51,16 @@ def commit(home) -> str:
     return git(home / "code", "rev-parse", "HEAD")
 
 
+def test_main_names_the_newest_commit_in_a_repository_without_tags(home, commit):
+    releases.git("remote", "set-url", "origin", home / "code")
+    git(home / "code", "checkout", "-B", "main")
+    git(home / "code", "commit", "--allow-empty", "--message=Later")
+    assert releases.fetch_and_resolve_commit("main") == git(home / "code", "rev-parse", "HEAD")
+    assert releases.fetch_and_resolve_commit(commit[:8]) == commit
+    with pytest.raises(Refusal, match="portal upgrade main"):
+        releases.fetch_and_resolve_commit("1.1")
+
+
 def test_a_full_disk_leaves_no_release_that_is_half_there(home, commit):
     soft, hard = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (LARGE // 2, hard))
