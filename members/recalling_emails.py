@@ -1,4 +1,13 @@
-"""Recalls the unsent emails that are no longer justified, and sees to it that nothing important is lost with them."""
+"""Recalls the unsent emails that are no longer justified, and sees to it that nothing important is lost with them.
+
+A role is also lost when its member is suspended or leaves. An email about fees needs only a recipient who still gets or
+sees them. An event's cancellations, notices of a removal, warnings about votes and emails about the mailbox itself
+always go.
+
+A recalled email is never rewritten. If nobody else at its member has it, a buyer's message or the coordinator's letter
+is passed on, and a notice or a reminder counts as not sent. A mandatory letter for which nobody remains, and an email
+that nothing is left to pay, become tasks.
+"""
 
 from collections.abc import Collection
 from datetime import timedelta

@@ -1,4 +1,7 @@
-"""The files of posts as one list: the page “Documents”, its card on the members' start page, and search results."""
+"""The files of posts as one list: the page “Documents”, its card on the members' start page, and search results.
+
+The files have no folders or permissions of their own. Whoever may read a post may open its files.
+"""
 
 from django.contrib.auth.models import AnonymousUser
 from django.core.paginator import Paginator

@@ -1,6 +1,9 @@
 """Finding a post by its current or a former slug, since links in emails and calendars cannot be updated.
 
 The history of posts records every slug, so nothing else needs to be stored.
+
+A generated slug never reuses a former one. Staff may give one to another post, such as next year's conference, and are
+then warned that the old links will lead there.
 """
 
 from django.http import Http404

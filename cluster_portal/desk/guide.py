@@ -2,6 +2,9 @@
 
 In these files a task is a second-level heading, its text and one picture, which comes last. Quoted lines say how to try
 the task in the demo. The opening above the first task is meant for those who read the files in the repository.
+
+Bold words must be texts of the interface. The pictures are in `static/guide/`, and `tests/screenshots/scenes.py` lists
+their pages.
 """
 
 import re

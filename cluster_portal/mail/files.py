@@ -1,4 +1,8 @@
-"""Encodes the files that staff attach to emails, and deletes those that nothing needs."""
+"""Encodes the files that staff attach to emails, and deletes those that nothing needs.
+
+A file is stored once, as a `MailFile`, and the worker attaches it at delivery. It is deleted with the last email text
+or draft that has it.
+"""
 
 from collections.abc import Callable, Sequence
 from email.encoders import encode_base64

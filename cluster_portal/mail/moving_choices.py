@@ -38,7 +38,10 @@ def merge_choices(address: str, choices: list[SavedChoice]) -> None:
 
 
 def restore_choices(address: str, choices: list[SavedChoice], saved_at: datetime) -> None:
-    """Give the address the choices that it had at `saved_at`, except where its reader has chosen again since."""
+    """Give the address the choices that it had at `saved_at`, except where its reader has chosen again since.
+
+    A later choice stays with the mailbox that made it, so that an intruder cannot unsubscribe the owner.
+    """
     Subscription.objects.filter(address=address.lower(), changed_at__lte=saved_at).delete()
     _add_missing_choices(address, choices)
 

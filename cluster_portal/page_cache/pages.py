@@ -3,6 +3,8 @@
 A view opts in with `@public_page`. A cached page is served until the content's generation changes (see
 `generation.py`). Each process has a separate cache, because pages render too quickly to be worth sharing. The cache is
 optional: without a generation, every request renders its page.
+
+Search results are not cached, because searches hardly ever repeat and would push other pages out.
 """
 
 import gzip

@@ -120,6 +120,8 @@ def should_prompt_voter_to_set_up(request: HttpRequest) -> bool:
     """Return whether the page on which founders vote should ask the user to set up a second factor.
 
     It asks if the cluster's settings call for a second factor, until the user has one or dismisses the notice.
+
+    Voters are asked but never forced, because an obstacle in front of the ballot would reduce turnout.
     """
     return (
         identity().asks_second_factor

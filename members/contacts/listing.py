@@ -1,4 +1,9 @@
-"""Who is listed in the contacts. Every page, search and count starts from `_listed_roles`."""
+"""Who is listed in the contacts. Every page, search and count starts from `_listed_roles`.
+
+Nobody is listed without having agreed, and the coordinator cannot agree for anyone. There is no export, because people
+agree to be looked up and not to be put on mailing lists. Unless a person is listed, only they and the coordinator's
+staff see their phone and job title.
+"""
 
 from collections import defaultdict
 from collections.abc import Iterable

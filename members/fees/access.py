@@ -168,6 +168,8 @@ def notify_of_remaining_debt(member: Member) -> None:
 
     Fees without a notice count only if staff who see fees have decided about this ending. They never do if it undoes a
     readmission. The caller must hold the ledger's lock.
+
+    The debt has its own email, because editors and staff without the area “Fees” can read the one about the membership.
     """
     ending = _membership_endings(member.pk)[0]
     owed = collectable_fees()

@@ -1,4 +1,7 @@
-"""Which fees a member may be asked to pay, in a notice or a reminder."""
+"""Which fees a member may be asked to pay, in a notice or a reminder.
+
+A confirmed departure holds notices back, but changes no amount before its day, because it can still be withdrawn.
+"""
 
 from functools import cache
 

@@ -1,6 +1,8 @@
 """Keyed checksums, by which a published total recognises a changed answer without keeping the answer.
 
 They are stored, and a migration makes them too, so their format must not change.
+
+After `SECRET_KEY` is replaced, only added and removed answers count as changes until the next publication.
 """
 
 from collections.abc import Mapping

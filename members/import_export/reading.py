@@ -2,6 +2,8 @@
 
 The files are lists that people keep by hand. The encoding, the separator and the position of the table therefore have
 to be guessed.
+
+django-import-export cannot guess these, and would parse workbooks in the web process.
 """
 
 import csv

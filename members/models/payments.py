@@ -58,7 +58,8 @@ class Payment(models.Model):
     class Cause(models.TextChoices):
         MISTAKE = "mistake", _("recorded by mistake")
         RETURNED = "returned", _("returned to the payer")
-        # A payment that was recorded by hand gives way to the bank's own record of the same money.
+        # A payment that was recorded by hand gives way to the bank's own record of the same money. Linking the two
+        # would not work where their amounts differ, and the bank's day is the right one.
         REPLACED = "replaced", _("found in a bank statement")
         RESTORED = "restored", _("the return was recorded by mistake")
 

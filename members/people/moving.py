@@ -1,7 +1,20 @@
 """Moves what is stored under an account's email address to its new address, and back when that change is undone.
 
-`members/README.md` states the rule. A move records which rows it took along and which it found at the new address, and
-an undo goes by that record, because an intruder can change everything else about an account.
+A registration or an answer that a person made while logged in has their `account`, and always follows it.
+
+A contact or billing address belongs to its member or application. Names do not tell two colleagues apart, so whoever
+leaves such an address is asked whether colleagues still read it:
+
+- "Yes" removes it from their account. That gives no access: after the person's removal, its reader needs a role.
+- "No" moves it, but only in their own applications and in the members in which they have a role.
+- Without an answer or a role, or while an earlier change can be undone, it stays and the coordinators get a task.
+
+Whatever else the old address has follows only if that address is no longer an organisation's. A correction by staff
+moves the contact entries of the person's members. Removal and erasure go by the stored answer, and compare names only
+where there is none. The person's exact name is erased in any case.
+
+A move records which rows it took along and which it found at the new address. An undo goes by that record, because an
+intruder can change everything else about an account. It also returns what the account has added since.
 """
 
 from collections.abc import Collection

@@ -1,6 +1,8 @@
 """Erasure of a user's personal data. Users request it, and the coordinator carries it out.
 
 The account's names and contact details are removed. The record of what the account did remains.
+
+A person's earlier names are not stored for the sake of an erasure, so its page and its email say where one may remain.
 """
 
 from calendar import monthrange

@@ -2,6 +2,9 @@
 
 A tag that has one of a term's names keeps it, with its own wording. The term's other names go to the tag with its
 Lithuanian name, which is made if there is none. Two tags for one term thus stay two, and each covers the other.
+
+Only an exact synonym replaces what a member typed. Broader and related terms serve the search alone, because a member's
+own wording is usually the more precise one.
 """
 
 import json

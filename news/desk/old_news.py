@@ -1,4 +1,7 @@
-"""The step that publishes old news under its real date."""
+"""The step that publishes old news under its real date.
+
+The usual step refuses a past day, which may mean either old news or a typo. This one has no way to send an email.
+"""
 
 from datetime import date
 from typing import Any

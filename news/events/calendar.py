@@ -21,7 +21,8 @@ def ics_for_attendee(post: Post, status: str) -> bytes:
     """Return the iCalendar file that is emailed to a participant. `status` is CONFIRMED or CANCELLED.
 
     Only a confirmed entry includes the link for joining online. Its method is PUBLISH, not REQUEST. With REQUEST, mail
-    programs would offer a "decline" button whose reply the portal never reads.
+    programs would offer a "decline" button whose reply the portal never reads. The drawback of PUBLISH is that some
+    calendars show a changed event twice, so the email itself says what has changed.
     """
     if status == CANCELLED:
         event = event_entry(post, status)

@@ -1,4 +1,9 @@
-"""Recognising a person who is already on an event's list, however the name was typed and whoever typed it."""
+"""Recognising a person who is already on an event's list, however the name was typed and whoever typed it.
+
+A participant is identified by name and organisation, so two namesakes in one organisation need a middle name or an
+initial. A person who is listed for two members counts twice: the list cannot tell them from two namesakes, and a count
+by names would change when the names are erased.
+"""
 
 from collections.abc import Collection, Iterable
 

@@ -207,6 +207,8 @@ def fill_places_from_waiting_list(post: Post) -> list[Registration]:
     """Give the free places to the people who have waited longest, email them, and return their registrations.
 
     No place is given if the event has started or was cancelled. The caller must hold the post's row lock.
+
+    Nobody has to accept the place, because an offer would block it for as long as it stays unread.
     """
     next_ones = []
     if post.is_ahead:

@@ -1,4 +1,8 @@
-"""The personal link in emails about an event or a call, by which the recipient responds without logging in."""
+"""The personal link in emails about an event or a call, by which the recipient responds without logging in.
+
+The link can be forwarded, so it shows only the email's content, public information and the recipient's own response.
+Everything else requires a log-in.
+"""
 
 from django.core import signing
 from django.http import HttpRequest, HttpResponseBase

@@ -41,6 +41,8 @@ class Proposal(models.Model):
 
     Only its author and the desk see it. It is not a draft `Post`, because the history of posts is sealed, and a text
     that was never accepted must be erasable. Accepting a proposal creates the post and deletes this row.
+
+    There is no rejection: to decline a proposal, the coordinator returns it with the reason.
     """
 
     class Kind(models.TextChoices):

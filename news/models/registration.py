@@ -41,6 +41,8 @@ class Registration(models.Model):
 
     Colleagues share the email address of the person who registered them. Only `news/events/registering.py` changes the
     status. The waiting list is ordered by primary key, so a person who cancels and registers again gets a new row.
+
+    A registration belongs to an email address, because most participants have no account.
     """
 
     class State(models.TextChoices):

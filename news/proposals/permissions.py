@@ -1,4 +1,8 @@
-"""Who may see and change a proposal outside the desk."""
+"""Who may see and change a proposal outside the desk.
+
+Only its author may, and not even the author's colleagues. Neither a proposal nor the authorship of a post ever passes
+to another account.
+"""
 
 from members.models import User
 from members.people.represented import members_represented_by

@@ -179,7 +179,8 @@ const tidy = (body) => {
   }
 };
 
-// Remove the pictures that the text cannot show. The portal's own can stay.
+// Remove the pictures that the text cannot show. The portal's own can stay. Word leaves the others on the
+// writer's disk, the portal fetches no URLs, and each picture needs a description.
 const removePictures = (body, takesPictures, losses) => {
   for (const picture of body.querySelectorAll("img")) {
     const path = (picture.getAttribute("src") ?? "").replace(location.origin, "");

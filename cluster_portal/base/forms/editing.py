@@ -1,4 +1,7 @@
-"""Forms with optimistic locking: they detect that the data changed after their page was rendered."""
+"""Forms with optimistic locking: they detect that the data changed after their page was rendered.
+
+They compare fingerprints of the values and not a version number, so two people can edit different fields of a record.
+"""
 
 import json
 import re

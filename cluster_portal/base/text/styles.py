@@ -1,4 +1,8 @@
-"""Works out which CSS declarations apply to an element of typed HTML."""
+"""Works out which CSS declarations apply to an element of typed HTML.
+
+Only rules for one tag, class or id are applied. A new text is refused if another rule may change its meaning, or hide
+or reveal words.
+"""
 
 import re
 from collections import defaultdict

@@ -3,6 +3,8 @@
 A logo is stored as a PNG, which the API offers to other sites. The small copies of photographs had no limit on their
 bytes up to release 1.1.0. Both are the output of `reencoding.py` and not what somebody uploaded, so they can be decoded
 without the restricted subprocess.
+
+Since no copy is stored, backups and upgrades need to know of no further file.
 """
 
 from functools import lru_cache

@@ -12,6 +12,8 @@ from cluster_portal.base.uploads.chosen import KeepsFiles
 from cluster_portal.base.uploads.sandbox import run_in_sandbox
 
 NO_PICTURE = gettext_lazy("This is not a PNG, JPEG or WebP picture.")
+# HEIC is not converted, because the wheels of pillow-heif contain x265, which is under the GPL. Its LGPL variant,
+# pi-heif, is discontinued and gets no security fixes.
 HEIC_PHOTO = gettext_lazy(
     "This is a HEIC photo, which many computers cannot open. Save it as JPEG and choose that file."
 )

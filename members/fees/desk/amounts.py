@@ -1,4 +1,7 @@
-"""The steps that change the amount of a fee and waive it."""
+"""The steps that change the amount of a fee and waive it.
+
+Waiving sets the amount to what was paid for the fee. A separate state would be a second way to say the same.
+"""
 
 from decimal import Decimal
 from typing import Any

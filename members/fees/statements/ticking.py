@@ -62,6 +62,7 @@ def _reason_not_to_preselect(
         return Doubt.MAY_BE_REVERSED
     if any(key != entry.key and abs(day - entry.day) <= WEEK for key, day in days[member_pk, entry.amount].items()):
         return Doubt.EQUAL_CREDIT
+    # A notice's number alone proves nothing: the numbers are consecutive, so a slip gives another member's.
     if member_pk not in clues.payers:
         return Doubt.UNKNOWN_PAYER
     if len(clues.payers) > 1:
