@@ -1,4 +1,8 @@
-"""What written votes mean for changes to a member's record and status, and for its new main representative."""
+"""What written votes mean for changes to a member's record and status, and for its new main representative.
+
+While a member is counted in an open vote, it cannot be merged or removed as a mistake, which would change the quorum.
+Nor can its founder status change, which would take its vote from the people who were asked to cast it.
+"""
 
 from django.db.models import QuerySet
 from django.urls import reverse

@@ -1,4 +1,8 @@
-"""The procedure of a written vote. `applications/procedures.py` explains its methods."""
+"""The procedure of a written vote. `applications/procedures.py` explains its methods.
+
+It never closes early, so that every member has until the last day to vote or to object to deciding in writing. Nobody
+recuses themselves, so that the numbers in the email stay true: a member with an interest abstains.
+"""
 
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -130,6 +130,8 @@ def take_back(
     After a recusal is withdrawn, an earlier vote counts again. The staff are notified, and the founder's voters get a
     receipt. `seen` is the ISO timestamp of the recusal or vote that the page showed. Refused is raised if it does not
     match, so a double click cannot withdraw the earlier vote as well.
+
+    An emailed link can be forwarded, so a founder must be able to undo what somebody else did with it.
     """
     ballot = application.ballot
     founder, said = vote_or_recusal_to_withdraw(ballot, by, link, member)

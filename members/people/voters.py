@@ -1,6 +1,8 @@
 """Notifications and checks for changes to a founder's voters.
 
 However a voter is appointed or removed, the people who could object are notified before a new voter may vote.
+
+Without that wait, the coordinator's staff could appoint a voter and cast a vote within a minute.
 """
 
 from collections.abc import Iterable, Mapping
