@@ -269,7 +269,11 @@ def extend_voting(application: Subject, by: User, days: int, reason: str) -> Sub
     ),
 )
 def extend_after_restore(application: Subject, by: None, backed_up_at: datetime) -> Subject:
-    """Extend a ballot that has lost the votes since a backup, and ask all its voters to vote again."""
+    """Extend a ballot that has lost the votes since a backup, and ask all its voters to vote again.
+
+    This applies even to a ballot that looks decided. Nobody knows which votes were lost, and a late result is better
+    than a false one. The votes in the backup stay.
+    """
     # A ballot has one reason for the readers of all languages.
     reasons = []
     for language, _name in settings.LANGUAGES:
