@@ -133,7 +133,7 @@ PAGES_1_4_0 = {
     "coordinator": {
         "/admin/applications/question/3/": ["Suma buvo nurodyta klaidingai."],
         "/admin/applications/question/4/": ["Vienas narys siūlė mokėti dalimis."],
-        "/admin/members/fee/12/": ["kovo 1"],
+        "/admin/members/fee/12/": ["kovo\u00a01"],
     },
 }
 PAGES = {"1.0.0": PAGES_1_0_0, "1.1.0": PAGES_1_1_0, "1.2.0": PAGES_1_2_0, "1.3.0": PAGES_1_3_0, "1.4.0": PAGES_1_4_0}
