@@ -13,6 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.forms.changes import format_field_value
+from cluster_portal.base.text.typed_lists import join_phrases, split_phrases
 from cluster_portal.country.lt.date_parsing import parse_year_or_month
 from cluster_portal.identity.current import identity
 from members.directory.export import PRIVATE_COLUMNS
@@ -21,6 +22,8 @@ from members.import_export.importing import Importer, RowEffect
 from members.import_export.rows import EMAIL, TEXT_LENGTH_MAX, Line, split_phones
 from members.import_export.unreadable import UnreadableValue
 from members.models import Kind
+from members.models.organisation import TAG_LENGTH
+from members.organisation.forms import TAGS_MAX
 
 INSTITUTION = re.compile("universitetas|kolegija|institutas", re.IGNORECASE)
 
@@ -98,6 +101,10 @@ class Corrections:
             cell.hint = value.reason + " " + _("Left empty, it stays as it is: %(value)s") % {"value": shown}
         elif len(choices) > 1:
             cell.value = choices[0]
+        elif value.column in ("offers", "seeks"):
+            fitting = [phrase for phrase in split_phrases(value.cell) if len(phrase) <= TAG_LENGTH]
+            cell.value = join_phrases(fitting[:TAGS_MAX], "; ")
+            cell.hint = value.reason
         elif period == str(timezone.localdate().year):
             cell.hint = _("On which day did it join? This year’s fee depends on the month.")
             cell.is_required = True

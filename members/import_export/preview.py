@@ -211,7 +211,8 @@ def _describe_new_member(effect: RowEffect, similar_name: str) -> dict[str, str]
         "name": member.name,
         "similar_name": similar_name,
         "place": str(member.municipality or ""),
-        "offers": ", ".join(member.offers),
+        # Commas would hide where a cell has been split.
+        "offers": "; ".join(member.offers),
         "contact": member.contact_email or member.contact_name,
         "joined_on": str(member.joined_on or ""),
     }

@@ -72,7 +72,7 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
 }
 
 // These match one tag of a list, as in `split_phrases`. A decimal comma ("2,5 m") separates nothing, and neither does
-// any comma of a list that has one tag to a line.
+// any comma of a list that has one tag to a line, or semicolons between its tags.
 const TAG_ON_A_LINE = /[^;\n]+/g;
 const TAG = /(?:\d,(?=\d{1,2}(?!\d))|[^,;\n])+/g;
 
@@ -83,7 +83,7 @@ for (const area of document.querySelectorAll("textarea[data-tags]")) {
   area.after(choices);
   let waiting,
     asked = 0;
-  const isOneToALine = () => /\S.*\n/.test(area.value) && !/, *\n/.test(area.value);
+  const isOneToALine = () => /\S.*(\n|;.*\S)/.test(area.value) && !/, *\n/.test(area.value);
   const typed = () => area.value.match(isOneToALine() ? TAG_ON_A_LINE : TAG) ?? [];
   const last = () => (/[,;\n] *$/.test(area.value) ? "" : (typed().at(-1) ?? ""));
   const suggest = async () => {

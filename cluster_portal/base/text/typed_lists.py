@@ -27,12 +27,14 @@ def split_at_commas(text: str) -> list[str]:
 
 
 def split_phrases(text: str) -> list[str]:
-    """Split a text as `split_at_commas` does, but keep the commas if it was typed one phrase to a line."""
+    """Split a text as `split_at_commas` does, but keep the commas if lines or semicolons separate the phrases."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     has_bullets = any(re.match(BULLET, line) for line in lines)
+    # A semicolon in a text with quotes may be part of a quoted phrase.
+    has_semicolons = '"' not in text and ";" in text.strip().rstrip(";")
     # A line that ends in a comma shows that the writer separates the phrases with commas.
     is_running_text = len(lines) == 1 or any(line.endswith(",") for line in lines[:-1])
-    if is_running_text and not has_bullets:
+    if is_running_text and not (has_bullets or has_semicolons):
         return split_at_commas(text)
     return _split("\n".join(lines), ON_ITS_OWN_LINE)
 

@@ -27,9 +27,11 @@ WELDING = "Plieno, aliuminio ir vario suvirinimas"
         ("1) pjovimas, 2) lenkimas", ["pjovimas", "lenkimas"]),
         ("pjovimas, lenkimas\r\n", ["pjovimas", "lenkimas"]),
         ("pjovimas, lenkimas,\ndažymas", ["pjovimas", "lenkimas", "dažymas"]),
+        ("Rėmų, skirtų stogams, gamyba; Dažymas", ["Rėmų, skirtų stogams, gamyba", "Dažymas"]),
+        ("pjovimas, lenkimas;", ["pjovimas", "lenkimas"]),
     ],
 )
-def test_offers_are_cut_at_commas_unless_they_are_typed_one_to_a_line(typed, offers):
+def test_offers_are_cut_at_commas_unless_lines_or_semicolons_separate_them(typed, offers):
     assert TagsField().clean(typed) == offers
 
 
