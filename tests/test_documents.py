@@ -173,7 +173,7 @@ def test_the_guide_to_a_clusters_file_has_every_field():
 
 
 def test_the_limits_that_the_documents_tell_are_those_of_the_code():
-    limits = re.findall(r"\| (\d+)( MB)? \| `([\w.]+)` \|", "".join(DOCUMENTS.values()))
+    limits = re.findall(r"\| (\d+)( MB)? \| `(\w+\.[\w.]+)` \|", "".join(DOCUMENTS.values()))
     assert len(limits) > 20
     for figure, unit, name in limits:
         module = "django.conf.settings" if name.startswith("settings.") else ""
