@@ -15,6 +15,8 @@ BULLET = r"(?:[•·▪■◦●✓✔➢\uf000-\uf0ff]|o\t|\d{1,2}\)|(?:[-–�
 # The commas of „plieno, aliuminio ir vario suvirinimas“ separate nothing, because a genitive alone is no phrase.
 GENITIVE = r"\w{3,}(?:o|ų|aus)"
 LISTED_GENITIVES = rf"(?:{GENITIVE}, ){{1,5}}{GENITIVE} (?:ir|bei) "
+# Official names of activities have such asides. Cut at its commas, „…, išskyrus …, …“ would offer what is excluded.
+ASIDE = r"(?:išskyrus|niekur kitur) "
 # A phrase is in double quotes if it could not be read back otherwise.
 PHRASE = rf'\s*(?:{BULLET}\s*)?(?:"((?:[^"]|"")*)"\s*|((?:{LISTED_GENITIVES})?.*?))'
 IN_RUNNING_TEXT = re.compile(rf"{PHRASE}(?:{BREAK_OR_COMMA}|\Z)")
@@ -27,14 +29,14 @@ def split_at_commas(text: str) -> list[str]:
 
 
 def split_phrases(text: str) -> list[str]:
-    """Split a text as `split_at_commas` does, but keep the commas if lines or semicolons separate the phrases."""
+    """Split a text as `split_at_commas` does, but keep its commas if it has lines, semicolons or an aside."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     has_bullets = any(re.match(BULLET, line) for line in lines)
-    # A semicolon in a text with quotes may be part of a quoted phrase.
-    has_semicolons = '"' not in text and ";" in text.strip().rstrip(";")
+    # A text with quotes is left out here, because it marks the phrases that have commas by itself.
+    has_inner_commas = '"' not in text and bool(re.search(rf";\s*\S|, {ASIDE}", text))
     # A line that ends in a comma shows that the writer separates the phrases with commas.
     is_running_text = len(lines) == 1 or any(line.endswith(",") for line in lines[:-1])
-    if is_running_text and not (has_bullets or has_semicolons):
+    if is_running_text and not (has_bullets or has_inner_commas):
         return split_at_commas(text)
     return _split("\n".join(lines), ON_ITS_OWN_LINE)
 
@@ -45,7 +47,7 @@ def join_phrases(phrases: Iterable[str], mark: str = ", ") -> str:
     for phrase in phrases:
         would_join_the_next = "," in mark and re.fullmatch(GENITIVE, phrase)
         # A comma needs quotes even on a line of its own, because the writer may delete the other lines.
-        if would_join_the_next or re.match(rf'"|{BULLET}|.*{BREAK_OR_COMMA}', phrase):
+        if would_join_the_next or re.match(rf'"|{BULLET}|{ASIDE}|.*{BREAK_OR_COMMA}', phrase):
             escaped = phrase.replace('"', '""')
             items.append(f'"{escaped}"')
         else:

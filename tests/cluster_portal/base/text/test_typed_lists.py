@@ -28,6 +28,8 @@ WELDING = "Plieno, aliuminio ir vario suvirinimas"
         ("pjovimas, lenkimas\r\n", ["pjovimas", "lenkimas"]),
         ("pjovimas, lenkimas,\ndažymas", ["pjovimas", "lenkimas", "dažymas"]),
         ("Rėmų, skirtų stogams, gamyba; Dažymas", ["Rėmų, skirtų stogams, gamyba", "Dažymas"]),
+        ("Rėmų, išskyrus durų, langų rėmus, gamyba", ["Rėmų, išskyrus durų, langų rėmus, gamyba"]),
+        ("Kita, niekur kitur nepriskirta, gamyba", ["Kita, niekur kitur nepriskirta, gamyba"]),
         ("pjovimas, lenkimas;", ["pjovimas", "lenkimas"]),
     ],
 )
@@ -51,6 +53,11 @@ def test_deleting_the_other_lines_leaves_an_offer_whole():
 def test_offers_that_an_earlier_version_cut_are_read_back_unchanged(mark):
     stored = ["Plieno", "aliuminio ir vario suvirinimas", "• Dažymas"]
     assert split_phrases(join_phrases(stored, mark)) == stored
+
+
+def test_a_stored_piece_of_an_aside_does_not_join_the_other_offers():
+    stored = ["pjovimas", "rėmai", "išskyrus langų"]
+    assert split_phrases(join_phrases(stored)) == stored
 
 
 def test_commas_always_separate_certificates():
