@@ -10,7 +10,17 @@ from django.utils.translation import gettext as _
 from cluster_portal.desk.permissions import Account
 from cluster_portal.reports.coverage import Coverage
 from cluster_portal.reports.models import ReportIntroduction
-from cluster_portal.reports.parts import Chapter, KeyFigure, Listing, Report, fill_in_todays_date, format_value
+from cluster_portal.reports.parts import (
+    BarChart,
+    Chapter,
+    ChapterPart,
+    KeyFigure,
+    Listing,
+    Prose,
+    Report,
+    fill_in_todays_date,
+    format_value,
+)
 from cluster_portal.reports.permissions import cluster_existed_in
 from cluster_portal.reports.tables import READINESS, ReportRow, compute_tables, summary_figure_rows
 
@@ -23,12 +33,17 @@ def yearly_report(year: int, reader: Account) -> Report:
     """Return the year's report with the chapters that the reader may see."""
     chapters = []
     key_figures = []
+    caveat = ""
     if cluster_existed_in(year):
-        for write in CHAPTERS:
-            if chapter := write(year, reader):
-                chapters.append(chapter)
         comparison = FigureComparison(year)
         key_figures = comparison.key_figures()
+        if recorded_since := comparison.recorded_since():
+            caveat = _("The portal has kept full records since %(day)s. Figures for earlier times may be incomplete.")
+            caveat %= {"day": date_format(comparison.began)}
+        for write in CHAPTERS:
+            if chapter := write(year, reader):
+                parts = [_without_caveat(part, recorded_since) for part in chapter.parts]
+                chapters.append(replace(chapter, parts=parts))
         if chapter := comparison.all_figures_chapter():
             chapters.append(chapter)
 
@@ -41,7 +56,17 @@ def yearly_report(year: int, reader: Account) -> Report:
         chapters=chapters,
         key_figures=key_figures,
         introduction=ReportIntroduction.objects.filter(year=year).exclude(text_lt="", text_en="").first(),
+        caveat=caveat,
     )
+
+
+def _without_caveat(part: ChapterPart, caveat: str) -> ChapterPart:
+    """Return the part without a caveat that the top of the report already gives."""
+    if isinstance(part, BarChart) and part.caveat == caveat:
+        return replace(part, caveat="")
+    if isinstance(part, Prose) and part.line == caveat:
+        return replace(part, line="")
+    return part
 
 
 def readiness_report(year: int, reader: Account) -> Report:
@@ -69,6 +94,7 @@ class FigureComparison:
         # These are the previous year's rows that are on record, by label.
         self.earlier = {row.label: row for row in earlier_rows}
         self.rows = [row for row in summary_figure_rows(year) if row.values[0] != 0 or self._fell_to_zero(row)]
+        self.earliest_year = year - 1 if any(row.label in self.earlier for row in self.rows) else year
 
     def _fell_to_zero(self, row: ReportRow) -> bool:
         """Return whether a row's zero is worth showing, because it is certain and the previous year had more."""
@@ -80,20 +106,11 @@ class FigureComparison:
         caveats = [row.caveat]
         if earlier := self.earlier.get(row.label):
             caveats.append(earlier.caveat)
-        caveats.append(self._recorded_since(row))
         return " ".join(filter(None, caveats))
 
-    def _recorded_since(self, row: ReportRow) -> str:
-        """Return the words that say since when the figure is recorded, if this year's or the last one's is partial."""
-        if row.values[0] is not None and (caveat := self.coverage.caveat(self.year, is_at_year_end=row.is_at_year_end)):
-            return caveat
-        caveat = self.coverage.caveat(self.year - 1, is_at_year_end=row.is_at_year_end)
-        if caveat and row.label in self.earlier:
-            return _("%(recorded_since)s, so %(year)s may be incomplete") % {
-                "recorded_since": caveat,
-                "year": self.year - 1,
-            }
-        return ""
+    def recorded_since(self) -> str:
+        """Return the words that say since when the records are full, or "" if they cover every figure shown."""
+        return self.coverage.caveat(self.earliest_year, is_at_year_end=all(row.is_at_year_end for row in self.rows))
 
     def key_figures(self) -> list[KeyFigure]:
         """Return the large numbers for the top of the report. One that is known to be too low is not compared."""
@@ -102,15 +119,13 @@ class FigureComparison:
             if not row.is_key or not row.values[0]:
                 continue
             before = ""
-            recorded_since = self.coverage.caveat(self.year, is_at_year_end=row.is_at_year_end)
-            caveat = f"{row.caveat} {recorded_since}".strip()
             earlier = self.earlier.get(row.label)
             if earlier and not earlier.caveat and not row.caveat:
-                caveat = self._recorded_since(row)
                 number = f"{format_value(earlier.values[0])} {_format_out_of_total(earlier)}".strip()
                 before = _("In %(year)s: %(number)s") % {"year": self.year - 1, "number": number}
             label = row.key_label or row.label
-            key_figures.append(KeyFigure(label, format_value(row.values[0]), _format_out_of_total(row), before, caveat))
+            out_of = _format_out_of_total(row)
+            key_figures.append(KeyFigure(label, format_value(row.values[0]), out_of, before, row.caveat))
         return key_figures[:KEY_FIGURES_SHOWN]
 
     def all_figures_chapter(self) -> Chapter | None:
@@ -120,16 +135,11 @@ class FigureComparison:
         columns = [str(self.year)]
         rows = [replace(row, caveat=self._caveat(row)) for row in self.rows]
         title = _("In figures")
-        if any(row.label in self.earlier for row in self.rows):
+        if self.earliest_year < self.year:
             title = _("Compared with the previous year")
             columns.append(str(self.year - 1))
             rows = [self._with_previous_year(row) for row in rows]
-
-        notes = []
-        if self.coverage.caveat(int(columns[-1])):
-            note = _("The portal has kept full records since %(day)s. Figures for earlier times may be incomplete.")
-            notes.append(note % {"day": date_format(self.began)})
-        return Chapter(title, [Listing(title, _("Indicator"), columns, rows)], notes)
+        return Chapter(title, [Listing(title, _("Indicator"), columns, rows)])
 
     def _with_previous_year(self, row: ReportRow) -> ReportRow:
         """Return the row with the previous year's value after its own."""

@@ -56,7 +56,7 @@ def render_report_pdf(report: Report) -> bytes:
     ]
     words = {
         "title": report.title,
-        "status": report.status,
+        "status": f"{report.status} {report.caveat}".strip(),
         "key_figures": [asdict(figure) for figure in report.key_figures],
         "chapters": chapters,
         "nothing": _("Nothing to show for this year.") if report.is_empty else "",
@@ -154,8 +154,8 @@ def fonts() -> typst.Fonts:
     return typst.Fonts(include_system_fonts=False, font_paths=[FONTS])
 
 
-def render_workbook(tables: list[Listing]) -> bytes:
-    """Render a report as an Excel file with one sheet per table.
+def render_workbook(tables: list[Listing], caveat: str = "") -> bytes:
+    """Render a report as an Excel file with one sheet per table, and the `caveat` below each.
 
     A row's label links to the admin list of the records that the row counts, if there is one.
     """
@@ -185,6 +185,8 @@ def render_workbook(tables: list[Listing]) -> bytes:
                     cell.number_format = EURO_FORMAT
             if row.address:
                 sheet.cell(row=sheet.max_row, column=1).hyperlink = _absolute_row_url(row)
+        if caveat:
+            sheet.cell(row=sheet.max_row + 2, column=1, value=caveat)
         sheet.column_dimensions["A"].width = 48
         for column in range(2, len(table.columns) + 2):
             sheet.column_dimensions[get_column_letter(column)].width = 18

@@ -162,6 +162,8 @@ class Report:
     chapters: list[Chapter]
     key_figures: list[KeyFigure] = field(default_factory=list)
     introduction: ReportIntroduction | None = None
+    # This says since when the records are full. It follows the status, and ends each sheet of the workbook.
+    caveat: str = ""
 
     @property
     def is_empty(self) -> bool:

@@ -67,6 +67,6 @@ def report_file(name: str, extension: str, request: HttpRequest, year: int | str
         listings = report.listings()
         if name == "year":
             listings += [Listing.from_filled_table(filled) for filled in compute_tables(YEAR, year)]
-        content = render_workbook(listings)
+        content = render_workbook(listings, report.caveat)
     disposition = content_disposition_header(as_attachment=True, filename=f"{report.title}.{extension}")
     return HttpResponse(content, content_type=FILES[extension], headers={"Content-Disposition": disposition})

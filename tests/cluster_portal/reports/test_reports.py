@@ -133,10 +133,11 @@ def test_each_report_is_a_page_a_pdf_and_a_workbook_whose_numbers_lead_on(name, 
     assert [standard for standard in (b"pdfaid:part", b"pdfuaid:part") if standard not in document] == []
     text = "".join(sheet.extract_text() for sheet in PdfReader(BytesIO(document)).pages)
     book = load_workbook(BytesIO(desk.get(reverse(f"admin:report-{name}-xlsx", args=[year])).content))
+    below = [None, page.context["report"].caveat] if name == "year" else []
     for sheet, table in zip(book.worksheets[: len(tables)], tables, strict=True):
         assert " ".join(table.title.split()) in " ".join(text.split())
-        assert [cell.value for cell in sheet["A"][1:]] == [row.label for row in table.rows]
-    labels = [cell for sheet in book.worksheets for cell in sheet["A"][1:]]
+        assert [cell.value for cell in sheet["A"][1:]] == [row.label for row in table.rows] + below
+    labels = [cell for sheet in book.worksheets for cell in sheet["A"][1:] if cell.value]
     assert {cell.data_type for cell in labels} == {"s"}
     assert ("=1+1 UAB 漢" in [cell.value for cell in labels]) == (name == "year")
 

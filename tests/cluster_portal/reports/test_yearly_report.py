@@ -178,39 +178,42 @@ def test_the_charts_say_their_numbers_and_invent_none(year):
         event(noon(year - 3, month), head_count=9)
     [before_the_portal] = parts(year - 3, "Events", BarChart)
     assert [point.value for point in before_the_portal.points] == [None, 1, 9, None, 9, *[None] * 7]
-    assert (before_the_portal.caveat.startswith("Fully recorded since"), months.caveat) == (True, "")
+    assert yearly_report(year - 3, AnonymousUser()).caveat.startswith("The portal has kept full records since")
+    assert (before_the_portal.caveat, months.caveat) == ("", "")
+
+
+def test_a_later_report_has_a_caveat_only_at_the_chart_that_reaches_back_before_the_portal(year):
+    members(1, since=year - 4)
+    [growth] = parts(year, "Members", BarChart)
+    assert growth.caveat.startswith("Fully recorded since")
+    assert yearly_report(year, AnonymousUser()).caveat == ""
 
 
 @pytest.mark.slow
-def test_the_first_report_says_beside_each_figure_since_when_it_is_recorded(client, year, monkeypatch):
+def test_the_first_report_says_once_since_when_the_records_are_full(client, year, monkeypatch):
     monkeypatch.setattr("cluster_portal.reports.coverage.first_recorded_day", lambda: date(year, 6, 1))
-    caveat = f"Fully recorded since 1 June {year}"
+    caveat = f"The portal has kept full records since 1 June {year}. Figures for earlier times may be incomplete."
     [came] = members(1, since=year - 3)
     members(1, since=year - 1)
     event(noon(year, 4), [came, None])
     client.force_login(factories.person(is_staff=True, language="en"))
 
     page = client.get("/admin/reports/year/")
-    assert [figure.caveat for figure in page.context["report"].key_figures] == [
-        f"{caveat}, so {year - 1} may be incomplete",
-        *[caveat] * 3,
-    ]
+    assert caveat in page.text
     assert sentences(year, "Members")[0].startswith("At least 1 of 2 members took part")
     assert parts(year, "Events", BarChart) == []
     printed = pdf.text(client.get(f"/admin/reports/year/{year}.pdf").content)
-    assert " ".join(printed.split()).count(caveat) == page.text.count(caveat) == 12
+    assert " ".join(printed.split()).count("since 1 June") == page.text.count("since 1 June") == 1
     book = load_workbook(BytesIO(client.get(f"/admin/reports/year/{year}.xlsx").content))
-    assert ("Participants in events", 2, "not on record", caveat) in [row for sheet in book for row in sheet.values]
+    assert {list(sheet.values)[-1][0] for sheet in book} == {caveat}
 
 
 def test_records_are_full_only_since_the_upgrade_that_brought_events_and_a_demo_lacks_none(year):
     MigrationRecorder.Migration.objects.filter(app="news", name__gte="0004").update(applied=noon(year, 3))
     event(noon(year, 4))
-    [events] = yearly_report(year, AnonymousUser()).key_figures
-    assert events.caveat == f"Fully recorded since 15 March {year}"
+    assert f"full records since 15 March {year}." in yearly_report(year, AnonymousUser()).caveat
     factories.person(is_demo=True)
-    report = yearly_report(year, AnonymousUser())
-    assert (report.key_figures[0].caveat, report.chapters[-1].notes) == ("", [])
+    assert yearly_report(year, AnonymousUser()).caveat == ""
 
 
 @pytest.mark.slow
@@ -227,7 +230,7 @@ def test_a_year_that_lacks_undated_members_says_so_and_is_not_compared_at_the_to
     assert f"/admin/members/member/{undated.pk}/change/" in page.text
     assert parts(year, "Members", BarChart) == []
     [last_years] = yearly_report(year - 1, AnonymousUser()).key_figures
-    assert last_years.caveat == f"{caveat} Fully recorded since 1 June {year}"
+    assert last_years.caveat == caveat
     assert sentences(year - 1, "Members") == []
 
 
