@@ -50,7 +50,7 @@ class RemindMembers(YearStep):
         if not any(debtor.can_be_reminded for debtor in self.overdue_debtors):
             return Preview([_("Nobody can be reminded now: these members were reminded today or have no address.")])
         sentences = [
-            _("Each ticked member gets one email with all its unpaid notices and debts. Nobody is suspended."),
+            _("Each ticked member gets one email about the fees listed below."),
             self._describe_statement_coverage(),
         ]
         not_due = collectable_fees().filter(year=self.year, due_on__isnull=False)

@@ -108,7 +108,7 @@ class SendNotices(YearStep):
         ]
         unreached = [dispatch.payer.member for dispatch in self.fees_by_member if not dispatch.payer.recipients]
         if len(unreached) < len(self.fees_by_member):
-            sentences.append(_("Each member gets one email with a PDF, even if it has opted out of other emails."))
+            sentences.append(_("Each member gets one email with a PDF."))
         if unreached:
             message = _("No email address is known for: %(members)s. Their notices are issued for you to pass on.")
             sentences.append(message % {"members": notices.format_short_member_list(unreached)})

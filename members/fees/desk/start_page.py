@@ -21,7 +21,7 @@ from members.fees.notices import fees_awaiting_first_notice
 from members.fees.reminders import fees_not_reminded_lately, sums_to_remind_of
 from members.fees.yearly_amounts import members_without_yearly_fee
 from members.models import Fee, FeeSettings, Member, PaymentNotice
-from members.models.fees import NOTICE_PREFIX, overdue_filter
+from members.models.fees import NOT_SENT, NOTICE_PREFIX, overdue_filter
 
 FEE_PAGE = "admin:members_fee_overview"
 LEFT = F("amount") - F("paid")
@@ -29,10 +29,11 @@ NOTICE_NUMBER = re.compile(rf"(?:{NOTICE_PREFIX}\W*)?([0-9]{{4}})\W*([0-9]{{1,6}
 
 
 def _unpaid_fees_figure() -> Figure | None:
-    """Add up what is left to pay of all years' fees, and count those that are overdue."""
+    """Add up what is left to pay of all years' fees, and say what is overdue and what has had no notice."""
     debts = Sum(LEFT, filter=Q(kind=Fee.Reason.DEBT, due_on=None))
+    unsent = Sum(LEFT, filter=NOT_SENT & ~Q(kind=Fee.Reason.DEBT))
     fees = Fee.objects.unpaid().aggregate(
-        left=Sum(LEFT), debts=debts, count=Count("pk"), overdue=Count("pk", filter=overdue_filter())
+        left=Sum(LEFT), debts=debts, unsent=unsent, count=Count("pk"), overdue=Count("pk", filter=overdue_filter())
     )
     if not fees["count"]:
         return None
@@ -41,6 +42,8 @@ def _unpaid_fees_figure() -> Figure | None:
         line = format_html('<span class="late">{}</span>', gettext("%(overdue)d of %(count)d overdue") % fees)
     elif fees["debts"]:
         line = gettext("Earlier debts: %(amount)s") % {"amount": euros(fees["debts"])}
+    if fees["unsent"]:
+        line = format_html("{} · {}", line, gettext("No notice yet for %(amount)s") % {"amount": euros(fees["unsent"])})
     url = reverse("admin:fees", query={"show": "unpaid"})
     return Figure(label=gettext("Unpaid fees"), number=euros(fees["left"]), url=url, line=line)
 

@@ -66,7 +66,7 @@ class UndoPayment(Step[Payment]):
     other_fee = UnpaidFeeField(queryset=None, label=gettext_lazy("If so, to which fee"), required=False)
     amount = AmountField(
         label=gettext_lazy("Amount to undo, €"),
-        help_text=gettext_lazy("Enter less to undo only a part, such as an overpayment that you have returned."),
+        help_text=gettext_lazy("Enter less to undo only a part."),
         least=CENT,
     )
     day = day_until_today_field(gettext_lazy("If the money went back, on which day"), required=False)
@@ -74,7 +74,14 @@ class UndoPayment(Step[Payment]):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Prefill the amount, list the fees that the payment can move to, and ask about money that it may be."""
         super().__init__(*args, **kwargs)
-        self.initial["amount"] = self.record.remaining
+        overpaid = -ledger.balance(self.record.fee.member)
+        if 0 < overpaid < self.record.remaining:
+            # The user may mean either amount, so neither is proposed.
+            hint = _("The whole payment is %(amount)s. The member has overpaid %(overpaid)s.")
+            amounts = {"amount": euros(self.record.remaining), "overpaid": euros(overpaid)}
+            self.fields["amount"].help_text = hint % amounts
+        else:
+            self.initial["amount"] = self.record.remaining
         cast(UnpaidFeeField, self.fields["other_fee"]).queryset = fees_to_move_payment_to(self.record).exclude(
             pk=self.record.fee_id
         )

@@ -186,13 +186,11 @@ class AskForFigures(Step[Identity]):
             )
             sentences.append(message % {"count": reminded})
         if self.missing_figures.to_email:
-            sentences.append(_("The email goes to main representatives, who answer after logging in."))
+            sentences.append(_("The email goes to main representatives."))
         if contacts:
             message = ngettext(
-                "%(count)d of these members has no main representative. Its contact person gets one email that asks for"
-                " the figures and invites them to this role.",
-                "%(count)d of these members have no main representative. Each contact person gets one email that asks"
-                " for the figures and invites them to this role.",
+                "%(count)d of these members has no main representative. Its contact person is invited to be one.",
+                "%(count)d of these members have no main representative. Each contact person is invited to be one.",
                 len(contacts),
             )
             sentences.append(message % {"count": len(contacts)})
@@ -200,7 +198,7 @@ class AskForFigures(Step[Identity]):
         if self.missing_figures.emailed_today:
             sentences.append(_("Those who have been emailed today get no second email."))
         if self.missing_figures.reached_count > 1:
-            sentences.append(_("Each member’s email has its own name and link. An example is shown below."))
+            sentences.append(_("Each member gets its own email, like the example below."))
         invitations = render_example_invitations(contacts, self.sender, year=self.year)
         return Preview(sentences, letters=[*self._render_example_emails(), *invitations])
 

@@ -140,7 +140,7 @@ def test_the_early_end_is_never_past_the_deadline(client, clock, application, fo
     assert ballot.closes_early_at == ballot.closes_at
     client.force_login(founders[4].voter)
     page = client.get(reverse("ballots:detail", args=[application.pk])).content.decode()
-    assert "Iki 2027 m. gegužės 15 d. pabaigos" in page.replace("\xa0", " ")
+    assert "Iki 2027 m. gegužės 15 d. imtinai" in page.replace("\xa0", " ")
     with pytest.raises(IntegrityError, match="closes_early_or_on_time"), transaction.atomic(), allow_ballot_writes():
         Ballot.objects.update(closes_early_at=ballot.closes_at + timedelta(seconds=1))
 

@@ -486,7 +486,7 @@ def test_the_rest_of_a_payment_by_hand_comes_back_if_a_smaller_credit_is_its_par
     save(desk, upload(desk, replace(OF_ALFA, amount=Decimal(200))))
     typed(alfa, DAY, DAY)
     save(desk, upload(desk, OF_ALFA), SAME)
-    undo(desk, "is a part of it", cause="mistake")
+    undo(desk, "is a part of it", cause="mistake", amount=600)
     assert held(alfa) == [600]
 
 
@@ -514,7 +514,7 @@ def test_a_payment_by_hand_passes_to_the_whole_of_a_split_credit_and_both_keep_t
     undo(desk, cause="returned", amount=100)
     undo(desk, paid=payment(alfa, "1200", day=DAY), cause="returned", amount=200)
     save(desk, upload(desk, both, replace(both, purpose="Už mokymus", reference="2")), "The same money")
-    undo(desk, "as another payment: €1,200", cause="mistake")
+    undo(desk, "as another payment: €1,200", cause="mistake", amount=1000)
     assert held(alfa) == [900]
 
 
@@ -671,5 +671,5 @@ def test_undoing_an_old_refund_frees_no_reminder_and_warns_of_an_overpayment(des
     save(desk, upload(desk, replace(UNNUMBERED, amount=Decimal(300))))
     assert "will have overpaid" not in press_undo(desk, alfa, "Returned to the payer")
     assert ticked(reminders(desk)) == []
-    undo(desk, paid=payment(alfa, "400", day=DAY), cause="returned")
+    undo(desk, paid=payment(alfa, "400", day=DAY), cause="returned", amount=400)
     assert "Alfa will have overpaid €100" in desk.get(f"/admin/fees/payments/{last_refund().pk}/undo/").text

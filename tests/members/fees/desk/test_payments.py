@@ -92,6 +92,8 @@ def test_a_wrong_payment_is_reversed_on_its_own_day_and_not_deleted(desk):
 def test_a_returned_overpayment_is_undone_once(desk):
     overpaid = fee()
     url, data = opened(desk, "fees-undo", payment(overpaid, "650").pk)
+    assert not data.get("amount")
+    assert "Visa mokėjimo suma – 650 €. Nario permoka – 50 €." in desk.get(url).text.replace("\xa0", " ")
     for _press in range(2):
         desk.post(url, {**data, "cause": "returned", "amount": "50"})
     assert ledger.balance(overpaid.member) == 0

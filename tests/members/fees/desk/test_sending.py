@@ -49,6 +49,14 @@ def ticked(page):
     return [int(pk) for pk in html.fromstring(page.content).xpath("//input[@name='members'][@checked]/@value")]
 
 
+def test_the_start_page_says_how_much_of_the_unpaid_sum_has_had_no_notice(desk, in_english):
+    overdue("Alfa")
+    unsent("Beta", kind=Fee.Reason.DEBT, amount="70")
+    assert "No notice yet" not in desk.get("/admin/").text
+    unsent("Gama", amount="300")
+    assert "1 of 3 overdue</span> · No notice yet for €300" in desk.get("/admin/").text
+
+
 def test_one_press_sends_the_years_notices_once_and_names_who_gets_no_email(desk):
     unsent("Alfa", amount="1200.50")
     unsent("Beta", year=YEAR - 1)

@@ -58,7 +58,7 @@ def test_the_review_stores_nothing_and_one_press_saves_only_the_matches(desk, fe
     assert "Atlyginimas" not in page.text
 
     assert result_of(desk.post(URL, form_of(page))) == (
-        "Payments recorded: 1, in all €600. Left unassigned: 1. "
+        "Payments recorded: 1, in all €600. Not assigned to any member, so not recorded: 1. "
         "Unanswered and not recorded: 1. To answer, upload the statement again."
     )
     assert result_of(desk.post(URL, form_of(page))).startswith("No new payment was recorded. Already recorded: 1.")
