@@ -96,6 +96,7 @@ import members.models.invitations
 import members.organisation.views
 import members.people.access
 import members.people.addressed_tables
+import members.people.change_preview
 import members.people.email_roles
 import members.people.moving
 import members.privacy.anonymising
@@ -201,7 +202,6 @@ def register_start_page() -> None:
         cluster_portal.identity.start_page.TERMS_OF_MEMBERSHIP,
         members.desk.first_steps.ENTER_FOUNDERS_CODES,
         *cluster_portal.mail.start_page.CHECKLIST,
-        *cluster_portal.operations.desk.start_page.CHECKLIST,
         *members.desk.first_steps.LOG_IN_CHECKLIST,
     ]
     cluster_portal.identity.start_page.FEE_IS_STATED += [lambda: Exists(FeeClass.objects.all())]
@@ -379,6 +379,7 @@ def register_member_hooks() -> None:
     members.desk.steps.founders.OBSTACLES += [applications.questions.member_hooks.why_cannot_change_founder_status]
     members.desk.steps.status.DEACTIVATION_EFFECTS += [applications.questions.member_hooks.describe_deactivation]
     members.models.invitations.URGENT_PAGES += [applications.questions.member_hooks.page_for_new_owner]
+    members.people.change_preview.NEW_OWNER_EFFECTS += [applications.questions.member_hooks.describe_wait_of_new_owner]
     members.organisation.views.AFTER_STAYING += [members.fees.access.update_notices_for_departure]
 
 

@@ -341,13 +341,19 @@ def email_contact_invitation(
 
 
 def email_roles_changed(
-    access: Access, changes: list[tuple[User, list[Any]]], by: User | None, *, had_billing_email: bool = False
+    access: Access,
+    changes: list[tuple[User, list[Any]]],
+    by: User | None,
+    *,
+    had_billing_email: bool = False,
+    was_invited: bool = False,
 ) -> None:
     """Email the people whose roles in an organisation changed, and those who manage access to it.
 
     `access` is an invitation or access request, which identifies the organisation. `changes` pairs each person with the
     labels of their new roles. A person who has no role left gets no link to the organisation's page. If the member
-    `had_billing_email` before the change, those who remain are told what became of it.
+    `had_billing_email` before the change, those who remain are told what became of it. If the person `was_invited`
+    and has accepted, `by` is the sender of the invitation.
     """
     remaining = {host.pk: host for host in access.hosts()}
     remaining.update({person.pk: person for person, _roles in changes})
@@ -371,7 +377,13 @@ def email_roles_changed(
             key=f"{organisation_topic(access.organisation)}:people:{timezone.now().isoformat()}",
             recipients=users_as_recipients(people),
             template=f"{access._meta.app_label}/emails/people_changed",
-            context={"organisation": access.organisation, "changes": changes, "by": author, **details},
+            context={
+                "organisation": access.organisation,
+                "changes": changes,
+                "by": author,
+                "was_invited": was_invited,
+                **details,
+            },
             roles=needed_roles,
             topic=organisation_topic(access.organisation),
         )

@@ -73,6 +73,8 @@ def _describe_who_changed(context: Context) -> str:
     """Return a sentence that names the user who made the change, or says that it was made on the server."""
     if not context["by"]:
         return str(_("Changed on the server, not in the portal."))
+    if context.get("was_invited"):
+        return _("Invited by: %(person)s.") % {"person": context["by"]}
     return _("Changed by: %(person)s.") % {"person": context["by"]}
 
 
@@ -107,18 +109,24 @@ def _describe_wait_if_appointed(context: Context) -> str:
 
 def _describe_voter_changes_by_founder(context: Context) -> str:
     """Return email text that lists the new and removed voters under each founder, and says who made the changes."""
-    blocks = [
-        "\n".join([founder.name, *map(_describe_voter_change, changes)])
-        for founder, changes in context["by_founder"].items()
-    ]
+    blocks = []
+    moments = []
+    for founder, changes in context["by_founder"].items():
+        blocks.append("\n".join([founder.name, *(_describe_voter_change(one, with_time=False) for one in changes)]))
+        moments += [change.votes_from for change in changes if change.pgh_label == "appointed"]
+    # Voters who are appointed together wait equally long. An email to one of them has already named the time.
+    if moments and "votes_from" not in context:
+        blocks.append(_("New voters may vote from %(moment)s.") % {"moment": short_date(min(moments))})
     return "\n\n".join([*blocks, _describe_who_changed(context)])
 
 
-def _describe_voter_change(change: VoterEvent) -> str:
+def _describe_voter_change(change: VoterEvent, *, with_time: bool = True) -> str:
     values = {"person": name_and_email(change.user), "moment": short_date(change.votes_from)}
     if change.pgh_label == "removed":
         return _("No longer a voter: %(person)s.") % values
-    return _("New voter: %(person)s; may vote from %(moment)s.") % values
+    if with_time:
+        return _("New voter: %(person)s; may vote from %(moment)s.") % values
+    return _("New voter: %(person)s.") % values
 
 
 def _example_of_a_new_voter() -> str:

@@ -132,7 +132,7 @@ class DecisionRuleAdmin(DeskAdmin):
         return [path("keep/", keep, name="applications_decisionrule_keep"), *super().get_urls()]
 
     def adopt_default_rule_view(self, request: HttpRequest) -> HttpResponse:
-        """Adopt the default decision rule by saving it, unless a rule exists already, and redirect to the list.
+        """Adopt the default decision rule by saving it, unless a rule exists already, and return to “First steps”.
 
         Founders get no email, because nothing changes for them.
         """
@@ -140,7 +140,7 @@ class DecisionRuleAdmin(DeskAdmin):
         lock_table(DecisionRule)
         DecisionRule.in_force()
         messages.success(request, _("The default rule is adopted."))
-        return redirect("admin:applications_decisionrule_changelist")
+        return redirect("admin:index")
 
     @admin.display(description=_("in words"))
     def words(self, rule: DecisionRule) -> str:

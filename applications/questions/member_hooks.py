@@ -45,6 +45,18 @@ def describe_deactivation(member: Member) -> list[str]:
     ]
 
 
+def describe_wait_of_new_owner(member: Member) -> list[str]:
+    """Return what an open vote means for a main representative whom staff appoint."""
+    if not _open_questions_of(member).exists():
+        return []
+    return [
+        _(
+            "A written vote is open, so the contact person is told, and the new main representative can vote in it"
+            " only 24 hours later."
+        )
+    ]
+
+
 def page_for_new_owner(member: Member) -> str:
     """Return the URL path at which the member's main representative can vote now, or an empty string."""
     if member.is_founder or member.status != Member.Status.ACTIVE:

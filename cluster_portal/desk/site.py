@@ -127,6 +127,8 @@ class CoordinatorSite(admin.AdminSite):
             "navigation": build_menu(request, self.desk_admins()),
             "areas": areas,
             "version": __version__,
+            # The template calls this only beside a message, so other pages are spared its query.
+            "has_completed_setup_item": lambda: start_page.has_completed_setup_item(request),
         }
 
     def visible_sources(self, sources: Iterable[Source], request: HttpRequest) -> list[Source]:
@@ -163,6 +165,7 @@ class CoordinatorSite(admin.AdminSite):
         checklist = []
         if not waiting.is_checklist_snoozed:
             checklist = start_page.open_setup_items(person)
+            start_page.remember_checklist(request, checklist)
         return self.show(
             request,
             "admin/desk.html",

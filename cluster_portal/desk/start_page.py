@@ -8,7 +8,9 @@ from dataclasses import dataclass
 from operator import attrgetter
 from typing import Any
 
+from django.contrib import messages
 from django.contrib.auth import get_user_model
+from django.http import HttpRequest
 from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext
@@ -20,6 +22,8 @@ from cluster_portal.desk.rows import Row, Source, fetch_rows_by_source, non_empt
 
 DATES_SHOWN = 6
 FIGURES_SHOWN = 4
+# The session key under which the start page stores the pages of the checklist items that it showed.
+CHECKLIST_SHOWN = "checklist"
 
 
 @dataclass(frozen=True)
@@ -34,7 +38,7 @@ class Item:
     page: str
     # The `DeskArea` whose staff see the item. If it is empty, all staff do.
     area: str = ""
-    # A trial leaves out what matters only on a server, such as backups.
+    # A trial leaves out what matters only on a server, such as sending emails.
     is_for_servers: bool = False
 
     @property
@@ -116,6 +120,22 @@ def open_setup_items(person: Account) -> list[Item]:
     account = get_user_model()._base_manager.filter(pk=person.pk)
     done = account.values_list(*(item.is_done() for item in items)).first() or ()
     return [item for item, is_done in zip(items, done, strict=False) if not is_done]
+
+
+def remember_checklist(request: HttpRequest, items: list[Item]) -> None:
+    """Store the open checklist items in the session, and say so once if the last one has just been completed."""
+    pages = [item.page for item in items]
+    if pages == request.session.get(CHECKLIST_SHOWN, []):
+        return
+    request.session[CHECKLIST_SHOWN] = pages
+    if not pages:
+        messages.success(request, gettext("You have completed all the first steps."))
+
+
+def has_completed_setup_item(request: HttpRequest) -> bool:
+    """Return whether the user has completed a checklist item since the start page last showed the checklist."""
+    shown = set(request.session.get(CHECKLIST_SHOWN, []))
+    return bool(shown and shown - {item.page for item in open_setup_items(request.user)})
 
 
 def visible_key_figures(person: Account) -> list[Figure]:

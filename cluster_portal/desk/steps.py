@@ -49,8 +49,8 @@ class Preview:
 
     @property
     def addressed(self) -> "list[Recipient]":
-        """Return the recipients of all the emails in this preview (`letters`)."""
-        return [recipient for letter in self.letters for recipient in letter.recipients]
+        """Return the recipients of all the emails in this preview (`letters`), each address once."""
+        return list({to.email.lower(): to for letter in self.letters for to in letter.recipients}.values())
 
 
 class Step(OptimisticLockForm, Generic[RecordT]):

@@ -21,6 +21,7 @@ from cluster_portal.identity.current import previewing
 from cluster_portal.identity.forms import IdentityForm
 from cluster_portal.identity.models import Identity, LaidOut
 from cluster_portal.identity.set_up import PORTAL_IS_OPEN, SetUpForm, render_set_up_page
+from cluster_portal.identity.start_page import FEE_IS_STATED
 
 Fieldset = tuple[str | Promise, dict[str, Any]]
 
@@ -65,8 +66,8 @@ JOINING_FIELDS = [
     "statutes_url",
 ]
 
-# “First steps” opens this page, which gathers what a new portal needs from the others. It has no tab of its own.
-FIRST_STEP = "first"
+# “First steps” opens these pages, which gather what a new portal needs from the others. They have no tabs.
+FIRST_STEPS = ("first", "terms")
 # The keys are the values of the `part` query parameter.
 PARTS = {
     "names": DataPage(
@@ -98,7 +99,12 @@ PARTS = {
         ],
         shown_on={"home": HOME},
     ),
-    FIRST_STEP: DataPage(
+    "terms": DataPage(
+        title=_("Terms of membership"),
+        fieldsets=[(JOINING, {"fields": _bilingual_field_pairs("duties", "benefits", "may_join")})],
+        shown_on={"how-to-join": JOINING},
+    ),
+    "first": DataPage(
         title=_("Logo and texts"),
         fieldsets=[
             (HOME, {"fields": ["mark", *_bilingual_field_pairs("headline", "introduction")]}),
@@ -140,6 +146,9 @@ class IdentityAdmin(DeskAdmin):
         fieldsets = list(PARTS[part].fieldsets)
         if part == "looks" and request.user.is_superuser:
             fieldsets += SUPERUSER_FIELDSETS
+        # A cluster that has set no fee says here that membership is free.
+        if part == "terms" and not any(Identity.objects.filter(stated()).exists() for stated in FEE_IS_STATED):
+            fieldsets.insert(0, (_("Membership fee"), {"fields": _bilingual_field_pairs("fee")}))
         return fieldsets
 
     def render_change_form(
@@ -147,11 +156,11 @@ class IdentityAdmin(DeskAdmin):
     ) -> HttpResponse:
         """Render the form with links to the other settings pages and buttons that preview the public pages."""
         part = self.requested_settings_page(request)
-        tabs = {name: page for name, page in PARTS.items() if name != FIRST_STEP}
+        tabs = {name: page for name, page in PARTS.items() if name not in FIRST_STEPS}
         context |= {"parts": tabs, "present": part, "pages": PARTS[part].shown_on, "show_save_and_continue": False}
         # This admin has no list to go back to.
         context["back_link"] = Link(SECTIONS["settings"], reverse("admin:settings"))
-        if part == FIRST_STEP:
+        if part in FIRST_STEPS:
             context |= {"parts": {}, "title": PARTS[part].title}
             context["back_link"] = Link(_("First steps"), reverse("admin:index"))
         return super().render_change_form(request, context, *args, **kwargs)
@@ -159,7 +168,7 @@ class IdentityAdmin(DeskAdmin):
     def response_change(self, request: HttpRequest, obj: Identity) -> HttpResponseRedirect:
         """Redirect back to the same settings page after saving, or to “First steps” if the page is one of them."""
         messages.success(request, gettext("Saved."))
-        if self.requested_settings_page(request) == FIRST_STEP:
+        if self.requested_settings_page(request) in FIRST_STEPS:
             return redirect("admin:index")
         return redirect(request.get_full_path())
 

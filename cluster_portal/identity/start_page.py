@@ -45,6 +45,6 @@ TERMS_OF_MEMBERSHIP = Item(
     title=_("Describe the terms of membership"),
     why=_("Applicants look for them first."),
     is_done=_fee_and_duties_condition,
-    page=f"{PAGE}?part=joining#id_fee_lt",
+    page=f"{PAGE}?part=terms",
     area=DeskArea.SETTINGS,
 )

@@ -24,7 +24,7 @@ from members.desk.inviting import InviteContacts, describe_sent_invitations
 from members.desk.member_list import MemberList
 from members.desk.mistakes import EnteredByMistake
 from members.desk.overview import member_overview
-from members.desk.people_steps import AddPerson, ChangeRole, ListedPersonStep, PersonHasLeft
+from members.desk.people_steps import AddPerson, ChangeRole, CorrectAddress, ListedPersonStep, PersonHasLeft
 from members.desk.record_changes import DecideRecordChange
 from members.desk.renaming import Rename
 from members.desk.representatives import RepresentativeInline, show_access_loss_warnings
@@ -205,6 +205,11 @@ class MemberAdmin(MemberList, CertificateSteps):
                 "<int:pk>/person-left/",
                 wrap(partial(self.listed_person_view, step=PersonHasLeft)),
                 name="members_member_person_left",
+            ),
+            path(
+                "<int:pk>/correct-address/",
+                wrap(partial(self.listed_person_view, step=CorrectAddress)),
+                name="members_member_correct_address",
             ),
             path("<int:pk>/photos/", wrap(self.photos_view), name="members_member_photos"),
             path("<int:pk>/merge/", wrap(self.merge_view), name="members_member_merge"),

@@ -8,7 +8,7 @@ from django.db.models import Prefetch
 from django.utils.translation import gettext as _
 from phonenumber_field.phonenumber import PhoneNumber
 
-from members.models import Member, Representative, User
+from members.models import Member, MemberInvitation, Representative, User
 from members.people.entered import split_job_title
 from members.people.names import names_somebody_else
 
@@ -26,6 +26,8 @@ class Contact:
     is_contact_person: bool = False
     # The time from which a new voter may vote, until it has passed.
     waits_until: datetime | None = None
+    # The overview adds the unanswered invitations to this person, each with whether it can still be accepted.
+    invitations: list[tuple[MemberInvitation, bool]] = field(default_factory=list)
 
     def __str__(self) -> str:
         """Return the person's name, or else their email address."""
@@ -42,6 +44,13 @@ class Contact:
     def has_closed_account(self) -> bool:
         """Return whether the person has an account that is closed."""
         return self.account is not None and not self.account.is_active
+
+    @property
+    def may_be_mistyped(self) -> bool:
+        """Return whether the portal has written to the person's address, and nobody has logged in with it yet."""
+        if self.account:
+            return not self.account.last_login
+        return bool(self.invitations)
 
     @property
     def job_title_and_roles(self) -> str:

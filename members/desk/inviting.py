@@ -114,8 +114,6 @@ class InviteContacts(Step[Identity]):
             )
             sentences.append(message % {"count": self.remaining_count})
         addresses = {contact.recipient.email.lower() for contact in self.chosen}
-        if count > 1:
-            sentences.append(_("Each member’s email has its own name and link. An example is shown below."))
         if len(addresses) < count:
             sentences.append(_("The contact person of several members gets an email for each."))
         if self.sender.email in addresses:

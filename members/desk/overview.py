@@ -10,7 +10,7 @@ from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.log.lines import LogLine
 from cluster_portal.desk.log.reading import lines_about, log_foreign_keys_to
 from cluster_portal.desk.timeline import Entry, Timeline, entry_from_log_line, requested_entry_count
-from members.desk.contacts import contacts_of, representatives_prefetch
+from members.desk.contacts import Contact, contacts_of, representatives_prefetch
 from members.desk.duplicates import find_possible_duplicates
 from members.desk.involvement import ACTIVITIES, activity_figures, activity_timeline_entries, entries_by_activity
 from members.desk.steps import available_membership_steps
@@ -70,12 +70,13 @@ def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Membe
         from_admin_log=Q(change_message__contains="contact"),
     )
     by_activity = entries_by_activity(member, filled)
+    contacts = contacts_of(member)
     addresses = [role.user.email for role in member.representatives.all()]
     context: dict[str, object] = {
         "member": member,
         "ending": MembershipStep.ending_in_force(member),
         "filled": filled,
-        "contacts": contacts_of(member),
+        "contacts": contacts,
         "addresses": [*addresses, member.contact_email, member.email],
         "figures": activity_figures(member, by_activity),
         "fees_card": card,
@@ -88,9 +89,8 @@ def member_overview(request: HttpRequest, member_admin: DeskAdmin, member: Membe
             "duplicates": _likely_duplicates(member),
             "may_invite_contact": _may_invite_contact(member),
             "lacks_voter": _lacks_voter(member),
-            "has_unused_account": any(not role.user.last_login for role in member.representatives.all()),
             "access_remarks": describe_access_discrepancies(member),
-            **_open_requests_context(member, filled),
+            **_open_requests_context(member, filled, contacts),
         }
     return member_admin.show(request, "admin/members/member/overview.html", member.name, **context)
 
@@ -105,7 +105,7 @@ def _relations_skipped_if_empty(with_fees: bool) -> dict[str, Field]:
     return relations
 
 
-def _open_requests_context(member: Member, filled: set[str]) -> dict[str, object]:
+def _open_requests_context(member: Member, filled: set[str], contacts: list[Contact]) -> dict[str, object]:
     """Return the template context for the requests and invitations that wait for an answer."""
     context: dict[str, object] = {}
     if "recordchanges" in filled:
@@ -116,7 +116,7 @@ def _open_requests_context(member: Member, filled: set[str]) -> dict[str, object
         access_requests = MemberAccessRequest.waiting_for_coordinator().filter(organisation=member)
         context["access_requests"] = access_requests.select_related("person")
     if "memberinvitations" in filled:
-        context["invitations"] = _unanswered_invitations(member)
+        context["invitations"] = _distribute_invitations(member, contacts)
     return context
 
 
@@ -207,7 +207,14 @@ def _likely_duplicates(member: Member) -> list[tuple[Member, list[str]]]:
     return find_possible_duplicates(others, member)
 
 
-def _unanswered_invitations(member: Member) -> list[tuple[MemberInvitation, bool]]:
-    """Return the invitations that were neither accepted nor revoked, each with whether it can still be accepted."""
+def _distribute_invitations(member: Member, contacts: list[Contact]) -> list[tuple[MemberInvitation, bool]]:
+    """Add each unanswered invitation to the listed person whom it invites, and return the others.
+
+    Each comes with whether it can still be accepted.
+    """
+    others: list[tuple[MemberInvitation, bool]] = []
+    by_address = {address: contact.invitations for contact in contacts for address in contact.emails}
     invitations = member.memberinvitations.filter(accepted_at=None, revoked_at=None).select_related("invited_by")
-    return [(invitation, not describe_why_invalid(invitation)) for invitation in invitations.order_by("invited_at")]
+    for invitation in invitations.order_by("invited_at"):
+        by_address.get(invitation.email.lower(), others).append((invitation, not describe_why_invalid(invitation)))
+    return others

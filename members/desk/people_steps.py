@@ -241,3 +241,27 @@ class PersonHasLeft(ListedPersonStep):
         if CONTACT in roles and is_unchanged:
             # Only an account with a mistyped address goes, so the contact entry keeps its phone number.
             self.change.contact = None
+
+
+class CorrectAddress(PersonHasLeft):
+    """The step that replaces a mistyped address. It may be a stranger's, so it loses all that a leaver loses."""
+
+    title = button = _("Correct the address")
+    template = PeopleStep.template
+    is_final = False
+
+    email = email_field(required=True)
+    roles = forms.MultipleChoiceField(label=_("Roles"), widget=forms.CheckboxSelectMultiple)
+
+    def __init__(self, *args: Any, listed: Contact, **kwargs: Any) -> None:
+        """Fill in the person's present details."""
+        super().__init__(*args, listed=listed, **kwargs)
+        self.initial |= {"name": self.person.name, "email": self.person.email, "phone": self.person.phone}
+        if self.is_contact and self.record.contact_phone:
+            self.initial["phone"] = self.record.contact_phone
+
+    def plan(self, roles: set[str]) -> None:
+        """Plan the same person with the entered address."""
+        if self.cleaned_data["email"].lower() == self.person.email:
+            raise ValidationError({"email": gettext("This is the present address. Enter the correct one.")})
+        super().plan(roles)

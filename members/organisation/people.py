@@ -22,7 +22,7 @@ from members.people.invitation_views import (
 )
 from members.people.invitations import pair_with_validity
 from members.people.roles import is_last_owner, representatives_with_roles, set_roles
-from members.people.voters import founders_losing_last_voter
+from members.people.voters import VOTER_ROLE_HINT, founders_losing_last_voter
 from members.permissions import is_owner, logged_in_user_or_403, members_editable_by, members_user_acts_for
 
 Role = Representative.Role
@@ -58,10 +58,7 @@ class RolesForm(OptimisticLockForm):
     votes = forms.BooleanField(
         label=gettext_lazy("Votes for the founder"),
         required=False,
-        help_text=gettext_lazy(
-            "A new voter may vote after 24 hours; the founder’s representatives and the other founders’ voters are told"
-            " by email."
-        ),
+        help_text=VOTER_ROLE_HINT,
     )
 
     def __init__(self, *args: Any, member: Member, roles: set[str], **kwargs: Any) -> None:

@@ -1,6 +1,6 @@
 """The sentences that tell staff what a change to a member's people will do."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from copy import copy
 from dataclasses import replace
 
@@ -20,6 +20,8 @@ from members.people.named_fields import (
 from members.people.voters import describe_voters_wait
 
 Role = Representative.Role
+# Each hook returns what else follows if staff give the member a new main representative. `contents.py` adds them.
+NEW_OWNER_EFFECTS: list[Callable[[Member], list[str]]] = []
 
 
 def describe_change(change: PeopleChange) -> list[str]:
@@ -83,10 +85,8 @@ def _describe_right_to_vote(change: PeopleChange, person: EnteredPerson, gained:
     if person.account == change.by and not change.member.is_coordinator:
         yield _("You are giving yourself this role, so in written votes you can only record the member’s paper vote.")
     elif voting_role == Role.OWNER:
-        yield _(
-            "If a written vote is open, the contact person is told, and the new main representative can vote in it"
-            " only 24 hours later."
-        )
+        for describe in NEW_OWNER_EFFECTS:
+            yield from describe(change.member)
 
 
 def _list_roles(roles: set[str]) -> str:
@@ -123,15 +123,18 @@ def _describe_contact(change: PeopleChange) -> Iterator[str]:
         return
     old = contact_person_of(change.member)
     values = {"old": old, "new": new}
-    if old != NOBODY:
+    # It goes without saying if that person has left and another is named.
+    if old != NOBODY and (new == NOBODY or not change.contact_has_left):
         yield _("%(old)s is no longer the contact person.") % values
     if new == NOBODY:
         return
     yield _("%(new)s becomes the contact person.") % values
     if new.email == old.email:
         yield _("The address is the same, so its access, registrations and invitations stay.")
-    elif new.name and new.name.casefold() == old.name.casefold() and not change.removed_addresses():
-        # Editing the contact entry would leave the roles with the old address.
+        return
+    # Editing the contact entry would leave the roles and invitations with the old address.
+    is_edit_enough = not (change.removed_addresses() or change.invitations_to_revoke())
+    if new.name and new.name.casefold() == old.name.casefold() and is_edit_enough:
         yield _("If this is the same person with a new address, go back and correct the address under “Edit”.")
 
 
@@ -163,11 +166,7 @@ def _describe_invitations(change: PeopleChange) -> Iterator[str]:
                 message = _("The invitation to %(email)s stops working, because the member gets a main representative.")
             yield message % {"email": invitation.email}
     if change.contact and (passed_on := change.invitation_to_pass_on()):
-        message = _(
-            "%(email)s is invited to be the main representative instead. The email has the standard text, without"
-            " any words that you added to the first one."
-        )
-        yield message % {"email": change.contact.email}
+        yield _("%(email)s is invited to be the main representative instead.") % {"email": change.contact.email}
         if year := passed_on.year_of_asked_figures:
             yield _("It also asks for the figures of %(year)s.") % {"year": year}
 

@@ -14,7 +14,7 @@ from members.models import Representative, User
 from members.people.access import cleaning_up_lost_roles
 from members.people.email_addresses import users_with_address
 from members.people.roles import emailing_role_changes
-from members.people.voters import founders_losing_last_voter, require_no_voter_confirmation
+from members.people.voters import VOTER_ROLE_HINT, founders_losing_last_voter, require_no_voter_confirmation
 
 
 class DetailsForm(EditForm):
@@ -84,12 +84,7 @@ class RepresentativeForm(EditForm):
     class Meta:
         model = Representative
         fields = ("member", "user", "role")
-        help_texts = {
-            "role": _(
-                "A new voter may vote after 24 hours; the founder’s representatives and the other founders’ voters are"
-                " told by email."
-            )
-        }
+        help_texts = {"role": VOTER_ROLE_HINT}
 
     prompts = {
         "member": _("Choose the member."),

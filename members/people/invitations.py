@@ -275,7 +275,11 @@ def accept_invitation(invitation: Invitation, person: User) -> bool:
     if not keeps_rights(person):
         raise PermissionDenied
     emails.email_roles_changed(
-        invitation, invitation.outcome(person), invitation.invited_by, had_billing_email=had_billing_email
+        invitation,
+        invitation.outcome(person),
+        invitation.invited_by,
+        had_billing_email=had_billing_email,
+        was_invited=True,
     )
     return True
 

@@ -15,6 +15,7 @@ from django.db.models.signals import pre_save
 from django.dispatch import receiver
 from django.utils import timezone
 from django.utils.datastructures import MultiValueDict
+from django.utils.functional import lazy
 from django.utils.html import format_html, format_html_join
 from django.utils.translation import gettext
 
@@ -41,6 +42,15 @@ def describe_voters_wait() -> str:
     if is_trial_without_email():
         return str(NO_WAIT_IN_TRIAL)
     return gettext("A new voter can vote 24 hours from now, so that a mistake can be noticed.")
+
+
+def _describe_voters_role() -> str:
+    emails = gettext("The founder’s representatives and all voters get an email about the change of voters.")
+    return f"{describe_voters_wait()} {emails}"
+
+
+# The help text of the form fields that can make somebody a voter.
+VOTER_ROLE_HINT = lazy(_describe_voters_role, str)()
 
 
 @transaction.atomic

@@ -18,7 +18,7 @@ from applications.models import Application, DecisionRule, Vote
 from applications.vote_links import VoteLink
 from applications.workflow import balloting, voting
 from cluster_portal.base.required import require_not_none
-from cluster_portal.mail.models import OutgoingMail
+from cluster_portal.mail.models import OutgoingMail, Wording
 from members.models import Member, Representative, User
 from members.people.voters import AT_ONCE, notify_of_voter_changes
 from members.permissions import voter_waiting_period_end
@@ -160,7 +160,7 @@ def test_the_founders_are_told_who_votes_and_who_no_longer_does(founders, client
     assert "Changed by: " in english
     assert "Naujas balsuotojas: " in lithuanian
     assert "balsuoti gali nuo " in lithuanian
-    assert "Jums suteikta teisė balsuoti" in letters[coordinator.email]
+    assert "vardu balsuoti dėl naujų narių" in letters[coordinator.email]
     assert (notify_of_voter_changes(), len(mails())) == (0, len(letters))
 
 
@@ -277,6 +277,10 @@ def test_only_a_local_trial_without_email_skips_the_waits(
     person = factories.person()
     appoint(founders[0], person)
     assert waits(person) != is_skipped
+    # Only a cluster's own wording has the placeholder for the wait.
+    Wording.objects.create(
+        template="members/emails/voters_changed", language="lt", subject="Balsuotojai", text="{changes}\n\n{waiting}"
+    )
     notify_of_voter_changes()
     told = OutgoingMail.objects.filter(kind="voters_changed")
     assert {"tik praėjus 24" in mail.text for mail in told} == {not is_skipped}

@@ -137,7 +137,7 @@ def test_a_text_that_is_too_long_stays_whole_and_is_counted(person, applicant):
     field.fill("ž" * 5003)
     expect(field.locator("+ .counter")).to_have_text("5003 / 5000")
     page.locator("main form[method=post] button.btn-primary").click()
-    expect(page.locator("main")).to_contain_text("Tekstas 3 ženklais per ilgas: telpa ne daugiau kaip 5000.")
+    expect(page.locator("main")).to_contain_text("ištrinkite bent 3 ženklus. Telpa ne daugiau kaip 5000.")
     expect(field).to_have_value("ž" * 5003)
 
 

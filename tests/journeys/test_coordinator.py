@@ -79,7 +79,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     desk.locator("#id_text_lt_editor").fill("Kviečiame į susitikimą.")
     hand.press("button", "Toliau: peržiūrėti prieš siunčiant")
     hand.press("button", "Išsiųsti (gavėjų: 7)")
-    hand.said("7 laiškai siunčiami.")
+    hand.said("Siunčiami 7 laiškai.")
     assert hand.presses == 3
 
     hand.begin()  # Write to the owners of all members without a logo.
@@ -91,7 +91,7 @@ def test_a_months_work_from_the_start_page(person, inbox, founders, coordinator,
     desk.locator("#id_text_lt_editor").fill("Įkelkite logotipą.")
     hand.press("button", "Toliau: peržiūrėti prieš siunčiant")
     hand.press("button", "Išsiųsti (gavėjų: 2)")  # The newly admitted organisation has no logo either.
-    hand.said("2 laiškai siunčiami.")
+    hand.said("Siunčiami 2 laiškai.")
 
     hand.begin()  # Import a register of 200 rows.
     hand.press("link", "Nariai")

@@ -33,7 +33,7 @@ def test_slides_reach_those_who_came_in_four_presses(person, inbox, coordinator)
     desk.set_input_files("[name=new_files]", {"name": NAME, "mimeType": "application/zip", "buffer": SLIDES})
     hand.press("button", "Toliau: peržiūrėti prieš siunčiant")
     hand.press("button", "Išsiųsti (gavėjų: 2)")
-    hand.said("2 laiškai siunčiami.")
+    hand.said("Siunčiami 2 laiškai.")
     assert hand.presses == 4
 
     eventually(lambda: len(inbox.mails) == 2)

@@ -6,25 +6,9 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.rows import Source
-from cluster_portal.desk.start_page import Item
 from cluster_portal.operations.backup.overdue import first_account_if_never_backed_up
 from cluster_portal.operations.models import Backup
-
-CHECKLIST = [
-    Item(
-        title=_("Backups on another disk"),
-        why=_(
-            "If the server’s disk fails, the backups on it are lost too. This step stays open if another machine"
-            " fetches the copies, because the portal cannot see that."
-        ),
-        is_done=lambda: Exists(Backup.objects.filter(is_apart=True)),
-        page="admin:operations_backup_changelist",
-        area=DeskArea.SETTINGS,
-        is_for_servers=True,
-    ),
-]
 
 
 def overdue_backup(user: AbstractBaseUser) -> QuerySet[Backup]:

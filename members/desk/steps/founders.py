@@ -54,7 +54,7 @@ class MakeFounder(FounderStatusStep):
             ),
             _("In written votes, its voters vote for it instead of its main representatives."),
             _("The pages, the directory and the open data name it as a founder."),
-            _("A person may vote for it 24 hours after you have given them the role of voter."),
+            _("It can vote only through a person who has the role of voter."),
             _("The change is kept in the member’s history with your name, and can be undone."),
         ]
 

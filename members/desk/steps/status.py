@@ -59,20 +59,21 @@ class StatusStep(MemberStep):
             sentences = cls._describe_deactivation_effects(member)
         if member.is_founder:
             sentences.append(_("Its representatives and the voters of all founders get an email about its vote."))
-        if not member.representatives.exists():
-            sentences.append(_("It has no representatives."))
-        sentences.append(_("The change is kept in the member’s history with your name, and can be undone."))
+        sentences.append(_("You can undo this later."))
         return sentences
 
     @classmethod
     def _describe_activation_effects(cls, member: Member) -> list[str]:
         """Return the sentences that tell the user what reactivating a suspended or former member will do."""
         sentences = [_("The page is shown again in the directory and the open data.")]
-        if member.status == Status.SUSPENDED:
+        if not member.representatives.exists():
+            sentences.append(_("The member gets access to members-only pages and the announcements again."))
+        elif member.status == Status.SUSPENDED:
             # The representatives of a suspended member can already edit its page.
             sentences.append(_("Its representatives get the cluster’s announcements again."))
         else:
             sentences.append(_("Its representatives may edit the page and get the cluster’s announcements again."))
+        if member.status == Status.FORMER:
             sentences += describe_returning_people(member)
             sentences.append(_("Any partner search that was closed when it left stays closed until you open it again."))
             last_steps = member.steps.filter(kind__in=MembershipStep.OF_STATUS)[:2]
@@ -87,10 +88,13 @@ class StatusStep(MemberStep):
     def _describe_deactivation_effects(cls, member: Member) -> list[str]:
         """Return the sentences that tell the user what suspending or ending this membership will do."""
         sentences = [_("The page disappears from the directory, the search and the open data, but is not deleted.")]
-        if cls.status == Status.SUSPENDED:
+        if not member.representatives.exists():
+            sentences.append(_("The member loses access to members-only pages and gets no announcements."))
+        elif cls.status == Status.SUSPENDED:
             sentences.append(_("Its representatives may still edit the page, but get no announcements."))
         else:
             sentences.append(_("Its representatives can no longer edit the page and get no announcements."))
+        if cls.status == Status.FORMER:
             if member.public_contact:
                 sentences.append(_("The name of its public contact person is erased for good."))
             if member.photos.exists():
@@ -162,9 +166,7 @@ class EndOfMembership(AsksAboutFeesOnLeaving, StatusStep):
         ],
         required=False,
         widget=forms.RadioSelect,
-        help_text=gettext_lazy(
-            "Only the desk and the member itself see this. The yearly report says only that the membership ended."
-        ),
+        help_text=gettext_lazy("Only the desk and the member itself see this."),
         error_messages={"invalid_choice": gettext_lazy("Choose how the membership ends.")},
     )
     field_order = ["ending"]

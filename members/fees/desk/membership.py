@@ -77,15 +77,18 @@ class AsksAboutFeesOnLeaving(DatedStep):
             and self.announced.about_fees["choice"] in self._choice_labels()
         ):
             initial = self.announced.about_fees["choice"]
-        self.fields["open_fees"] = forms.ChoiceField(
+        # A page that was shown for another day may send an answer that is no longer offered.
+        accepted = {OnLeaving.MONTHS, OnLeaving.WAIVE, *self._choice_labels()}
+        field = self.fields["open_fees"] = forms.ChoiceField(
             label=_("What happens to its open fees"),
             help_text=self._choice_help_text(),
-            choices=self._choices_with_balances(),
+            choices=[(choice.value, choice.value) for choice in accepted],
             initial=initial,
             required=False,
             widget=forms.RadioSelect,
             error_messages={"invalid_choice": _("Choose what happens to the open fees.")},
         )
+        field.widget.choices = self._choices_with_balances()
         self.order_fields(["ending", "day", "reason", "open_fees"])
 
     def _has_fees_for_later_years(self) -> bool:
@@ -93,6 +96,11 @@ class AsksAboutFeesOnLeaving(DatedStep):
         if access.readmission_undone_by(self.record.pk, self.entered_day_or_today):
             return False
         return any(access.is_for_year_after_leaving(fee, self.entered_day_or_today) for fee in self.open_fees)
+
+    def _has_only_fees_for_later_years(self) -> bool:
+        """Return whether all open fees are for such years, so that every answer but KEEP_ALL drops them."""
+        are_later = (access.is_for_year_after_leaving(fee, self.entered_day_or_today) for fee in self.open_fees)
+        return self._has_fees_for_later_years() and all(are_later)
 
     def _new_amounts_for_choice(self, choice: str) -> dict[Fee, Decimal]:
         """Return the fees that this answer changes, with their new amounts."""
@@ -107,7 +115,12 @@ class AsksAboutFeesOnLeaving(DatedStep):
         return ",".join([choice, *changes])
 
     def _choice_labels(self) -> dict[OnLeaving, str]:
-        """Return the label of each answer. There is a fourth answer if a fee is for a year after the membership."""
+        """Return the label of each answer that is offered. Fees for years after the membership have their own."""
+        if self._has_only_fees_for_later_years():
+            return {
+                OnLeaving.KEEP: _("Drop the fees for the years after it leaves"),
+                OnLeaving.KEEP_ALL: _("Keep the fees for the years after it leaves"),
+            }
         labels = {
             OnLeaving.KEEP: _("Keep them owed"),
             OnLeaving.MONTHS: _("Charge only the months of membership"),
@@ -133,18 +146,22 @@ class AsksAboutFeesOnLeaving(DatedStep):
         It names the day of leaving for which the amounts were worked out. Where they apply, it also says that the fees
         of later years are dropped, and that the member is emailed about a changed amount and about its debt.
         """
-        message = _("These amounts hold if it leaves from %(day)s. A month that has begun counts in full.")
+        message = _("The amounts are for leaving from %(day)s.")
         sentences = [message % {"day": short_date(self.entered_day_or_today)}]
-        if self._has_fees_for_later_years():
-            sentences.append(_("All choices but the last drop the fees for the years after it leaves."))
+        if not self._has_only_fees_for_later_years():
+            sentences.append(_("A month that has begun counts in full."))
+            if self._has_fees_for_later_years():
+                sentences.append(_("All choices but the last drop the fees for the years after it leaves."))
         if any(fee.due_on for fee in self.open_fees):
-            sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
+            sentences.append(_("The member is emailed about any change to an amount that was sent."))
+        may_owe = any(fee.left for fee in self.open_fees)
         if self.entered_day_or_today > timezone.localdate():
             sentences.append(_("Until that day, no notice or reminder is sent for a fee that will change."))
-            sentences.append(_("On that day, the member gets an email about what it still owes."))
-        elif "tells" in self.fields:
+            if may_owe:
+                sentences.append(_("On that day, the member gets an email about what it still owes."))
+        elif may_owe and "tells" in self.fields:
             sentences.append(_("If you email the member, a second email asks it to pay what it still owes."))
-        else:
+        elif may_owe:
             sentences.append(_("The member gets an email about what it still owes."))
         return " ".join(sentences)
 

@@ -8,15 +8,19 @@ from django.urls import reverse
 from django.utils import timezone
 
 from cluster_portal import __version__
+from cluster_portal.desk import start_page
 from cluster_portal.desk.models import Snooze
 from cluster_portal.desk.start_page import CHECKLIST, open_setup_items
 from cluster_portal.desk.tasks import forget_snoozed
 from cluster_portal.identity.models import Identity
 from cluster_portal.operations.models import Backup
-from members.models import Member, User
+from members.desk.first_steps import APPOINT_VOTERS
+from members.models import Member
 from members.people.contact_persons import invite_contacts
 from members.people.voters import create_voter
 from tests.support import factories
+from tests.support.fees.factories import fee_settings
+from tests.support.forms import filled_in
 from tests.support.mail.sink import queued
 
 pytestmark = pytest.mark.django_db
@@ -39,16 +43,9 @@ def adopt_the_rule(desk, coordinator) -> None:
     page = desk.get(reverse("admin:applications_decisionrule_changelist")).content.decode()
     assert reverse("admin:applications_decisionrule_keep") in page
     for _press in range(2):
-        desk.post(reverse("admin:applications_decisionrule_keep"))
+        assert desk.post(reverse("admin:applications_decisionrule_keep")).url == "/admin/"
     after = desk.get(reverse("admin:applications_decisionrule_changelist"))
     assert (len(after.context["cl"].result_list), "keep/" in after.content.decode()) == (1, False)
-
-
-def back_up() -> None:
-    """Record a local backup, check that it does not count, and then record one stored elsewhere."""
-    for folder, is_apart in (("/var/backups", False), ("/mnt/nas", True)):
-        assert "/admin/operations/backup/" in [item.address for item in open_setup_items(User.objects.get())]
-        Backup.objects.create(made_at=timezone.now(), path=f"{folder}/a.tar", size=2_000_000, is_apart=is_apart)
 
 
 @pytest.mark.slow
@@ -69,9 +66,8 @@ def test_each_item_is_done_when_the_data_say_so_and_the_list_goes_with_the_last(
         ("/admin/applications/decisionrule/", lambda: adopt_the_rule(desk, coordinator)),
         ("/admin/fees/settings/", lambda: Identity.objects.update(fee_lt="Nemokama")),
         ("/admin/members/member/invite/", lambda: invite_contacts(Member.objects.all(), coordinator)),
-        (f"{identity}?part=joining#id_fee_lt", lambda: Identity.objects.update(duties_lt="Dalyvauti")),
+        (f"{identity}?part=terms", lambda: Identity.objects.update(duties_lt="Dalyvauti")),
         ("/admin/mail/outgoingmail/test/", lambda: queued(status="sent", sent_at=timezone.now())),
-        ("/admin/operations/backup/", back_up),
         ("/paskyra/2fa/", lambda: Authenticator.objects.create(user=coordinator, type="totp", data={})),
         ("/paskyra/password/set/", lambda: Authenticator.objects.create(user=coordinator, type="webauthn", data={})),
     ]
@@ -87,6 +83,42 @@ def test_each_item_is_done_when_the_data_say_so_and_the_list_goes_with_the_last(
     assert "Pirmieji" not in desk.get("/admin/").content.decode()
 
 
+def test_the_start_page_says_once_that_the_last_step_is_done(desk, monkeypatch):
+    monkeypatch.setattr(start_page, "CHECKLIST", [APPOINT_VOTERS])
+    assert "Pirmieji" in desk.get("/admin/").text
+    create_voter(Member.objects.get(), factories.person())
+    last, later = (desk.get("/admin/").text for _visit in range(2))
+    assert "Pirmieji" not in last
+    assert ("Atlikote visus" in last, "Atlikote visus" in later) == (True, False)
+
+
+def test_a_step_that_ends_on_another_page_offers_the_way_back_to_the_list(desk):
+    Identity.objects.update(fee_lt="")
+
+    def offers_way_back_after_saving() -> bool:
+        url = "/admin/identity/identity/1/change/?part=names"
+        page = desk.post(url, filled_in(desk.get(url)), follow=True).text
+        assert "Išsaugota" in page
+        return "Grįžti prie pirmųjų žingsnių" in page
+
+    desk.get("/admin/")
+    assert not offers_way_back_after_saving()
+    fee_settings()
+    assert offers_way_back_after_saving()
+    desk.get("/admin/")
+    assert not offers_way_back_after_saving()
+
+
+def test_the_terms_ask_for_the_fee_only_while_none_is_set_and_return_to_the_list(desk):
+    url = "/admin/identity/identity/1/change/?part=terms"
+    assert "fee_lt" in filled_in(desk.get(url))
+    fee_settings()
+    fields = filled_in(desk.get(url))
+    assert "fee_lt" not in fields
+    assert desk.post(url, {**fields, "duties_lt": "Dalyvauti"}).url == "/admin/"
+    assert Identity.objects.get().duties_lt == "Dalyvauti"
+
+
 def test_the_founders_codes_are_asked_for_if_the_list_has_not_brought_them(desk):
     founders = "/admin/members/member/?is_founder__exact=1"
     factories.member("Beta")
@@ -96,7 +128,7 @@ def test_the_founders_codes_are_asked_for_if_the_list_has_not_brought_them(desk)
 
 
 def test_a_trial_leaves_out_what_only_a_server_needs(desk, trial):
-    assert not {"/admin/mail/outgoingmail/test/", "/admin/operations/backup/", "/paskyra/2fa/"} & set(undone(desk))
+    assert not {"/admin/mail/outgoingmail/test/", "/paskyra/2fa/"} & set(undone(desk))
 
 
 def test_each_sees_what_concerns_them(desk):

@@ -74,7 +74,7 @@ def test_the_superuser_is_led_to_the_page_and_what_it_says_opens_the_portal(desk
     [
         ({"name_lt": ""}, "Užpildykite lauką „Klasterio pavadinimas (lietuviškai)“."),
         ({"name_genitive_lt": "\u200b"}, "Užpildykite lauką „Pavadinimo kilmininkas (lietuviškai)“."),
-        ({"name_en": "x" * 130}, "10 ženklų per ilgas"),
+        ({"name_en": "x" * 130}, "ištrinkite bent 10 ženklų"),
         ({"founders": " \n\n "}, "Užpildykite lauką „Steigėjai“."),
         ({"founders": "Beržo baldai\nberžo  BALDAI"}, "Steigėjas įrašytas du kartus."),
         ({"founders": f"Beržo baldai\n{'a' * 300}"}, f"„{'a' * 59}…“: Sutrumpinkite"),

@@ -72,7 +72,7 @@ def test_a_sender_without_a_name_is_never_a_bare_address(desk, alfa, coordinator
         assert "Klasterio koordinatorius" in text
         assert coordinator.email not in text
     by_code(ONA).post(link(first), NAME)
-    assert "Pakeitė klasterio koordinatorius." in OutgoingMail.objects.get(kind="people_changed").text
+    assert "Pakvietė klasterio koordinatorius." in OutgoingMail.objects.get(kind="people_changed").text
 
 
 def test_a_changed_address_is_shown_before_it_is_invited(desk, alfa):

@@ -146,7 +146,7 @@ def test_the_successor_takes_over_every_role_and_waits_to_vote(desk, alfa, addre
     assert roles_in(alfa) == {(JONAS, "owner"), (JONAS, "voter")}
     assert alfa.representatives.get(role="voter").waits_until
     assert OutgoingMail.objects.get(to=other_voter.email).kind == "voters_changed"
-    assert "24 valandoms" in OutgoingMail.objects.get(to=other_voter.email).content.text
+    assert "balsuoti gali nuo" in OutgoingMail.objects.get(to=other_voter.email).content.text
     assert not members_represented_by(ONA)
 
 
@@ -267,6 +267,36 @@ def test_a_mistyped_address_is_replaced_at_no_cost_to_the_person_who_was_meant(d
     assert stranger.get(reverse("ballots:list")).status_code == 403
     check_unsent_emails()
     assert not OutgoingMail.objects.unsent().filter(to=typo, kind="voter_appointed")
+
+
+def correct_address(desk, member: Member, address: str) -> str:
+    """Change only the address in the form that the card links to, and return what the preview said."""
+    url = step_url(member, "correct_address")
+    assert url in desk.get(reverse("admin:members_member_overview", args=[member.pk])).text
+    page = desk.get(url)
+    typed = filled_in(page) | {"roles": page.context["step"].initial["roles"]}
+    assert "This is the present address" in preview(desk, url, **typed).text
+    return take(desk, member, "correct_address", **(typed | {"email": address}))
+
+
+def test_an_invited_contact_is_listed_once_and_a_corrected_address_gets_the_invitation(desk, alfa, coordinator):
+    invite_contacts(Member.objects.all(), coordinator)
+    page = html.fromstring(desk.get(reverse("admin:members_member_overview", args=[alfa.pk])).text)
+    (row,) = page.xpath(f"//*[@id='people']//li[contains(., '{ONA}')]")
+    assert row.xpath(".//form[input[@name='csrfmiddlewaretoken']]/button[@name='again']")
+
+    assert "“Edit”" not in correct_address(desk, alfa, JONAS)
+
+    assert (alfa.contact_name, alfa.contact_email, alfa.contact_phone) == ("Ona Onaitė", JONAS, "+37061234567")
+    assert [invitation.email for invitation in open_invitations()] == [JONAS]
+
+
+def test_the_roles_follow_a_corrected_address_until_somebody_has_logged_in(desk, alfa):
+    represent(alfa, "owner", "voter")
+    correct_address(desk, alfa, JONAS)
+    assert roles_in(alfa) == {(JONAS, "owner"), (JONAS, "voter")}
+    User.objects.filter(email=JONAS).update(last_login=now())
+    assert "Correct the address" not in desk.get(reverse("admin:members_member_overview", args=[alfa.pk])).text
 
 
 def test_editing_the_contact_is_not_advised_if_the_wrong_address_would_keep_a_role(desk, alfa):

@@ -55,6 +55,7 @@ def test_one_press_appoints_the_contacts_and_everybody_gets_one_email(desk):
     assert "jonas@beta.example" in only_email_to("ona@alfa.example")
     assert "ona@alfa.example" in only_email_to("jonas@beta.example")
     assert only_email_to(earlier.email).count("Naujas balsuotojas:") == 2
+    assert only_email_to(earlier.email).count("balsuoti nuo") == 1
     assert only_email_to(editor.email).count("Naujas balsuotojas:") == 1
     assert by_code("ona@alfa.example").get(reverse("ballots:list")).status_code == 200
 

@@ -93,6 +93,22 @@ def test_the_preselected_answer_drops_only_the_years_after_the_membership(client
     assert outcome(later) == ("former", 0)
 
 
+def test_a_member_that_has_paid_ahead_gets_only_the_two_choices_that_differ(client, fee):
+    fees.payment(fee)
+    fees.payment(fees.fee(fee.member, year=timezone.localdate().year + 1))
+    page = client.get(end_url(fee))
+    assert [radio.data["value"] for radio in page.context["step"]["open_fees"]] == ["keep", "all"]
+    assert "Panaikinti vėlesnių metų mokesčius (permoka: 600" in page.text
+    assert "likusią sumą" not in page.text
+
+
+def test_two_emails_to_one_address_count_as_one_person(client, fee):
+    fees.notice(fee)
+    page = client.get(end_url(fee))
+    assert len(page.context["preview"].letters) == 2
+    assert "Laišką gaus 1 asmuo" in page.text
+
+
 def test_a_retyped_day_that_changes_the_amounts_is_refused_once(client, fee):
     data = {**filled_in(client.get(end_url(fee)), "reason"), **ENDING, "open_fees": "months"}
     refusal = client.post(end_url(fee), data)

@@ -73,7 +73,7 @@ def test_the_lithuanian_text_is_required_and_what_was_typed_stays(desk, missing)
 @pytest.mark.slow
 def test_a_text_that_would_take_long_to_show_is_refused(desk):
     errors = desk.post(ADD, data(body_lt="[" * 30_007)).context["adminform"].form.errors
-    assert "7 ženklais per ilgas" in errors["body_lt"][0]
+    assert "ištrinkite bent 7 ženklus" in errors["body_lt"][0]
 
 
 def test_a_long_text_is_taken(desk):

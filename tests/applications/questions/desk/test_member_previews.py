@@ -8,6 +8,7 @@ from members.people.change_preview import describe_change
 from members.people.changes import PeopleChange
 from members.people.entered import EnteredPerson
 from tests.support import factories
+from tests.support.applications import questions
 
 pytestmark = pytest.mark.django_db
 
@@ -17,9 +18,12 @@ def preview(member, person, role, by):
 
 
 @pytest.mark.parametrize("is_founder", [False, True])
-def test_a_main_representative_is_said_to_vote_unless_the_member_is_a_founder(coordinator, is_founder):
+def test_a_main_representative_is_said_to_vote_unless_the_member_is_a_founder(coordinator, founders, is_founder):
     member = factories.member(is_founder=is_founder)
     assert ("balsuoja raštu" in str(AddPerson(record=member, by=coordinator)["roles"])) != is_founder
+    assert "po 24 valandų" not in preview(member, factories.person(), "owner", coordinator)
+    member.representatives.create(user=factories.person(), role="voter" if is_founder else "owner")
+    questions.opened(coordinator)
     assert ("po 24 valandų" in preview(member, factories.person(), "owner", coordinator)) != is_founder
 
 

@@ -55,7 +55,7 @@ def test_a_refused_form_and_a_preview_have_the_changed_text(desk, post):
     ("html", "error", "kept"),
     [
         ("<p></p>", "Įrašykite lietuvišką tekstą", ""),
-        ("<p>" + "*" * 15_001 + "</p>", "2 ženklais per ilgas", "<p>" + "*" * 15_001 + "</p>"),
+        ("<p>" + "*" * 15_001 + "</p>", "ištrinkite bent 2 ženklus", "<p>" + "*" * 15_001 + "</p>"),
         ("<blockquote>" * 30 + "<p>*a*</p><p>&lt;b&gt;</p>", "per sudėtingas", "<p>*a*</p>\n<p>&lt;b&gt;</p>"),
     ],
     ids=["empty", "too long as Markdown", "too deep"],

@@ -166,7 +166,7 @@ def test_the_checklist_counts_classes_as_a_fee(coordinator):
     Identity.objects.update(fee_lt="", duties_lt="Dalyvauti")
 
     def asks_for_fee() -> bool:
-        return any("id_fee_lt" in item.page for item in start_page.open_setup_items(coordinator))
+        return any("part=terms" in item.page for item in start_page.open_setup_items(coordinator))
 
     assert asks_for_fee()
     fees.fee_settings()
