@@ -9,7 +9,7 @@ from django.db.models import Q, QuerySet
 from django.urls import translate_url
 from django.utils import timezone
 from django.utils.functional import Promise
-from django.utils.translation import get_language, pgettext_lazy
+from django.utils.translation import get_language
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.changes import Change
@@ -164,9 +164,9 @@ def _listed_recipients(member: Member) -> list[Recipient]:
     return [address_as_recipient(member, address)]
 
 
-def email_account_created(user: User) -> None:
+def email_account_created(user: User, represents: Member | None = None) -> None:
     """Email log-in instructions to a user whose account the coordinator has created."""
-    _email_users("account_made", [user], user=user)
+    _email_users("account_made", [user], user=user, represents=represents)
 
 
 def email_new_staff_and_colleagues(person: User, by: User) -> None:
@@ -346,14 +346,14 @@ def email_roles_changed(
     by: User | None,
     *,
     had_billing_email: bool = False,
-    was_invited: bool = False,
+    accepted_by: User | None = None,
 ) -> None:
     """Email the people whose roles in an organisation changed, and those who manage access to it.
 
     `access` is an invitation or access request, which identifies the organisation. `changes` pairs each person with the
     labels of their new roles. A person who has no role left gets no link to the organisation's page. If the member
-    `had_billing_email` before the change, those who remain are told what became of it. If the person `was_invited`
-    and has accepted, `by` is the sender of the invitation.
+    `had_billing_email` before the change, those who remain are told what became of it. If an invitation was
+    `accepted_by` a person, `by` is its sender.
     """
     remaining = {host.pk: host for host in access.hosts()}
     remaining.update({person.pk: person for person, _roles in changes})
@@ -366,9 +366,9 @@ def email_roles_changed(
         note = _("The billing email was cleared. A main representative can enter a new one on the page “Fees”.")
     elif had_billing_email and removed:
         note = _("The billing email stays. Check on the page “Fees” that it does not belong to anybody who has left.")
-    author: User | Promise | str | None = by
-    if by and not by.get_full_name() and isinstance(access, MemberInvitation) and access.is_to_contact:
-        author = pgettext_lazy("who changed", "the cluster’s coordinator")
+    if accepted_by and not note:
+        # A warning about what the person has just done would only alarm them.
+        remaining.pop(accepted_by.pk, None)
     for people, needed_roles, details in (
         (remaining.values(), roles_at(access.organisation, "person"), {"page": access.people_page, "note": note}),
         (removed, [], {"page": None}),
@@ -380,8 +380,8 @@ def email_roles_changed(
             context={
                 "organisation": access.organisation,
                 "changes": changes,
-                "by": author,
-                "was_invited": was_invited,
+                "by": by,
+                "was_invited": accepted_by is not None,
                 **details,
             },
             roles=needed_roles,

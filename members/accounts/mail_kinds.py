@@ -25,6 +25,13 @@ def _desk_log_in_path(context: Context) -> str:
     return reverse("account_login", query={"next": reverse("admin:index")})
 
 
+def _describe_represented_member(context: Context) -> str:
+    """Return a sentence that names the member for which the account was made, or else an empty string."""
+    if not context.get("represents"):
+        return ""
+    return _("You now represent “%(member)s” in the portal.") % {"member": context["represents"]}
+
+
 def _describe_desk_access_expiry(context: Context) -> str:
     """Return "until <date>" if the person's access to the desk expires, or else an empty string."""
     day = context["person"].desk_until
@@ -141,6 +148,12 @@ KINDS = [
         _("Account: created by the coordinator"),
         main_link_placeholder(_("link: a log-in code"), view_path_getter("account_request_login_code")),
         text_placeholder("email", _("the address of the account"), "vardas@example.org", "user.email"),
+        Placeholder(
+            "represents",
+            _("whom the person represents"),
+            _("You now represent “Example Ltd” in the portal."),
+            _describe_represented_member,
+        ),
         reason=GAVE_ADDRESS,
     ),
     define_email_kind(

@@ -153,7 +153,7 @@ class PeopleChange:
         account = person.get_or_create_account()
         # The email to a new voter explains how to log in too.
         if person.account is None and Role.VOTER not in roles:
-            emails.email_account_created(account)
+            emails.email_account_created(account, represents=self.member)
         if not present:
             account.ask_again_about_contacts()
         self.member.representatives.filter(user=account).exclude(role__in=roles).delete()

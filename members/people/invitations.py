@@ -279,7 +279,7 @@ def accept_invitation(invitation: Invitation, person: User) -> bool:
         invitation.outcome(person),
         invitation.invited_by,
         had_billing_email=had_billing_email,
-        was_invited=True,
+        accepted_by=person,
     )
     return True
 

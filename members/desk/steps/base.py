@@ -61,6 +61,8 @@ class MemberStep(Step):
         self.letters = self.email()
         if not self.letters:
             del self.fields["tells"]
+        elif self.kind in MembershipStep.WITH_REASON:
+            self["reason"].help_text = _("The email to the member quotes it.")
 
     @property
     def ends_access(self) -> bool:

@@ -51,8 +51,9 @@ def invited(draft: Application, role: str, email: str = "", **fields: Any) -> Us
     ],
 )
 def test_a_colleagues_emails_speak_of_the_application(applicant, language, subjects):
+    User.objects.update(language=language)
     colleague = invited(factories.application(applicant, name="Alfa"), "viewer", language=language)
-    emailed = OutgoingMail.objects.filter(to=colleague.email).order_by("pk")
+    emailed = OutgoingMail.objects.filter(to__in=[colleague.email, applicant.email]).order_by("pk")
     assert [mail.subject for mail in emailed] == subjects
 
 

@@ -71,8 +71,13 @@ def test_a_sender_without_a_name_is_never_a_bare_address(desk, alfa, coordinator
     for text in (first.text, second.text, markup(Client().get(link(first), follow=True))):
         assert "Klasterio koordinatorius" in text
         assert coordinator.email not in text
-    by_code(ONA).post(link(first), NAME)
-    assert "Pakvietė klasterio koordinatorius." in OutgoingMail.objects.get(kind="people_changed").text
+
+
+def test_a_contact_person_is_not_warned_of_their_own_acceptance(desk, alfa):
+    send(desk)
+    by_code(ONA).post(link(emails()[0]), NAME)
+    assert [owner.email for owner in alfa.owners()] == [ONA]
+    assert not OutgoingMail.objects.filter(kind="people_changed").exists()
 
 
 def test_a_changed_address_is_shown_before_it_is_invited(desk, alfa):

@@ -91,6 +91,8 @@ def test_a_person_is_added_with_or_without_an_account(desk, alfa, has_account):
     assert roles_in(alfa) == {(JONAS, "owner")}
     assert User.objects.get(email=JONAS).in_contacts is None
     assert ("gets an account" in said) == OutgoingMail.objects.filter(kind="account_made").exists() != has_account
+    if not has_account:
+        assert "atstovaujate organizacijai „Alfa“" in OutgoingMail.objects.get(kind="account_made").text
     assert "nothing to change" in preview(desk, step_url(alfa, "add_person"), email=JONAS, roles=["owner"]).text
 
 

@@ -86,9 +86,10 @@ def test_an_invited_person_opens_the_link_logs_in_and_accepts(alfa, owner):
     assert list(shown.context["form"].fields) == []
     assert visitor.post(place).url == "/nariams/"
     assert roles(alfa) == {("ona@example.org", "owner"), ("petras@example.org", "editor")}
-    for recipient in ("ona@example.org", "petras@example.org"):
-        [text] = notices(recipient)
-        assert "Petras Petraitis (petras@example.org): redaktorius" in text
+    [text] = notices("ona@example.org")
+    assert "Petras Petraitis (petras@example.org): redaktorius" in text
+    assert "Pakvietė" in text
+    assert notices("petras@example.org") == []
     assert "Šį kvietimą priėmėte" in visitor.get(place).content.decode()
     assert visitor.post(place).status_code == 200
     assert alfa.representatives.count() == 2
@@ -212,7 +213,7 @@ def test_an_organisation_is_handed_over_when_both_have_confirmed(alfa, owner):
     assert browser(person).post(link(), NAME).status_code == 302
     assert roles(alfa) == {("ona@example.org", "editor"), ("petras@example.org", "owner")}
     assert "Petras Petraitis (petras@example.org): pagrindinis atstovas" in notices("ona@example.org")[0]
-    assert "Ona (ona@example.org): redaktorius" in notices("petras@example.org")[0]
+    assert "Ona (ona@example.org): redaktorius" in notices("ona@example.org")[0]
 
 
 def test_the_last_main_representative_stays_until_there_is_a_successor(alfa, owner):
