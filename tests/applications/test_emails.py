@@ -86,8 +86,8 @@ def test_calls_to_vote_give_the_deadline_and_the_link_and_say_what_it_does(
         "Gaminame tikslias detales.",
         "https://alfa.example",
     ]
-    assert f"/en/ballots/{application.pk}/" in mail.text
-    assert f"/en/ballots/{application.pk}/" in mail.html
+    assert "/en/ballots/link/" in mail.text
+    assert "/en/ballots/link/" in mail.html
 
 
 def test_calls_to_vote_that_still_wait_are_discarded_when_voting_ends(
