@@ -40,7 +40,8 @@ from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.permissions import keeps_rights
 from members.accounts.demo_roles import adopt_page_language
-from members.models import User
+from members.fees.classes import class_for_employee_count, depends_on_size
+from members.models import FeeClass, User
 from members.permissions import logged_in_user_or_403
 
 
@@ -377,6 +378,8 @@ def review_and_submit_view(request: HttpRequest, pk: int) -> HttpResponse:
         "missing": missing_answers_with_urls(application),
         "sections": answers_for_review(application),
     }
+    if depends_on_size(fee_classes := list(FeeClass.objects.all())):
+        context["fee_class"] = class_for_employee_count(application.employees, fee_classes)
     return render(request, "applications/review.html", context, status=422 if request.method == "POST" else 200)
 
 

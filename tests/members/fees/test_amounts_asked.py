@@ -600,6 +600,14 @@ def test_the_applications_employees_decide_the_first_fee(desk, applicant, coordi
     assert member.fees.get(kind=Fee.Reason.YEARLY).amount == 100 * (13 - member.joined_on.month)
 
 
+def test_the_review_names_the_applicants_class_if_size_decides_it(desk, applicant):
+    desk.force_login(applicant)
+    path = reverse("applications:review", args=[factories.application(applicant, employees=60).pk])
+    assert "Jūsų mokesčio grupė" not in desk.get(path).text
+    charge_by_size()
+    assert "Jūsų mokesčio grupė – „Dideli“." in desk.get(path).text
+
+
 @pytest.mark.parametrize("path", ["/", "/kaip-prisijungti/", "review"])
 def test_the_clusters_own_sentence_does_not_hide_the_entry_fee(desk, applicant, path):
     cluster = identity()
