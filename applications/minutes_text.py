@@ -86,7 +86,7 @@ def describe_votes_and_quorum(count: dict[str, int], *, needs_quorum: bool = Tru
     if not needs_quorum:
         return votes
     has_quorum = count["voted"] >= count["needed"]
-    quorum_note = _("There is a quorum.") if has_quorum else _("There is no quorum.")
+    quorum_note = _("There was a quorum.") if has_quorum else _("There was no quorum.")
     return f"{votes} {quorum_note}"
 
 

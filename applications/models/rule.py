@@ -229,7 +229,8 @@ MAJORITIES: "dict[str, StrOrPromise]" = {
 }
 
 
-def _describe_rule(rule: DecisionRule, entitled: int) -> list[str]:
+def describe_quorum_and_majority(rule: DecisionRule, entitled: int) -> list[str]:
+    """Say what the approval of an application needs when `entitled` founders may vote."""
     quorum = ngettext(
         "At least %(needed)d of %(entitled)d founder must vote.",
         "At least %(needed)d of %(entitled)d founders must vote.",
@@ -242,10 +243,11 @@ def _describe_rule(rule: DecisionRule, entitled: int) -> list[str]:
             gettext("The quorum is %(quorum)s, leaving out any that recuse themselves.")
             % {"quorum": rule.quorum_in_words}
         )
-    sentences += [
-        _describe_threshold(rule.threshold, rule.share, entitled),
-        describe_voting_period(rule.voting_days),
-    ]
+    return [*sentences, _describe_threshold(rule.threshold, rule.share, entitled)]
+
+
+def _describe_rule(rule: DecisionRule, entitled: int) -> list[str]:
+    sentences = [*describe_quorum_and_majority(rule, entitled), describe_voting_period(rule.voting_days)]
     if hours := rule.objection_hours:
         time_to_object = ngettext(
             "Before such an early end founders have %(hours)d hour from the last vote to change or withdraw their own.",

@@ -32,7 +32,7 @@ def _describe_files(context: Context) -> str:
     names = [file.name for file in context["documents"]]
     if not names:
         return ""
-    return gettext("Files on the question’s page: %(names)s.") % {"names": ", ".join(names)}
+    return gettext("The link below also leads to these files: %(names)s.") % {"names": ", ".join(names)}
 
 
 def _describe_repetition(context: Context) -> str:
@@ -83,7 +83,7 @@ def _describe_ended_invitation(context: Context) -> str:
 def _describe_getting_minutes(context: Context) -> str:
     if not context.get("is_contact"):
         return ""
-    return gettext("If you have no access, reply to this email and ask the coordinator for a copy.")
+    return gettext("To get a copy of the minutes, reply to this email.")
 
 
 def _describe_occasion(context: Context) -> str:
@@ -138,6 +138,8 @@ def _describe_turnout(context: Context) -> str:
         line = gettext("“%(title)s”: %(voted)d of %(entitled)d voted.")
         if question.ballot.rule.quorum and tally.voted < tally.needed:
             line = gettext("“%(title)s”: %(voted)d of %(entitled)d voted, and a quorum needs %(needed)d.")
+        elif question.ballot.rule.quorum:
+            line = gettext("“%(title)s”: %(voted)d of %(entitled)d voted, so there is a quorum.")
         lines.append(
             line % {"title": question, "voted": tally.voted, "entitled": tally.entitled, "needed": tally.needed}
         )

@@ -44,7 +44,7 @@ def word_content(minutes: Minutes) -> MinutesData:
             {"heading": _("How the vote was held"), "facts": _convening_rows(question, content)},
             {
                 "heading": _("Quorum and majority"),
-                "sentences": describe_what_it_takes(rule, numbers["entitled"], has_ended=True),
+                "sentences": describe_what_it_takes(rule, numbers["entitled"]),
             },
             # The totals come before the votes, which can fill many pages.
             totals_section(numbers, {}, _describe_turnout(rule, numbers)),
@@ -157,7 +157,7 @@ def _describe_event(event: MinutesData) -> str:
 
 def _name_person(name: str, account: int) -> str:
     """Add the account's number to a name. It tells namesakes apart."""
-    return _("%(name)s (account no. %(number)d)") % {"name": name, "number": account}
+    return _("%(name)s (portal user no. %(number)d)") % {"name": name, "number": account}
 
 
 def _vote_row(member: MinutesData, uncalled_numbers: list[int]) -> list[list[str] | str]:

@@ -32,7 +32,7 @@ def render_question_page(
         "ballot": ballot,
         "is_open": question.is_open,
         "outcome": describe_outcome(question),
-        "rule_words": describe_what_it_takes(ballot.rule, len(stands), has_ended=not question.is_open),
+        "rule_words": describe_what_it_takes(ballot.rule, len(stands)),
     }
     if question.is_open:
         context["reply_address"] = reply_address_of(question)

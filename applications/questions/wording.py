@@ -6,18 +6,15 @@ from applications.counting import Majority, fewest_votes_in_favour
 from applications.models import DecisionRule, Question
 
 
-def describe_what_it_takes(rule: DecisionRule, entitled: int, *, has_ended: bool = False) -> list[str]:
-    """Say in numbers what a decision needs when `entitled` organisations may vote: the quorum and the majority.
-
-    A vote that has ended gets no example of a full turnout, which would seem to contradict its result.
-    """
+def describe_what_it_takes(rule: DecisionRule, entitled: int) -> list[str]:
+    """Say in numbers what a decision needs when `entitled` organisations may vote: the quorum and the majority."""
     numbers = {
         "entitled": entitled,
         "needed": rule.votes_for_quorum(entitled),
         "of_all": fewest_votes_in_favour(entitled, rule.threshold),
     }
     quorum = _quorum_sentence(rule) % numbers
-    majority = _majority_sentence(rule, with_example=not has_ended) % numbers
+    majority = _majority_sentence(rule) % numbers
     if rule.threshold == Majority.UNANIMITY:
         # The quorum then decides only how a vote fails, so it must not read as the number to reach.
         return [majority, quorum]
@@ -32,7 +29,7 @@ def _quorum_sentence(rule: DecisionRule) -> str:
     return _("At least %(needed)d of %(entitled)d must take part; an abstention counts as taking part.")
 
 
-def _majority_sentence(rule: DecisionRule, *, with_example: bool) -> str:
+def _majority_sentence(rule: DecisionRule) -> str:
     majorities: dict[str, str] = {
         Majority.SIMPLE_MAJORITY: _("The decision passes with more votes in favour than against, and fails on a tie."),
         Majority.TWO_THIRDS_TAKING_PART: _(
@@ -43,12 +40,6 @@ def _majority_sentence(rule: DecisionRule, *, with_example: bool) -> str:
         ),
         Majority.UNANIMITY: _("The decision passes only if all vote for it: %(of_all)d of %(entitled)d."),
     }
-    examples: dict[str, str] = {
-        Majority.SIMPLE_MAJORITY: _("If all vote and none abstains, it needs %(of_all)d."),
-        Majority.TWO_THIRDS_TAKING_PART: _("If all take part, it needs %(of_all)d."),
-    }
-    if with_example and rule.threshold in examples:
-        return f"{majorities[rule.threshold]} {examples[rule.threshold]}"
     return majorities[rule.threshold]
 
 

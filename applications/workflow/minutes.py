@@ -148,14 +148,14 @@ def _describe_quorum(numbers: dict[str, int]) -> str:
         return _("There can be no quorum: all founders recused themselves.")
     if numbers["voted"] >= numbers["needed"]:
         sentence = ngettext(
-            "There is a quorum: %(voted)d of %(entitled)d entitled founder voted; at least %(needed)d had to.",
-            "There is a quorum: %(voted)d of %(entitled)d entitled founders voted; at least %(needed)d had to.",
+            "There was a quorum: %(voted)d of %(entitled)d entitled founder voted; at least %(needed)d had to.",
+            "There was a quorum: %(voted)d of %(entitled)d entitled founders voted; at least %(needed)d had to.",
             numbers["entitled"],
         )
     else:
         sentence = ngettext(
-            "There is no quorum: %(voted)d of %(entitled)d entitled founder voted; at least %(needed)d had to.",
-            "There is no quorum: %(voted)d of %(entitled)d entitled founders voted; at least %(needed)d had to.",
+            "There was no quorum: %(voted)d of %(entitled)d entitled founder voted; at least %(needed)d had to.",
+            "There was no quorum: %(voted)d of %(entitled)d entitled founders voted; at least %(needed)d had to.",
             numbers["entitled"],
         )
     return sentence % numbers

@@ -120,10 +120,8 @@ class PublishingStep(Step[RecordT]):
         sentences += dict.fromkeys(str(post.kind.unpublishing_note) for post in self.unpublished)
         for post in self.unpublished:
             if post.untranslated:
-                message = gettext(
-                    "“%(title)s” is not translated into English yet: %(what)s. English pages show the Lithuanian."
-                )
-                sentences.append(message % {"title": post.title_lt, "what": ", ".join(post.untranslated)})
+                message = gettext("Not translated yet: %(what)s. English pages show the Lithuanian.")
+                sentences.append(self.prefix_for(post) + message % {"what": ", ".join(post.untranslated)})
         if not self.may_email_all and self.would_miss_members():
             sentences.append(
                 gettext(
@@ -131,6 +129,10 @@ class PublishingStep(Step[RecordT]):
                 )
             )
         return Preview(sentences)
+
+    def prefix_for(self, post: Post) -> str:
+        """Return the post's title to put before a note on it, or an empty string if it is the only post."""
+        return f"{post}. " if len(self.unpublished) > 1 else ""
 
     def would_miss_members(self) -> bool:
         """Return whether a post that is usually emailed to all members is not set to be emailed to them."""
@@ -155,9 +157,11 @@ class PublishingStep(Step[RecordT]):
                 groups[gettext("If you email all members")] = Member.objects.public()
             elif post.to_members_by:
                 groups[gettext("All members")] = Member.objects.public()
-            prefix = f"{post}. " if len(self.unpublished) > 1 else ""
             for caption, members in groups.items():
-                reaches.append((prefix + caption, audiences.recipients_and_skipped_members(post, members)))
+                reach = audiences.recipients_and_skipped_members(post, members)
+                # The checkbox for all members already counts its recipients.
+                if reach.left_out or members is matching or not self.may_email_all:
+                    reaches.append((self.prefix_for(post) + caption, reach))
         return reaches
 
     def publish(self, posts: PostQuerySet, by: User, at: datetime | None = None) -> str:

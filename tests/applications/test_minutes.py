@@ -155,11 +155,11 @@ def test_the_words_are_lithuanian_in_one_and_english_in_the_other(decided):
     english = everything(build_minutes_text(record, "en"))
     assert f"Klasterio steigėjų balsavimo protokolas Nr.\xa0{record.number}" in lithuanian
     assert "Nuspręsta: pritarti prašymui tapti klasterio nariu." in lithuanian
-    assert "Kvorumas yra: balsavo 4 iš 4 balso teisę turinčių steigėjų, reikėjo bent 2." in lithuanian
+    assert "Kvorumas buvo: balsavo 4 iš 4 balso teisę turinčių steigėjų, reikėjo bent 2." in lithuanian
     assert "2026\xa0m. lapkričio\xa04\xa0d. raštas arba posėdis: Raštas Nr. 12" in lithuanian
     assert f"Minutes of the founders’ vote no. {record.number}" in english
     assert "Resolved: to approve the application to join the cluster." in english
-    assert "There is a quorum: 4 of 4 entitled founders voted; at least 2 had to." in english
+    assert "There was a quorum: 4 of 4 entitled founders voted; at least 2 had to." in english
     assert "The vote that it had cast before is not counted." in english
     # The quorum is stated as it was at the opening, before one founder recused itself.
     assert "At least 3 of 5 founders must vote." in english
@@ -180,7 +180,7 @@ def test_an_objection_is_told_and_its_vote_is_not_counted(application, coordinat
     assert "Neskaičiuojamas" in words
     assert ": Rašto nesiuntėme." in words
     assert "Sprendimas nepriimtas: nebuvo kvorumo." in words
-    assert "Kvorumo nėra: balsavo 0 iš 5" in words
+    assert "Kvorumo nebuvo: balsavo 0 iš 5" in words
 
 
 def test_moments_are_those_of_vilnius_across_the_clock_change():

@@ -128,10 +128,9 @@ class Admit(ApplicationStep):
         sentences.append(gettext("%(person)s becomes its main representative.") % {"person": application.applicant})
         for colleague in Colleague.objects.editors_of(application).select_related("accepted_by"):
             sentences.append(gettext("%(person)s becomes its editor.") % {"person": colleague.accepted_by})
-        sentences += [
-            gettext("A news post will be published in Lithuanian: “%(title)s”.") % {"title": post.title_lt},
-            gettext("A news post will be published in English: “%(title)s”.") % {"title": post.title_en},
-        ]
+        sentences.append(
+            gettext("A news post will be published in both languages: “%(title)s”.") % {"title": post.title}
+        )
         if self.shows_fees:
             sentences += FirstFees(member, application.employees).describe_fees()
         return Preview(sentences, letters=self.letters())

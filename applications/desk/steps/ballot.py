@@ -14,6 +14,7 @@ from applications import emails
 from applications.desk.steps.base import ApplicationStep, textarea_field
 from applications.desk.waiting_voters import describe_waiting_voters, vote_link_recipients
 from applications.models import Ballot, DecisionRule, Status
+from applications.models.rule import describe_quorum_and_majority
 from applications.workflow import balloting
 from applications.workflow.transitions import Verb
 from cluster_portal.base.locality import is_trial_without_email
@@ -67,8 +68,9 @@ class OpenVoting(StepForVoters):
                 _("These founders may vote: %(founders)s.") % {"founders": ", ".join(map(str, founders))},
                 *self.describe_founders_without_voter(founders),
                 *describe_waiting_voters(founders),
-                *rule.in_words(len(founders)),
-                _("Voting ends on %(day)s.") % {"day": formats.date_format(closes, "DATE_FORMAT")},
+                *describe_quorum_and_majority(rule, len(founders)),
+                _("Voting ends on %(day)s, or earlier if the result is clear.")
+                % {"day": formats.date_format(closes, "DATE_FORMAT")},
                 *self.describe_skipping_objections(rule),
             ],
             vote_link_recipients(founders),
@@ -77,7 +79,7 @@ class OpenVoting(StepForVoters):
     def describe_skipping_objections(self, rule: DecisionRule) -> list[str]:
         """Return the sentence that tells a trial's coordinator how to get the result at once."""
         if rule.objection_hours and is_trial_without_email():
-            return [gettext("In this trial you can skip the wait: press “Close the vote” once the result is clear.")]
+            return [gettext("In this trial you can press “Close the vote” as soon as the result is clear.")]
         return []
 
     def take(self, by: User) -> str:

@@ -76,7 +76,7 @@ class OpeningStep(Step[Question]):
             "invited": len(self.reach.invited),
         }
         sentences = [
-            gettext("Who votes: %(electorate)s (%(entitled)d). Each organisation has one vote.") % values,
+            gettext("Who votes: %(electorate)s (%(entitled)d).") % values,
             *describe_what_it_takes(build_rule(majority, suggest_last_day(), has_quorum=has_quorum), entitled),
             gettext("Members that get an email with a link to vote: %(emailed)d of %(entitled)d.") % values,
         ]
@@ -129,10 +129,7 @@ class OpenQuestion(OpeningStep):
                 *self._describe_cancellation(),
                 *self.describe_ballot(written["majority"], has_quorum=True),
                 gettext("Voting ends on %(day)s.") % {"day": date_format(written["last_day"], "DATE_FORMAT")},
-                gettext(
-                    "The text, the files, the rule and who votes cannot be changed afterwards. You can only extend or"
-                    " cancel the vote."
-                ),
+                gettext("You can later extend or cancel the vote, but not change its text, files, rule or who votes."),
             ]
         )
 

@@ -34,7 +34,7 @@ def show_overview(desk: DeskAdmin, request: HttpRequest, pk: int) -> HttpRespons
         "outcome": describe_outcome(question),
         "forecast": _describe_forecast(tally),
         "figures": figures,
-        "what_it_takes": describe_what_it_takes(ballot.rule, tally.entitled, has_ended=not question.is_open),
+        "what_it_takes": describe_what_it_takes(ballot.rule, tally.entitled),
         "timeline": Timeline(request, question, timeline_entries(history_entries(question))),
         **votes_card_context(request, ballot, rows),
         **emails_card_context(question.topic),

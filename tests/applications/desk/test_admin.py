@@ -162,6 +162,14 @@ def test_after_a_withdrawal_nobody_has_not_voted_yet(desk, applicant, coordinato
     assert "nebalsavo" in page
 
 
+def test_the_preview_of_a_vote_gives_its_quorum_majority_and_end(desk, applicant, founders):
+    preview = desk.get(url(factories.submitted(applicant), "open_voting")).context["preview"]
+    _founders, quorum, majority, end = preview.lines
+    assert quorum == "Turi balsuoti bent 3 iš 5 steigėjų."
+    assert majority.startswith("Prašymui pritariama")
+    assert end.endswith("arba anksčiau, jei rezultatas bus aiškus.")
+
+
 @pytest.mark.parametrize("verb", ["open_voting", "remind_voters"])
 def test_founders_for_which_nobody_can_vote_are_named(verb, desk, applicant, coordinator, founders):
     application = factories.submitted(applicant)

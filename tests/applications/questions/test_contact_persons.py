@@ -139,7 +139,7 @@ def test_a_contact_hears_that_the_paper_vote_stands_and_how_to_get_the_minutes(c
     email = emails(question, "voting_extended").get()
     assert email.subject.startswith("Balsavimas pratęstas iki")
     assert "lieka galioti" in email.content.text
-    assert "kopijos" in emails(closed(question), "ballot_result").get().content.text
+    assert "protokolo kopiją" in emails(closed(question), "ballot_result").get().content.text
 
 
 @pytest.mark.slow

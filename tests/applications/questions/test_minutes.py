@@ -107,9 +107,9 @@ def test_equal_names_are_told_apart_and_a_member_that_has_left_is_marked(coordin
         voting.cast_vote(question, member.owner, "for")
     Member.objects.filter(pk=leaves.pk).update(status="suspended")
     rows = {names[-1]: lines[1:] for names, _vote, lines in read_minutes(question)["Votes"]["votes"]}
-    assert rows[f"Member no. {stays.number}"] == [f"Cast by: Ona Ūla (account no. {stays.owner.pk})"]
+    assert rows[f"Member no. {stays.number}"] == [f"Cast by: Ona Ūla (portal user no. {stays.owner.pk})"]
     assert rows[f"Member no. {leaves.number}"] == [
-        f"Cast by: Ona Ūla (account no. {leaves.owner.pk})",
+        f"Cast by: Ona Ūla (portal user no. {leaves.owner.pk})",
         "No longer an active member when voting closed; it stays in the count.",
     ]
 
@@ -204,7 +204,7 @@ def test_erasing_a_person_does_not_take_their_appointment_out_of_the_minutes(coo
     balloting.call_new_voters(question, None)
     anonymise(person, coordinator)
     words = str(read_minutes(question))
-    assert f"(account no. {person.pk}) was appointed" in words
+    assert f"(portal user no. {person.pk}) was appointed" in words
     assert "ona@" not in words
 
 
@@ -242,7 +242,7 @@ def test_an_appointment_says_who_made_it_and_whether_it_gave_no_vote(coordinator
     with pghistory.context(user=factories.person().pk):
         member.representatives.filter(pk=role.pk).update(role="editor")
     course = str(read_minutes(question)["Course of the ballot"])
-    assert f"Appointed by: {coordinator} (account no. {coordinator.pk})" in course
+    assert f"Appointed by: {coordinator} (portal user no. {coordinator.pk})" in course
     assert ("could not vote" in course) == is_own
     assert question.minutes.filter(_minutes_naming_user_filter(coordinator)).exists()
 

@@ -29,7 +29,7 @@ def test_one_email_covers_the_questions_of_a_day_and_an_extension_brings_another
     clock.set(2040, 3, 8, 9)
     [email] = turnout_emails()
     assert email.to == coordinator.email
-    for words in ("„A“: balsavo 1 iš 1.", "„B“: balsavo 0 iš 1, o kvorumui reikia 1.", "„C“"):
+    for words in ("„A“: balsavo 1 iš 1, kvorumas yra.", "„B“: balsavo 0 iš 1, o kvorumui reikia 1.", "„C“"):
         assert words in email.content.text
     assert "„D“" not in email.content.text
 

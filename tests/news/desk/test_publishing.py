@@ -49,13 +49,20 @@ def mailed() -> list[str]:
     return sorted(OutgoingMail.objects.exclude(status="discarded").values_list("to", flat=True))
 
 
+def test_the_reach_among_members_is_shown_only_if_some_are_left_out(desk, members):
+    page = f"{PUBLISH}?post={post().pk}"
+    assert desk.get(page).context["reaches"] == []
+    factories.member("Omega", contact_email="")
+    assert "Omega" in desk.get(page).text
+
+
 def test_a_draft_is_saved_and_published_after_a_page_that_says_how_many_are_emailed(desk, client, readers):
     answer = desk.post("/admin/news/post/add/", {"title_lt": "Šventė", "body_lt": "Tekstas", "_publish": "1"})
     draft = Post.objects.get()
     assert (draft.status, answer.url) == ("draft", f"{PUBLISH}?post={draft.pk}")
     page = desk.get(answer.url).content.decode()
     assert "Išsiųsti 2 prenumeratoriams" in page
-    assert "„Šventė“ dar neišversta į anglų kalbą: antraštė, tekstas." in page
+    assert "Dar neišversta: antraštė, tekstas." in page
     Post.objects.update(published_at=timezone.now() - timedelta(days=9))  # The draft was written long ago.
     done = desk.post(answer.url, {"is_mailed": "on"}, follow=True).content.decode()
     assert "Paskelbta: „Šventė“. Siunčiama laiškų: 2." in done

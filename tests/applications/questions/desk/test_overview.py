@@ -110,18 +110,15 @@ def test_a_question_is_neither_an_admission_nor_a_change_of_their_rule(desk, coo
     assert YEAR[0].rows(in_days(0).year) == []
 
 
-def test_an_ended_vote_has_no_example_and_its_repetition_lacks_no_quorum(desk, coordinator, question):
-    example = "Jei balsuoja visi"
-    assert example in overview(desk, question).text
+def test_a_repeated_vote_lacks_no_quorum(desk, coordinator, question):
     repeated = ask_again(closed(question), coordinator, in_days(7))
-    assert example not in overview(desk, question).text + desk.get(question.get_absolute_url()).text
     assert overview(desk, repeated).context["forecast"] == "Įskaitytų balsų dar nėra."
 
 
 def test_a_paper_vote_has_one_name_and_is_removed_only_as_a_mistake(desk, coordinator, question, members):
     record_votes(question, coordinator, {members[0]: "for"}, in_days(0), "Raštas")
-    assert "Gautas popieriuje" in overview(desk, question).text
-    assert "gautas popieriuje" in desk.get("/admin/log/", {"of": f"applications.question:{question.pk}"}).text
+    assert "Popieriniu dokumentu" in overview(desk, question).text
+    assert "popieriniu dokumentu" in desk.get("/admin/log/", {"of": f"applications.question:{question.pk}"}).text
     assert "per klaidą" in desk.get(reverse("admin:question-remove-vote", args=[question.pk])).text
 
 
