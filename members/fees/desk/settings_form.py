@@ -185,7 +185,9 @@ class FeeSettingsForm(OptimisticLockForm):
                 rows_by_size[size] = row
         if rows_by_size and min(rows_by_size) > 1 and not any(row.errors for row in rows):
             message = _("Let one class start from 0 employees, so that the smallest members have a class too.")
-            rows_by_size[min(rows_by_size)].add_error("from_employees", message)
+            # A first class without a number is most likely meant for the smallest members.
+            smallest = rows[0] if rows[0].cleaned_data["from_employees"] is None else rows_by_size[min(rows_by_size)]
+            smallest.add_error("from_employees", message)
 
     def _is_stored_already(self) -> bool:
         """Return whether the valid form has the same settings and classes as the database."""

@@ -257,7 +257,7 @@ def describe_saved_review(review: StatementReview) -> str:
     left_out = [answer.finding for answer in review.answers if not answer.booking and not answer.dismissal]
     unanswered = sum(1 for finding in left_out if finding.member_pks)
     if unassigned := len(left_out) - unanswered:
-        sentences.append(_("Not assigned to any member, so not recorded: %(count)d.") % {"count": unassigned})
+        sentences.append(_("Other credits, not counted as fees: %(count)d.") % {"count": unassigned})
     if unanswered:
         message = _("Unanswered and not recorded: %(count)d. To answer, upload the statement again.")
         sentences.append(message % {"count": unanswered})

@@ -87,6 +87,12 @@ def test_a_fault_is_explained_and_nothing_is_saved(desk, data, error):
     assert stored() == []
 
 
+@pytest.mark.parametrize(("sizes", "faulty"), [(("", "50"), "A"), (("50", "10"), "B"), (("10", ""), "A")])
+def test_the_class_that_should_start_from_zero_has_the_error(desk, sizes, faulty):
+    form = desk.post(URL, {**ACCOUNT, **rows(("300", "A", sizes[0]), ("600", "B", sizes[1]))}).context["form"]
+    assert [row["name_lt"].value() for row in form.class_rows if row.errors] == [faulty]
+
+
 def test_classes_are_changed_added_and_removed_at_once_and_members_keep_theirs(desk):
     small, medium, large, schools = by_size()
     billing = Billing.objects.create(member=factories.member(), fee_class=medium)

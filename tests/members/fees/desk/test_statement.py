@@ -58,12 +58,24 @@ def test_the_review_stores_nothing_and_one_press_saves_only_the_matches(desk, fe
     assert "Atlyginimas" not in page.text
 
     assert result_of(desk.post(URL, form_of(page))) == (
-        "Payments recorded: 1, in all €600. Not assigned to any member, so not recorded: 1. "
+        "Payments recorded: 1, in all €600. Other credits, not counted as fees: 1. "
         "Unanswered and not recorded: 1. To answer, upload the statement again."
     )
     assert result_of(desk.post(URL, form_of(page))).startswith("No new payment was recorded. Already recorded: 1.")
     assert owed(fees) == [0, 300, 450]
     assert BankEntry.objects.get().purpose == "MP-2024-001"
+
+
+@pytest.mark.parametrize(("entry", "is_told"), [(UNMATCHED, True), (MATCH, False), (SUGGESTION, False)])
+def test_a_statement_without_fees_says_why_to_save_it(desk, fees, entry, is_told):
+    assert ("Save the statement even without payments" in upload(desk, entry).text) == is_told
+
+
+def test_a_statement_that_is_all_recorded_says_why_to_save_it(desk, fees):
+    desk.post(URL, form_of(upload(desk, MATCH)))
+    page = upload(desk, MATCH).text
+    assert "no new payments" in page
+    assert "its days are not reported as missing" in page
 
 
 def test_a_match_can_be_unticked_a_suggestion_ticked_and_a_credit_assigned(desk, fees):
