@@ -1,7 +1,6 @@
 """The yearly report's chapter with the members' totals. The report leaves the desk, so only published ones appear."""
 
 from django.utils import timezone
-from django.utils.formats import date_format
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.money import format_amount
@@ -30,7 +29,7 @@ def chapter(year: int, reader: Account) -> Chapter | None:
         parts.append(Prose(sentence % {"year": year, "earlier": shown_year}))
     public_sum = None
     if not any(total.name == "employees" for total in totals):
-        public_sum = _describe_stated_employees(year)
+        public_sum = describe_stated_employees(year)
     if not totals:
         return Chapter(title, [public_sum]) if public_sum else None
 
@@ -53,22 +52,21 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     return Chapter(title, parts, [note])
 
 
-def _describe_stated_employees(year: int) -> Prose | None:
+def describe_stated_employees(year: int) -> Prose | None:
     """Give the home page's sum of employees. It is today's, so it says nothing about the years before the last."""
-    today = timezone.localdate()
-    if year < today.year - 1:
+    if year < timezone.localdate().year - 1:
         return None
     numbers = list(Member.objects.public().order_by().values_list("employees", flat=True))
     stated = sum_stated_employees(numbers)
     if stated is None:
         return None
     sentence = _("Employees, as stated on the members’ public pages: %(total)s.")
-    source = _("As of %(day)s. Members that state a number: %(given_by)s of %(members)s.")
-    return Prose(
-        sentence % {"total": format_amount(stated.total)},
-        line=source
-        % {"day": date_format(today, "SHORT_DATE_FORMAT"), "given_by": stated.given_by, "members": len(numbers)},
+    source = _(
+        "These are not the members’ answers for %(year)s, and may be out of date."
+        " Members whose page states a number: %(given_by)s of %(members)s."
     )
+    source %= {"year": year, "given_by": stated.given_by, "members": len(numbers)}
+    return Prose(sentence % {"total": format_amount(stated.total)}, line=source)
 
 
 def _total_and_answer_count_rows(

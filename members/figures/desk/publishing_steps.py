@@ -12,6 +12,7 @@ from cluster_portal.identity.models import Identity
 from members.figures.disclosure import FEWEST_ANSWERS
 from members.figures.outliers import describe_doubtful_answers
 from members.figures.publishing import TotalReview, publish_totals, review_totals, withdraw_totals
+from members.figures.reports import describe_stated_employees
 from members.figures.totals import figure_label, format_figure
 from members.figures.years import table_url
 from members.models import PublishedTotal, User
@@ -124,6 +125,16 @@ class PublishTotals(TotalsStep):
         """Say what becomes of each total, and where the totals are shown."""
         sentences = [_describe_publishing_outcome(review) for review in self.reviews]
         sentences.append(_("The yearly report shows the published totals. Later answers do not change them."))
+        has_employees = any(
+            review.total.name == "employees" and (review.shown or review.is_ready_to_publish) for review in self.reviews
+        )
+        if not has_employees and describe_stated_employees(self.year):
+            sentences.append(
+                _(
+                    "Without a total of employees, the report adds up the numbers on the members’ public pages, which"
+                    " may be out of date. Ask the members to update their pages, because their answers are private."
+                )
+            )
         if self.record.totals_year == self.year:
             sentences.append(_("Published totals of employees and turnover are on the home page too."))
         return Preview(sentences)

@@ -239,6 +239,13 @@ def test_the_desk_explains_the_employees_that_the_home_page_shows_unpublished(de
     assert "nariai nurodo savo viešuose puslapiuose" in markup(desk.get(TABLE))
 
 
+@pytest.mark.parametrize(("private", "is_told"), [(0, True), (4, False)])
+def test_the_page_says_what_the_report_shows_in_place_of_a_total_of_employees(desk, private, is_told):
+    for stated in [20] * 6 + [None] * private:
+        answer(member(employees=stated), employees=30, turnover=1000)
+    assert ("ataskaitoje sudedami skaičiai iš viešų narių puslapių" in markup(desk.get(PUBLISH))) == is_told
+
+
 def test_totals_can_be_withdrawn_after_their_year_has_left_the_reports(desk, published):
     Identity.objects.update(formed_on=date(YEAR + 1, 1, 1))
     Member.objects.update(joined_on=None)
