@@ -16,7 +16,6 @@ from cluster_portal.reports.parts import (
     ChapterPart,
     KeyFigure,
     Listing,
-    Prose,
     Report,
     fill_in_todays_date,
     format_value,
@@ -40,6 +39,7 @@ def yearly_report(year: int, reader: Account) -> Report:
         if recorded_since := comparison.recorded_since():
             caveat = _("The portal has kept full records since %(day)s. Figures for earlier times may be incomplete.")
             caveat %= {"day": date_format(comparison.began)}
+        caveat = " ".join([caveat, *comparison.shared_caveats()]).strip()
         for write in CHAPTERS:
             if chapter := write(year, reader):
                 parts = [_without_caveat(part, recorded_since) for part in chapter.parts]
@@ -64,8 +64,6 @@ def _without_caveat(part: ChapterPart, caveat: str) -> ChapterPart:
     """Return the part without a caveat that the top of the report already gives."""
     if isinstance(part, BarChart) and part.caveat == caveat:
         return replace(part, caveat="")
-    if isinstance(part, Prose) and part.line == caveat:
-        return replace(part, line="")
     return part
 
 
@@ -108,6 +106,11 @@ class FigureComparison:
             caveats.append(earlier.caveat)
         return " ".join(filter(None, caveats))
 
+    def shared_caveats(self) -> list[str]:
+        """Return each caveat that the figures of the two years share, once."""
+        earlier = [self.earlier[row.label] for row in self.rows if row.label in self.earlier]
+        return sorted({row.shared_caveat for row in self.rows + earlier if row.shared_caveat})
+
     def recorded_since(self) -> str:
         """Return the words that say since when the records are full, or "" if they cover every figure shown."""
         return self.coverage.caveat(self.earliest_year, is_at_year_end=all(row.is_at_year_end for row in self.rows))
@@ -120,7 +123,7 @@ class FigureComparison:
                 continue
             before = ""
             earlier = self.earlier.get(row.label)
-            if earlier and not earlier.caveat and not row.caveat:
+            if earlier and not any(one.caveat or one.shared_caveat for one in (row, earlier)):
                 number = f"{format_value(earlier.values[0])} {_format_out_of_total(earlier)}".strip()
                 before = _("In %(year)s: %(number)s") % {"year": self.year - 1, "number": number}
             label = row.key_label or row.label

@@ -162,7 +162,7 @@ class Report:
     chapters: list[Chapter]
     key_figures: list[KeyFigure] = field(default_factory=list)
     introduction: ReportIntroduction | None = None
-    # This says since when the records are full. It follows the status, and ends each sheet of the workbook.
+    # This says what the records lack. It follows the status, and ends each sheet of the workbook.
     caveat: str = ""
 
     @property

@@ -41,6 +41,8 @@ class ReportRow:
     caveat: str = ""
     # The label below a large number, in the grammatical form that this number needs.
     key_label: str = ""
+    # A caveat that several figures share. The yearly report says it once, at its top.
+    shared_caveat: str = ""
 
 
 @dataclass(frozen=True)

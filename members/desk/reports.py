@@ -4,6 +4,7 @@
 """
 
 from collections.abc import Callable, Iterable
+from dataclasses import replace
 from datetime import date
 from itertools import dropwhile
 from operator import itemgetter
@@ -117,9 +118,9 @@ def figures(year: int) -> list[ReportRow]:
         key_label = npgettext(
             "below “3 of 20”", "Member that took part in something", "Members that took part in something", count
         )
-        caveat = f"{caveat} {participation_caveat(year)}".strip()
         url = list_url(Member, id__in=active)
-        rows.append(ReportRow(label, [len(active)], url, is_key=True, out_of=count, caveat=caveat, key_label=key_label))
+        row = ReportRow(label, [len(active)], url, is_key=True, out_of=count, caveat=caveat, key_label=key_label)
+        rows.append(replace(row, shared_caveat=participation_caveat(year)))
     return rows
 
 
@@ -136,7 +137,8 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     active, count = _participating_members_and_total(year)
     coverage = Coverage()
     if active:
-        parts.append(_describe_participation(len(active), count, coverage.caveat(year) or participation_caveat(year)))
+        is_incomplete = bool(coverage.caveat(year) or participation_caveat(year))
+        parts.append(_describe_participation(len(active), count, is_incomplete=is_incomplete))
     earliest_year = year - 1
     if chart := _growth_chart(year, coverage):
         parts.append(chart)
@@ -169,9 +171,9 @@ def chapter(year: int, reader: Account) -> Chapter | None:
     return Chapter(_("Members"), parts, notes)
 
 
-def _describe_participation(active: int, count: int, caveat: str) -> Prose:
+def _describe_participation(active: int, count: int, *, is_incomplete: bool) -> Prose:
     """Say how many members took part. Incomplete records give a lower limit, and no percentage."""
-    if caveat:
+    if is_incomplete:
         sentence = ngettext(
             "At least %(active)s of %(count)s member took part in something: came to an event, answered a"
             " partner search or joined a project.",
@@ -179,7 +181,7 @@ def _describe_participation(active: int, count: int, caveat: str) -> Prose:
             " partner search or joined a project.",
             count,
         )
-        return Prose(sentence % {"active": active, "count": count}, line=caveat)
+        return Prose(sentence % {"active": active, "count": count})
     sentence = ngettext(
         "%(active)s of %(count)s member (%(percent)s%%) took part in something: came to an event, answered a"
         " partner search or joined a project.",

@@ -39,7 +39,7 @@ def _held_events() -> QuerySet:
 def _attendance_caveat(year: int) -> str:
     """Return a warning if more people were counted than named at one of the year's events, or else ""."""
     if _held_events().filter(starts_at__year=year, head_count__gt=F("marked")).exists():
-        return head_count_caveat(year)
+        return head_count_caveat()
     return ""
 
 

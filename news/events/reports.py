@@ -41,7 +41,7 @@ def figures(year: int) -> list[ReportRow]:
     # No list has the people of a head count, and it does not tell which members came.
     are_all_named = present.count() == participants
     participants_url = ""
-    caveat = head_count_caveat(year)
+    caveat = head_count_caveat()
     if are_all_named:
         caveat = ""
         participants_url = list_url(Registration, post__in=held, attended__exact=1)
@@ -52,13 +52,13 @@ def figures(year: int) -> list[ReportRow]:
     members = list(Member.objects.filter(pk__in=present.values("member")).values_list("pk", flat=True))
     if members or are_all_named:
         url = list_url(Member, id__in=members)
-        rows.append(ReportRow(_("Members that took part in events"), [len(members)], url, caveat=caveat))
+        rows.append(ReportRow(_("Members that took part in events"), [len(members)], url, shared_caveat=caveat))
     return rows
 
 
-def head_count_caveat(year: int) -> str:
-    """Return the words beside a number of members that lacks those who are only in a head count."""
-    return _("There may have been more in %(year)s: a head count names nobody.") % {"year": year}
+def head_count_caveat() -> str:
+    """Return the sentence about the numbers of members, which lack those who are only in a head count."""
+    return _("Some events have only a head count, so more members may have taken part than this report says.")
 
 
 def chapter(year: int, reader: Account) -> Chapter | None:
@@ -88,7 +88,6 @@ def chapter(year: int, reader: Account) -> Chapter | None:
         columns.append(_("Participants"))
     if any(event.head_count for event in events):
         notes.append(_("Participants are an event’s head count, or else those marked as present."))
-        notes.append(_("A head count names nobody, so more members may have taken part than this report says."))
     elif has_attendance:
         notes.append(
             _(

@@ -88,6 +88,6 @@ def test_a_call_is_emailed_answered_closed_and_counted(person, inbox, coordinato
     expect(desk.get_by_role("row", name="Bendri narių projektai 1", exact=True)).to_be_visible()
     # A long outcome must not push the names of the members out of sight.
     desk.set_viewport_size({"width": 1280, "height": 800})
-    desk.goto("/admin/reports/year/")
+    desk.goto(f"/admin/reports/year/?year={timezone.localdate().year}")
     projects = desk.locator("section", has=desk.get_by_role("heading", name="Bendri narių projektai"))
     assert projects.evaluate("box => box.scrollWidth <= box.clientWidth")

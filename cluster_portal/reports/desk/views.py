@@ -12,7 +12,13 @@ from cluster_portal.desk.site import CoordinatorSite
 from cluster_portal.reports.building import readiness_report, yearly_report
 from cluster_portal.reports.documents import render_report_pdf, render_workbook
 from cluster_portal.reports.parts import Listing
-from cluster_portal.reports.permissions import has_report, may_see, selectable_years
+from cluster_portal.reports.permissions import (
+    cluster_existed_in,
+    first_recorded_day,
+    has_report,
+    may_see,
+    selectable_years,
+)
 from cluster_portal.reports.tables import YEAR, compute_tables
 
 REPORTS = {"year": yearly_report, "readiness": readiness_report}
@@ -32,15 +38,24 @@ def urls(site: CoordinatorSite) -> list[URLPattern]:
     return patterns
 
 
-def requested_year(request: HttpRequest, year: str) -> int:
-    """Return the year to report on, which is the current one unless `year` has four digits.
+def default_year(name: str) -> int:
+    """Return the current year. In January, the yearly report opens on the last one, if the portal was in use then."""
+    today = timezone.localdate()
+    last_year = today.year - 1
+    if name == "year" and today.month == 1 and cluster_existed_in(last_year) and first_recorded_day().year <= last_year:
+        return last_year
+    return today.year
+
+
+def requested_year(name: str, request: HttpRequest, year: str) -> int:
+    """Return the year of the named report, which is its default one unless `year` has four digits.
 
     Raise Http404 for a year outside the available range, and PermissionDenied if the user may not see reports.
     """
     if not may_see(request):
         raise PermissionDenied
     if not year.isdecimal() or len(year) != 4:
-        return timezone.localdate().year
+        return default_year(name)
     if not has_report(int(year)):
         raise Http404
     return int(year)
@@ -51,7 +66,7 @@ def report_page(site: CoordinatorSite, name: str, request: HttpRequest) -> HttpR
     extension = request.GET.get("download", "")
     if extension in FILES:
         return report_file(name, extension, request, request.GET.get("year", ""))
-    year = requested_year(request, request.GET.get("year", ""))
+    year = requested_year(name, request, request.GET.get("year", ""))
     report = REPORTS[name](year, request.user)
     years = selectable_years()
     return site.show(request, "admin/report.html", report.title, name=name, report=report, year=year, years=years)
@@ -59,7 +74,7 @@ def report_page(site: CoordinatorSite, name: str, request: HttpRequest) -> HttpR
 
 def report_file(name: str, extension: str, request: HttpRequest, year: int | str) -> HttpResponse:
     """Send the named report as a download. `extension` is "pdf" or "xlsx"."""
-    year = requested_year(request, str(year))
+    year = requested_year(name, request, str(year))
     report = REPORTS[name](year, request.user)
     if extension == "pdf":
         content = render_report_pdf(report)

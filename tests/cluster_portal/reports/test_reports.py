@@ -123,7 +123,7 @@ def test_each_report_is_a_page_a_pdf_and_a_workbook_whose_numbers_lead_on(name, 
     type(coordinator).objects.filter(pk=coordinator.pk).update(language=language)
     factories.member("=1+1 UAB 漢", joined_on=timezone.localdate(), is_founder=True)
     year = timezone.localdate().year
-    page = desk.get(reverse(f"admin:report-{name}"))
+    page = desk.get(reverse(f"admin:report-{name}"), {"year": year})
     tables = page.context["report"].listings()
     for table in tables:
         for row in table.rows:

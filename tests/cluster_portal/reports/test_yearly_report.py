@@ -234,10 +234,32 @@ def test_a_year_that_lacks_undated_members_says_so_and_is_not_compared_at_the_to
     assert sentences(year - 1, "Members") == []
 
 
-def test_a_head_count_makes_the_members_that_took_part_a_lower_limit(year):
-    event(noon(year, 4), members(2, since=year - 3)[:1], head_count=30)
-    assert sentences(year, "Members")[0].startswith("At least 1 of 2 members took part")
-    assert "a head count names nobody" in yearly_report(year, AnonymousUser()).key_figures[1].caveat
+def test_in_january_it_opens_on_the_last_year_if_the_portal_was_in_use_then(client, coordinator, year, monkeypatch):
+    def opened(url: str, now: datetime) -> int:
+        monkeypatch.setattr("django.utils.timezone.now", lambda: now)
+        client.force_login(coordinator)
+        return client.get(url).context["year"]
+
+    assert opened("/admin/reports/year/", noon(year - 2, 1)) == year - 2
+    assert opened("/admin/reports/year/", noon(year, 1)) == year - 1
+    assert opened(f"/admin/reports/year/?year={year}", noon(year, 1)) == year
+    assert opened("/admin/reports/readiness/", noon(year, 1)) == year
+    assert opened("/admin/reports/year/", noon(year, 2)) == year
+
+
+@pytest.mark.parametrize(("years_back", "opening"), [([0], "At least 1"), ([0, 1], "At least 1"), ([1], "1")])
+def test_a_head_count_makes_the_members_that_took_part_a_lower_limit_and_is_told_once(
+    client, year, years_back, opening
+):
+    came = members(2, since=year - 3)[:1]
+    for back in (0, 1):
+        event(noon(year - back, 4), came, head_count=30 if back in years_back else None)
+    client.force_login(factories.person(is_staff=True, language="en"))
+    page = client.get("/admin/reports/year/")
+    assert sentences(year, "Members")[0].startswith(f"{opening} of 2 members")
+    assert page.text.count("more members may have taken part") == 1
+    assert "more members may have taken part" in page.context["report"].caveat
+    assert page.context["report"].key_figures[1].before == ""
 
 
 def test_a_head_count_includes_those_who_are_ticked_and_a_whole_year_has_no_caveat(year):
@@ -325,7 +347,8 @@ def test_the_public_sum_of_employees_stands_in_for_their_total_in_the_last_two_r
     Member.objects.filter(pk__in=[member.pk for member in everybody[:3]]).update(employees=400)
     [public_sum] = parts(year - 1, title, Prose)
     assert public_sum.text == "Employees, as stated on the members’ public pages: 1,200."
-    assert public_sum.line.endswith("Members that state a number: 3 of 5.")
+    assert public_sum.line.startswith(f"These are not the members’ answers for {year - 1}")
+    assert public_sum.line.endswith("states a number: 3 of 5.")
     assert sentences(year - 2, title) == []
     Member.objects.update(employees=400)
     answer(year, everybody, turnover=Decimal(5))

@@ -288,7 +288,7 @@ def test_how_many_came_is_seen_by_its_people_and_in_the_reports(client, member, 
     for days in (0, 0, 400):
         ReceivedMessage.objects.create(pk=uuid4(), member=member, day=timezone.localdate() - timedelta(days=days))
     assert "gavo 2 žinutes" in markup(signed(client, owner).get("/mano-organizacija/alfa/"))
-    report = markup(signed(client, coordinator).get(reverse("admin:report-year")))
+    report = markup(signed(client, coordinator).get(reverse("admin:report-year"), {"year": timezone.localdate().year}))
     assert re.search(r"Žinutės per portalą.*?>2<", report, re.DOTALL)
 
 
