@@ -256,7 +256,7 @@ class CorrectAddress(PersonHasLeft):
     def __init__(self, *args: Any, listed: Contact, **kwargs: Any) -> None:
         """Fill in the person's present details."""
         super().__init__(*args, listed=listed, **kwargs)
-        self.initial |= {"name": self.person.name, "email": self.person.email, "phone": self.person.phone}
+        self.initial.update(name=self.person.name, email=self.person.email, phone=self.person.phone)
         if self.is_contact and self.record.contact_phone:
             self.initial["phone"] = self.record.contact_phone
 
