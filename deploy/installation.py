@@ -298,5 +298,6 @@ def _create_coordinator_and_exit(options: Namespace) -> None:
         say("Let “portal backup” run each night. “portal doctor” says how the portal is, once it runs.")
     else:
         subprocess.run(["portal", "doctor"])
+    say("\nThe backups stay on this server until you follow “Keep copies off the server” in docs/operations.md.")
     say(f"\nThe portal is at https://{options.host}/ ; {options.coordinator} sets it up here:")
     sys.exit(subprocess.run(["portal", "create-coordinator", options.coordinator]).returncode)

@@ -371,7 +371,8 @@ def email_roles_changed(
         remaining.pop(accepted_by.pk, None)
     for people, needed_roles, details in (
         (remaining.values(), roles_at(access.organisation, "person"), {"page": access.people_page, "note": note}),
-        (removed, [], {"page": None}),
+        # A removed address may be a stranger's, so it is not told who has the roles now.
+        (removed, [], {"page": None, "changes": [(person, []) for person in removed]}),
     ):
         queue_mails(
             key=f"{organisation_topic(access.organisation)}:people:{timezone.now().isoformat()}",

@@ -257,8 +257,13 @@ class CorrectAddress(PersonHasLeft):
         """Fill in the person's present details."""
         super().__init__(*args, listed=listed, **kwargs)
         self.initial.update(name=self.person.name, email=self.person.email, phone=self.person.phone)
-        if self.is_contact and self.record.contact_phone:
-            self.initial["phone"] = self.record.contact_phone
+        if self.is_contact and self.record.contact_email.lower() != self.person.email:
+            # The contact entry has another address, such as a shared mailbox, which is not the mistyped one.
+            self.is_contact = False
+            self.initial["roles"].remove(CONTACT)
+        elif self.is_contact:
+            self.initial["name"] = self.record.contact_name or self.person.name
+            self.initial["phone"] = self.record.contact_phone or self.person.phone
 
     def plan(self, roles: set[str]) -> None:
         """Plan the same person with the entered address."""

@@ -102,9 +102,7 @@ class Corrections:
         elif len(choices) > 1:
             cell.value = choices[0]
         elif value.column in ("offers", "seeks"):
-            fitting = [phrase for phrase in split_phrases(value.cell) if len(phrase) <= TAG_LENGTH]
-            cell.value = join_phrases(fitting[:TAGS_MAX], "; ")
-            cell.hint = value.reason
+            _propose_fitting_phrases(cell)
         elif period == str(timezone.localdate().year):
             cell.hint = _("On which day did it join? This year’s fee depends on the month.")
             cell.is_required = True
@@ -137,6 +135,16 @@ class Corrections:
         if value.column.endswith("phone"):
             return [self.importer.parser.parse_phone(part) for part in split_phones(text)]
         return []
+
+
+def _propose_fitting_phrases(cell: CellToCheck) -> None:
+    """Propose the offers or needs that can be saved, and name all the others."""
+    phrases = split_phrases(cell.cell)
+    fitting = [phrase for phrase in phrases if len(phrase) <= TAG_LENGTH][:TAGS_MAX]
+    cell.value = join_phrases(fitting, "; ")
+    hint = _("Up to %(count)d items of %(length)d characters fit. Left out, unless you change this: %(items)s")
+    left_out = "; ".join(phrase for phrase in phrases if phrase not in fitting)
+    cell.hint = hint % {"count": TAGS_MAX, "length": TAG_LENGTH, "items": left_out}
 
 
 def may_be_mistyped_code(value: UnreadableValue) -> bool:

@@ -26,7 +26,6 @@ if TYPE_CHECKING:
 
 # These letters stand for „mokėjimo pranešimas“. Without them, a year and an amount in a payment's purpose could be
 # mistaken for a notice's number.
-# Without letters, a year and an amount in a payment's purpose could be read as another member's notice number.
 NOTICE_PREFIX = "MP"
 # A fee meets this condition if it has had no notice, or if its notice was recalled.
 NOT_SENT = Q(due_on=None) | Q(is_notice_cancelled=True)

@@ -88,12 +88,12 @@ class StatusStep(MemberStep):
     def _describe_deactivation_effects(cls, member: Member) -> list[str]:
         """Return the sentences that tell the user what suspending or ending this membership will do."""
         sentences = [_("The page disappears from the directory, the search and the open data, but is not deleted.")]
-        if not member.representatives.exists():
-            sentences.append(_("The member loses access to members-only pages and gets no announcements."))
-        elif cls.status == Status.SUSPENDED:
-            sentences.append(_("Its representatives may still edit the page, but get no announcements."))
-        else:
-            sentences.append(_("Its representatives can no longer edit the page and get no announcements."))
+        sentences.append(_("The member loses access to members-only pages and gets no announcements."))
+        if member.representatives.exists():
+            if cls.status == Status.SUSPENDED:
+                sentences.append(_("Its representatives may still edit the page."))
+            else:
+                sentences.append(_("Its representatives can no longer edit the page."))
         if cls.status == Status.FORMER:
             if member.public_contact:
                 sentences.append(_("The name of its public contact person is erased for good."))

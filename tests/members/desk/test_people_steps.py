@@ -301,6 +301,21 @@ def test_the_roles_follow_a_corrected_address_until_somebody_has_logged_in(desk,
     assert "Correct the address" not in desk.get(reverse("admin:members_member_overview", args=[alfa.pk])).text
 
 
+def test_a_corrected_address_keeps_the_job_title_and_is_not_told_to_the_wrong_one(desk, alfa):
+    Member.objects.update(contact_name="Ona Onaitė, direktorė")
+    represent(alfa, "owner")
+    correct_address(desk, alfa, JONAS)
+    assert (alfa.contact_name, alfa.contact_email) == ("Ona Onaitė, direktorė", JONAS)
+    assert JONAS not in OutgoingMail.objects.get(to=ONA, kind="people_changed").text
+
+
+def test_correcting_an_account_leaves_another_contact_address_alone(desk, alfa):
+    Member.objects.update(contact_email="info@example.org")
+    represent(alfa, "voter")
+    correct_address(desk, alfa, JONAS)
+    assert (alfa.contact_email, roles_in(alfa)) == ("info@example.org", {(JONAS, "voter")})
+
+
 def test_editing_the_contact_is_not_advised_if_the_wrong_address_would_keep_a_role(desk, alfa):
     represent(alfa, "voter")
     assert "“Edit”" not in take(desk, alfa, "person_left", name="Ona Onaitė", email=JONAS, roles=["contact", "voter"])

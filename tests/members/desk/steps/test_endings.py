@@ -54,12 +54,18 @@ def test_the_overview_and_the_email_say_how_it_ended_but_not_the_report(take, co
     assert list(OutgoingMail.objects.values_list("to", "subject")) == [("ona@example.org", subject)]
 
 
-@pytest.mark.slow
 def test_the_form_says_that_the_member_reads_the_reason(client, take, alfa):
     page = client.get(f"/admin/members/member/{alfa.pk}/step/end/")
     assert "Priežastis cituojama laiške nariui." in markup(page)
 
 
+def test_a_member_with_representatives_is_said_to_lose_its_access_too(client, take, alfa, applicant):
+    alfa.representatives.create(user=applicant, role="owner")
+    page = client.get(f"/admin/members/member/{alfa.pk}/step/end/")
+    assert "neteks prieigos prie nariams skirtų puslapių" in markup(page)
+
+
+@pytest.mark.slow
 def test_a_wrong_exclusion_is_undone_and_corrected(take, coordinator):
     take(ending="excluded")
     assert "Pašalintas iš klasterio – atšaukta" in markup(take("readmit"))
