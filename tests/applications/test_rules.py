@@ -84,6 +84,10 @@ def test_a_named_rule_counts_as_stated_and_says_what_it_takes(quorum, majority):
         if majority == NamedRule.UNANIMITY:
             to_be_valid, to_pass = to_pass, to_be_valid
         assert to_be_valid == ([fewest_to_take_part(entitled, quorum), entitled] if quorum else [entitled])
+        if majority in ("simple_majority", "two_thirds_of_cast"):
+            # The votes that these need depend on the turnout, so no number is promised.
+            assert to_pass == []
+            continue
         for for_, verdict in ((to_pass[0], "approved"), (to_pass[0] - 1, "rejected")):
             assert reference_count.verdict(positions(entitled, for_, entitled - for_), quorum, majority) == verdict
 
