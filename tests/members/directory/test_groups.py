@@ -7,7 +7,7 @@ import pytest
 
 from members.directory.partners import find_potential_customers, find_potential_partners
 from members.directory.views import SMALL_DIRECTORY_MAX
-from members.models import Member
+from members.models import Member, TagGroup
 from members.vocabulary.loading import load_vocabulary
 from tests.support import factories
 from tests.support.markup import markup
@@ -38,6 +38,27 @@ def test_a_group_selects_the_same_members_on_the_page_in_the_api_and_in_the_expo
     exported = json.loads(b"".join(client.get(f"/nariai/export.json?group={METAL}")))["results"]
     assert on_page == [row["name"] for row in in_api] == [row["name"] for row in exported] == ["Alfa", "Beta"]
     assert client.get("/api/v1/members?group=nowhere").status_code == 422
+
+
+@pytest.mark.parametrize(
+    ("offer", "group"),
+    [
+        ("Metalinių durų ir langų gamyba", METAL),
+        ("Medinių langų ir durų gamyba", "mediena-ir-baldai"),
+        ("Statybinių skiedinių gamyba", "tekstile-maistas-chemija"),
+        ("Gipso gaminiai statybinėms reikmėms", "tekstile-maistas-chemija"),
+        ("Santechnikos gaminių gamyba", "tekstile-maistas-chemija"),
+        ("Statybos mašinų gamyba", "masinos-ir-irankiai"),
+    ],
+)
+def test_a_maker_of_things_for_building_is_listed_only_by_what_it_makes(client, db, offer, group):
+    factories.member("Alfa", offers=[offer])
+    listed = [slug for slug in TagGroup.objects.values_list("slug", flat=True) if in_group(client, slug)]
+    assert listed == [group]
+
+
+def in_group(client, slug) -> int:
+    return client.get(f"/api/v1/members?group={slug}").json()["count"]
 
 
 def test_only_groups_with_members_lead_into_the_directory_and_out_of_an_empty_search(client, members):
