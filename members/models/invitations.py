@@ -391,12 +391,13 @@ class MemberInvitation(ForMember, Invitation):
 
     @property
     def welcome_url(self) -> str:
-        """Return the URL path of what is urgent, of the figures that are asked for, or of the members' start page."""
-        if url := self.urgent_url:
-            return url
+        """Return the URL path of the figures that are asked for, of what is urgent, or of the members' start page.
+
+        The figures come first, because the link in a call to vote names its own page.
+        """
         if year := self.year_of_asked_figures:
             return reverse("organisation-figures", args=[self.organisation.slug], query={"year": year})
-        return super().welcome_url
+        return self.urgent_url or super().welcome_url
 
     def take_in(self, person: User) -> None:
         """Give the person the role that the invitation offers.

@@ -128,7 +128,10 @@ def _describe_contact(change: PeopleChange) -> Iterator[str]:
         yield _("%(old)s is no longer the contact person.") % values
     if new == NOBODY:
         return
-    yield _("%(new)s becomes the contact person.") % values
+    if new.name and new.name == old.name and new.email != old.email:
+        yield _("The contact person’s address becomes %(email)s.") % {"email": new.email}
+    else:
+        yield _("%(new)s becomes the contact person.") % values
     if new.email == old.email:
         yield _("The address is the same, so its access, registrations and invitations stay.")
         return

@@ -4,6 +4,7 @@ import re
 
 import pytest
 from django.urls import reverse
+from django.utils import timezone
 
 from applications import tasks
 from applications.questions.desk.opening import AskAgain
@@ -102,6 +103,12 @@ def test_accepting_leads_to_the_question_and_the_next_email_is_the_receipt(coord
     assert recipients(question, "vote_receipt") == [CONTACT]
     opened(coordinator)
     assert invitation.welcome_url == reverse("for-members")
+
+
+def test_a_request_for_figures_leads_to_them_even_during_a_vote(coordinator, alfa):
+    opened(coordinator)
+    alfa.yearly_figures.create(year=2025, asked_at=timezone.now())
+    assert MemberInvitation.objects.get().welcome_url.endswith("?year=2025")
 
 
 def test_each_email_leads_to_its_own_question_before_and_after_accepting(coordinator, alfa, client):

@@ -287,7 +287,9 @@ def test_an_invited_contact_is_listed_once_and_a_corrected_address_gets_the_invi
     (row,) = page.xpath(f"//*[@id='people']//li[contains(., '{ONA}')]")
     assert row.xpath(".//form[input[@name='csrfmiddlewaretoken']]/button[@name='again']")
 
-    assert "“Edit”" not in correct_address(desk, alfa, JONAS)
+    said = correct_address(desk, alfa, JONAS)
+    assert f"The contact person’s address becomes {JONAS}." in said
+    assert "“Edit”" not in said
 
     assert (alfa.contact_name, alfa.contact_email, alfa.contact_phone) == ("Ona Onaitė", JONAS, "+37061234567")
     assert [invitation.email for invitation in open_invitations()] == [JONAS]
