@@ -166,4 +166,7 @@ def test_looking_at_the_lists_writes_and_locks_nothing(client, applicant, coordi
     }
     for person, names in lists.items():
         client.force_login(person)
+        if person == coordinator:
+            # The first look at unfinished “First steps” stores them in the session.
+            client.get(reverse("admin:index"))
         assert writes(client, list(map(reverse, names))) == {}

@@ -100,6 +100,8 @@ def test_what_was_typed_in_a_session_that_ended_is_kept(applicant):
 
 def test_looking_at_pages_does_not_write_the_session_each_time(coordinator):
     browser = logged_in(coordinator)
+    # The first look at unfinished “First steps” stores them in the session.
+    assert is_in(browser, "/admin/")
     before = Session.objects.get().session_data
     assert is_in(browser, "/admin/")
     assert Session.objects.get().session_data == before
