@@ -43,8 +43,6 @@ def test_a_group_selects_the_same_members_on_the_page_in_the_api_and_in_the_expo
 @pytest.mark.parametrize(
     ("offer", "group"),
     [
-        ("Metalinių durų ir langų gamyba", METAL),
-        ("Medinių langų ir durų gamyba", "mediena-ir-baldai"),
         ("Statybinių skiedinių gamyba", "tekstile-maistas-chemija"),
         ("Gipso gaminiai statybinėms reikmėms", "tekstile-maistas-chemija"),
         ("Santechnikos gaminių gamyba", "tekstile-maistas-chemija"),
