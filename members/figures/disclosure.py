@@ -30,6 +30,20 @@ def members_keeping_figure_private(name: str, members: set[int], stating_employe
     return members
 
 
+def members_hiding_each_other(name: str, members: set[int], stating_employees: Collection[int]) -> set[int]:
+    """Return the `members` that keep this figure private, or all if none does. An answer may differ from its page."""
+    return members_keeping_figure_private(name, members, stating_employees) or members
+
+
+def publishable_part(total: Total, stating_employees: Collection[int]) -> Total:
+    """Return the total without its private numbers of employees if only they hold it back, or else the whole total."""
+    private = members_keeping_figure_private(total.name, set(total.values), stating_employees)
+    others = Total(total.name, {pk: value for pk, value in total.values.items() if pk not in private})
+    if why_withheld(total, stating_employees) and not why_withheld(others, stating_employees):
+        return others
+    return total
+
+
 def why_withheld(total: Total, stating_employees: Collection[int]) -> str:
     """Return why the total would give a member's figure away, or "" if it may leave the desk.
 
@@ -38,10 +52,10 @@ def why_withheld(total: Total, stating_employees: Collection[int]) -> str:
     contributors = {member_pk for member_pk, value in total.values.items() if value}
     if len(contributors) < FEWEST_ANSWERS:
         return _("It needs four answers above zero.")
-    private = members_keeping_figure_private(total.name, contributors, stating_employees)
-    if len(private) < FEWEST_ANSWERS:
+    hiding = members_hiding_each_other(total.name, contributors, stating_employees)
+    if len(hiding) < FEWEST_ANSWERS:
         return _("It needs answers from four members that do not state this number on their public page.")
-    if not _is_largest_value_concealed(_values_largest_first(total, private)):
+    if not _is_largest_value_concealed(_values_largest_first(total, hiding)):
         return _("One or two members now make up nearly the whole sum, which would give their figures away.")
     return ""
 
@@ -112,12 +126,13 @@ def totals_to_correct() -> list[PublishedTotal]:
 
 
 def _totals_safe_to_show(stored: QuerySet[PublishedTotal]) -> list[PublishedTotal]:
-    """Leave a total out while too many of its members state their own numbers on a page that is public now."""
-    stating_now = members_with_public_headcount().filter(status=Member.Status.ACTIVE)
-    shown: list[PublishedTotal] = [
-        total
-        for total in stored.annotate(stating_employees=ArraySubquery(stating_now))
-        if len(members_keeping_figure_private(total.name, total.contributing_member_pks, total.stating_employees))
-        >= FEWEST_ANSWERS
-    ]
+    """Leave a total out while subtracting the numbers on today's public pages would expose a private answer."""
+    stating = members_with_public_headcount()
+    stating_now = stating.filter(status=Member.Status.ACTIVE)
+    shown: list[PublishedTotal] = []
+    for total in stored.annotate(stating=ArraySubquery(stating), stating_now=ArraySubquery(stating_now)):
+        private = members_keeping_figure_private(total.name, total.contributing_member_pks, total.stating)
+        unknown = members_keeping_figure_private(total.name, total.contributing_member_pks, total.stating_now)
+        if not private or len(unknown) >= FEWEST_ANSWERS:
+            shown.append(total)
     return sorted(shown, key=lambda total: YearlyFigures.FIELDS.index(total.name))

@@ -73,20 +73,21 @@ def review_totals(year: int) -> list[TotalReview]:
         if name not in current and name not in shown:
             continue
         total = current.get(name, Total(name, {}))
-        checksums = checksums_by_member(year, name, total.values)
-        why_withheld = disclosure.why_withheld(total, stating_employees)
+        publishable = disclosure.publishable_part(total, stating_employees)
+        checksums = checksums_by_member(year, name, publishable.values)
+        why_withheld = disclosure.why_withheld(publishable, stating_employees)
         draft = None
         if not why_withheld:
             draft = PublishedTotal(
                 year=year,
                 name=name,
-                rounded=disclosure.round_to_two_significant_digits(total.value),
+                rounded=disclosure.round_to_two_significant_digits(publishable.value),
                 checksums=checksums,
             )
         # A withdrawn total counts too, because somebody may have noted it.
         previous = stored.get(name)
         checksums_before = previous.checksums if previous else checksums
-        changed = disclosure.members_keeping_figure_private(
+        changed = disclosure.members_hiding_each_other(
             name, changed_members(checksums_before, checksums), stating_employees
         )
         reviews.append(
@@ -99,7 +100,7 @@ def review_totals(year: int) -> list[TotalReview]:
                 is_outdated=checksums_before != checksums,
                 changes=len(changed),
                 exposes_late_answer=previous is not None
-                and disclosure.exposes_late_answer(total, previous, stating_employees),
+                and disclosure.exposes_late_answer(publishable, previous, stating_employees),
                 is_miscounted=previous is not None and previous.is_miscounted,
             )
         )
@@ -120,7 +121,8 @@ def years_awaiting_publication(years: Collection[int]) -> list[int]:
     awaiting = []
     for year in years:
         unpublished = [total for total in calculate_totals(year) if (year, total.name) not in published]
-        if any(not disclosure.why_withheld(total, set(stating_employees)) for total in unpublished):
+        parts = [disclosure.publishable_part(total, set(stating_employees)) for total in unpublished]
+        if any(not disclosure.why_withheld(part, set(stating_employees)) for part in parts):
             awaiting.append(year)
     return awaiting
 

@@ -40,6 +40,8 @@ def test_each_total_counts_its_own_answers_and_zero_is_an_answer():
         ("turnover", [1, 1, 1, 1, 1, 900], [], False),
         ("turnover", [5], [5, 5, 5], True),
         ("employees", [5, 5, 5], [5, 5, 5], False),
+        ("employees", [], [5, 5, 5, 5], True),
+        ("employees", [], [5, 5, 5], False),
         ("employees", [5, 5, 5, 5], [0, 900], True),
         ("employees", [900, 5, 5, 5], [900, 900], False),
     ],
