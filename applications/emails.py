@@ -151,6 +151,8 @@ def notify_of_admission(
     post: Post,
     words: Mapping[str, Words] | None = None,
     put: Callable[..., None] = queue_mails,
+    *,
+    has_fee: bool,
 ) -> None:
     """Email a welcome to the admitted applicant, and an announcement of the new member to the cluster's members.
 
@@ -166,7 +168,7 @@ def notify_of_admission(
         application,
         "member_welcome",
         [welcomed],
-        {**about, "event": welcome.next_event_with_free_places()},
+        {**about, "event": welcome.next_event_with_free_places(), "has_fee": has_fee},
         key=post.topic,
         roles=[f"person:{member.pk}"],
         put=put,

@@ -184,6 +184,12 @@ WHAT_NEXT = (
     ),
     link_placeholder("event", _("link: that event; may be empty"), welcome.event_path),
     Placeholder(
+        "fee",
+        _("a sentence about the payment notice that will follow; may be empty"),
+        _("We will send the payment notice for your fee separately."),
+        welcome.fee_sentence,
+    ),
+    Placeholder(
         "whom_to_call",
         _("a sentence with the cluster’s contact person, phone and email; may be empty"),
         _("If you have questions, the coordinator will help you: info@example.org."),

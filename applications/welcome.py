@@ -1,4 +1,4 @@
-"""What the welcome email tells a new member to do next: come to an event, and call if anything is unclear."""
+"""What the welcome email tells a new member to do next: come to an event, await the fee, and call with questions."""
 
 from django.utils.translation import gettext as _
 
@@ -29,6 +29,13 @@ def event_path(context: Context) -> str:
     if event is None:
         return ""
     return event.url_for_readers
+
+
+def fee_sentence(context: Context) -> str:
+    """Return the sentence that announces the payment notice, or an empty string. The amount may still change."""
+    if not context["has_fee"]:
+        return ""
+    return _("We will send the payment notice for your fee separately.")
 
 
 def contact_sentence(context: Context) -> str:

@@ -59,10 +59,12 @@ def admit(
         member.save()
         _replace_representatives(member, application)
     member.areas.set(application.areas.all())
-    FirstFees(member, application.employees).charge()
+    first_fees = FirstFees(member, application.employees)
+    first_fees.charge()
     set_status(application, Status.ADMITTED, member=member, outside_decision=outside_decision)
     reissue_with_admission(application)
-    emails.notify_of_admission(application, member, publish_new_member_post(member), words)
+    post = publish_new_member_post(member)
+    emails.notify_of_admission(application, member, post, words, has_fee=first_fees.is_anything_owed)
     return application
 
 

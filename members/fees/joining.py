@@ -60,6 +60,11 @@ class FirstFees:
             return [self.entry_fee, *yearly]
         return yearly
 
+    @property
+    def is_anything_owed(self) -> bool:
+        """Return whether any of the fees is above zero."""
+        return any(fee.amount for fee in self.fees)
+
     def describe_fees(self) -> list[str]:
         """Describe the fees and the reasons for their amounts. Show this only to staff who see fees."""
         sentences = []

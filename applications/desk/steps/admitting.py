@@ -162,6 +162,7 @@ class Admit(ApplicationStep):
         words = None
         if self.is_bound and not any(field.errors for field in self.announcement_fields):
             words = self.cleaned_data.get("words")
-        emails.notify_of_admission(self.record, member, post, words, put=preview)
+        has_fee = FirstFees(member, self.record.employees).is_anything_owed
+        emails.notify_of_admission(self.record, member, post, words, put=preview, has_fee=has_fee)
         send_post(post, subscriber_audience(post), put=preview)
         return preview.letters

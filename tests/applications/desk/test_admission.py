@@ -16,6 +16,7 @@ from news.models import Post
 from news.tasks import mail_new_posts
 from tests.support import factories
 from tests.support.applications.desk import url
+from tests.support.fees.factories import fee_settings
 from tests.support.markup import markup
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("approved")]
@@ -68,6 +69,16 @@ def test_the_welcome_leaves_out_an_event_and_a_contact_that_do_not_exist(desk, a
     assert "Papildyti puslapį" in text
     assert "renginį" not in text
     assert "klausimų" not in text
+    assert "pranešimą" not in text
+
+
+@pytest.mark.parametrize(("amount", "is_told"), [("600", True), ("0", False)])
+def test_the_welcome_and_its_preview_announce_the_notice_if_there_is_a_fee(desk, application, amount, is_told):
+    fee_settings(amount)
+    sentence = "mokėjimo pranešimą atsiųsime atskirai"
+    assert (sentence in desk.get(url(application, "admit")).text) == is_told
+    desk.post(url(application, "admit"))
+    assert (sentence in OutgoingMail.objects.get(kind="member_welcome").text) == is_told
 
 
 ANNOUNCEMENT = {
