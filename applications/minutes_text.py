@@ -33,7 +33,7 @@ def build_minutes_text(minutes: Minutes, language: str) -> MinutesData:
             "particulars": _describe_cluster(minutes.content),
             "date": format_iso_date(minutes.content["closed_at"]),
             "signatures": {
-                "roles": [pgettext("minutes", "Chair"), pgettext("minutes", "Writer of the minutes")],
+                "roles": [pgettext("minutes", "Chair"), pgettext("minutes", "Secretary")],
                 "captions": [_("(signature)"), _("(first name and surname)"), _("(date)")],
             },
             **procedure_of(minutes.subject).word_minutes(minutes),

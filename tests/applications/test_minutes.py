@@ -338,7 +338,7 @@ def test_the_pdf_is_archivable_accessible_and_in_its_language(decided):
 
 def test_the_last_page_has_the_closing_remarks_and_both_lines_for_signatures(decided):
     last_page = PdfReader(io.BytesIO(decided.minutes.get().pdf_en)).pages[-1].extract_text()
-    for words in ("About these minutes", "Chair", "Writer of the minutes"):
+    for words in ("About these minutes", "Chair", "Secretary"):
         assert words in last_page
     assert last_page.count("(signature)") == 2
 
