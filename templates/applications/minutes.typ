@@ -127,9 +127,30 @@
   )),
 ))
 
+// This is `BAR` of tabbed_rows.py, which separates the cells of rows that were pasted from a spreadsheet.
+#let bar = "\u{a0}| "
+#let pasted-table(bar-lines) = {
+  let rows = bar-lines.map(line => line.split(bar))
+  let width = calc.max(..rows.map(row => row.len()))
+  // The words of narrower columns would overlap.
+  if width > 6 { return par(bar-lines.join(linebreak())) }
+  let cells = rows.map(row => row + ("",) * (width - row.len())).flatten()
+  table(columns: width, stroke: (_, y) => (bottom: hairline), inset: (left: 0pt, right: 9pt, y: 4pt), ..cells)
+}
+#let typed(text) = {
+  let runs = ()
+  for line in text.split("\n") {
+    if runs == () or (bar in runs.last().last()) != (bar in line) { runs.push(()) }
+    runs.at(-1).push(line)
+  }
+  for run in runs {
+    if bar in run.first() { pasted-table(run) } else { par(run.join(linebreak())) }
+  }
+}
+
 #let show-section(section) = {
   heading(level: 2, section.heading)
-  if "text" in section { par(lines(section.text)) }
+  if "text" in section { typed(section.text) }
   if "files" in section { for one in section.files { file(..one) } }
   if "facts" in section { facts(section.facts) }
   if "figures" in section { figures(section.labels, section.figures) }

@@ -7,7 +7,8 @@ HTML into plain text.
 """
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from itertools import groupby
 
 from django.template.defaultfilters import linebreaksbr
 from django.utils.html import escape, format_html
@@ -20,7 +21,7 @@ from markdown_it.utils import EnvType, OptionsDict
 
 from cluster_portal.base.text.numbers import add_literal_line_rules, split_lists_at_number_gaps
 from cluster_portal.base.text.spacing import keep_spacing
-from cluster_portal.base.text.tabbed_rows import separate_cells_with_bars
+from cluster_portal.base.text.tabbed_rows import BAR, separate_cells_with_bars
 
 # A list marker pasted from Word: a bullet, or else a dash, a letter from a symbol font or a number that is followed by
 # a tab or several spaces. Before a number, "Ø" is a diameter and "§" a section.
@@ -46,6 +47,11 @@ LINK = re.compile(r"\[([^\[\]]+)\]\(((?:[^()]|\([^()]*\))*)\)")
 EXTERNAL_URL = re.compile(r"(?:https?://(?:[^/?#]*@)?|mailto:)([^/?#]+)")
 # No plain field takes a longer text. A refused form may show one again, and parsing it could take seconds.
 TYPED_LENGTH_MAX = 30_000
+# These keep a table's cells and rows apart in an email program that ignores styles. Pages hide them.
+_CELL_BREAK = f'<span class="typed-break">{BAR}</span>'
+_ROW_BREAK = '<br class="typed-break">'
+# A narrow column must not break an amount in two.
+_THOUSANDS_SPACE = re.compile(r"(?<=\d) (?=\d{3})")
 
 
 def typed_text_to_markdown(text: str) -> str:
@@ -192,4 +198,25 @@ def as_typed(text: str) -> SafeString:
     """
     if len(text) > TYPED_LENGTH_MAX:
         return linebreaksbr(text, autoescape=True)
-    return mark_safe(WITH_LINK_HOSTS.renderInline(keep_spacing(text)).replace("\n", ""))
+    html = ""
+    for is_table, lines in groupby(keep_spacing(text).split("\n"), lambda line: BAR in line):
+        if not is_table:
+            html += WITH_LINK_HOSTS.renderInline("\n".join(lines))
+        elif html:
+            html += _ROW_BREAK + _render_rows(lines)
+        else:
+            html += _render_rows(lines)
+    return mark_safe(html.replace("\n", ""))
+
+
+def _render_rows(rows: Iterable[str]) -> str:
+    """Render rows of cells as spans, which a paragraph may contain and `typed-table.css` aligns as a table.
+
+    The keyboard can reach the table to scroll it.
+    """
+    html = ""
+    for row in rows:
+        texts = map(WITH_LINK_HOSTS.renderInline, _THOUSANDS_SPACE.sub("\xa0", row).split(BAR))
+        cells = _CELL_BREAK.join(f'<span class="typed-cell" role="cell">{text}</span>' for text in texts)
+        html += f'<span class="typed-row" role="row">{cells}{_ROW_BREAK}</span>'
+    return f'<span class="typed-table" role="table" tabindex="0">{html}</span>'

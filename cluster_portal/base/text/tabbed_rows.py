@@ -23,7 +23,7 @@ _SPACED_BAR = re.compile(r"(?<!\S)\||\|(?!\S)")
 _CHARACTERS_READ = 5000
 _TAB_WIDTH = 8
 # The no-break space keeps a first cell such as "1." from starting a list.
-_BAR = "\xa0| "
+BAR = "\xa0| "
 _DOT = "\xa0• "
 
 
@@ -96,7 +96,7 @@ def _table_with_bars(lines: list[str], *, starts_text: bool) -> list[str]:
     written: list[str] = []
     for line in lines:
         cells = [_cell_text(cell) for cell in line.split("\t")]
-        separator = _BAR
+        separator = BAR
         if is_lined_up or not any(cells):
             cells = [cell for cell in cells if cell]
         elif starts_text and not written and _may_lack_top_left_cell(lines):

@@ -63,6 +63,17 @@ def test_the_minutes_state_what_was_decided_by_whom_and_by_which_rule(coordinato
 
 
 @pytest.mark.slow
+def test_the_minutes_align_the_columns_of_a_pasted_table(coordinator):
+    member_with_owner()
+    question = closed(opened(coordinator, text="Biudžetas:\nRenginiai ir mokymai\t4100\tnauja\nNuoma\t7300\nViskas."))
+    page = PdfReader(io.BytesIO(question.minutes.get().pdf_lt)).pages[0].extract_text(extraction_mode="layout")
+    columns = {line.index(amount) for line in page.splitlines() for amount in ("4100", "7300") if amount in line}
+    assert len(columns) == 1
+    assert "|" not in page
+    assert "Viskas." in page
+
+
+@pytest.mark.slow
 def test_a_repeated_vote_cites_the_first_and_both_are_numbered_with_admissions(applicant, coordinator, founders):
     admission = factories.approved(applicant, coordinator, founders).minutes.get()
     first = opened(coordinator, files=[pdf()])

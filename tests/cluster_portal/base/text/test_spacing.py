@@ -32,8 +32,18 @@ def on_a_page(text):
     return engines["django"].from_string("{{ text|as_typed }}").render({"text": text})
 
 
+def without_styles(html):
+    return re.sub("<br[^>]*>", "\n", re.sub("</?span[^>]*>", "", html))
+
+
 def test_a_page_shows_a_text_as_typed():
-    assert on_a_page(TYPED) == SHOWN.replace("\n", "<br>")
+    assert without_styles(on_a_page(TYPED)) == SHOWN
+
+
+def test_a_page_has_the_cells_of_each_row_as_escaped_text():
+    rows = on_a_page("Eilutė\t2026\t2027\n\t<5\t2 412,50").split('role="row"')[1:]
+    cells = [re.findall('role="cell">(.*?)</span>', row) for row in rows]
+    assert cells == [["Eilutė", "2026", "2027"], ["–", "&lt;5", "2\xa0412,50"]]
 
 
 @pytest.mark.parametrize(
@@ -53,7 +63,7 @@ def test_a_text_of_any_length_is_escaped(count):
 @pytest.mark.parametrize("wording", ["> {text}", "Tekstas: {text}"])
 def test_an_email_shows_a_text_as_typed(wording):
     kind = KINDS["members/emails/message"]
-    assert on_a_page(TYPED) in render_email(kind, "lt", {"text": TYPED}, Words("Tema", wording))["html"]
+    assert SHOWN in without_styles(render_email(kind, "lt", {"text": TYPED}, Words("Tema", wording))["html"])
 
 
 def test_a_pdf_shows_a_text_as_typed_even_if_it_is_prepared_twice():
