@@ -25,6 +25,8 @@ TEXT_AND_TAGS = re.compile(rf"[^<]*(?:{TAG.pattern}[^<]*)*")
 VOID_TAGS = {"br", "hr", "img"}
 # No character has so long a number, and Python refuses to read a very long one.
 OVERLONG_ENTITY = re.compile(r"&#\w{9,}")
+# An agenda often has no head. Other tables that lack one cannot be told from those that Word copies.
+STARTS_WITH_TIME = re.compile(r"\d{1,2}[:.]\d\d(?![.\d])")
 # The markers of bulleted and numbered lists. Two adjacent lists stay apart only if their markers differ.
 LIST_MARKERS = {"ul": ("-", "*"), "ol": ("{}.", "{})")}
 # How the editor's tags are written out in a text that is too large to parse, so that its numbers keep their meaning.
@@ -230,18 +232,19 @@ class FullConverter(SimpleConverter):
         return f"|{text}\n"
 
     def convert_table(self, element: Tag, text: str, parent_tags: set[str]) -> str:
-        """Return a table whose first row is its head. One with merged cells, or with lists in it, stays HTML."""
+        """Return a table whose first row is its head. One with merged cells, with lists or with no head stays HTML."""
         rows = [row.find_all(["th", "td"], recursive=False) for row in element.find_all("tr")]
         if not rows:
             return _wrap_in_blank_lines(text)
         is_grid = len({len(cells) for cells in rows}) == 1
-        if is_grid and not element.select_one("[rowspan], [colspan], :is(th, td) > :not(p)"):
+        has_head = not STARTS_WITH_TIME.match(element.get_text(" ", strip=True))
+        if is_grid and has_head and not element.select_one("[rowspan], [colspan], :is(th, td) > :not(p)"):
             head, _newline, body = text.partition("\n")
             # Markdown aligns whole columns. The last row decides, because figures are often aligned unlike their head.
             rulers = " | ".join(self.RULERS.get(str(cell.get("align")), "---") for cell in rows[-1])
             return _wrap_in_blank_lines(f"{head}\n| {rulers} |\n{body}")
         for cell in rows[0]:
-            cell.name = "th"
+            cell.name = "th" if has_head else "td"
         for paragraph in element.select(":is(th, td, li) > p:only-child"):
             paragraph.unwrap()
         return _as_html_block(element)

@@ -30,6 +30,7 @@ _COLLECTED = {*STRUCK, *CELLS, *_SHIFTED}
 _INDENT = "   "
 _INDENTS_MAX = 10
 _BEGINNING_LENGTH = 200
+_ENDS_WITHOUT_PUNCTUATION = re.compile(r'\w[“”")]?$')
 
 
 def html_to_email_text(html: str) -> str:
@@ -45,7 +46,7 @@ def html_to_text_lines(html: str) -> str:
 
 
 def join_into_one_line(text: str, separator: str = ";") -> str:
-    """Join the lines of a plain text. `separator` keeps apart rows of a table, and numbers that would read as one."""
+    """Join the lines of a plain text. `separator` follows a heading or a table's row, and keeps numbers apart."""
     parts = []
     previous = ""
     for written in filter(None, map(str.strip, text.splitlines())):
@@ -53,7 +54,8 @@ def join_into_one_line(text: str, separator: str = ";") -> str:
         line = " ".join(re.sub("^- ", "• ", written).split())
         joins_numbers = previous[-1:].isnumeric() and re.match(r"[-–−+]?\d", line)
         borders_row = " | " in previous or (" | " in line and previous[-1:].isalnum())
-        if joins_numbers or borders_row:
+        follows_heading = _ENDS_WITHOUT_PUNCTUATION.search(previous) and line.lstrip('„“"')[:1].isupper()
+        if joins_numbers or borders_row or follows_heading:
             parts.append(separator)
         parts.append(f" {line}")
         previous = line

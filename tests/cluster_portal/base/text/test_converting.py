@@ -141,6 +141,10 @@ def test_random_texts_keep_their_words_and_structure(profile):
             '<table><tbody><tr><td colspan="2"><p>A</p></td></tr></tbody></table>',
             '<table><tbody><tr><th colspan="2">A</th></tr></tbody></table>',
         ),
+        (
+            "<table><tbody><tr><th><p>9.30–10.00</p></th><th><p>Kava</p></th></tr></tbody></table>",
+            "<table><tbody><tr><td>9.30–10.00</td><td>Kava</td></tr></tbody></table>",
+        ),
         ('<p><a href="../a">a</a> <a href="HTTPS://E.LT">b</a> <a href="">c</a></p>', "[a](../a) [b](HTTPS://E.LT) c"),
         ('<p><a href="http://www.e.lt/">www.e.lt</a></p>', "www.e.lt"),
         ("<p><br></p><h2></h2><ul><li><p></p></li></ul>", ""),

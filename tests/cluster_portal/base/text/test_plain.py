@@ -68,6 +68,10 @@ from tests.support.text_meanings import as_read, each_meaning
         ("<style>.a {display:none} @media print {.a {display:block}}</style><p class=a>1<p>2", "2"),
         ("<table><td>a<td rowspan=0>b<tr><td>c<tbody><td>d<td>e", "a | b; c | b; d | e"),
         ("<table><td rowspan=2 colspan=2>a<td>b<tr><td>c", "a | a | b; a | a | c"),
+        (
+            "## Gamykla „Alfa“\n\n**Investicijos**\n\nĮmonė auga.\n\nToliau",
+            "Gamykla „Alfa“; Investicijos; Įmonė auga. Toliau",
+        ),
         ("<table><td><table><td>1<td>2</table><td>3", "1 ¦ 2 | 3"),
     ],
 )
