@@ -35,15 +35,6 @@ def members_hiding_each_other(name: str, members: set[int], stating_employees: C
     return members_keeping_figure_private(name, members, stating_employees) or members
 
 
-def publishable_part(total: Total, stating_employees: Collection[int]) -> Total:
-    """Return the total without its private numbers of employees if only they hold it back, or else the whole total."""
-    private = members_keeping_figure_private(total.name, set(total.values), stating_employees)
-    others = Total(total.name, {pk: value for pk, value in total.values.items() if pk not in private})
-    if why_withheld(total, stating_employees) and not why_withheld(others, stating_employees):
-        return others
-    return total
-
-
 def why_withheld(total: Total, stating_employees: Collection[int]) -> str:
     """Return why the total would give a member's figure away, or "" if it may leave the desk.
 
@@ -61,15 +52,15 @@ def why_withheld(total: Total, stating_employees: Collection[int]) -> str:
 
 
 def exposes_late_answer(total: Total, previous: PublishedTotal, stating_employees: Collection[int]) -> bool:
-    """Return whether the difference from the `previous` total is little more than one or two new private answers."""
+    """Return whether the difference from the `previous` total is little more than one or two new answers."""
     late = set(total.values) - previous.contributing_member_pks
-    private = _values_largest_first(total, members_keeping_figure_private(total.name, late, stating_employees))
-    if not private or round_to_two_significant_digits(total.value) == previous.rounded:
+    late_values = _values_largest_first(total, members_hiding_each_other(total.name, late, stating_employees))
+    if not late_values or round_to_two_significant_digits(total.value) == previous.rounded:
         return False
     # Corrections of earlier answers hide a late one only by as much as they move the total. So does the
     # rounding of the previous total, which no reader can undo.
     moved_by_others = total.value - sum(total.values[member_pk] for member_pk in late) - previous.rounded
-    return not _is_largest_value_concealed(private, other_cover=abs(moved_by_others))
+    return not _is_largest_value_concealed(late_values, other_cover=abs(moved_by_others))
 
 
 def _values_largest_first(total: Total, members: set[int]) -> list[int | Decimal]:

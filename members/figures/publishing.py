@@ -73,15 +73,14 @@ def review_totals(year: int) -> list[TotalReview]:
         if name not in current and name not in shown:
             continue
         total = current.get(name, Total(name, {}))
-        publishable = disclosure.publishable_part(total, stating_employees)
-        checksums = checksums_by_member(year, name, publishable.values)
-        why_withheld = disclosure.why_withheld(publishable, stating_employees)
+        checksums = checksums_by_member(year, name, total.values)
+        why_withheld = disclosure.why_withheld(total, stating_employees)
         draft = None
         if not why_withheld:
             draft = PublishedTotal(
                 year=year,
                 name=name,
-                rounded=disclosure.round_to_two_significant_digits(publishable.value),
+                rounded=disclosure.round_to_two_significant_digits(total.value),
                 checksums=checksums,
             )
         # A withdrawn total counts too, because somebody may have noted it.
@@ -100,7 +99,7 @@ def review_totals(year: int) -> list[TotalReview]:
                 is_outdated=checksums_before != checksums,
                 changes=len(changed),
                 exposes_late_answer=previous is not None
-                and disclosure.exposes_late_answer(publishable, previous, stating_employees),
+                and disclosure.exposes_late_answer(total, previous, stating_employees),
                 is_miscounted=previous is not None and previous.is_miscounted,
             )
         )
@@ -121,8 +120,7 @@ def years_awaiting_publication(years: Collection[int]) -> list[int]:
     awaiting = []
     for year in years:
         unpublished = [total for total in calculate_totals(year) if (year, total.name) not in published]
-        parts = [disclosure.publishable_part(total, set(stating_employees)) for total in unpublished]
-        if any(not disclosure.why_withheld(part, set(stating_employees)) for part in parts):
+        if any(not disclosure.why_withheld(total, set(stating_employees)) for total in unpublished):
             awaiting.append(year)
     return awaiting
 

@@ -192,13 +192,7 @@ def _describe_publishing_outcome(review: TotalReview) -> str:
     label = review.total.label
     if review.draft and review.is_ready_to_publish:
         message = _("%(figure)s: the rounded total %(total)s will be published.")
-        outcome = message % {"figure": label, "total": _describe_total(review.draft)}
-        if review.draft.answers < review.total.answers:
-            reason = _(
-                "It leaves out the members whose page states no number, because it would give their answers away."
-            )
-            return f"{outcome} {reason}"
-        return outcome
+        return message % {"figure": label, "total": _describe_total(review.draft)}
     if review.shown and review.is_miscounted:
         reason = _("The published total is wrong and now hidden: it counts a duplicate or a mistaken record.")
         return " ".join([f"{label}.", reason, _("Tick it below to correct it.")])

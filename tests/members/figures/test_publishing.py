@@ -241,23 +241,11 @@ def test_the_desk_explains_the_employees_that_the_home_page_shows_unpublished(de
     assert "nariai nurodo savo viešuose puslapiuose" in markup(desk.get(TABLE))
 
 
-@pytest.mark.parametrize(("employees", "is_told"), [(None, True), (30, False)])
-def test_the_page_says_what_the_report_shows_in_place_of_a_total_of_employees(desk, employees, is_told):
-    for _ in range(6):
-        answer(member(employees=20), employees=employees, turnover=1000)
-    assert ("ataskaitoje sudedami skaičiai iš viešų narių puslapių" in markup(desk.get(PUBLISH))) == is_told
-
-
-@pytest.mark.parametrize(
-    ("private", "total", "is_told"), [(0, 180, False), (1, 180, True), (3, 180, True), (4, 300, False)]
-)
-def test_employees_are_published_without_the_private_answers_that_are_too_few(desk, private, total, is_told):
+@pytest.mark.parametrize(("private", "is_told"), [(0, False), (1, True), (4, False)])
+def test_the_page_says_what_the_report_shows_in_place_of_a_total_of_employees(desk, private, is_told):
     for stated in [20] * 6 + [None] * private:
-        answer(member(employees=stated), employees=30)
-    assert PUBLISH in desk.get(f"/admin/reports/year/?year={YEAR}").text
-    assert ("Į ją neįtraukti nariai" in markup(desk.get(PUBLISH))) == is_told
-    press(desk, PUBLISH)
-    assert in_report() == [total]
+        answer(member(employees=stated), employees=30, turnover=1000)
+    assert ("ataskaitoje sudedami skaičiai iš viešų narių puslapių" in markup(desk.get(PUBLISH))) == is_told
 
 
 def test_a_total_of_public_numbers_outlasts_a_departure_but_not_a_number_made_private(desk):
@@ -267,16 +255,16 @@ def test_a_total_of_public_numbers_outlasts_a_departure_but_not_a_number_made_pr
     assert in_report() == [180]
     Member.objects.filter(pk=rows[1].member_id).update(employees=None)
     assert published_totals(YEAR) == []
+    assert "savo puslapyje" in markup(desk.get(TABLE))
 
 
-def test_a_total_of_public_numbers_takes_in_late_answers_by_fours(desk):
-    totals = []
-    for stated_numbers in ([20] * 4, [20] * 3, [20, None], [None] * 3):
-        for stated in stated_numbers:
-            answer(member(employees=stated), employees=30)
+@pytest.mark.parametrize(("late", "shown"), [([30] * 3, 120), ([30] * 4, 240), ([180, 3, 3, 3], 120)])
+def test_a_total_of_public_numbers_takes_in_only_late_answers_that_hide_each_other(late, shown):
+    for answers in ([30] * 4, late):
+        for employees in answers:
+            answer(member(employees=20), employees=employees)
         publish_totals(YEAR)
-        totals += in_report()
-    assert totals == [120, 120, 240, 360]
+    assert in_report() == [shown]
 
 
 def test_totals_can_be_withdrawn_after_their_year_has_left_the_reports(desk, published):
