@@ -133,8 +133,9 @@
   let rows = bar-lines.map(line => line.split(bar))
   let width = calc.max(..rows.map(row => row.len()))
   // The words of narrower columns would overlap.
-  if width > 6 { return par(bar-lines.join(linebreak())) }
+  if width > 5 { return par(bar-lines.join(linebreak())) }
   let cells = rows.map(row => row + ("",) * (width - row.len())).flatten()
+  set text(size: 9.5pt)
   table(columns: width, stroke: (_, y) => (bottom: hairline), inset: (left: 0pt, right: 9pt, y: 4pt), ..cells)
 }
 #let typed(text) = {

@@ -94,7 +94,7 @@ def _is_table(lines: list[str]) -> bool:
 def _table_with_bars(lines: list[str], *, starts_text: bool) -> list[str]:
     is_lined_up = _is_aligned_with_extra_tabs(lines)
     written: list[str] = []
-    for line in lines:
+    for line in _without_inner_spacer_rows(lines):
         cells = [_cell_text(cell) for cell in line.split("\t")]
         separator = BAR
         if is_lined_up or not any(cells):
@@ -105,6 +105,11 @@ def _table_with_bars(lines: list[str], *, starts_text: bool) -> list[str]:
         # Two spaces end the line.
         written.append(separator.join(cell or EMPTY_CELL for cell in cells) + "  ")
     return written
+
+
+def _without_inner_spacer_rows(lines: list[str]) -> list[str]:
+    """Drop the empty rows within a table. They would split it, and move its totals away from their columns."""
+    return [line for number, line in enumerate(lines) if line.strip() or number in (0, len(lines) - 1)]
 
 
 def _is_aligned_with_extra_tabs(lines: list[str]) -> bool:

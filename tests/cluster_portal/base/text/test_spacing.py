@@ -40,8 +40,9 @@ def test_a_page_shows_a_text_as_typed():
     assert without_styles(on_a_page(TYPED)) == SHOWN
 
 
-def test_a_page_has_the_cells_of_each_row_as_escaped_text():
-    rows = on_a_page("Eilutė\t2026\t2027\n\t<5\t2 412,50").split('role="row"')[1:]
+def test_a_page_has_the_filled_rows_as_one_table_of_escaped_cells():
+    [table] = on_a_page("Eilutė\t2026\t2027\n\t\t\n\t<5\t2 412,50").split('role="table"')[1:]
+    rows = table.split('role="row"')[1:]
     cells = [re.findall('role="cell">(.*?)</span>', row) for row in rows]
     assert cells == [["Eilutė", "2026", "2027"], ["–", "&lt;5", "2\xa0412,50"]]
 
