@@ -293,12 +293,12 @@ class ChargesReadmissionFees(DatedStep):
             endings = self.record.steps.filter(kind=MembershipStep.Kind.END)
             if any(endings.values_list("lowered_fees", flat=True)):
                 sentences.append(_("If you give the day on which it left, its earlier fees are restored instead."))
-                sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
+                sentences.append(_("The member is emailed about any change to an amount that was sent."))
         elif amounts := access.amounts_to_restore(self.record, self.entered_day_or_today):
             message = _("%(fee)s: the amount is %(amount)s again.")
             sentences += [message % {"fee": fee.title, "amount": euros(amount)} for fee, amount in amounts.items()]
             if any(fee.due_on for fee in amounts):
-                sentences.append(_("If an amount that was sent changes, the member gets an email about it."))
+                sentences.append(_("The member is emailed about any change to an amount that was sent."))
         elif self.record.fees.exists():
             sentences.append(_("Its fees stay as they are. If you lowered one when it left, change it under “Fees”."))
         return replace(preview, sentences=sentences)

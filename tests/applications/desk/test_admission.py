@@ -75,7 +75,7 @@ def test_the_welcome_leaves_out_an_event_and_a_contact_that_do_not_exist(desk, a
 @pytest.mark.parametrize(("amount", "is_told"), [("600", True), ("0", False)])
 def test_the_welcome_and_its_preview_announce_the_notice_if_there_is_a_fee(desk, application, amount, is_told):
     fee_settings(amount)
-    sentence = "mokėjimo pranešimą atsiųsime atskirai"
+    sentence = "pranešimą dėl nario mokesčio atsiųsime atskirai"
     assert (sentence in desk.get(url(application, "admit")).text) == is_told
     desk.post(url(application, "admit"))
     assert (sentence in OutgoingMail.objects.get(kind="member_welcome").text) == is_told

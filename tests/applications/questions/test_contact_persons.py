@@ -114,11 +114,11 @@ def test_a_request_for_figures_leads_to_them_even_during_a_vote(coordinator, alf
 def test_the_invitation_mentions_a_vote_only_while_it_is_open(coordinator, alfa, client):
     question = opened(coordinator)
     link = re.search(r"/kvietimas/[^\s>]+", emails(question, "please_vote").get().content.text)[0]
-    assert "atsivers klasterio balsavimas raštu" in client.get(link, follow=True).text
+    assert "pateksite į balsavimo raštu puslapį" in client.get(link, follow=True).text
     closed(question)
     page = client.get(link, follow=True).text
     assert "Alfa" in page
-    assert "atsivers" not in page
+    assert "pateksite" not in page
 
 
 def test_each_email_leads_to_its_own_question_before_and_after_accepting(coordinator, alfa, client):
