@@ -232,7 +232,7 @@ class FullConverter(SimpleConverter):
         return f"|{text}\n"
 
     def convert_table(self, element: Tag, text: str, parent_tags: set[str]) -> str:
-        """Return a table whose first row is its head. One with merged cells, with lists or with no head stays HTML."""
+        """Return a Markdown table, or HTML if the table has merged cells, lists or no header row."""
         rows = [row.find_all(["th", "td"], recursive=False) for row in element.find_all("tr")]
         if not rows:
             return _wrap_in_blank_lines(text)
