@@ -255,7 +255,7 @@ def test_a_failure_in_the_middle_of_an_admission_leaves_nothing(standing, coordi
     members = Member.objects.count()
     mails = OutgoingMail.objects.count()
 
-    def fail(*arguments):  # This simulates a broken email template.
+    def fail(*arguments, **options):  # This simulates a broken email template.
         raise RuntimeError
 
     monkeypatch.setattr("applications.emails.notify_of_admission", fail)
