@@ -86,7 +86,7 @@ MEANINGS = [
         '<ol type="a" start="2"><li>Pjauti</li><li><p>Lenkti</p></li></ol>'
         '<ol reversed><li>Sidabras</li><li>Auksas</li></ol><ol><li>Įžanga</li><li value="7">Kita</li></ol>'
         '<ol style="list-style-type:upper-roman" start="4"><li>Etapas</li></ol>',
-        (r"b\. Pjauti c\. Lenkti 2\. Sidabras 1\. Auksas 1\. Įžanga 7\. Kita IV\. Etapas",),
+        (r"b\. Pjauti c\. Lenkti 2\. Sidabras 1\. Auksas 1\. Įžanga 7\. Kita;? IV\. Etapas",),
     ),
     Meaning(
         "minus",

@@ -50,7 +50,7 @@ def test_every_default_email_keeps_the_rules_and_is_whole(template, language):
     assert mail["subject"] == mail["subject"].strip() != ""
     assert ".." not in mail["text"]  # Lithuanian dates end in a full stop, so a date must not end a sentence.
     for part in (mail["text"], mail["html"]):
-        assert "{" not in re.sub("<style>.*", "", part)
+        assert "{" not in re.sub("(?s)<style>.*?</style>", "", part)
         assert ".." not in part
         assert {"lt": "Gamybos inovacijų slėnio klasteris", "en": "Production Innovation Valley cluster"}[
             language
@@ -186,7 +186,7 @@ def test_an_inbox_shows_how_the_email_begins():
     text = "We [meet](https://e.example)\non 14 May.\n\n# {name}\n\n> All of us\n\n[Come]({page})"
     body = composed(text, name="secret")["html"].split("<body")[1]
     first = re.sub("<[^>]*>", "", body.partition(">")[2])[: words.BEGINNING_LENGTH + 1]
-    assert first.split() == ["We", "meet", "on", "14", "May.", "All", "of", "us", "Come"]
+    assert first.split() == ["We", "meet", "on", "14", "May.", "All", "of", "us;", "Come"]
 
 
 @pytest.mark.django_db

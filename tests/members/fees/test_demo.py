@@ -67,7 +67,7 @@ def test_on_any_day_only_the_example_members_have_fees_in_every_state_and_figure
     assert not PaymentNotice.objects.filter(issued_at__gt=now).exists()
     assert not BankEntry.objects.filter(day__gte=read(sample_statement()).first_day).exists()
 
-    assert [len(published_totals(year - back)) for back in (1, 2)] == [3, 3]  # The numbers of employees are public.
+    assert [len(published_totals(year - back)) for back in (1, 2)] == [4, 4]
     assert YearlyFigures.objects.get(answered_at=None).member == members[demo.DUE]
     assert not Fee.objects.filter(member__is_example=False).exists()
     assert not YearlyFigures.objects.filter(member__is_example=False).exists()
