@@ -112,7 +112,7 @@ NOT_INSTALLED = echo "The packages could not be installed: see above, and try ag
 $(UV): | python
 	@echo "Installing the packages into $(VENV) (once) …"
 	@$(PYTHON) -m venv --without-pip $(VENV)
-	@$(PYTHON) -m pip --python $(BIN)/python install -qq uv==0.13.15 2>/dev/null || $(call pip,uv==0.13.15) || { $(NOT_INSTALLED); }
+	@$(PYTHON) -m pip --python $(BIN)/python install -qq uv==0.14.0 2>/dev/null || $(call pip,uv==0.14.0) || { $(NOT_INSTALLED); }
 # The second command installs anything that was added to requirements.txt since the last `make lock`. The stamp file is
 # written last, so that an interrupted installation is repeated.
 $(VENV)/run.stamp: requirements.txt deploy/requirements.lock | python

@@ -331,6 +331,8 @@ ACCOUNT_LOGIN_BY_CODE_MAX_ATTEMPTS = 5
 ACCOUNT_LOGIN_BY_CODE_TIMEOUT = 10 * 60
 ACCOUNT_LOGOUT_REDIRECT_URL = "home"
 ACCOUNT_REAUTHENTICATION_REQUIRED = True
+# allauth's third method, an emailed code, would let a mailbox stand in for the second factor.
+ACCOUNT_REAUTHENTICATION_METHODS = {"password", "mfa"}
 # These four rate limits of allauth are off, because an attacker could use them to lock a user out. Instead,
 # members/accounts/attempts.py limits log-in attempts and members/accounts/adapter.py limits emails to strangers.
 # allauth's other rate limits stay on.
@@ -501,12 +503,19 @@ if SENTRY_DSN:
     # The import is slow, so only installations that use Sentry pay for it.
     import sentry_sdk
 
-    # What users type must not leave the server, so reports include neither request bodies nor local variables.
+    # Who users are and what they type must not leave the server. Sentry collects all that is not turned off here.
     sentry_sdk.init(
         dsn=SENTRY_DSN,
-        send_default_pii=False,
-        max_request_body_size="never",
-        include_local_variables=False,
+        data_collection={
+            "user_info": False,
+            "cookies": {"mode": "off"},
+            "http_headers": {"request": {"mode": "allowlist", "terms": ["user-agent"]}},
+            "http_bodies": [],
+            "url_query_params": {"mode": "off"},
+            "database_query_data": False,
+            "queues": False,
+            "stack_frame_variables": False,
+        },
         before_send=mask_sentry_event,
     )
 

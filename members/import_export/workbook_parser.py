@@ -68,6 +68,7 @@ def _read_workbook(
     refuse_merged_cells_in_ods(content)
     book = load_workbook(io.BytesIO(_with_errors_as_text(content)))
     errors = _find_xls_or_xlsb_error_cells(content)
+    reads_merged_cells = _is_xls_or_xlsx(content)
     sheets: dict[str, list[tuple[int, list[str]]] | None] = {}
     characters = 0
     for metadata in book.sheets_metadata:
@@ -75,12 +76,22 @@ def _read_workbook(
             continue
         sheets[metadata.name] = None
         if metadata.visible == SheetVisibleEnum.Visible:
-            rows = read_sheet(book.get_sheet_by_name(metadata.name), errors, rows_max, columns_max)
+            sheet = book.get_sheet_by_name(metadata.name, load_merged_cells=reads_merged_cells)
+            rows = read_sheet(sheet, errors, rows_max, columns_max)
+            if reads_merged_cells:
+                _fill_merged_cells(sheet, rows)
             characters += sum(len(cell) + 1 for cells in rows.values() for cell in cells)
             if characters > characters_max:
                 sys.exit(EXIT_TOO_MUCH_TEXT)
             sheets[metadata.name] = list(rows.items())
     return sheets
+
+
+def _is_xls_or_xlsx(content: bytes) -> bool:
+    if not content.startswith(b"PK"):
+        return True
+    with zipfile.ZipFile(io.BytesIO(content)) as book:
+        return {"content.xml", "xl/workbook.bin"}.isdisjoint(book.namelist())
 
 
 def read_sheet(sheet: "CalamineSheet", errors: set[Position], rows_max: int, columns_max: int) -> dict[int, list[str]]:
@@ -90,9 +101,7 @@ def read_sheet(sheet: "CalamineSheet", errors: set[Position], rows_max: int, col
     sheet that exceeds a limit is cut off one row or column beyond it, so that the caller can detect the excess.
     """
     rows: dict[int, list[str]] = {}
-    first_column = 0
-    if sheet.start:
-        _first_row, first_column = sheet.start
+    _first_row, first_column = sheet.start or (0, 0)
     for number, values in enumerate(sheet.iter_rows(), 1):
         cells = [_format_cell_value(value) for value in values]
         if errors:
@@ -108,15 +117,15 @@ def read_sheet(sheet: "CalamineSheet", errors: set[Position], rows_max: int, col
             rows[number] = cells
         if len(rows) > rows_max:
             break
-    _fill_merged_cells(sheet, rows, first_column)
     return rows
 
 
-def _fill_merged_cells(sheet: "CalamineSheet", rows: dict[int, list[str]], first_column: int) -> None:
+def _fill_merged_cells(sheet: "CalamineSheet", rows: dict[int, list[str]]) -> None:
     """Copy the text of each merged cell into all the rows that it spans. A workbook stores it only in the first."""
+    _first_row, first_column = sheet.start or (0, 0)
     last_number = max(rows, default=0)
     # The ranges count rows from 0, while `rows` counts them from 1.
-    for (top, left), (bottom, _right) in sheet.merged_cell_ranges or []:
+    for (top, left), (bottom, _right) in sheet.merged_cell_ranges:
         column = left - first_column
         if column < 0:
             # The merged cell starts left of all data, so it is empty.

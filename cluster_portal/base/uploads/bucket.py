@@ -14,7 +14,7 @@ from cluster_portal.base.uploads.files import NoStorage
 class Bucket(S3Storage):
     """S3 storage with short timeouts, so that an unreachable bucket delays a request by seconds, not minutes."""
 
-    config = Config(
+    client_config = Config(
         connect_timeout=2,
         read_timeout=10,
         retries={"total_max_attempts": 2},

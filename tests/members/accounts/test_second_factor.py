@@ -137,6 +137,7 @@ def test_the_mailbox_is_no_second_factor_for_a_session_left_open(applicant):
     factories.leave_open(client)
     change = {"action_add": "", "email": "nauja@example.org"}
     client.post(reverse("account_request_login_code"), {"email": applicant.email})
+    client.post(reverse("account_request_reauthentication_code"), {"recipient": applicant.email})
     assert not OutgoingMail.objects.exists()  # A logged-in user is not sent a code.
     assert client.post(reverse("account_email"), change)["Location"].startswith(reverse("mfa_reauthenticate"))
     client.post(reverse("account_reset_password"), {"email": applicant.email})
