@@ -189,9 +189,10 @@ class BodyField(FormattedField):
 
     profile = FULL
 
-    def validate(self, value: str, model_instance: Model | None) -> None:
+    def validate(self, value: object, model_instance: Model | None) -> None:
         """Refuse a text that cannot be shown as written, unless it is stored already in an old post."""
         super().validate(value, model_instance)
+        value = str(value)
         # A validator refuses a text that is too long.
         if len(value) > LENGTH_MAX:
             return

@@ -13,7 +13,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
 from django.utils import timezone
-from django.utils.translation import get_language, gettext
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.http import require_safe
 
@@ -38,6 +38,7 @@ from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.base.requests.rate_limits import DAY, count_and_check_limit
+from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.mail.models import LETTER, OutgoingMail
 from members.directory import member_page
 from members.models import User
@@ -235,7 +236,7 @@ def submitted_revision_view(request: HttpRequest, pk: int, number: int, as_pdf: 
     application = get_own_application_or_404(request, pk)
     revision = get_object_or_404(application.revisions, number=number)
     if as_pdf:
-        name, content = submitted_copy.render_revision_pdf(revision, get_language())
+        name, content = submitted_copy.render_revision_pdf(revision, current_language())
         return HttpResponse(
             content, content_type="application/pdf", headers={"Content-Disposition": f'attachment; filename="{name}"'}
         )

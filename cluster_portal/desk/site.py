@@ -21,12 +21,13 @@ from django.urls import URLPattern, URLResolver, path, re_path, reverse
 from django.utils.decorators import method_decorator
 from django.utils.functional import Promise
 from django.utils.timezone import localdate
-from django.utils.translation import get_language, gettext_lazy
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 from django.views.decorators.http import require_POST
 from django.views.generic import RedirectView
 
 from cluster_portal import __version__
+from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.desk import start_page, to_do
 from cluster_portal.desk.admin import DeskAdmin, desk_admin_for
@@ -207,7 +208,7 @@ class CoordinatorSite(admin.AdminSite):
 
     def help(self, request: HttpRequest) -> TemplateResponse:
         """Show the help page, which has a part for each section of the menu."""
-        tasks = read_guide_tasks(get_language())
+        tasks = read_guide_tasks(current_language())
         parts = [
             (section, SECTIONS[section], template, tasks_of_section(section, tasks))
             for section, template in HELP.items()
@@ -220,7 +221,7 @@ class CoordinatorSite(admin.AdminSite):
             request,
             "admin/guide.html",
             _("The coordinator’s guide"),
-            tasks=read_guide_tasks(get_language()),
+            tasks=read_guide_tasks(current_language()),
             back_link=Link(_("Help"), reverse("admin:help")),
         )
 

@@ -63,7 +63,8 @@ class WordingEditor(Editor):
 
     def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
         """Add the two groups of placeholders, each as pairs of "{name}" and its meaning."""
-        context = super().get_context(name, value, attrs) | {"placeholders": [], "link_placeholders": []}
+        context = super().get_context(name, value, attrs)
+        context.update(placeholders=[], link_placeholders=[])
         for placeholder in self.kind.placeholders:
             group = "link_placeholders" if placeholder.is_link else "placeholders"
             context[group].append(("{" + placeholder.name + "}", placeholder.meaning))

@@ -6,9 +6,9 @@ from django.contrib.auth.decorators import login_not_required
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.urls import reverse
-from django.utils import translation
 from django.views.decorators.cache import never_cache
 
+from cluster_portal.base.text.bilingual import current_language
 from members.accounts.forms import LoginForm
 from members.models import Representative, User
 
@@ -19,7 +19,7 @@ APPLICANT = "applicant@example.org"
 def adopt_page_language(user: User) -> None:
     """Give a demo account the language of the page, for its desk and its emails. A real person chooses their own."""
     if user.is_demo:
-        user.language = translation.get_language()
+        user.language = current_language()
         user.save(update_fields=["language"])
 
 

@@ -15,13 +15,13 @@ from django.db import transaction
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.urls import reverse
-from django.utils import translation
 from django.utils.crypto import constant_time_compare, salted_hmac
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.requests.emailed_links import moves_url_token_to_cookie
+from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.base.text.cleaning import clean_email_address, clean_line
 from cluster_portal.identity.models import Identity, LaidOut
 from cluster_portal.identity.set_up import PORTAL_IS_OPEN, SetUpForm, render_set_up_page
@@ -69,7 +69,7 @@ class TrialSetUpForm(SetUpForm):
         person = grant_desk_access(address, as_administrator=True)
         person.first_name = clean_line(self.cleaned_data["first_name"])
         person.last_name = clean_line(self.cleaned_data["last_name"])
-        person.language = translation.get_language()
+        person.language = current_language()
         person.save(update_fields=["first_name", "last_name", "language"])
         return person
 

@@ -1,6 +1,6 @@
 """Finding records that may be the same organisation, so that staff do not admit it twice."""
 
-from typing import TypeVar
+from typing import TypeVar, cast
 
 from django.contrib.postgres.search import TrigramSimilarity
 from django.db.models import Q, QuerySet
@@ -66,9 +66,7 @@ def find_possible_duplicates(
         condition |= besides
     likeness = TrigramSimilarity("key_name", organisation.key_name)
     candidates = records.annotate(likeness=likeness).filter(condition).order_by("-likeness", "-pk")
-    matches: list[tuple[Record, list[str]]] = [
-        (record, _describe_similarities(organisation, record)) for record in candidates
-    ]
+    matches = [(cast(Record, record), _describe_similarities(organisation, record)) for record in candidates]
 
     def rank(match: tuple[Record, list[str]]) -> tuple[bool, int]:
         """Return a sort key that puts records with the same company code first, then those with the most reasons."""

@@ -10,9 +10,10 @@ from allauth.account.models import EmailAddress
 from django import forms
 from django.db.models import QuerySet
 from django.urls import reverse
-from django.utils.translation import get_language, gettext_lazy, gettext_noop
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, gettext_noop
 
+from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.base.text.cleaning import clean_email_address
 from cluster_portal.desk.models import Task
 from cluster_portal.desk.navigation import Link
@@ -123,7 +124,7 @@ class HandOver(ColleagueStep):
         """Return the account with this address, or a new one, with the successor's rights. Nothing is saved."""
         person = users_with_address(address).first()
         if person is None:
-            person = User(email=address, language=get_language())
+            person = User(email=address, language=current_language())
             person.set_unusable_password()
         person.is_staff = True
         person.is_superuser = person.is_superuser or self.record.is_superuser

@@ -4,10 +4,10 @@ from django.contrib import messages
 from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
-from django.utils.translation import get_language
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
+from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.desk.admin import submitted_data
 from members.fees.account import load_member_account
 from members.fees.billing import BillingEmailForm, billing_details_of
@@ -45,4 +45,4 @@ def organisation_notice_pdf(request: HttpRequest, slug: str, pk: int) -> HttpRes
     if member is None or not is_owner(logged_in_user_or_403(request), member):
         raise PermissionDenied
     notice = get_object_or_404(PaymentNotice.objects.select_related("fee"), fee__member=member, pk=pk)
-    return pdf_response(request, notice, get_language())
+    return pdf_response(request, notice, current_language())

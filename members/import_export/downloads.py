@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from django import forms
 from django.conf import settings
 from django.contrib.admin.views.main import ChangeList
-from django.db.models import QuerySet
+from django.db.models import Field, QuerySet
 from django.utils.text import capfirst
 from django.utils.translation import gettext, override, pgettext
 from django.utils.translation import gettext_lazy as _
@@ -145,7 +145,7 @@ def _representative_rows(members: QuerySet[Member], *, translated: bool) -> Iter
     A person gets one row for each member that they represent, which lists their roles in it. Closed accounts are left
     out. If `translated` is false, the rows contain field names and codes instead of labels.
     """
-    fields = [
+    fields: list[Field] = [
         Representative._meta.get_field("member"),
         Member._meta.get_field("company_code"),
         User._meta.get_field("first_name"),

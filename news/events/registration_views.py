@@ -13,12 +13,13 @@ from django.http import HttpRequest, HttpResponseBase, QueryDict
 from django.shortcuts import redirect, render
 from django.utils import timezone
 from django.utils.text import format_lazy
-from django.utils.translation import get_language, gettext
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.csrf import csrf_exempt, csrf_protect
 
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.requests.rate_limits import DAY, HOUR, client_ip, count_and_check_limit
+from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.base.text.cleaning import canonical_email_address, clean_line
 from cluster_portal.desk.admin import parse_pk
 from members.models import Member, User
@@ -191,7 +192,7 @@ def registration_view(request: HttpRequest, slug: str) -> HttpResponseBase:
         if refusal := _count_against_link_limits(person.email, client_ip(request)):
             form.add_error(None, refusal)
         else:
-            emails.email_confirmation_link(post, person, get_language())
+            emails.email_confirmation_link(post, person, current_language())
             return render(request, PAGE, {"post": post, "sent_to": person.email})
     return render(request, PAGE, context, status=422 if form.errors or typed else 200)
 
@@ -267,7 +268,7 @@ def _register_and_show_result(
     theirs = post.registrations.active().filter(email=person.email)
     earlier = list(theirs.values_list("pk", flat=True))
     account = person.logged_in_account(request.user)
-    registering.register(post, person, names, get_language(), organisation, member_pk=member, account=account)
+    registering.register(post, person, names, current_language(), organisation, member_pk=member, account=account)
     # These are the new registrations, and the existing ones that have moved to this email address.
     rows = list(theirs.exclude(pk__in=earlier))
 

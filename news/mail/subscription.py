@@ -6,13 +6,13 @@ from django.core import signing
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
-from django.utils.translation import get_language
 from django.utils.translation import gettext_lazy as _
 from django.views.decorators.csrf import csrf_exempt
 
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.requests.emailed_links import OPEN_AGAIN, moves_url_token_to_cookie
 from cluster_portal.base.requests.rate_limits import client_ip
+from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.mail.models import Announcement, Subscription
 from news.mail import confirmations
 
@@ -36,7 +36,7 @@ def subscribe(request: HttpRequest) -> HttpResponse:
     form = SubscribeForm(request.POST if request.method == "POST" else None)
     if form.is_valid():
         if confirmations.count_and_allow_confirmation(client_ip(request)):
-            confirmations.ask_to_confirm_subscription(form.cleaned_data["email"], get_language())
+            confirmations.ask_to_confirm_subscription(form.cleaned_data["email"], current_language())
             return redirect(f"{reverse('news:subscribe')}?asked=1")
         form.add_error(None, _("Too many people are subscribing just now. Please try again in an hour."))
     context = {"form": form, "asked": "asked" in request.GET}

@@ -3,9 +3,8 @@
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from django.utils.translation import get_language
-
 from cluster_portal.base.cached_urls import cached_reverse
+from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.base.text.shortening import shorten
 from news.models import Post
 from news.pages.kind import PageKind
@@ -60,7 +59,7 @@ def build_page_links(rows: Iterable[Mapping[str, object]], current_path: str, *,
 
 def _build_page_link(row: Mapping[str, object], current_path: str) -> PageLink:
     """Return the link to one page, in the current language as far as the page is translated."""
-    fields = TITLE_FIELDS.get(get_language(), TITLE_FIELDS["lt"])
+    fields = TITLE_FIELDS.get(current_language(), TITLE_FIELDS["lt"])
     field = next((name for name in fields if row[name]), "title_lt")
     url = cached_reverse(PageKind.url_name, row["slug"])
     return PageLink(

@@ -5,12 +5,12 @@ from django.db import transaction
 from django.db.models import OuterRef
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
-from django.utils.translation import get_language
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
 from cluster_portal.base.database import count_subquery
 from cluster_portal.base.forms import unsent
+from cluster_portal.base.text.bilingual import current_language
 from members.models import Member, User
 from members.people.represented import members_represented_by
 from members.permissions import has_member_access, logged_in_user_or_403, render_members_only_403
@@ -89,7 +89,7 @@ def _find_proposal_or_none(proposals: ProposalQuerySet, pk: int | None) -> Propo
 
 def _new_proposal(author: User) -> Proposal:
     """Return an unsaved proposal in the language of the page."""
-    return Proposal(author=author, language=get_language())
+    return Proposal(author=author, language=current_language())
 
 
 def _submit_posted_proposal(request: HttpRequest, pk: int | None) -> HttpResponse:

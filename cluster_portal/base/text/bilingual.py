@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from django.conf import settings
 from django.db.models import F, TextField, Value
 from django.db.models.functions import Coalesce, NullIf
 from django.utils.translation import get_language
@@ -35,6 +36,11 @@ class BilingualF(F):
         preferred, fallback = fields_current_language_first(self.name)
         text = Coalesce(NullIf(preferred, Value("")), fallback, output_field=TextField())
         return text.resolve_expression(*args, **kwargs)
+
+
+def current_language() -> str:
+    """Return the code of the active language, or of the default one while translation is turned off."""
+    return get_language() or settings.LANGUAGE_CODE
 
 
 def fields_current_language_first(name: str) -> tuple[str, str]:

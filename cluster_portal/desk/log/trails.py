@@ -6,8 +6,7 @@ from typing import Any
 
 from django.contrib.admin.models import DELETION, LogEntry
 from django.contrib.contenttypes.models import ContentType
-from django.db.models import BigIntegerField, Field, Model, OuterRef, Q, Subquery, Value
-from django.db.models.expressions import Combinable
+from django.db.models import BigIntegerField, Expression, F, Field, Model, OuterRef, Q, Subquery, Value
 from django.db.models.functions import Cast
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
@@ -65,7 +64,7 @@ class Trail:
     # True if each record supersedes the previous one, so that a row is compared with the previous row of any record.
     of_versions: bool = False
     # Further values of each row, which `about` and `name` may use.
-    annotations: Mapping[str, Combinable] = field(default_factory=dict)
+    annotations: Mapping[str, Expression | F | Subquery] = field(default_factory=dict)
     # A function that names a row's record, for a record whose label would cost a query.
     name: Callable[[Any], str] | None = None
     # True if two rows with the same description are two things, as equal payments are. A log line then lists both.

@@ -56,7 +56,7 @@ class Manifest:
 def sha256_of(content: IO[bytes]) -> str:
     """Read a file from its current position to its end, and return the hexadecimal SHA-256 checksum."""
     # The stubs ask for more than IO[bytes], but every binary file works.
-    return hashlib.file_digest(content, "sha256").hexdigest()  # type: ignore[arg-type]
+    return hashlib.file_digest(content, "sha256").hexdigest()  # type: ignore[call-overload]
 
 
 class ArchiveWriter:
