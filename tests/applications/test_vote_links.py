@@ -235,8 +235,8 @@ def test_the_link_of_the_extension_changes_a_vote_once(application, coordinator,
 
 def test_a_link_ends_with_the_round(application, coordinator, link, founders):
     for founder in founders[1:4]:
-        link = VoteLink.make(application.ballot, founder, founder.voter)
-        voting.cast_vote(application, founder.voter, "against", link=link)
+        own_link = VoteLink.make(application.ballot, founder, founder.voter)
+        voting.cast_vote(application, founder.voter, "against", link=own_link)
     balloting.reopen_voting(application, coordinator, 7, "Paaiškėjo naujų aplinkybių.")
     with pytest.raises(LinkSpent):
         voting.cast_vote(application, founders[0].voter, "for", link=link)
@@ -343,8 +343,8 @@ def test_emails_with_a_link_are_for_their_recipient_alone(client, application, a
     record(application, coordinator, founders[0])
     balloting.extend_voting(application, coordinator, 3, "Ne visi spėjo.")
     for founder in founders[1:4]:
-        link = VoteLink.make(application.ballot, founder, founder.voter)
-        voting.cast_vote(application, founder.voter, "against", link=link)
+        own_link = VoteLink.make(application.ballot, founder, founder.voter)
+        voting.cast_vote(application, founder.voter, "against", link=own_link)
     balloting.reopen_voting(application, coordinator, 7, "Paaiškėjo naujų aplinkybių.")
     client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
     kinds = set()

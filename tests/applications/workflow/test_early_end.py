@@ -118,6 +118,7 @@ def test_whatever_is_done_in_a_founders_name_leaves_it_the_whole_time(clock, app
 
 def test_an_application_costs_each_person_few_emails(clock, applicant, coordinator, founders):
     """This counts from submission to result. A receipt is sent if somebody else voted or could have voted."""
+    clock.moment = OPENING
     application = factories.application(applicant)
     joining.submit(application, applicant)
     ballot = balloting.open_voting(application, coordinator).ballot

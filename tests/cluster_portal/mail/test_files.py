@@ -30,6 +30,8 @@ def with_file(*people: str, name: str = NAME) -> MailFile:
         for who, language in zip(people, 9 * ["lt", "en"], strict=False)
     ]
     outbox.queue_mails(key=f"file:{file.pk}", recipients=recipients, template="mail/emails/test", files=[file])
+    # Urgent emails would leave over a second connection whenever the server is slow.
+    OutgoingMail.objects.update(urgent=False)
     return file
 
 

@@ -11,7 +11,7 @@ from openpyxl import load_workbook
 from pypdf import PdfReader
 
 from applications.workflow import voting
-from cluster_portal.identity.current import identity
+from cluster_portal.identity.models import Identity
 from cluster_portal.reports.tables import READINESS, YEAR, compute_tables, summary_figure_rows
 from members.desk.steps import apply_step_by_kind
 from members.models import Mailing, MembershipStep
@@ -144,8 +144,9 @@ def test_each_report_is_a_page_a_pdf_and_a_workbook_whose_numbers_lead_on(name, 
 
 def test_a_year_without_anything_gives_files_too(desk):
     year = timezone.localdate().year - 9
+    Identity.objects.update(formed_on=date(year + 3, 4, 27))
     page = desk.get(reverse("admin:report-year"), {"year": year}).context
-    assert (page["report"].is_empty, min(page["years"])) == (True, identity().formed_on.year)
+    assert (page["report"].is_empty, min(page["years"])) == (True, year + 3)
     for ending in ("pdf", "xlsx"):
         assert desk.get(f"/admin/reports/year/{year}.{ending}").status_code == 200
 
