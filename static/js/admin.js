@@ -44,9 +44,12 @@ const closeMenusOutside = (event) => {
   }
 };
 document.addEventListener("click", closeMenusOutside);
-document.addEventListener("focusin", closeMenusOutside);
+// The focus alone is no guide, because Safari moves it out of the menu when one of its links is pressed.
+document.addEventListener("keyup", (event) => {
+  if (event.key === "Tab") closeMenusOutside(event);
+});
 document.addEventListener("keydown", (event) => {
-  const menu = event.target.closest?.("details.menu[open]");
+  const menu = document.querySelector("details.menu[open]");
   if (event.key !== "Escape" || !menu) return;
   menu.open = false;
   menu.querySelector("summary").focus();

@@ -26,13 +26,16 @@
 
   // Return the server's answer to a tick, or an error message if there is none.
   const send = async (body) => {
+    // iOS 15 has no AbortSignal.timeout().
+    const request = new AbortController();
+    setTimeout(() => request.abort(), TIMEOUT);
     try {
       const response = await fetch(form.action, {
         method: "POST",
         body,
         headers: { Accept: "application/json" },
         redirect: "manual",
-        signal: AbortSignal.timeout(TIMEOUT),
+        signal: request.signal,
       });
       // After a session has ended, the server redirects to the log-in page or refuses the form's token.
       if (response.type === "opaqueredirect" || response.status === 403) return { error: form.dataset.loggedOut };
@@ -44,6 +47,7 @@
 
   const save = async (tick, body) => {
     const answer = await send(body);
+    await press.ended;
     tick.removeAttribute("aria-busy");
     const name = tick.querySelector("b").textContent;
     if (answer.error) {

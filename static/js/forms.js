@@ -8,6 +8,10 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
     changed = false,
     hasUnsaved = false;
   const state = form.querySelector("[data-kept]");
+  const showState = async (words) => {
+    await press.ended;
+    state.textContent = words;
+  };
   const send = async () => {
     changed = false;
     const body = new FormData(form);
@@ -17,12 +21,12 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
       if (!answer.ok) throw new Error(answer.status);
       const { seen, words, isWhole } = await answer.json();
       form.elements.seen.value = seen;
-      state.textContent = words;
+      showState(words);
       hasUnsaved = !isWhole;
     } catch {
       changed = true;
       hasUnsaved = true;
-      state.textContent = state.dataset.failed; // The submit button will save the form or show what is wrong.
+      showState(state.dataset.failed); // The submit button will save the form or show what is wrong.
     }
   };
   // Saves run one after another, because each needs the `seen` value from the previous one.
@@ -54,6 +58,13 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
     await keeping;
     location.assign(link.href);
   });
+  // iOS 15 has no requestSubmit(), and its first versions no `event.submitter`. The Enter key clicks a button too.
+  let submitter;
+  for (const button of form.querySelectorAll("[type=submit]")) {
+    button.addEventListener("click", () => {
+      submitter = button;
+    });
+  }
   // Wait for a running autosave before submitting, so that the form has the current `seen` value.
   form.addEventListener("submit", async (event) => {
     clearTimeout(waiting);
@@ -62,12 +73,11 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
     if (!keeping) return;
     event.preventDefault();
     event.stopPropagation();
-    const { submitter } = event;
     await keeping;
     keeping = undefined;
     changed = false;
-    // Browsers ignore requestSubmit() while the submit event is still being handled.
-    setTimeout(() => form.requestSubmit(submitter));
+    // Browsers ignore a submission while the submit event is still being handled.
+    setTimeout(() => submitter.click());
   });
 }
 
@@ -85,11 +95,12 @@ for (const area of document.querySelectorAll("textarea[data-tags]")) {
     asked = 0;
   const isOneToALine = () => /\S.*(\n|;.*\S)/.test(area.value) && !/, *\n/.test(area.value);
   const typed = () => area.value.match(isOneToALine() ? TAG_ON_A_LINE : TAG) ?? [];
-  const last = () => (/[,;\n] *$/.test(area.value) ? "" : (typed().at(-1) ?? ""));
+  const last = () => (/[,;\n] *$/.test(area.value) ? "" : (typed().pop() ?? ""));
   const suggest = async () => {
     const turn = ++asked;
     const query = new URLSearchParams({ q: last().trim(), side: area.name });
     const { names } = await (await fetch(`${area.dataset.tags}?${query}`)).json();
+    await press.ended;
     if (turn !== asked) return;
     const present = typed().map((tag) => tag.trim().toLowerCase());
     choices.replaceChildren(

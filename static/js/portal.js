@@ -1,11 +1,14 @@
 // Small improvements to all public pages. No page depends on them.
 
-// Close a menu when a click or the focus leaves it. Escape closes it too, and returns the focus to its button.
+// Close a menu when a click or the Tab key leaves it. Escape closes it too, and returns the focus to its button.
+// The focus alone is no guide, because Safari moves it out of the menu when one of its links is pressed.
 const closeMenus = (except) => {
   for (const menu of document.querySelectorAll(".menu[open]")) if (menu !== except) menu.open = false;
 };
 document.addEventListener("click", (event) => closeMenus(event.target.closest(".menu")));
-document.addEventListener("focusin", (event) => closeMenus(event.target.closest(".menu")));
+document.addEventListener("keyup", (event) => {
+  if (event.key === "Tab") closeMenus(event.target.closest(".menu"));
+});
 document.addEventListener("keydown", (event) => {
   if (event.key !== "Escape") return;
   document.activeElement?.closest(".menu[open]")?.querySelector("summary").focus();

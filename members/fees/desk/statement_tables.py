@@ -33,11 +33,6 @@ class EntryTable:
     # The rows can be given one of these answers together.
     options: list[RowOption] = field(default_factory=list)
 
-    @cached_property
-    def no_answer(self) -> str:
-        """Return what a row's list of answers shows until one is chosen."""
-        return _("As the group") if self.options else _("Choose…")
-
 
 class ReviewPage:
     """The entries of a review in their tables: groups of questions, matches, other credits and dismissed entries."""

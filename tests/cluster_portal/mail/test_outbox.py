@@ -1,10 +1,12 @@
 """Tests of queueing emails: recipients, deduplication, language and tolerance of an unavailable broker."""
 
 import os
+import re
 import signal
 
 import pytest
 from django.db import transaction
+from django.template.loader import render_to_string
 
 from cluster_portal.celery import app
 from cluster_portal.identity.models import Identity
@@ -128,3 +130,10 @@ def test_an_email_is_queued_from_the_longest_address_that_a_sender_may_have(appl
     Identity.objects.update(sender_address=longest_values.email("info"))
     welcome(application, Recipient("a@example.org", "lt"))
     assert OutgoingMail.objects.get().message_id.endswith(".example.org>")
+
+
+def test_a_buttons_cell_is_padded_for_classic_outlook():
+    button = render_to_string("mail/button.html", {"url": "https://example.org/", "label": "Balsuoti"})
+    cell, link = re.findall(r"<(?:td|a) [^>]*", button)
+    assert "mso-padding-alt:14px 24px" in cell
+    assert "padding:14px 24px" in link
