@@ -13,7 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.forms.changes import format_field_value
-from cluster_portal.base.text.typed_lists import join_phrases, split_phrases
+from cluster_portal.base.text.typed_lists import join_phrases, split_phrases_to_fit
 from cluster_portal.country.lt.date_parsing import parse_year_or_month
 from cluster_portal.identity.current import identity
 from members.directory.export import PRIVATE_COLUMNS
@@ -139,7 +139,7 @@ class Corrections:
 
 def _propose_fitting_phrases(cell: CellToCheck) -> None:
     """Propose the offers or needs that can be saved, and name all the others."""
-    phrases = split_phrases(cell.cell)
+    phrases = split_phrases_to_fit(cell.cell, TAG_LENGTH)
     fitting = [phrase for phrase in phrases if len(phrase) <= TAG_LENGTH][:TAGS_MAX]
     cell.value = join_phrases(fitting, "; ")
     hint = _("Up to %(count)d items of %(length)d characters fit. Left out, unless you change this: %(items)s")

@@ -35,7 +35,7 @@ from members.import_export.preview import (
     store_answers,
     summarise_in_figures,
 )
-from members.import_export.reading import TOO_LONG, MemberTable, read_table
+from members.import_export.reading import MemberTable, TooManyRows, read_table
 from members.import_export.unreadable import note_left_out_values
 from members.models import Kind, Member, Transfer, Upload
 from members.people.contact_persons import has_contacts_to_invite, invitations_to_former_contacts
@@ -74,9 +74,12 @@ class UploadForm(Prompts, forms.Form):
             raise ValidationError(
                 _("The file is larger than 10 MB. Split it in two, or remove the columns you do not need.")
             )
-        self.table: MemberTable = read_table(upload.read())
+        try:
+            self.table: MemberTable = read_table(upload.read())
+        except TooManyRows as error:
+            raise TooManyRows(ROWS_PER_REQUEST_MAX) from error
         if len(self.table.rows) > ROWS_PER_REQUEST_MAX:
-            raise ValidationError(TOO_LONG % {"max": ROWS_PER_REQUEST_MAX})
+            raise TooManyRows(ROWS_PER_REQUEST_MAX)
         return upload
 
 

@@ -19,7 +19,7 @@ from members.import_export.billing_emails import BILLING_EMAIL, load_billing_ema
 from members.import_export.matching import Lookalikes, MemberIndex, all_names, bare_name
 from members.import_export.rows import CellParser, Line, find_suspended_lines, split_member_rows
 from members.import_export.unreadable import UnreadableValue, hold_back_partial_contact
-from members.models import Area, Member
+from members.models import Area, Member, Municipality
 from members.organisation.forms import validate_joining_date
 from members.people.access import clean_up_replaced_contact
 
@@ -78,7 +78,7 @@ class Importer:
         and column index of each cell with a formula error. Such cells leave the stored values unchanged. With
         `leave_out_unreadable`, so do the cells that cannot be read, which otherwise keep their whole rows out.
         `corrections` has texts by line and member field, which are read instead of the file's. With `propose_places`, a
-        file without municipalities gives a member that has none the one that its address names.
+        file without municipalities gives a member that has none, or has moved, the one that its address names.
         """
         members = Member.objects.unmerged().select_related("municipality").defer("search_vector")
         self.members = list(members.prefetch_related("areas", "steps"))
@@ -212,8 +212,8 @@ class Importer:
         member = Member() if is_new else matches[0]
         if "legal_name" not in row.cells:
             values |= self.derive_names(values["name"], member)
-        if self.propose_places and member.municipality is None:
-            values["municipality"] = self.parser.places.find(values.get("address", ""))
+        if self.propose_places:
+            values["municipality"] = self.propose_municipality(member, values.get("address", ""))
         old_values = {column: getattr(member, column) for column in values}
         if errors := self.set_valid_fields(member, row, values, old_values):
             return errors
@@ -230,6 +230,14 @@ class Importer:
         self.lines[id(member)] = row.line
         self.index.add(member)
         return {}
+
+    def propose_municipality(self, member: Member, address: str) -> Municipality | None:
+        """Return the member's municipality, which may have been corrected by hand, unless it has none or has moved."""
+        named = self.parser.places.find(address)
+        has_moved = named and member.address and named != self.parser.places.find(member.address)
+        if has_moved or member.municipality is None:
+            return named
+        return member.municipality
 
     def matching_errors(self, row: ParsedRow, matches: list[Member]) -> dict[str, str]:
         """Return an error by column if it is unclear which member the row is about, or if an earlier row has it."""
@@ -288,7 +296,8 @@ class Importer:
                     self.unreadable.append(
                         UnreadableValue(row.line, member, column, cell, reasons[column], is_held_back)
                     )
-            if self.leave_out_unreadable:
+            # A column „Kalba“ may list the languages that a firm speaks, so it never keeps a row out.
+            if self.leave_out_unreadable or set(errors) == {"language"}:
                 set_fields(member, {column: old for column, old in old_values.items() if column in reasons})
                 return {}
         if errors:

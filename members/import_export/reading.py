@@ -68,7 +68,6 @@ COLUMN_PATTERNS = {
 # A row with a cell that matches one of these patterns is data, not a header.
 DATA_PATTERNS = [COLUMN_PATTERNS[name] for name in ("contact_email", "company_code", "contact_phone")]
 
-TOO_LONG = gettext_lazy("The file is too long: at most %(max)d rows. Split it in two.")
 TOO_WIDE = gettext_lazy("The file has more than %(max)d columns.")
 NO_ROWS = gettext_lazy("The file has no rows below the titles of its columns.")
 
@@ -76,6 +75,11 @@ Row = tuple[Line, list[str]]
 # A column's identity: its member field or normalised title, and how many earlier columns have the same one.
 ColumnKey = tuple[str, int]
 NAME_KEY = ("name", 0)
+
+
+class TooManyRows(ValidationError):
+    def __init__(self, limit: int) -> None:
+        super().__init__(_("The file is too long: at most %(max)d rows. Split it in two.") % {"max": limit})
 
 
 class _FailedCell(str):
@@ -253,7 +257,7 @@ def combine_tables(tables: list[SheetTable], *, has_several_sheets: bool) -> tup
     if not rows:
         raise ValidationError(NO_ROWS)
     if len(rows) > ROWS_MAX:
-        raise ValidationError(TOO_LONG % {"max": ROWS_MAX})
+        raise TooManyRows(ROWS_MAX)
 
     for _line, cells_by_key in rows:
         for key in cells_by_key:
@@ -399,7 +403,7 @@ def _read_workbook_in_sandbox(content: bytes) -> dict[str, list[Row] | None]:
         workbook_parser.__file__, content, ROWS_MAX + HEADER_SEARCH_ROWS, COLUMNS_MAX, CHARACTERS_MAX
     )
     if process.returncode == workbook_parser.EXIT_TOO_MUCH_TEXT:
-        raise ValidationError(TOO_LONG % {"max": ROWS_MAX})
+        raise TooManyRows(ROWS_MAX)
     if process.returncode == workbook_parser.EXIT_HAS_PASSWORD:
         raise ValidationError(_("The workbook has a password. Save it without one, and choose it again."))
     if process.returncode:
@@ -517,7 +521,7 @@ def csv_rows(text: str, by_line: bool) -> list[Row]:
                 if len(cells) > COLUMNS_MAX:
                     raise ValidationError(TOO_WIDE % {"max": COLUMNS_MAX})
             if len(rows) > ROWS_MAX + HEADER_SEARCH_ROWS:
-                raise ValidationError(TOO_LONG % {"max": ROWS_MAX})
+                raise TooManyRows(ROWS_MAX)
             if by_line:
                 number = first_line + reader.line_num
             else:

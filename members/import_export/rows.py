@@ -17,6 +17,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from cluster_portal.base.text.cleaning import AddressField, unaccented_lower_words
+from cluster_portal.base.text.typed_lists import split_phrases_to_fit
 from cluster_portal.country.lt.codes import clean_code, clean_vat_code
 from cluster_portal.country.lt.date_parsing import parse_possible_dates, parse_year_or_month
 from cluster_portal.country.lt.names import collapse_whitespace
@@ -24,6 +25,7 @@ from cluster_portal.country.lt.places import Places
 from members.import_export.billing_emails import BILLING_EMAIL
 from members.import_export.downloads import is_members_download
 from members.models import Area, Kind, Municipality
+from members.models.organisation import TAG_LENGTH
 from members.models.places import find_municipality_by_name
 from members.organisation.forms import TagsField
 
@@ -84,6 +86,7 @@ SUSPENDED = re.compile(r"\b(sustabdyt|suspend)", re.IGNORECASE)
 # The portal's own statuses of records that are no members.
 VOID_RECORD = re.compile(r"per klaidą|by mistake|prijungtas prie kito|merged into", re.IGNORECASE)
 EMAIL = re.compile(r"[^\s<>(),;:]+@[^\s<>(),;]*[^\s<>(),;.]")
+FAX = re.compile(r"\b(faks|fax)", re.IGNORECASE)
 LETTER = re.compile(r"[^\W\d_]")
 
 Line = int | str  # A row's number, or its number and sheet name as in "12 (Members)".
@@ -282,13 +285,14 @@ def _normalise_integer_text(cell: str) -> str:
 
 def parse_tags(cell: str) -> list[str]:
     """Split a cell into tags, removing any bullets or list numbers."""
-    return TagsField(required=False).clean(cell)
+    return TagsField(required=False).clean(split_phrases_to_fit(cell, TAG_LENGTH))
 
 
 def split_phones(cell: str) -> list[str]:
-    """Return the parts of the cell that have enough digits to be phone numbers."""
+    """Return the parts of the cell that have enough digits to be phone numbers. A fax comes last."""
     parts = re.split(r"[,;/\n]|\b(?:ir|arba|and|or)\b", cell)
-    return [part for part in parts if len(re.findall("[0-9]", part)) > 5]
+    numbers = [part for part in parts if len(re.findall("[0-9]", part)) > 5]
+    return sorted(numbers, key=lambda number: bool(FAX.search(number)))
 
 
 class CellParser:

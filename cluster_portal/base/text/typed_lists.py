@@ -30,15 +30,29 @@ def split_at_commas(text: str) -> list[str]:
 
 def split_phrases(text: str) -> list[str]:
     """Split a text as `split_at_commas` does, but keep its commas if it has lines, semicolons or an aside."""
-    lines = [line.strip() for line in text.splitlines() if line.strip()]
-    has_bullets = any(re.match(BULLET, line) for line in lines)
     # A text with quotes is left out here, because it marks the phrases that have commas by itself.
     has_inner_commas = '"' not in text and bool(re.search(rf";\s*\S|, {ASIDE}", text))
-    # A line that ends in a comma shows that the writer separates the phrases with commas.
-    is_running_text = len(lines) == 1 or any(line.endswith(",") for line in lines[:-1])
-    if is_running_text and not (has_bullets or has_inner_commas):
+    if _is_running_text(text) and not has_inner_commas:
         return split_at_commas(text)
-    return _split("\n".join(lines), ON_ITS_OWN_LINE)
+    return _split("\n".join(_filled_lines(text)), ON_ITS_OWN_LINE)
+
+
+def split_phrases_to_fit(text: str, length: int) -> list[str]:
+    """Split a text as `split_phrases` does, and then a phrase over this length at its commas if all its parts fit.
+
+    A phrase stays whole if it has an aside or a line of its own, as official names of activities do.
+    """
+    if not _is_running_text(text):
+        return split_phrases(text)
+    phrases = []
+    for phrase in split_phrases(text):
+        parts = split_at_commas(phrase)
+        has_aside = re.search(ASIDE, phrase)
+        if len(phrase) > length and all(len(part) <= length for part in parts) and not has_aside:
+            phrases += parts
+        else:
+            phrases.append(phrase)
+    return phrases
 
 
 def join_phrases(phrases: Iterable[str], mark: str = ", ") -> str:
@@ -64,6 +78,18 @@ def listed(phrases: Iterable[object]) -> str:
     """Return the phrases as one line for a reader, with their `separator` between them."""
     texts = [str(phrase) for phrase in phrases]
     return f"{separator(texts)} ".join(texts)
+
+
+def _filled_lines(text: str) -> list[str]:
+    return [line.strip() for line in text.splitlines() if line.strip()]
+
+
+def _is_running_text(text: str) -> bool:
+    lines = _filled_lines(text)
+    if any(re.match(BULLET, line) for line in lines):
+        return False
+    # A line that ends in a comma shows that the writer separates the phrases with commas.
+    return len(lines) == 1 or any(line.endswith(",") for line in lines[:-1])
 
 
 def _split(text: str, pattern: re.Pattern[str]) -> list[str]:

@@ -104,6 +104,10 @@ class Command(BaseCommand):
             )
         for line, column in importer.skipped_cells:
             self.stderr.write(f"line {line}, column {column}: a formula error was skipped; a stored value stays.")
+        refused_lines = {line for line, _column, _reason, _name in importer.errors}
+        for value in importer.unreadable:
+            if value.line not in refused_lines:
+                self.stderr.write(f"line {value.line}, column {value.column}: {value.reason} The cell was skipped.")
         for line, column, reason, _name in importer.errors:
             self.stderr.write(f"line {line}, column {column}: {reason}")
 

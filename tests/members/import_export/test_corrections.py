@@ -141,3 +141,22 @@ def test_a_language_is_read_in_words_and_an_empty_cell_keeps_it(tmp_path):
     load(tmp_path, "name;Kalba\nUAB A;\nUAB B;Lietuvių k.\nUAB C;anglų\nUAB D;English\nUAB E;EN\nUAB F;\n")
     assert [member.language for member in Member.objects.order_by("name")] == ["en", "lt", "en", "en", "en", "lt"]
     assert "not one of: lt, en" in load(tmp_path, "name;Language\nUAB A;lt / en\n")[1]
+
+
+@pytest.mark.parametrize("cell", ["faks. 8 37 000001, mob. 8 600 00001", "8 37 300001 (Fax) / 8 600 00001"])
+def test_a_phone_is_proposed_rather_than_a_fax(desk, cell):
+    assert cells_to_check(choose(desk, f"name;phone\nUAB Alfa;{cell}\n"), "value") == [("8 600 00001",)]
+
+
+@pytest.mark.parametrize(
+    ("address", "place"),
+    [
+        ("Taikos pr. 1, Kaunas", "Kauno miestas"),
+        ("Minijos gatvė 1, Klaipėda", "Klaipėdos rajonas"),
+        ("Minijos g. 1", "Klaipėdos rajonas"),
+    ],
+)
+def test_the_municipality_follows_only_an_address_that_has_moved_to_another(desk, address, place):
+    factories.member("Alfa", address="Minijos g. 1, Klaipėda", municipality_id="LT-21")
+    press(desk, choose(desk, f"name;address\nAlfa;{address}\n"))
+    assert Member.objects.get().municipality.name_lt == place

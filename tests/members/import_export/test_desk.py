@@ -317,7 +317,7 @@ def bomb() -> bytes:
         ("", "tuščias"),
         ("name\n", "nėra nė vienos eilutės"),
         ("name\n" + "a\n" * 3_001, "ne daugiau kaip 3000 eilučių"),
-        ("name\n" + "a\n" * 10_001, "ne daugiau kaip 10000 eilučių"),
+        ("name\n" + "a\n" * 10_001, "ne daugiau kaip 3000 eilučių"),
         (";".join("a" * 101) + "\n" + ";".join("b" * 101), "ne daugiau kaip 100"),
         (b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" + bytes(100), "„Excel“ failo perskaityti nepavyko"),
         ("<html><table><tr><td>Pavadinimas</td></tr></table>", "Tai ne „Excel“ ir ne CSV failas"),
