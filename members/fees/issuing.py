@@ -11,9 +11,10 @@ from cluster_portal.base.required import require_not_none
 from members.models import Fee, FeeSettings, PaymentNotice, User
 
 
-def last_day_to_pay() -> date:
-    """Return the last day to pay a notice that is issued today."""
-    return timezone.localdate() + timedelta(days=require_not_none(FeeSettings.current()).days_to_pay)
+def last_day_to_pay(agreed_day: date | None = None) -> date:
+    """Return the last day to pay a notice that is issued today: the usual one, or the agreed day if that is later."""
+    usual_day = timezone.localdate() + timedelta(days=require_not_none(FeeSettings.current()).days_to_pay)
+    return max(usual_day, agreed_day or usual_day)
 
 
 def draft_notices(fees: Sequence[Fee]) -> list[PaymentNotice]:
@@ -28,7 +29,7 @@ def draft_notices(fees: Sequence[Fee]) -> list[PaymentNotice]:
             sequence=next(sequences[fee.year]),
             amount=fee.amount,
             to_pay=fee.left,
-            due_on=require_not_none(fee.due_on),
+            due_on=require_not_none(fee.last_day),
             payee=account.payee,
             iban=account.iban,
             member_name=fee.member.legal_name or fee.member.name,
@@ -54,4 +55,6 @@ def reissue_notice_if_outdated(fee_pk: int, by: User) -> PaymentNotice:
     if notice.pk is None:
         notice.issued_by = by
         notice.save()
+        notice.fee.due_on = notice.due_on
+        notice.fee.save(update_fields=["due_on"])
     return notice

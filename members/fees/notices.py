@@ -6,7 +6,8 @@ from dataclasses import dataclass
 from decimal import Decimal
 
 from django.db import transaction
-from django.db.models import prefetch_related_objects
+from django.db.models import Value, prefetch_related_objects
+from django.db.models.functions import Greatest
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
@@ -110,15 +111,15 @@ def send_notices(fees: Sequence[Fee], by: User) -> SentNotices:
     if not unpaid_fees:
         return SentNotices([], [])
     due_on = last_day_to_pay()
-    unpaid.update(due_on=due_on, is_notice_cancelled=False)
+    unpaid.update(due_on=Greatest(Value(due_on), "deferred_until"), is_notice_cancelled=False)
     for fee in [*unpaid_fees, *(fee for fee in fees if fee in unpaid_fees)]:
-        fee.due_on = due_on
+        fee.due_on = max(due_on, fee.deferred_until or due_on)
     return _email_notices_to_members(_create_notices(unpaid_fees, by))
 
 
 @transaction.atomic
 def resend_notice(fee: Fee, by: User) -> SentNotices:
-    """Email the notice of an unpaid fee again. If it is out of date, a new one with the same last day replaces it."""
+    """Email the notice of an unpaid fee again. If it is out of date, a new one with `Fee.last_day` replaces it."""
     ledger.lock_ledger()
     return _email_notices_to_members([reissue_notice_if_outdated(fee.pk, by)])
 

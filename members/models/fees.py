@@ -96,11 +96,11 @@ class Fee(models.Model):
     paid = EuroField(default=ZERO, editable=False)
     # The last day to pay, as the latest notice states it. It is null until a notice has been sent.
     due_on = models.DateField(_("last day to pay"), null=True, blank=True, validators=[day_or_moment_to_come])
-    # The member has agreed to pay the rest by this day. No notice states it.
+    # The member has agreed to pay the rest by this day. The next notice, if one is sent, states it.
     deferred_until = models.DateField(
         _("agreed day to pay"), null=True, blank=True, db_default=None, validators=[day_or_moment_to_come]
     )
-    # The notice was recalled before it reached anybody, so the fee counts as not sent.
+    # The notice was recalled before it reached anybody, or went to a mistyped address, so the fee counts as not sent.
     is_notice_cancelled = models.BooleanField(default=False, db_default=False, editable=False)
     reminded_at = models.DateTimeField(_("last reminder"), null=True, blank=True)
     invoice_number = LineField(_("number of the accountant’s invoice"), max_length=40, blank=True)

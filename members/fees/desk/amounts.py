@@ -77,7 +77,7 @@ class ChangeAmount(FeeStep):
             "A new notice replaces notice %(number)s. If nothing is left to pay, the member is told so instead."
         )
         sentences.append(message % {"number": fee.notice.number})
-        last_day = date_format(last_day_to_pay(), "DATE_FORMAT")
+        last_day = date_format(last_day_to_pay(self.record.deferred_until), "DATE_FORMAT")
         sentences.append(_("The new notice has a new last day to pay: %(day)s") % {"day": last_day})
         recipients = payer_of(fee.member_id).recipients
         if not recipients:

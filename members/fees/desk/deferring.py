@@ -33,9 +33,15 @@ class DeferFee(FeeStep):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Prefill the day that was agreed earlier, and say how to clear it."""
         super().__init__(*args, **kwargs)
-        if self.record.deferred_until:
+        if self.can_withdraw:
             self.initial["deferred_until"] = self.record.deferred_until
             self.fields["deferred_until"].help_text = _("Empty the field to withdraw the extra time.")
+
+    @property
+    def can_withdraw(self) -> bool:
+        """Return whether there is extra time that no notice has stated yet."""
+        fee = self.record
+        return fee.deferred_until is not None and fee.deferred_until != fee.due_on
 
     def state(self) -> str:
         """Add the agreed day to the fingerprint."""
@@ -51,7 +57,7 @@ class DeferFee(FeeStep):
     def clean_deferred_until(self) -> date | None:
         """Accept a day in the coming year that is after the notice's last day, or none if there is one to clear."""
         day: date | None = self.cleaned_data["deferred_until"]
-        if day is None and self.record.deferred_until:
+        if day is None and self.can_withdraw:
             return None
         today = timezone.localdate()
         first = today

@@ -1,6 +1,7 @@
 """The steps that send payment notices, and a notice's PDF at the desk."""
 
 from dataclasses import dataclass
+from datetime import date
 from decimal import Decimal
 from hashlib import sha256
 
@@ -14,6 +15,7 @@ from django.utils.translation import gettext_lazy, ngettext
 
 from cluster_portal.base.money import ZERO, euros
 from cluster_portal.base.numbering import peek_next_number
+from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.steps import Preview
 from members.fees import notices
@@ -43,9 +45,8 @@ class MemberFeesToSend:
         return sum((fee.left for fee in self.fees), ZERO)
 
 
-def _describe_last_day_to_pay() -> str:
-    """Return the sentence that states the last day to pay a notice that is issued today."""
-    return _("Last day to pay: %(day)s") % {"day": date_format(last_day_to_pay(), "DATE_FORMAT")}
+def _describe_last_day(day: date) -> str:
+    return _("Last day to pay: %(day)s") % {"day": date_format(day, "DATE_FORMAT")}
 
 
 class SendNotices(YearStep):
@@ -92,6 +93,15 @@ class SendNotices(YearStep):
         message = _("No notice is sent for fees that a confirmed departure will drop or lower: %(members)s.")
         return [message % {"members": notices.format_short_member_list(members)}]
 
+    def _describe_earlier_debts(self) -> list[str]:
+        """Return a sentence on those who get a notice and still owe for an earlier year, if there are any."""
+        members = Member.objects.filter(pk__in=[fee.member_id for fee in self.unsent_fees])
+        debtors = members.filter(pk__in=Fee.objects.unpaid().filter(year__lt=self.year).values("member"))
+        if not debtors:
+            return []
+        message = _("These members still owe for an earlier year, which the new notices do not include: %(members)s.")
+        return [message % {"members": ", ".join(map(str, debtors))}]
+
     def preview(self) -> Preview:
         """State the number of notices, their total and the account, and name the members without an address."""
         count = len(self.unsent_fees)
@@ -104,7 +114,7 @@ class SendNotices(YearStep):
         sentences = [
             issued % {"count": count, "total": euros(total)},
             _("Payee: %(payee)s, %(iban)s") % {"payee": self.record.payee, "iban": self.record.iban_in_groups},
-            _describe_last_day_to_pay(),
+            _describe_last_day(last_day_to_pay()),
         ]
         unreached = [dispatch.payer.member for dispatch in self.fees_by_member if not dispatch.payer.recipients]
         if len(unreached) < len(self.fees_by_member):
@@ -112,7 +122,8 @@ class SendNotices(YearStep):
         if unreached:
             message = _("No email address is known for: %(members)s. Their notices are issued for you to pass on.")
             sentences.append(message % {"members": notices.format_short_member_list(unreached)})
-        return Preview(sentences + self._describe_members_on_hold() + may_have_paid_warnings(self.unsent_fees))
+        sentences += self._describe_members_on_hold() + self._describe_earlier_debts()
+        return Preview(sentences + may_have_paid_warnings(self.unsent_fees))
 
     def extra_context(self) -> dict[str, object]:
         """Give the template each member's fees and recipients, and the email of the first member that gets one."""
@@ -184,10 +195,10 @@ class SendOneNotice(FeeStep):
         if fee.state == Fee.Standing.UNSENT:
             sentences = [
                 _("A notice for %(amount)s is issued.") % {"amount": euros(fee.left)},
-                _describe_last_day_to_pay(),
+                _describe_last_day(last_day_to_pay(fee.deferred_until)),
             ]
         else:
-            sentences = [self._describe_resending(), _("The last day to pay stays the same.")]
+            sentences = [self._describe_resending(), _describe_last_day(require_not_none(fee.last_day))]
         if not self.payer.recipients:
             sentences.append(_("No email address is known for this member. Download the notice and pass it on."))
         sentences += open_question_warnings(fee.member_id)

@@ -48,20 +48,16 @@ def _unpaid_fees_figure() -> Figure | None:
     return Figure(label=gettext("Unpaid fees"), number=euros(fees["left"]), url=url, line=line)
 
 
-def _settings_if_no_yearly_fees() -> QuerySet[FeeSettings]:
-    """Return the settings if the current year's fees have not been proposed yet.
-
-    The fee of a member that joined during the year does not count, because its admission has proposed it.
-    """
-    year = timezone.localdate().year
-    proposed = Fee._base_manager.filter(year=year, kind=Fee.Reason.YEARLY).exclude(member__joined_on__year=year)
-    return FeeSettings.objects.filter(~Exists(proposed))
+def _settings_if_a_member_may_lack_its_fee() -> QuerySet[FeeSettings]:
+    """Return the settings if an active member is charged nothing this year. This is quicker to build than the rule."""
+    charged = Fee._base_manager.filter(year=timezone.localdate().year, kind=Fee.Reason.YEARLY, amount__gt=0)
+    return FeeSettings.objects.filter(Exists(Member.objects.public().exclude(pk__in=charged.values("member"))))
 
 
 def _settings_if_members_to_charge() -> QuerySet[FeeSettings]:
-    """Return the settings, annotated with the current year, if it has no fees yet but members to charge."""
+    """Return the settings, annotated with the current year, if any member still needs its fee for that year."""
     year = timezone.localdate().year
-    waiting = _settings_if_no_yearly_fees().filter(Exists(members_without_yearly_fee(year)))
+    waiting = FeeSettings.objects.filter(Exists(members_without_yearly_fee(year)))
     return waiting.annotate(year=Value(year), since=Value(date(year, 1, 1), DateField()))
 
 
@@ -94,7 +90,7 @@ WAITING = [
         name="fees-to-propose",
         title=_("Calculate the fees"),
         records=lambda person: _settings_if_members_to_charge(),
-        only_if=_settings_if_no_yearly_fees,
+        only_if=_settings_if_a_member_may_lack_its_fee,
         page="admin:fees-propose",
         key="year",
         label="year",
@@ -168,7 +164,17 @@ SEARCHED = [
         describe=lambda row: PaymentNotice(**row.details).number,
         details={"year": "year", "sequence": "sequence"},
         icon="euro",
-    )
+    ),
+    Source(
+        name="invoices",
+        title=_("The accountant’s invoices"),
+        records=lambda text: Fee.objects.filter(invoice_number__icontains=text),
+        page=FEE_PAGE,
+        label="member__name",
+        describe=lambda row: row.details["number"],
+        details={"number": "invoice_number"},
+        icon="euro",
+    ),
 ]
 
 

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
 from io import BytesIO
+from itertools import zip_longest
 
 from django.db.models import Q, Sum
 from django.http import FileResponse, Http404, HttpRequest, HttpResponseBase
@@ -26,7 +27,7 @@ NUMBER_FORMATS = {Decimal: "#,##0.00", date: "yyyy-mm-dd"}
 # A column is as wide as its longest value, within these numbers of characters.
 COLUMN_WIDTH_MIN = 12
 COLUMN_WIDTH_MAX = 50
-# A sheet's rows, of which the first has the titles of the columns.
+# A sheet's rows, of which the first has the titles of the columns. Those below an empty row are not sorted or filtered.
 SheetRows = list[Sequence[str | int | Decimal | date | None]]
 
 
@@ -141,7 +142,7 @@ def _payment_rows(year: int) -> SheetRows:
 
 
 def _balance_rows(year: int) -> SheetRows:
-    """Return the titles and a row for each member's balance over the year."""
+    """Return the titles, a row for each member's balance over the year, the totals and today's date."""
     rows: SheetRows = [
         [
             _("Legal name"),
@@ -150,13 +151,16 @@ def _balance_rows(year: int) -> SheetRows:
             _("Charged, €"),
             _("Received, €"),
             _("Closing balance, €"),
+            _("Corrections, €"),
         ]
     ]
+    totals = [ZERO] * 5
     for balance in load_year_balances(year):
         member = balance.member
-        amounts = [balance.opening, balance.charged, balance.received, balance.closing]
+        amounts = [balance.opening, balance.charged, balance.received, balance.closing, balance.corrections]
         rows.append([member.legal_name or member.name, member.company_code, *amounts])
-    return rows
+        totals = [total + amount for total, amount in zip(totals, amounts, strict=True)]
+    return [*rows, [], [_("Total"), None, *totals], [_("Prepared on"), timezone.localdate()]]
 
 
 def _build_workbook(sheets: dict[str, SheetRows]) -> bytes:
@@ -170,8 +174,9 @@ def _build_workbook(sheets: dict[str, SheetRows]) -> bytes:
     for title, rows in sheets.items():
         sheet = book.create_sheet(title)
         sheet.freeze_panes = "A2"
-        sheet.auto_filter.ref = f"A1:{get_column_letter(len(rows[0]))}{len(rows)}"
-        for number, column in enumerate(zip(*rows, strict=True), 1):
+        table_length = rows.index([]) if [] in rows else len(rows)
+        sheet.auto_filter.ref = f"A1:{get_column_letter(len(rows[0]))}{table_length}"
+        for number, column in enumerate(zip_longest(*rows), 1):
             longest = max(len(str(value)) for value in column)
             # The margin leaves room for the filter's button beside the title.
             sheet.column_dimensions[get_column_letter(number)].width = min(

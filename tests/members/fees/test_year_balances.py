@@ -5,10 +5,12 @@ from decimal import Decimal
 from random import Random
 
 import pytest
+from django.utils import timezone
 
 from members.desk.merging import merge_members
 from members.fees import ledger
 from members.fees.notices import overdue_fees_to_remind_of
+from members.fees.register_corrections import waive_all_member_fees
 from members.fees.reminders import debtors
 from members.fees.year_balances import load_year_balances
 from members.models import Fee, Member, Payment
@@ -68,9 +70,50 @@ def test_each_closing_balance_is_the_next_opening_and_the_last_is_the_ledgers(se
     Member.objects.filter(pk=mistake.pk).update(status="mistake")
 
     closing = {}
-    for year in YEARS:
+    for year in range(YEARS[0], timezone.localdate().year + 1):
         balances = load_year_balances(year)
         assert {one.member.pk: one.opening for one in balances if one.opening} == closing
-        assert sum(one.charged for one in balances) == sum(fee.amount for fee in Fee.objects.filter(year=year))
+        assert sum(one.charged for one in balances) == sum(
+            250 if fee.kind == "debt" else 600 for fee in Fee.objects.filter(year=year)
+        )
         closing = {one.member.pk: one.closing for one in balances if one.closing}
     assert closing == {pk: owed for pk, owed in ledger.balances([kept.pk, former.pk]).items() if owed}
+
+
+def corrections(year: int) -> list[Decimal]:
+    return [one.corrections for one in load_year_balances(year)]
+
+
+@pytest.mark.parametrize("amounts", [[0], [700, 450], [0, 600]])
+def test_a_change_after_the_fees_year_is_a_correction_of_the_year_in_which_it_is_made(amounts):
+    year = timezone.localdate().year
+    old = fees.fee(year=year - 2)
+    for amount in amounts:
+        ledger.change_amount(old, Decimal(amount))
+    assert figures(year - 2) == [(0, 600, 0, 600)]
+    assert figures(year - 1) == [(600, 0, 0, 600)]
+    assert figures(year) == [(600, 0, 0, old.amount)]
+    assert corrections(year) == [old.amount - 600]
+    assert sum(one.opening for one in load_year_balances(year + 1)) == old.amount
+
+
+@pytest.mark.parametrize("years_ahead", [0, 1])
+def test_a_change_before_the_end_of_the_fees_year_is_no_correction(years_ahead):
+    fee = fees.fee(year=timezone.localdate().year + years_ahead)
+    ledger.change_amount(fee, Decimal(400))
+    assert (figures(fee.year), corrections(fee.year)) == ([(0, 400, 0, 400)], [0])
+
+
+def test_a_merge_adds_up_an_ended_year_and_corrects_the_second_fee_in_this_one():
+    year = timezone.localdate().year
+    kept = fees.fee(year=year - 1).member
+    merge_members(kept, fees.fee(amount="300", year=year - 1).member, {}, fees.staff_member())
+    assert figures(year - 1) == [(0, 900, 0, 900)]
+    assert [(one.member, one.corrections, one.closing) for one in load_year_balances(year)] == [(kept, -300, 600)]
+
+
+def test_removing_a_record_as_a_mistake_leaves_an_ended_year_alone():
+    year = timezone.localdate().year
+    waive_all_member_fees(fees.fee(year=year - 1).member)
+    Member.objects.update(status="mistake")
+    assert [figures(year + step) for step in (-1, 0, 1)] == [[(0, 600, 0, 600)], [(600, 0, 0, 0)], []]

@@ -12,6 +12,7 @@ from members.fees.reminders import debtors, sums_to_remind_of
 from members.models import Fee
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
+from tests.support.mail.waiting import waiting
 from tests.support.markup import markup
 from tests.support.members.access import account, browser_of, represent
 
@@ -77,3 +78,20 @@ def test_a_reminder_of_another_fee_leaves_out_a_deferred_debt(desk, fee):
     defer(desk, fees.fee(fee.member, "250", kind="debt", year=2025), "2026-06-30")
     assert [debtor.fees for debtor in debtors(overdue_fees_to_remind_of())] == [[fee]]
     assert sums_to_remind_of() == [600]
+
+
+@pytest.mark.parametrize("is_first_notice", [False, True])
+def test_a_new_notice_states_the_agreed_day_which_then_stays(desk, fee, is_first_notice):
+    if is_first_notice:
+        fee = fees.fee()
+    represent(fee.member, "ona")
+    fees.payment(fee, "300")
+    defer(desk, fee, "2026-06-30")
+    url = reverse("admin:fee-notice", args=[fee.pk])
+    page = desk.get(url)
+    assert "Last day to pay: 30 June 2026" in " ".join(markup(page).split())
+    desk.post(url, filled_in(page, "seen"))
+    assert "deferred_until" in defer(desk, fee, "").context["step"].errors
+    assert fee.notice.due_on == fee.due_on == date(2026, 6, 30)
+    assert waiting(kind="notice") == ["ona"]
+    assert "30 June" in " ".join(OutgoingMail.objects.get(kind="notice").text.split())

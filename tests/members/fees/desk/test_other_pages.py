@@ -120,6 +120,31 @@ def test_a_new_members_fee_does_not_pass_for_the_years_proposal(desk):
     assert [url for url, _line in to_dos(desk)] == [reverse("admin:fees-propose", args=[today.year])]
 
 
+def test_the_fees_are_to_be_calculated_until_every_member_has_one(desk):
+    early = fee()
+    payment(early)
+    other = factories.member()
+    assert [url for url, _line in to_dos(desk)] == [reverse("admin:fees-propose", args=[early.year])]
+    fee(other, "0")
+    assert to_dos(desk) == []
+
+
+def test_the_preview_of_a_years_notices_names_those_who_owe_for_an_earlier_year(desk):
+    owing, settled = fee(factories.member("Alfa")), fee(factories.member("Beta"))
+    fee(owing.member, year=owing.year - 1)
+    payment(fee(settled.member, year=owing.year - 1))
+    page = markup(desk.get(reverse("admin:fees-notices", args=[owing.year])))
+    assert "still owe for an earlier year, which the new notices do not include: Alfa." in page
+
+
+def test_the_search_finds_a_fee_by_its_invoice_for_those_who_see_fees(desk):
+    url = reverse("admin:members_fee_overview", args=[fee(invoice_number="KLA-2026-017").pk])
+    assert url in desk.get("/admin/search/?q=kla-2026-017").text
+    assert url not in desk.get("/admin/search/?q=kla-2026-018").text
+    desk.force_login(factories.person(is_staff=True, desk_areas=["members"]))
+    assert url not in desk.get("/admin/search/?q=kla-2026-017").text
+
+
 def test_a_years_item_is_snoozed_as_a_whole(desk):
     yearly = fee()
     until = timezone.localdate() + timedelta(days=3)

@@ -227,8 +227,12 @@ def test_the_workbook_has_numbers_days_and_plain_text_and_is_logged(desk):
         (-50, 2026, "Returned to the payer"),
         (70, 2025, None),
     ]
-    assert ("=UAB Alfa", "012345678", 0, 600.5, 250, 350.5) in balances.values
-    assert not [cell for cell in balances["A"] if cell.data_type != "s"]
+    assert ("=UAB Alfa", "012345678", 0, 600.5, 250, 350.5, 0) in balances.values
+    titles, *members, _empty, total, prepared = balances.values
+    assert titles[-2:] == ("Closing balance, €", "Corrections, €")
+    assert total == ("Total", None, *(sum(row[column] for row in members) for column in range(2, 7)))
+    assert (prepared[1].date(), balances.auto_filter.ref) == (TODAY, f"A1:G{len(members) + 1}")
+    assert not [cell for cell in balances["A"] if cell.value and cell.data_type != "s"]
     assert (fees["A2"].data_type, payments["L2"].data_type, payments["L2"].value) == ("s", "s", "=1+1")
     log = desk.get(reverse("admin:log"), {"of": "members.feesettings"}).context["lines"]
     assert ["The accountant’s workbook was downloaded"] in [line.sentences for line in log]
