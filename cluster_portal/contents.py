@@ -79,6 +79,7 @@ import members.fees.desk.settings
 import members.fees.desk.start_page
 import members.fees.desk.urls
 import members.fees.mail.mail_kinds
+import members.fees.mail.missed_notices
 import members.fees.permissions
 import members.fees.privacy
 import members.fees.reports
@@ -97,6 +98,7 @@ import members.organisation.views
 import members.people.access
 import members.people.addressed_tables
 import members.people.change_preview
+import members.people.corrected_addresses
 import members.people.email_roles
 import members.people.moving
 import members.privacy.anonymising
@@ -127,6 +129,7 @@ import news.events.mail_kinds
 import news.events.merging
 import news.events.reports
 import news.mail.mail_kinds
+import news.mail.missed_invitations
 import news.pages.start_page
 import news.permissions
 import news.privacy
@@ -508,6 +511,10 @@ def register_account_hooks() -> None:
     members.people.access.ADDRESS_PREVIEWS += [members.fees.billing.describe_billing_email_clearing]
     members.people.access.ADDRESS_CONSEQUENCES += [members.fees.billing.clear_leavers_billing_email]
     members.people.access.STAYING_ADDRESSES += [members.fees.billing.describe_billing_email_to_check]
+    members.people.corrected_addresses.HOOKS += [
+        members.fees.mail.missed_notices.return_missed_notices_to_desk,
+        news.mail.missed_invitations.resend_missed_invitations,
+    ]
 
 
 def _register_email_roles() -> None:
@@ -524,6 +531,7 @@ def _register_email_roles() -> None:
     roles.ALWAYS_SENT |= {"place_withdrawn", "registration_cancelled", "event_cancelled"}
     # Staff could otherwise stop a warning about a vote by replacing its reader.
     roles.ALWAYS_SENT |= {*applications.questions.emails.WARNINGS, "voters_changed"}
+    roles.KNOWN |= members.people.email_roles.KNOWN_ROLES
     roles.LOOKUPS += [members.people.email_roles.find_roles]
     roles.CHECKS += [members.recalling_emails.recall_unjustified_emails]
 

@@ -42,6 +42,7 @@ from members.accounts.views import (
 from members.certificates import certificate_pdf_view, verify_certificate_view
 from members.contacts.opt_in import answer_opt_in_view
 from members.contacts.views import contact_list
+from members.directory.message_form import write_message_view
 from members.directory.social_image import social_image_view
 from members.fees.views import organisation_fees, organisation_notice_pdf
 from members.figures.views import organisation_figures
@@ -114,6 +115,7 @@ urlpatterns = [
         path("demo/", try_as_view, name="try-as"),
         path(pgettext_lazy("url", "search/"), search.search, name="search"),
         path(pgettext_lazy("url", "about/"), views.about, name="about"),
+        path(pgettext_lazy("url", "about/write/"), write_message_view, name="ask-coordinator"),
         path(pgettext_lazy("url", "how-to-join/"), views.how_to_join, name="how-to-join"),
         path(pgettext_lazy("url", "personal-data/"), views.privacy_notice_view, name="personal-data"),
         path(pgettext_lazy("url", "open-data/"), open_data.open_data, name="open-data"),

@@ -9,12 +9,15 @@ from django.db.models import Q, QuerySet
 from django.urls import translate_url
 from django.utils import timezone
 from django.utils.functional import Promise
-from django.utils.translation import get_language
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.forms.changes import Change
+from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.desk.permissions import DeskArea, is_lead_coordinator, staff_with_access
-from cluster_portal.mail.outbox import Recipient, queue_mails, queue_notification
+from cluster_portal.identity.current import identity
+from cluster_portal.identity.models import Identity
+from cluster_portal.mail.models import LETTER, BadAddress, OutgoingMail
+from cluster_portal.mail.outbox import Recipient, deliverable_recipients, queue_mails, queue_notification
 from members.models import (
     Access,
     AccessRequest,
@@ -31,11 +34,13 @@ from members.models import (
     User,
     YearlyConfirmation,
 )
-from members.people.languages import address_as_recipient
+from members.people.languages import account_languages, address_as_recipient
 from members.people.represented import listed_access_address
 
 # This is the `OutgoingMail.kind` of the email that confirms an erasure.
 ERASED = "erased"
+# This is the `OutgoingMail.topic` of a message that somebody has written to the coordinator.
+TO_COORDINATOR = "coordinator"
 
 
 def _email_users(
@@ -251,24 +256,60 @@ def email_message_to_member(
         about=subject,
         reply_to=by.email,
     )
+    _email_copy_to_author(member, by, subject, text, str(uuid4()))
+
+
+def coordinator_recipients() -> list[Recipient]:
+    """Return the cluster's contact address, or the desk's staff if there is none or it bounces."""
+    address = identity().contact_email.lower()
+    if address and not BadAddress.objects.filter(address=address).exists():
+        language = account_languages([address]).get(address, settings.LANGUAGE_CODE)
+        if office := deliverable_recipients("", [Recipient(address, language)]):
+            return office
+    return users_as_recipients(staff_with_access(DeskArea.MEMBERS) or staff_with_access())
+
+
+def email_message_to_coordinator(by: User, sender: Member | None, subject: str, text: str, key: str) -> None:
+    """Email the coordinator a message, and send `by` a copy. `email_message_to_member` explains the arguments."""
     queue_mails(
-        key=f"message-copy:{uuid4()}",
+        key=f"message:{key}",
+        recipients=coordinator_recipients(),
+        template="members/emails/message_to_coordinator",
+        context={"by": by, "sender": sender, "text": text},
+        topic=TO_COORDINATOR,
+        kind=LETTER,
+        # The contact address holds no role, so the check at delivery asks `coordinator_recipients` again.
+        roles=[],
+        confidential=True,
+        about=subject,
+        reply_to=by.email,
+    )
+    _email_copy_to_author(identity(), by, subject, text, key)
+
+
+def is_message_in_outbox(key: str) -> bool:
+    return OutgoingMail.objects.filter(occasion=f"message:{key}").exists()
+
+
+def _email_copy_to_author(addressee: Member | Identity, by: User, subject: str, text: str, key: str) -> None:
+    queue_mails(
+        key=f"message-copy:{key}",
         recipients=users_as_recipients([by]),
         template="members/emails/message_copy",
-        context={"member": member, "text": text},
+        context={"member": addressee, "text": text},
         confidential=True,
         about=subject,
     )
 
 
 def email_code_to_message_author(address: str, code: str) -> None:
-    """Email a confirmation code to an anonymous visitor who is writing to a member.
+    """Email a confirmation code to an anonymous visitor who is writing a message.
 
     The email contains nothing that the visitor wrote.
     """
     queue_mails(
         key=f"message-code:{uuid4()}",
-        recipients=[Recipient(address, get_language())],
+        recipients=[Recipient(address, current_language())],
         template="members/emails/message_code",
         context={"code": code},
         confidential=True,
@@ -294,7 +335,7 @@ def email_invitation(invitation: Invitation, person: User | None, token: str) ->
     The email is in the language of that account. Without one, it is in the member's language if staff invite, and in
     the current language if a colleague does. A contact person gets the email that introduces the portal.
     """
-    recipient = Recipient(invitation.email, person.language if person else get_language())
+    recipient = Recipient(invitation.email, person.language if person else current_language())
     if isinstance(invitation, MemberInvitation) and (invitation.is_to_contact or invitation.invited_by.is_staff):
         recipient = address_as_recipient(invitation.organisation, invitation.email)
     if isinstance(invitation, MemberInvitation) and invitation.is_to_contact:

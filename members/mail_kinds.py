@@ -188,6 +188,20 @@ REASON = text_placeholder("reason", _("the reason"), _("The member asked for it.
 PAGE = main_link_placeholder(_("link: the member’s page"), view_path_getter("members:detail", "member.slug"))
 DAY = text_placeholder("day", _("from which day"), _("14 May 2027"), "day")
 REPRESENTATIVE = text_placeholder("person", _("who did it"), _("A representative"), "by")
+MESSAGE_AUTHOR = (
+    Placeholder(
+        "person",
+        _("who wrote it"),
+        "Vardenė Pavardenė (vardas@example.org)",
+        lambda context: name_and_email(context["by"]),
+    ),
+    Placeholder(
+        "behalf",
+        _("for which member (optional)"),
+        _("Written on behalf of “%(member)s”.") % {"member": _("Example")},
+        _describe_sending_member,
+    ),
+)
 CHANGES = changes_placeholder(_("was:"), _("is now:"))
 ANSWER = text_placeholder(
     "answer", _("the coordinator’s word"), _("Please give the full name."), "answer", required=True
@@ -400,18 +414,7 @@ KINDS = [
         "members/emails/message",
         _("To a member’s representatives: a message through the portal"),
         MEMBER,
-        Placeholder(
-            "person",
-            _("who wrote it"),
-            "Vardenė Pavardenė (vardas@example.org)",
-            lambda context: name_and_email(context["by"]),
-        ),
-        Placeholder(
-            "behalf",
-            _("for which member (optional)"),
-            _("Written on behalf of “%(member)s”.") % {"member": _("Example")},
-            _describe_sending_member,
-        ),
+        *MESSAGE_AUTHOR,
         Placeholder(
             "request",
             _("to the coordinator, where nobody acts for the member: to pass it on"),
@@ -429,8 +432,15 @@ KINDS = [
         reason=_("You received this email because somebody wrote to your organisation in the cluster’s portal."),
     ),
     define_email_kind(
+        "members/emails/message_to_coordinator",
+        _("To the coordinator: a message through the portal"),
+        *MESSAGE_AUTHOR,
+        TEXT,
+        reason=_("You received this email because somebody wrote to the coordinator in the cluster’s portal."),
+    ),
+    define_email_kind(
         "members/emails/message_code",
-        _("To the sender of a message to a member: the code that confirms the address"),
+        _("To the sender of a message: the code that confirms the address"),
         CODE,
         reason=GAVE_ADDRESS,
         urgent=True,
@@ -438,7 +448,7 @@ KINDS = [
     ),
     define_email_kind(
         "members/emails/message_copy",
-        _("To the sender of a message to a member: a copy"),
+        _("To the sender of a message: a copy"),
         MEMBER,
         TEXT,
         reason=GAVE_ADDRESS,
@@ -515,6 +525,7 @@ KINDS = [
 TOPICS: Topics = {
     "account": (_("Account"), None),
     "colleagues": (_("Colleagues"), None),
+    "coordinator": (_("Message to the coordinator"), None),
     "member": (_("Member"), Member),
     "mailing": (_("Email to members"), Mailing),
 }

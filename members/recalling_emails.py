@@ -9,10 +9,12 @@ is passed on, and a notice or a reminder counts as not sent. A mandatory letter 
 that nothing is left to pay, become tasks.
 """
 
+import logging
 from collections.abc import Collection
 from datetime import timedelta
 
-from django.db import transaction
+from django.conf import settings
+from django.db import InterfaceError, OperationalError, transaction
 from django.db.models import Q, QuerySet
 from django.utils import timezone, translation
 from django.utils.translation import gettext_lazy as _
@@ -24,26 +26,59 @@ from cluster_portal.mail.outbox import deliverable_recipients, queue_copies
 from cluster_portal.mail.roles import remaining_roles, roles_by_address
 from cluster_portal.mail.words import SUBJECT_LENGTH
 from members.directory.message_form import recipients as message_recipients
-from members.emails import users_as_recipients
+from members.emails import TO_COORDINATOR, coordinator_recipients, users_as_recipients
 from members.fees.mail.facts import find_outdated_emails, return_fees_to_desk
 from members.mailings import recipients_by_member, roles_for_mailing
 from members.models import Mailing, Member
 from members.people.email_roles import member_pks_in
 from members.staff_tasks import add_task
 
+logger = logging.getLogger(__name__)
+
 # A mailing that failed longer ago may be about a meeting that is over.
 STALE_AFTER = timedelta(days=7)
 PASS_ON_NOTICE = _("Pass on to “%(member)s” the mandatory notice “%(subject)s”. It reached nobody there.")
+CHECK_FAILED = _("The portal could not check this email before sending it. Tell the server’s administrator.")
 
 
 def recall_unjustified_emails() -> None:
-    """Recall the unsent emails of which no role remains, or whose facts differ from the books."""
-    if not _find_changes():
+    """Recall the unsent emails of which no role remains, or whose facts differ from the books.
+
+    An email whose check raises an error fails, and is checked again only when staff resend it.
+    """
+    with translation.override(settings.LANGUAGE_CODE):
+        error = str(CHECK_FAILED)
+    is_queued = Q(status=OutgoingMail.Status.QUEUED)
+    unsent = OutgoingMail.objects.unsent().exclude(status=OutgoingMail.Status.SENDING)
+    mails = unsent.filter(is_queued | ~Q(error=error)).order_by("pk")
+    if _try_to_check(mails):
+        return
+    for pk in mails.values_list("pk", flat=True):
+        mail = unsent.filter(pk=pk)
+        if not _try_to_check(mail):
+            mail.update(error=error)
+            mail.filter(is_queued).update(status=OutgoingMail.Status.FAILED)
+
+
+def _try_to_check(mails: QuerySet[OutgoingMail]) -> bool:
+    """Return whether the check ran without an error. A database that fails is no email's fault, so that is raised."""
+    try:
+        _recall_unjustified(mails)
+    except (InterfaceError, OperationalError):
+        raise
+    except Exception:
+        logger.exception("unsent emails could not be checked")
+        return False
+    return True
+
+
+def _recall_unjustified(mails: QuerySet[OutgoingMail]) -> None:
+    if not _find_changes(mails):
         return
     with transaction.atomic():
         # The look without a lock may have seen half of a change, so the emails are checked again.
         lock_table(Member)
-        changes = _find_changes()
+        changes = _find_changes(mails)
         recalled = OutgoingMail.objects.filter(pk__in=[mail.pk for mail, remaining in changes.items() if not remaining])
         recalled.recall()
         # A person who comes back can then be sent the same email again.
@@ -56,17 +91,26 @@ def recall_unjustified_emails() -> None:
         recalled.filter(confidential=True).exclude(content__in=needed).delete_bodies()
 
 
-def _find_changes() -> dict[OutgoingMail, list[str]]:
+def _find_changes(unsent: QuerySet[OutgoingMail]) -> dict[OutgoingMail, list[str]]:
     """Return the unsent emails that have lost a role or are out of date, each with the roles that still justify it."""
-    unsent = OutgoingMail.objects.unsent().exclude(status=OutgoingMail.Status.SENDING)
-    mails = list(unsent.filter(roles__isnull=False).exclude(roles=[], facts__isnull=True).order_by("pk"))
+    always_goes = Q(roles=[], facts__isnull=True) & ~Q(topic=TO_COORDINATOR)
+    mails = list(unsent.filter(roles__isnull=False).exclude(always_goes))
     held = roles_by_address(mail.to for mail in mails)
     changes = {}
     for mail in mails:
         remaining = remaining_roles(mail, held[mail.to.lower()])
         if remaining != mail.roles:
             changes[mail] = remaining
-    return changes | {mail: [] for mail in find_outdated_emails(mails)}
+    return changes | {mail: [] for mail in find_outdated_emails(mails) + _find_misdirected_messages(mails)}
+
+
+def _find_misdirected_messages(mails: list[OutgoingMail]) -> list[OutgoingMail]:
+    """Return the messages to the coordinator whose address has bounced, or is no longer the coordinator's."""
+    messages = [mail for mail in mails if mail.topic == TO_COORDINATOR]
+    if not messages:
+        return []
+    addresses = {person.email.lower() for person in coordinator_recipients()}
+    return [mail for mail in messages if mail.to.lower() not in addresses]
 
 
 def _make_up_for(mail: OutgoingMail, lost_roles: set[str]) -> None:
@@ -74,6 +118,8 @@ def _make_up_for(mail: OutgoingMail, lost_roles: set[str]) -> None:
     topic = mail.topic.partition(":")[0]
     if topic == "fee":
         return_fees_to_desk(mail)
+    elif topic == TO_COORDINATOR:
+        queue_copies(mail, coordinator_recipients(), [])
     elif topic == "member" and mail.kind == LETTER:
         _pass_on_message(mail)
     elif topic == "mailing" and mail.kind != TEST:

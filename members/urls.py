@@ -11,6 +11,6 @@ urlpatterns = [
     path("export.csv", views.export_members_view, {"kind": "csv"}, name="csv"),
     path("export.json", views.export_members_view, {"kind": "json"}, name="json"),
     path("<slug:slug>/", member_page.member_detail, name="detail"),
-    path(pgettext_lazy("url", "<slug:slug>/write/"), message_form.write_to_member_view, name="write"),
+    path(pgettext_lazy("url", "<slug:slug>/write/"), message_form.write_message_view, name="write"),
     path("<slug:slug>/share.png", social_image.social_image_view, name="picture"),
 ]

@@ -445,6 +445,7 @@ def test_what_a_stranger_may_see_sets_no_cookie_and_may_be_stored_unless_it_is_p
         "events:link, of a call",
         "invitation",
         "members:write",
+        "ask-coordinator",
         *own_account,
     }
     passing = {"no page", "no member", "log out"}  # "log out" redirects a stranger to the home page.

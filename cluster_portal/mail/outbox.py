@@ -23,7 +23,7 @@ from cluster_portal.identity.current import caching_identity, identity
 from cluster_portal.mail.files import delete_unused_files
 from cluster_portal.mail.kinds import KINDS, Context, EmailKind
 from cluster_portal.mail.models import BadAddress, Content, MailFile, OutgoingMail, Stoppage, Subscription
-from cluster_portal.mail.roles import WantedRoles, assign_roles, check_unsent_emails
+from cluster_portal.mail.roles import WantedRoles, assign_roles, check_unsent_emails, validate_roles
 from cluster_portal.mail.words import SUBJECT_LENGTH, Words, render_email, valid_wording_by_language
 
 logger = logging.getLogger(__name__)
@@ -151,10 +151,12 @@ def queue_mails(
         pdf: The name of `attach` in version 1.0.0.
         files: Stored files, which are attached when the email is delivered.
         roles: The roles that the email is for, such as "owner:12", if they are not those of its topic (see `roles.py`).
+            An unknown role raises ValueError.
         facts: What an email about fees states. It is compared with the books at delivery.
 
     To find the emails later, filter by `topic`, `occasion`, `series` or `kind`.
     """
+    validate_roles(roles or ())
     email_kind = KINDS[template]
     if announcement:
         email_kind = replace(email_kind, announcement=announcement)

@@ -4,6 +4,7 @@ A role is a label such as "owner:12", "desk:fees" or "subscriber" (see `members/
 that is not active ends with the status, as in "owner:12:suspended".
 """
 
+import re
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Mapping
 
@@ -14,8 +15,10 @@ from cluster_portal.mail.models import OutgoingMail
 WantedRoles = Collection[str] | Mapping[str, Collection[str]]
 
 # This maps the name of a topic to the roles that its emails are for, unless their caller names others. "{pk}" stands
-# for the topic's primary key. `contents.py` fills this and the next three collections.
+# for the topic's primary key. `contents.py` fills this and the next four collections.
 OF_TOPIC: dict[str, Collection[str]] = {}
+# These are the roles that an email can be for. "{pk}" stands for a member's primary key.
+KNOWN: set[str] = set()
 # The emails of these values of `OutgoingMail.kind` need no role.
 ALWAYS_SENT: set[str] = set()
 # These functions get lower-case email addresses, and yield each with every role that it holds.
@@ -33,6 +36,15 @@ def roles_by_address(addresses: Iterable[str]) -> defaultdict[str, set[str]]:
             for address, role in look_up(lowered):
                 held[address].add(role)
     return held
+
+
+def validate_roles(wanted: WantedRoles) -> None:
+    """Raise ValueError for a misspelt role. Nobody would hold it, so its email would go without any check."""
+    if isinstance(wanted, Mapping):
+        wanted = [role for roles in wanted.values() for role in roles]
+    for role in wanted:
+        if re.sub(r":\d+$", ":{pk}", role) not in KNOWN:
+            raise ValueError(f"{role!r} is no role. The roles are: {', '.join(sorted(KNOWN))}.")
 
 
 def assign_roles(mails: Collection[OutgoingMail], wanted: WantedRoles | None = None) -> None:

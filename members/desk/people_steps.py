@@ -14,6 +14,7 @@ from members.desk.person_fields import email_field, name_field, phone_field
 from members.models import Member, Representative, User
 from members.people.change_preview import describe_change
 from members.people.changes import NOBODY, PeopleChange, contact_person_of
+from members.people.corrected_addresses import AddressCorrection, make_up_for_missed_emails
 from members.people.email_addresses import current_and_past_addresses
 from members.people.entered import EnteredPerson, split_job_title
 from members.people.names import names_somebody_else
@@ -270,3 +271,20 @@ class CorrectAddress(PersonHasLeft):
         if self.cleaned_data["email"].lower() == self.person.email:
             raise ValidationError({"email": gettext("This is the present address. Enter the correct one.")})
         super().plan(roles)
+
+    def preview(self) -> Preview:
+        """Add what becomes of missed emails. Whether there is an unpaid notice is only for staff who see fees."""
+        preview = super().preview()
+        if not preview.lines:
+            return preview
+        missed = gettext(
+            "Any invitations to coming events are sent again. Any unpaid notices that went only to the wrong address"
+            " return to the to-do list."
+        )
+        return Preview([*preview.lines, missed])
+
+    def take(self, by: User) -> str:
+        """Save the change, and make up for the emails that went to the wrong address."""
+        message = super().take(by)
+        correction = AddressCorrection(self.record, self.person.email, self.entered_person().email, was_mistyped=True)
+        return " ".join([message, *make_up_for_missed_emails(correction)])

@@ -1,7 +1,6 @@
-"""The form for sending a message to a member through the portal.
+"""The form for sending a message to a member or to the coordinator. Wherever `member` is None, it is the latter.
 
-The member's representatives get an email and the author gets a copy. The portal records only that the member received a
-message.
+They get an email and the author gets a copy. The portal records only that a member received a message.
 """
 
 from collections.abc import Callable, Sequence
@@ -19,14 +18,15 @@ from django.db import transaction
 from django.http import Http404, HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import redirect, render
 from django.utils import timezone
-from django.utils.translation import get_language, gettext_lazy
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.base.requests.middleware import LogInMiddleware
 from cluster_portal.base.requests.rate_limits import DAY, client_ip, count_and_check_limit, hash_limit_key
+from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.text.typed_lists import listed
 from cluster_portal.country.lt.search import clean_query_with_warning
@@ -58,7 +58,7 @@ TOO_MANY = gettext_lazy(
 
 
 class MessageForm(Prompts, forms.Form):
-    """A message to a member.
+    """A message to a member or to the coordinator.
 
     `writers` are the members that the logged-in `person` represents. If there are several, the person chooses one. An
     anonymous author enters a name and an email address, and then a code that is sent to that address. The message stays
@@ -88,7 +88,7 @@ class MessageForm(Prompts, forms.Form):
     occasion = forms.UUIDField(widget=forms.HiddenInput, required=False, initial=uuid4)
 
     def __init__(self, *args: Any, person: User | None, writers: Sequence[Member], **kwargs: Any) -> None:
-        """Build the form for a message to a member, without the fields that this author does not need.
+        """Build the form without the fields that this author does not need.
 
         `person` is the logged-in user, or None. A logged-in user is not asked for a name or email address. `writers`
         are the members that the user represents. If there are several, the `sender` field asks on whose behalf the user
@@ -122,7 +122,7 @@ class MessageForm(Prompts, forms.Form):
         if self.person:
             return self.person
         data = self.cleaned_data
-        return User(email=data["email"].lower(), first_name=data["name"], language=get_language())
+        return User(email=data["email"].lower(), first_name=data["name"], language=current_language())
 
     def add_confirmation_code_field(self) -> None:
         """Add the field in which an anonymous author enters the emailed confirmation code, and set `asks_code`."""
@@ -134,25 +134,27 @@ class MessageForm(Prompts, forms.Form):
 
 @login_not_required
 @preserves_unsent_input
-def write_to_member_view(request: HttpRequest, slug: str) -> HttpResponse:
-    """Show the form for writing to a member, and email the message on POST.
+def write_message_view(request: HttpRequest, slug: str = "") -> HttpResponse:
+    """Show the form for writing to a member, or without a slug to the coordinator, and email the message on POST.
 
     Anyone may write. An anonymous author must first confirm their email address with an emailed code.
     """
-    member = Member.objects.filter(addresses=slug).first()
-    if member is None:
-        raise Http404
+    member = None
+    if slug:
+        member = Member.objects.filter(addresses=slug).first()
+        if member is None:
+            raise Http404
     # The hidden field `person` shows that the form was opened by a logged-in user, whose session has since ended.
     if request.POST.get("person") and not request.user.is_authenticated:
-        return LogInMiddleware(cast(Callable[..., HttpResponse], write_to_member_view)).handle_no_permission(
-            request, write_to_member_view
+        return LogInMiddleware(cast(Callable[..., HttpResponse], write_message_view)).handle_no_permission(
+            request, write_message_view
         )
 
     person = request.user if request.user.is_authenticated else None
     typed_before = unsent.recover_unsent_input(request)
     writers = []
     if person:
-        writers = list(members_user_acts_for(person).filter(status=Member.Status.ACTIVE).exclude(pk=member.pk))
+        writers = [own for own in members_user_acts_for(person).filter(status=Member.Status.ACTIVE) if own != member]
         # Do not show a logged-in user the draft of an anonymous visitor.
         if typed_before and not typed_before.get("person"):
             typed_before = None
@@ -165,14 +167,14 @@ def write_to_member_view(request: HttpRequest, slug: str) -> HttpResponse:
     )
     refusal = _describe_why_unreachable(member)
     is_ready = is_post and not refusal and form.is_valid() and _send_or_check_author_code(request, form)
-    if is_ready and _send_message_to_member(request, member, form):
+    if is_ready and _send_message(request, member, form):
         message = _("The message has been sent, with a copy to %(address)s. Replies will go to this address.")
         messages.success(request, message % {"address": form.author.email})
-        return redirect(member)
+        return redirect(member or "home")
     if form.asks_code and not form.errors:
         # Store the draft and ask for the code on a GET page, so that the Back button returns to it from the email.
         code_page = redirect(request.get_full_path())
-        if unsent.store_unsent_input(request, write_to_member_view, code_page):
+        if unsent.store_unsent_input(request, write_message_view, code_page):
             return code_page
     if typed_before and not person and form.is_valid() and cache.get(_confirmation_code_cache_key(form)):
         form.add_confirmation_code_field()
@@ -182,7 +184,7 @@ def write_to_member_view(request: HttpRequest, slug: str) -> HttpResponse:
         "member": member,
         "why": refusal,
         "unsent": typed_before is not None and not form.asks_code,
-        "has_people": bool(recipients(member)),
+        "has_people": bool(member and recipients(member)),
     }
     if refusal:
         status = 410
@@ -242,7 +244,7 @@ def _confirmation_code_cache_key(form: MessageForm) -> str:
     return hash_limit_key("code of a message", f"{form.author.email}\n{form.cleaned_data['occasion']}")
 
 
-def _suggest_subject(member: Member, asked: QueryDict) -> str:
+def _suggest_subject(member: Member | None, asked: QueryDict) -> str:
     """Return a suggested subject for a message to the member, or an empty string.
 
     It is built from the URL's query parameters, `asked`. `q` is a directory search that found nobody. `offers` and
@@ -251,6 +253,8 @@ def _suggest_subject(member: Member, asked: QueryDict) -> str:
     words, _too_long = clean_query_with_warning(asked.get("q", ""))
     if words:
         return _("We are looking for: %(words)s") % {"words": words}
+    if member is None:
+        return ""
     for side, subject in (
         ("offers", _("We look for what you offer: %(tags)s")),
         ("seeks", _("We offer what you look for: %(tags)s")),
@@ -282,8 +286,10 @@ def recipients(member: Member) -> list[Recipient]:
     return emails.users_as_recipients(reachable.filter(pk__in=member.representatives.values("user")))
 
 
-def _describe_why_unreachable(member: Member) -> str:
+def _describe_why_unreachable(member: Member | None) -> str:
     """Return a message that says why the member cannot be written to, or an empty string if it can."""
+    if member is None:
+        return "" if emails.coordinator_recipients() else _("The coordinator cannot be reached through the portal yet.")
     if member.status != Member.Status.ACTIVE:
         return _("This organisation has left the cluster, or its membership is suspended.")
     if not member.takes_messages:
@@ -291,8 +297,8 @@ def _describe_why_unreachable(member: Member) -> str:
     return ""
 
 
-def _send_message_to_member(request: HttpRequest, member: Member, form: MessageForm) -> bool:
-    """Email the valid form's message to the member, with a copy to its author, and return True.
+def _send_message(request: HttpRequest, member: Member | None, form: MessageForm) -> bool:
+    """Email the valid form's message, with a copy to its author, and return True.
 
     Submitting the same form again sends nothing and still returns True. If a rate limit is reached, add the error to
     the form and return False.
@@ -301,15 +307,16 @@ def _send_message_to_member(request: HttpRequest, member: Member, form: MessageF
     data = form.cleaned_data
     is_representative = bool(form.writers)
     key = uuid5(data["occasion"] or uuid4(), f"{author.email}\n{data['subject']}\n{data['text']}")
-    if ReceivedMessage.objects.filter(pk=key).exists():
+    if ReceivedMessage.objects.filter(pk=key).exists() or emails.is_message_in_outbox(str(key)):
         return True
 
     # The author's limits are checked first, so that refused messages do not use up the member's limit.
     if not _count_message_against_limit(request, author, is_representative=is_representative):
         form.add_error(None, TOO_MANY)
         return False
+    addressee = member.pk if member else "coordinator"
     if not count_and_check_limit(
-        "messages to a member", f"{member.pk} {is_representative}", DAILY_MESSAGES_TO_MEMBER, DAY
+        "messages to a member", f"{addressee} {is_representative}", DAILY_MESSAGES_TO_MEMBER, DAY
     ):
         message = _(
             "This organisation has received many messages today. Your text is kept here: copy it and try again"
@@ -318,10 +325,13 @@ def _send_message_to_member(request: HttpRequest, member: Member, form: MessageF
         form.add_error(None, message)
         return False
 
+    sender = data.get("sender") or form.sole_represented_member
     with transaction.atomic():
+        if member is None:
+            emails.email_message_to_coordinator(author, sender, data["subject"], data["text"], str(key))
+            return True
         _row, created = ReceivedMessage.objects.get_or_create(pk=key, defaults={"member": member})
         if created:
-            sender = data.get("sender") or form.sole_represented_member
             emails.email_message_to_member(
                 member, recipients(member), author, sender, data["subject"], data["text"], str(key)
             )

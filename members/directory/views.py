@@ -95,11 +95,9 @@ def _render_listing(parameters: QueryDict) -> SafeString:
 
     shown_cards = []
     partial = []
-    coordinator = None
     if not count:
-        # Show the nearest members instead, and offer to write to the coordinator.
+        # Show the nearest members instead.
         shown_cards = _partial_matches(wanted)
-        coordinator = Member.objects.public().filter(is_coordinator=True, takes_messages=True).first()
     elif not wanted.view:
         chosen = ChosenTags(offers=wanted.offers or wanted.offers_in_groups, seeks=wanted.seeks)
         members = members_for_cards(cast(list[int], list(page)), is_search=bool(wanted.q))
@@ -120,7 +118,6 @@ def _render_listing(parameters: QueryDict) -> SafeString:
         "kept": _filter_values_without_checkbox(wanted, has_filters=is_large),
         "chips": _active_filter_chips(wanted),
         "views": _view_switch_links(wanted, with_map=is_large, with_matches=has_matches),
-        "coordinator": coordinator,
         "page_obj": page,
         "parameters": parameters,
         "cards": shown_cards,

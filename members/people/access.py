@@ -22,6 +22,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.emails import invitation_outbox_key
 from members.models import Billing, Member, MemberInvitation, Representative, User
 from members.people.addressed_tables import correct_contact_entries
+from members.people.corrected_addresses import AddressCorrection, make_up_for_missed_emails
 from members.people.email_addresses import current_and_past_addresses
 from members.people.named_fields import (
     clear_person_from_member_fields,
@@ -248,6 +249,7 @@ def clean_up_corrected_address(person: User, old_address: str) -> None:
     for member in Member.objects.filter(pk__in=person.representations.values("member")):
         if not _still_has_access_via_member(member, old_address):
             apply_access_loss(AccessLoss(member, {old_address}, new_address=person.email))
+            make_up_for_missed_emails(AddressCorrection(member, old_address, person.email, was_mistyped=True))
 
 
 def clean_up_replaced_contact(member: Member, address: str, name: str) -> list[str]:
@@ -275,16 +277,18 @@ def clean_up_replaced_contact(member: Member, address: str, name: str) -> list[s
 
 
 def _move_contact_to_corrected_email(member: Member, old_address: str, name: str) -> list[str]:
-    """Let a contact person's places follow them, and return a sentence for each waiting announcement that cannot.
-
-    The links in an invitation, for example, work only for the address to which it was written.
-    """
+    """Let a contact person's places and invitations follow them. Return sentences on what is sent again or is not."""
     new_address = member.contact_email.lower()
     apply_access_loss(AccessLoss(member, addresses={old_address.lower()}, name=name, new_address=new_address))
+    correction = AddressCorrection(member, old_address.lower(), new_address, was_mistyped=False)
+    sentences = make_up_for_missed_emails(correction)
     waiting = OutgoingMail.objects.filter(status=OutgoingMail.Status.QUEUED, to__iexact=old_address)
     announcements = waiting.filter(roles=[f"person:{member.pk}"]).exclude(announcement="")
     message = _("The waiting email “%(subject)s” to the previous address was cancelled. It is not sent to the new one.")
-    return [message % {"subject": mail.subject} for mail in announcements.exclude(topic__startswith="mailing:")]
+    for mail in announcements.exclude(topic__startswith="mailing:"):
+        if not mail.has_copy_for_any([new_address]):
+            sentences.append(message % {"subject": mail.subject})
+    return sentences
 
 
 def _still_has_access_via_member(member: Member, address: str) -> bool:

@@ -23,6 +23,14 @@ ROLES_OF_TIE = {
     "listed": ("person",),
     "invited": ("invited",),
 }
+ROLES_AT_MEMBER = {role for roles in ROLES_OF_TIE.values() for role in roles}
+KNOWN_ROLES = {
+    *ROLES_AT_MEMBER,
+    *(role + ":{pk}" for role in ROLES_AT_MEMBER),
+    "desk",
+    *(f"desk:{area}" for area in DeskArea.values),
+    "subscriber",
+}
 
 
 def find_roles(addresses: Collection[str]) -> Iterator[tuple[str, str]]:

@@ -4,6 +4,7 @@ from datetime import date, timedelta
 
 import pytest
 from django.core.management.sql import emit_post_migrate_signal
+from django.db import OperationalError
 from django.db.models import F
 from django.utils import timezone
 
@@ -392,3 +393,42 @@ def test_the_check_needs_no_query_for_each_email(django_assert_max_num_queries):
     queue_notification("mail/emails/test", [Recipient(desk().email, "lt")], {}, topic="test")
     with django_assert_max_num_queries(20):
         assert len(waiting()) == 21
+
+
+def test_an_email_whose_check_raises_an_error_fails_alone(settings, caplog):
+    queue_notification("mail/emails/test", ona(), {}, topic="test", facts={"amount": "1"})
+    message()
+    Representative.objects.filter(user=account("jonas")).delete()
+    faulty = OutgoingMail.objects.filter(topic="test")
+    with mail_server(settings):
+        assert deliver_due() == 1
+        assert OutgoingMail.objects.get(to="jonas@example.org").recalled
+        assert "nepavyko patikrinti" in faulty.get(status="failed").error
+        assert "KeyError" in caplog.text
+        caplog.clear()
+        deliver_due()
+        assert "KeyError" not in caplog.text
+        assert resend(faulty) == 1
+        assert (deliver_due(), faulty.get().status) == (0, "failed")
+
+
+def test_a_database_that_fails_during_the_check_fails_no_email(monkeypatch):
+    def time_out(addresses):
+        raise OperationalError
+
+    message()
+    monkeypatch.setattr("members.recalling_emails.roles_by_address", time_out)
+    with pytest.raises(OperationalError):
+        deliver_due()
+    assert set(OutgoingMail.objects.values_list("status", flat=True)) == {"queued"}
+
+
+@pytest.mark.parametrize("roles", [["owners:12"], ["desk:fee"], ["owner:Alfa"], "owner", {"ona@example.org": ["votr"]}])
+def test_a_misspelt_role_raises_an_error(roles):
+    with pytest.raises(ValueError, match="is no role"):
+        queue_notification("mail/emails/test", ona(), {}, topic="test", roles=roles)
+
+
+def test_a_guest_who_holds_no_role_gets_the_email():
+    queue_notification("mail/emails/test", [Recipient("guest@example.org", "lt")], {}, topic="test", roles=["person"])
+    assert waiting() == ["guest"]

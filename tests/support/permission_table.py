@@ -94,6 +94,7 @@ TABLE = {
     "members:csv": ALL,
     "members:json": ALL,
     "members:write": ALL,
+    "ask-coordinator": ALL,
     "search": ALL,
     "news:list": ALL,
     "news:detail": ALL,

@@ -5,7 +5,6 @@ from django.conf import settings
 
 from cluster_portal.identity.current import identity
 from members.fees.classes import public_fees
-from members.models import Member
 
 register = template.Library()
 
@@ -29,12 +28,5 @@ def fee_card(*, asks_for_missing_fee: bool = False, is_brief: bool = False) -> d
 
 @register.inclusion_tag("includes/person_to_call.html")
 def person_to_call() -> dict[str, object]:
-    """Render the cluster's contact person, phone and email address, or nothing if nobody can be reached.
-
-    Without an email address, the coordinating member's form for messages is offered, which takes one query.
-    """
-    cluster = identity()
-    coordinator = None
-    if not cluster.contact_email:
-        coordinator = Member.objects.public().filter(is_coordinator=True, takes_messages=True).first()
-    return {"cluster": cluster, "coordinator": coordinator}
+    """Render the cluster's contact person, phone and email address. The form for messages stands in for an address."""
+    return {"cluster": identity()}

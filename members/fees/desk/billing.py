@@ -18,7 +18,9 @@ from members.fees.billing import ENTER_EMAIL, billing_details_of
 from members.fees.classes import classes_with_employee_ranges
 from members.fees.desk.base import YEARS
 from members.fees.ledger import lock_ledger
+from members.fees.mail.missed_notices import return_missed_notices_to_desk
 from members.models import Billing, Fee, FeeSettings, Member, User
+from members.people.corrected_addresses import AddressCorrection
 
 
 class ChangeBilling(Step[Member]):
@@ -83,10 +85,13 @@ class ChangeBilling(Step[Member]):
 
     def take(self, by: User) -> str:
         """Save the member's billing email and class. The table's history records the change."""
+        old_email = self.billing.email.lower()
         self.billing.email = self.cleaned_data["email"]
         if "fee_class" in self.fields:
             self.billing.fee_class_id = self.cleaned_data["fee_class"]
         self.billing.save()
+        correction = AddressCorrection(self.record, old_email, self.billing.email.lower(), was_mistyped=False)
+        return_missed_notices_to_desk(correction)
         return _("The billing details are saved: %(member)s.") % {"member": self.record}
 
     def back_url(self) -> str:

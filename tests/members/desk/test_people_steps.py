@@ -7,17 +7,23 @@ from django.urls import reverse
 from django.utils.timezone import now
 from lxml import html
 
+from cluster_portal.desk.models import Task
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.roles import check_unsent_emails
 from members.desk.contacts import contacts_of
 from members.fees.mail.recipients import payer_of
+from members.fees.notices import fees_awaiting_first_notice, send_notices
 from members.models import Billing, Member, MemberInvitation, User
+from members.people.access import clean_up_replaced_contact
 from members.people.contact_persons import invite_contacts, open_invitations
 from members.people.invitations import describe_why_invalid, make_invitation_token, save_and_send_invitation
 from members.people.represented import members_represented_by
 from news.events import registering
-from news.models import Registration
+from news.mail.audiences import all_members_audience
+from news.mail.emails import send_post
+from news.models import Post, Registration
 from tests.support import factories
+from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
 from tests.support.members import admin_forms, import_export
 from tests.support.members.access import browser_of
@@ -410,3 +416,64 @@ def test_a_contact_who_shares_a_mailbox_is_listed_but_not_given_its_account(desk
     assert [contact.name for contact in contacts_of(member)] == ["Rasa Onaitė", "Ona Onaitė"]
     page = preview(desk, step_url(member, step), name="Rasa Onaitė", email=ONA, roles=["owner"])
     assert "Ona Onaitė has an account with this address." in page.text
+
+
+def email_notices_and_invitations(member: Member, coordinator: User, status: str = "sent"):
+    """Email an unpaid and a paid fee, and a coming and a cancelled event. Return the first of each."""
+    fees.fee_settings()
+    unpaid, paid = fees.fee(member), fees.fee(member, kind="entry")
+    send_notices([unpaid, paid], coordinator)
+    fees.payment(paid)
+    coming, cancelled = factories.event(), factories.event("atsauktas")
+    for event in (coming, cancelled):
+        send_post(event, all_members_audience(event, coordinator))
+    Post.objects.filter(pk=cancelled.pk).update(cancelled_at=now())
+    factories.event("be-kvietimo")
+    OutgoingMail.objects.update(status=status, sent_at=now() if status == "sent" else None)
+    return unpaid, coming
+
+
+def waiting_invitations() -> list[tuple[str, str]]:
+    check_unsent_emails()
+    return list(OutgoingMail.objects.unsent().filter(topic__startswith="post:").values_list("to", "topic"))
+
+
+@pytest.mark.parametrize("status", ["sent", "failed"])
+@pytest.mark.parametrize("has_account", [True, False])
+def test_what_went_to_a_mistyped_address_is_made_up_for(desk, alfa, coordinator, status, has_account):
+    if has_account:
+        represent(alfa, "owner")
+    else:
+        invite_contacts(Member.objects.all(), coordinator)
+    fee, event = email_notices_and_invitations(alfa, coordinator, status)
+    correct_address(desk, alfa, JONAS)
+    assert waiting_invitations() == [(JONAS, event.topic)]
+    assert list(fees_awaiting_first_notice()) == [fee]
+    assert "The invitation “Mokymai” is sent to the new address." in desk.get("/admin/").text
+
+
+def test_a_notice_that_a_colleague_has_got_stays_sent(desk, alfa, coordinator):
+    represent(alfa, "owner")
+    represent(alfa, "owner", address="rasa@alfa.example")
+    email_notices_and_invitations(alfa, coordinator)
+    correct_address(desk, alfa, JONAS)
+    assert not fees_awaiting_first_notice()
+
+
+def test_an_edited_address_may_have_been_right_so_its_notice_becomes_a_task(alfa, coordinator):
+    fee, event = email_notices_and_invitations(alfa, coordinator)
+    alfa.contact_email = JONAS
+    alfa.save()
+    clean_up_replaced_contact(alfa, ONA, alfa.contact_name)
+    assert waiting_invitations() == [(JONAS, event.topic)]
+    assert not fees_awaiting_first_notice()
+    assert fee.notice.number in Task.objects.get().text
+
+
+@pytest.mark.parametrize(("address", "tasks"), [(JONAS, 1), ("Apskaita@alfa.example", 0)])
+def test_a_notice_to_an_earlier_billing_email_becomes_a_task(desk, alfa, coordinator, address, tasks):
+    Billing.objects.create(member=alfa, email="apskaita@alfa.example")
+    email_notices_and_invitations(alfa, coordinator)
+    url = reverse("admin:fees-billing", args=[alfa.pk])
+    assert desk.post(url, {**filled_in(desk.get(url), "seen"), "email": address}).status_code == 302
+    assert Task.objects.count() == tasks

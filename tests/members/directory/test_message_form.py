@@ -8,6 +8,7 @@ import pytest
 from django.urls import reverse
 from django.utils import timezone
 
+from cluster_portal.identity.models import Identity
 from cluster_portal.mail.delivery import deliver_due
 from cluster_portal.mail.mime import message_bytes
 from cluster_portal.mail.models import BadAddress, Content, OutgoingMail
@@ -15,11 +16,13 @@ from members.directory import message_form
 from members.models import Member, ReceivedMessage, Representative, Tag, User
 from tests.support import factories, longest_values
 from tests.support.mail.sink import mail_server
+from tests.support.mail.waiting import waiting
 from tests.support.markup import markup
 from tests.support.members.accounts import code_for
 
 pytestmark = pytest.mark.django_db
 WRITE = "/nariai/alfa/rasyti/"
+ASK = "/apie/rasyti/"
 
 
 @pytest.fixture
@@ -295,3 +298,42 @@ def test_how_many_came_is_seen_by_its_people_and_in_the_reports(client, member, 
 def test_an_address_that_is_too_long_for_the_outbox_is_refused(client, member):
     response = client.post(WRITE, typed(name="Ona", email=longest_values.email("ona", 255)))
     assert list(response.context["form"].errors) == ["email"]
+
+
+@pytest.mark.parametrize("has_coordinating_member", [True, False])
+@pytest.mark.parametrize("office", ["biuras@example.org", ""])
+def test_a_visitors_question_reaches_the_office_once(
+    client, member, coordinator, monkeypatch, office, has_coordinating_member
+):
+    Identity.objects.update(contact_email=office)
+    Member.objects.filter(pk=member.pk).update(is_coordinator=has_coordinating_member)
+    monkeypatch.setattr(message_form, "DAILY_MESSAGES_TO_MEMBER", 1)
+    assert f"{ASK}?q=zeppelins" in client.get("/nariai/?q=zeppelins").text
+    assert "zeppelins" in client.get(f"{ASK}?q=zeppelins").context["form"]["subject"].value()
+    form = typed(name="Jonas", email="jonas@example.org")
+    client.post(ASK, form)
+    assert readers() == set()
+    form["code"] = code_for("jonas@example.org")
+    for _click in range(2):
+        assert client.post(ASK, form).url == "/"
+    assert client.post(ASK, {**form, "text": "Dar vienas klausimas"}).status_code == 422
+    question = OutgoingMail.objects.get(topic="coordinator")
+    assert (question.to, question.content.reply_to) == (office or coordinator.email, "jonas@example.org")
+    assert "> Ar turite lęšių?" in question.text
+    assert Identity.objects.get().name_lt in OutgoingMail.objects.get(kind="message_copy").text
+
+
+def test_a_question_that_bounces_at_the_office_goes_to_the_staff(client, writer, coordinator):
+    Identity.objects.update(contact_email="biuras@example.org")
+    signed(client, writer).post(ASK, typed())
+    assert waiting(topic="coordinator") == ["biuras"]
+    OutgoingMail.objects.filter(topic="coordinator").update(status="failed")
+    BadAddress.objects.create(address="biuras@example.org")
+    assert waiting(topic="coordinator") == ["coordinator"]
+    assert "> Ar turite lęšių?" in mails()[coordinator.email].text
+
+
+def test_a_question_that_would_reach_nobody_is_refused_and_kept(client, writer):
+    Identity.objects.update(contact_email="")
+    page = signed(client, writer).post(ASK, typed())
+    assert (page.status_code, "Ar turite lęšių?" in page.text, mails()) == (410, True, {})
