@@ -3,6 +3,7 @@
 Everything that differs between installations comes from environment variables, which `.env.example` describes.
 """
 
+import logging
 import os
 import ssl
 import sys
@@ -502,6 +503,7 @@ SENTRY_DSN = env.str("SENTRY_DSN", default="")
 if SENTRY_DSN:
     # The import is slow, so only installations that use Sentry pay for it.
     import sentry_sdk
+    from sentry_sdk.integrations.logging import LoggingIntegration
 
     # Who users are and what they type must not leave the server. Sentry collects all that is not turned off here.
     sentry_sdk.init(
@@ -516,6 +518,8 @@ if SENTRY_DSN:
             "queues": False,
             "stack_frame_variables": False,
         },
+        # Logged errors are reported too. The rest of the log has IP addresses, so it stays on the server.
+        integrations=[LoggingIntegration(event_level=logging.ERROR, level=None, breadcrumb_level=None)],
         before_send=mask_sentry_event,
     )
 

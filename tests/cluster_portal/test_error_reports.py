@@ -7,16 +7,21 @@ import sys
 from tests.support.paths import ROOT
 
 FAILING_REQUEST = """
+import logging
 import sys
 import sentry_sdk
 from django.conf import settings
 from django.core.wsgi import get_wsgi_application
+from django.http import HttpResponse
 from django.test import RequestFactory
 from django.urls import path
 
 def fail(request):
     typed = request.POST["text"]
     raise RuntimeError("The view has failed.")
+
+def handler500(request):
+    return HttpResponse(status=500)
 
 urlpatterns = [path("failing/", fail)]
 settings.ROOT_URLCONF = "__main__"
@@ -26,6 +31,8 @@ private = sys.stdin.read()
 headers = dict.fromkeys(["X-Forwarded-For", "X-Real-IP", "Referer"], private) | {"Cookie": f"draft={private}"}
 request = RequestFactory().post(f"/failing/?q={private}", {"text": private}, headers=headers, REMOTE_ADDR=private)
 get_wsgi_application()(request.environ, lambda *response: None)
+logging.getLogger("members").warning("log-in from %s", private)
+logging.getLogger("members").error("A task has failed.")
 """
 
 
@@ -35,7 +42,8 @@ def test_a_report_has_the_error_but_not_who_met_it_or_what_they_typed():
     command = [sys.executable, "-c", FAILING_REQUEST]
     run = subprocess.run(command, input=private, env=environment, cwd=ROOT, capture_output=True, text=True)
     reports = [line for line in run.stdout.splitlines() if '"event_id"' in line]
-    assert reports, run.stderr
-    assert "The view has failed." in reports[0], run.stderr
+    assert run.returncode == 0, run.stderr
+    assert "The view has failed." in reports[0]
     assert "/failing/" in reports[0]
+    assert "A task has failed." in reports[-1]
     assert private not in "".join(reports)

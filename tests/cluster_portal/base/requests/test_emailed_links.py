@@ -276,9 +276,13 @@ def test_neither_the_portals_log_nor_its_error_reports_hold_a_token(settings):
         def capture_envelope(self, envelope: Envelope) -> None:
             reports.append(envelope)
 
-    # The default integrations would patch Django for all later tests.
+    # The default integrations would patch Django for all later tests, and a stack trace would quote this one.
     client = sentry_sdk.Client(
-        "http://key@127.0.0.1/1", before_send=mask_sentry_event, transport=Kept, default_integrations=False
+        "http://key@127.0.0.1/1",
+        before_send=mask_sentry_event,
+        transport=Kept,
+        default_integrations=False,
+        attach_stacktrace=False,
     )
     request: dict[str, object] = {
         "url": f"http://testserver{address}",
