@@ -234,7 +234,8 @@ class Importer:
     def propose_municipality(self, member: Member, address: str) -> Municipality | None:
         """Return the member's municipality, which may have been corrected by hand, unless it has none or has moved."""
         named = self.parser.places.find(address)
-        has_moved = named and member.address and named != self.parser.places.find(member.address)
+        named_before = self.parser.places.find(member.address)
+        has_moved = named and named_before and named != named_before
         if has_moved or member.municipality is None:
             return named
         return member.municipality

@@ -18,7 +18,12 @@ def stored(*fields: str) -> list[tuple]:
 def test_an_item_that_is_too_long_is_split_at_its_commas_as_in_1_3_0(tmp_path):
     load(tmp_path, (LISTS / "commas-and-a-semicolon.csv").read_bytes())
     offers = ["tekinimas", "frezavimas", "suvirinimas", "lazerinis pjovimas", "lenkimas", "miltelinis dažymas"]
-    seeks = ["dažymas", "plieno, aliuminio ir vario suvirinimas", "vamzdžiai iki 2,5 m", "cinkavimas"]
+    seeks = [
+        "dažymas",
+        "plieno, aliuminio ir vario suvirinimas",
+        "vamzdžiai iki 2,5 m",
+        "cinkavimas (išskyrus karštąjį)",
+    ]
     assert stored("offers", "seeks") == [("Alfa", offers, []), ("Beta", ["LED", "optika"], seeks)]
 
 

@@ -47,7 +47,8 @@ def split_phrases_to_fit(text: str, length: int) -> list[str]:
     phrases = []
     for phrase in split_phrases(text):
         parts = split_at_commas(phrase)
-        has_aside = re.search(ASIDE, phrase)
+        # An aside in brackets that have no comma survives the split.
+        has_aside = re.search(rf"{ASIDE}(?![^,(]*\))", phrase)
         if len(phrase) > length and all(len(part) <= length for part in parts) and not has_aside:
             phrases += parts
         else:

@@ -160,3 +160,9 @@ def test_the_municipality_follows_only_an_address_that_has_moved_to_another(desk
     factories.member("Alfa", address="Minijos g. 1, Klaipėda", municipality_id="LT-21")
     press(desk, choose(desk, f"name;address\nAlfa;{address}\n"))
     assert Member.objects.get().municipality.name_lt == place
+
+
+def test_an_address_that_is_only_completed_keeps_the_municipality(desk):
+    factories.member("Alfa", address="Minijos g. 1", municipality_id="LT-21")
+    press(desk, choose(desk, "name;address\nAlfa;Minijos g. 1, Klaipėda\n"))
+    assert Member.objects.values_list("address", "municipality").get() == ("Minijos g. 1, Klaipėda", "LT-21")
