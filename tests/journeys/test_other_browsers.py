@@ -106,6 +106,15 @@ def test_results_that_arrive_during_a_press_are_shown_after_it(safari):
     expect(page).to_have_url(re.compile("/nariai/alfa/"))
 
 
+def test_back_shows_no_word_that_was_not_searched_for(safari):
+    page = safari("/nariai/")
+    with holding_a_request(page):
+        page.fill("#q", "laser")
+    page.goto("/apie/")
+    page.go_back()
+    expect(page.locator("#q")).to_have_value("")
+
+
 def test_a_menu_stays_open_under_a_press_and_closes_when_tab_leaves_it(safari, coordinator):
     page = safari("/admin/", coordinator.email)
     menu = page.locator("#new")
