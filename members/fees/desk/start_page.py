@@ -49,7 +49,7 @@ def _unpaid_fees_figure() -> Figure | None:
 
 
 def _settings_if_a_member_may_lack_its_fee() -> QuerySet[FeeSettings]:
-    """Return the settings if an active member is charged nothing this year. This is quicker to build than the rule."""
+    """Return the settings if an active member is charged nothing this year, with a query that is quick to build."""
     charged = Fee._base_manager.filter(year=timezone.localdate().year, kind=Fee.Reason.YEARLY, amount__gt=0)
     return FeeSettings.objects.filter(Exists(Member.objects.public().exclude(pk__in=charged.values("member"))))
 

@@ -75,6 +75,12 @@ def test_the_filled_button_is_the_next_step(desk):
     assert filled_buttons(page(desk)) == []
 
 
+def test_one_early_fee_leaves_the_button_that_calculates_the_others(desk):
+    fee()
+    factories.member(joined_on=TODAY)
+    assert f'class="button is-quiet" href="{reverse("admin:fees-propose", args=[2026])}"' in page(desk)
+
+
 def test_the_button_counts_only_members_that_were_not_reminded_lately(desk):
     first, second = fee(), fee()
     for late in (first, second, fee(first.member, kind="entry")):
