@@ -239,7 +239,8 @@ class UserAdmin(DeskAdmin):
                 warning = gettext("The contact address of “%(member)s” has changed too. Check that it is correct.")
                 for member in ContactEntries().own_rows(obj, wrong_address):
                     messages.warning(request, warning % {"member": member})
-                clean_up_corrected_address(obj, wrong_address)
+                for sentence in clean_up_corrected_address(obj, wrong_address):
+                    messages.success(request, sentence)
             emails.email_account_created(obj)
             message = gettext("An email that explains how to log in is on its way to %(address)s.")
             messages.success(request, message % {"address": obj.email})

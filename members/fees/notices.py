@@ -53,7 +53,7 @@ class SentNotices:
 
 def describe_members_without_email(members: Sequence[Member]) -> str:
     """Return the sentences that ask the coordinator to pass on the notices of these members."""
-    message = _("No email address is known for: %(members)s. Download the notice from the fee’s page.")
+    message = _("Nobody gets notices by email at: %(members)s. Download the notice from the fee’s page.")
     return message % {"members": format_short_member_list(members)}
 
 

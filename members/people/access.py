@@ -240,16 +240,20 @@ def clean_up_closed_account(person: User, reader: User | None = None) -> list[st
     return sentences
 
 
-def clean_up_corrected_address(person: User, old_address: str) -> None:
+def clean_up_corrected_address(person: User, old_address: str) -> list[str]:
     """Let what concerns the person's own members follow an account whose address staff have corrected.
 
-    The wrong address may be a stranger's, so its subscriptions and whatever it has through other members stay.
+    The wrong address may be a stranger's, so its subscriptions and whatever it has through other members stay. Return
+    sentences that say what is sent again.
     """
     correct_contact_entries(person, old_address)
+    sentences = []
     for member in Member.objects.filter(pk__in=person.representations.values("member")):
         if not _still_has_access_via_member(member, old_address):
             apply_access_loss(AccessLoss(member, {old_address}, new_address=person.email))
-            make_up_for_missed_emails(AddressCorrection(member, old_address, person.email, was_mistyped=True))
+            correction = AddressCorrection(member, old_address, person.email, was_mistyped=True)
+            sentences += make_up_for_missed_emails(correction)
+    return sentences
 
 
 def clean_up_replaced_contact(member: Member, address: str, name: str) -> list[str]:
@@ -271,6 +275,10 @@ def clean_up_replaced_contact(member: Member, address: str, name: str) -> list[s
         loss = AccessLoss(member, addresses={address.lower()}, name=name)
         sentences = [*describe_access_loss(loss), *_describe_retained_details(loss)]
         apply_access_loss(loss)
+        # Without a name, a corrected address cannot be told from another person's.
+        if member.contact_email and not name:
+            correction = AddressCorrection(member, address.lower(), member.contact_email.lower(), was_mistyped=False)
+            sentences += make_up_for_missed_emails(correction)
     if member.email.lower() == address.lower():
         sentences.append(describe_email_staying_public(member))
     return sentences

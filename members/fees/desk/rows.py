@@ -109,6 +109,8 @@ class FeeRow:
             if not self.payments:
                 return _("Covered by an overpayment")
             return _("Received %(day)s") % {"day": day_in_words(self.payments[-1].day)}
+        if fee.is_notice_cancelled and self.notice_emailed_at:
+            return _("The notice went to a wrong address")
 
         # Each step has the moment by which it is sorted, its text and the day that the text names.
         if self.notice_emailed_at:

@@ -120,7 +120,7 @@ class SendNotices(YearStep):
         if len(unreached) < len(self.fees_by_member):
             sentences.append(_("Each member gets one email with a PDF."))
         if unreached:
-            message = _("No email address is known for: %(members)s. Their notices are issued for you to pass on.")
+            message = _("Nobody gets notices by email at: %(members)s. Their notices are issued for you to pass on.")
             sentences.append(message % {"members": notices.format_short_member_list(unreached)})
         sentences += self._describe_members_on_hold() + self._describe_earlier_debts()
         return Preview(sentences + may_have_paid_warnings(self.unsent_fees))

@@ -35,7 +35,9 @@ def return_missed_notices_to_desk(correction: AddressCorrection) -> list[str]:
         if first is None or to_others.filter(facts__contains=stated).exists():
             continue
         # If the fee was overdue already, this was only a copy, and the first notice may have gone on paper.
-        if correction.was_mistyped and notice.due_on >= timezone.localdate(first.created_at):
+        was_copy = notice.due_on < timezone.localdate(first.created_at)
+        has_paid_since = fee.left < notice.to_pay
+        if correction.was_mistyped and not (was_copy or has_paid_since):
             fee.is_notice_cancelled = True
             fee.save(update_fields=["is_notice_cancelled"])
         else:

@@ -450,6 +450,7 @@ def test_what_went_to_a_mistyped_address_is_made_up_for(desk, alfa, coordinator,
     assert waiting_invitations() == [(JONAS, event.topic)]
     assert list(fees_awaiting_first_notice()) == [fee]
     assert "The invitation “Mokymai” is sent to the new address." in desk.get("/admin/").text
+    assert "Notice sent" not in desk.get(reverse("admin:members_fee_overview", args=[fee.pk])).text
 
 
 def test_a_notice_that_a_colleague_has_got_stays_sent(desk, alfa, coordinator):
@@ -460,7 +461,18 @@ def test_a_notice_that_a_colleague_has_got_stays_sent(desk, alfa, coordinator):
     assert not fees_awaiting_first_notice()
 
 
-def test_an_edited_address_may_have_been_right_so_its_notice_becomes_a_task(alfa, coordinator):
+def test_a_notice_that_has_been_paid_in_part_stays_sent_and_becomes_a_task(desk, alfa, coordinator):
+    represent(alfa, "owner")
+    fee, _event = email_notices_and_invitations(alfa, coordinator)
+    fees.payment(fee, "300")
+    correct_address(desk, alfa, JONAS)
+    assert not fees_awaiting_first_notice()
+    assert fee.notice.number in Task.objects.get().text
+
+
+@pytest.mark.parametrize("name", ["Ona Onaitė", ""])
+def test_an_edited_address_may_have_been_right_so_its_notice_becomes_a_task(alfa, coordinator, name):
+    alfa.contact_name = name
     fee, event = email_notices_and_invitations(alfa, coordinator)
     alfa.contact_email = JONAS
     alfa.save()

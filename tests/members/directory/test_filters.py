@@ -77,13 +77,12 @@ def test_a_few_members_have_no_filters_map_or_order_and_what_an_address_chooses_
     assert ([each.name for each in context["filters"]], len(context["views"])) == (["municipality"], 2)
 
 
-def test_who_finds_nothing_asks_the_coordinator_for_it(client):
-    factories.founder("Alfa", is_coordinator=True)
-    link = "/nariai/alfa/rasyti/?q=stog%C5%B3%20dangos"
+def test_who_finds_nothing_asks_the_coordinator_for_it(client, coordinator):
+    link = "/apie/rasyti/?q=stog%C5%B3%20dangos"
     assert f'href="{link}">Klausti koordinatoriaus' in markup(client.get("/nariai/?q=stogų+dangos"))
     page = client.get(link)
     assert page.context["form"]["subject"].value() == "Ieškome: stogų dangos"
-    assert "žinutę gaus koordinatorius" in markup(page)
+    assert "gaus klasterio koordinatorius" in markup(page)
 
 
 def test_of_equally_common_offers_those_looked_for_come_first():

@@ -246,7 +246,7 @@ def test_the_coordinator_is_reached_by_the_clusters_contacts_or_else_by_its_own(
         return page_of(client, owner).partition("Your coordinator")[2].partition("</section>")[0]
 
     Identity.objects.update(contact_email="", contact_phone="")
-    assert "/en/members/pazangios-inovacijos/write/" in card()
+    assert "/en/about/write/" in card()
     Member.objects.filter(is_coordinator=True).update(email="biuras@example.org")
     assert "mailto:biuras@example.org" in card()
     Identity.objects.update(contact_email="klasteris@example.org")
