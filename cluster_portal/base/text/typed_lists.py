@@ -40,9 +40,9 @@ def split_phrases(text: str) -> list[str]:
 def split_phrases_to_fit(text: str, length: int) -> list[str]:
     """Split a text as `split_phrases` does, and then a phrase over this length at its commas if all its parts fit.
 
-    A phrase stays whole if it has an aside or a line of its own, as official names of activities do.
+    A phrase stays whole if it has quotes, an aside or a line of its own, as official names of activities do.
     """
-    if not _is_running_text(text):
+    if '"' in text or not _is_running_text(text):
         return split_phrases(text)
     phrases = []
     for phrase in split_phrases(text):
