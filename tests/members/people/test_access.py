@@ -21,7 +21,8 @@ from members.models import Billing, FeeSettings, Member, MemberInvitation, User
 from members.people import invitations
 from members.people.named_fields import NAMING_FIELDS
 from members.privacy.erasure import anonymise
-from news.mail.emails import queue_invitations
+from news.mail.audiences import Audience
+from news.mail.emails import send_post
 from tests.support import factories
 from tests.support.applications import questions
 from tests.support.desk_pages import waits
@@ -29,6 +30,7 @@ from tests.support.fees import factories as fees
 from tests.support.mail.waiting import waiting
 from tests.support.members.access import account, browser_of, edit_member, edit_person, represent, save
 from tests.support.members.import_export import choose, press
+from tests.support.news.posts import make_post
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
@@ -279,14 +281,17 @@ def test_every_email_field_of_a_member_has_a_decision_for_a_removal():
     assert found - set(decided) == set()
 
 
-def test_the_desk_names_an_invitation_that_cannot_follow_a_corrected_address(coordinator):
+def test_an_invitation_follows_a_corrected_address_and_the_desk_names_news_that_cannot(coordinator):
     beta = factories.member("Beta", contact_email="onna@example.org", contact_name="Ona Žukė")
-    queue_invitations(factories.event(title_lt="Paroda"), [Recipient("onna@example.org", "lt")], "mailings")
+    event = factories.event()
+    for post in (event, make_post("paroda", title_lt="Paroda")):
+        send_post(post, Audience([Recipient("onna@example.org", "lt")], "mailings"))
     write_to(beta, coordinator)
     desk = edit_member(beta, {"contact_email": "ona@example.org"})
     [cancelled] = [str(said) for said in desk.get("/admin/").context["messages"] if "atšauktas" in str(said)]
     assert "Paroda" in cancelled
-    assert waiting() == waiting(topic__startswith="mailing:") == ["ona"]
+    assert waiting() == ["ona", "ona"]
+    assert waiting(topic=event.topic) == waiting(topic__startswith="mailing:") == ["ona"]
 
 
 @pytest.mark.parametrize("change", [{"contact_email": "rasa@example.org"}, {"representatives-0-DELETE": "on"}])
