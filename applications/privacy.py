@@ -7,6 +7,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, Colleague, Question, RecusalHistory, Revision, Status, VoteHistory
+from applications.models.answers import ANSWERS, PERSONAL_FIELDS
 from members.models import User
 from members.privacy.erasure import ErasureHook
 from members.privacy.table_types import (
@@ -68,7 +69,7 @@ def _minutes_naming_user_filter(user: User) -> Q:
 IS_CONTACT = make_user_email_filter("contact_email")
 WAS_CONTACT = make_user_email_filter("answers__contact_email")
 CONTACT_THEN = {"contact": Cast(KT("answers__contact_name"), TextField(_("contact person")))}
-NO_CONTACT = {"contact_name": "", "contact_email": "", "contact_phone": ""}
+NO_CONTACT = dict.fromkeys(PERSONAL_FIELDS, "")
 DECIDED = "It must be possible to prove a decision; the name is gone with the account, but not from the minutes."
 # Until the coordinator has notified the applicant of a rejection, the download shows the application as still in
 # voting.
@@ -80,16 +81,15 @@ AS_TOLD = {
     "told_on": Case(When(UNTOLD, then=None), default=F("decided_at"), output_field=DateTimeField()),
     "told_reason": Case(When(UNTOLD, then=Value("")), default=F("rejection_reason"), output_field=TextField()),
 }
-ORGANISATION = (
-    "name legal_name kind company_code vat_code municipality__name_lt address website employees summary_lt summary_en"
-    " description_lt description_en offers seeks motivation created_at submitted_at public_status told_on told_reason"
-)
+IMPERSONAL = " ".join(field.name for field in ANSWERS if field.name not in (*PERSONAL_FIELDS, "municipality", "areas"))
+ORGANISATION = f"{IMPERSONAL} municipality__name_lt created_at submitted_at public_status told_on told_reason"
+PERSONAL = " ".join(PERSONAL_FIELDS)
 TABLES = [
     PersonalDataTable(
         key="applications",
         model="applications.Application",
         title=_("Your applications"),
-        fields=f"{ORGANISATION} contact_name contact_email contact_phone information_request answer consented_at",
+        fields=f"{ORGANISATION} {PERSONAL} information_request answer consented_at",
         of="applicant",
         worked_out=AS_TOLD,
         erase=_erase_user_from_applications,

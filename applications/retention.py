@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import emails
 from applications.models import Application, Attachment, Revision, Status
+from applications.privacy import NO_CONTACT
 from cluster_portal.operations.retention import Rule
 
 # The applicant is warned this long before a draft is erased.
@@ -60,7 +61,7 @@ def _applications_with_old_contacts(kept: timedelta) -> QuerySet[Application]:
     """Return the finished applications older than the period `kept` that still have contact data or files to erase."""
     old = Application.objects.filter(updated_at__lt=timezone.now() - kept, submitted_at__isnull=False)
     ended = old.exclude(pk__in=Application.objects.open().values("pk"))
-    has_contact = ~Q(contact_name="", contact_email="", contact_phone="")
+    has_contact = ~Q(**NO_CONTACT)
     has_files_to_erase = Q(pk__in=Attachment.objects.values("application")) & ~Q(status=Status.ADMITTED)
     return ended.filter(has_contact | has_files_to_erase)
 
@@ -74,7 +75,7 @@ def erase_contacts(kept: timedelta) -> int:
     ended = list(_applications_with_old_contacts(kept).select_for_update().values_list("pk", flat=True))
     Attachment.objects.filter(application__in=ended).exclude(application__status=Status.ADMITTED).delete()
     Revision.objects.filter(application__in=ended).forget_contact()
-    return Application.objects.filter(pk__in=ended).update(contact_name="", contact_email="", contact_phone="")
+    return Application.objects.filter(pk__in=ended).update(**NO_CONTACT)
 
 
 RULES = [

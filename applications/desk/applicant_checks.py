@@ -80,17 +80,14 @@ def _closable_duplicate(ours: Application, other: Application) -> Application | 
 
 
 def describe_check_digits(application: Application) -> dict[str, str]:
-    """Return {field name: message} that says whether the check digit of the company code and VAT code is correct.
-
-    An empty code has no entry.
-    """
+    """Return {field name: warning} for a company code or VAT code whose check digit is wrong."""
     found = {}
     for name, is_valid in (("company_code", company_code_is_valid), ("vat_code", vat_code_is_valid)):
         code = getattr(application, name)
-        if code and is_valid(code):
-            found[name] = _("The check digit is correct.")
-        elif code and getattr(application, f"{name}_confirmed"):
+        if not code or is_valid(code):
+            continue
+        if getattr(application, f"{name}_confirmed"):
             found[name] = _("The check digit is wrong; the applicant confirmed the code anyway.")
-        elif code:
+        else:
             found[name] = _("The check digit is wrong.")
     return found

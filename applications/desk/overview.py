@@ -10,8 +10,9 @@ from applications.counting import Tally
 from applications.desk import applicant_checks, log
 from applications.desk.steps import grouped_step_links
 from applications.desk.waiting_voters import describe_waiting_voters
-from applications.models import Application, Status
+from applications.models import Application, Section, Status
 from applications.models.revision import answered_questions
+from applications.shown_answers import Answer, present_answers
 from applications.workflow import balloting
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.templatetags import components
@@ -42,11 +43,28 @@ def overview_context(request: HttpRequest, application: Application) -> dict[str
         "contacts": _contacts(application),
         "figures": vote_count_figures(application),
         "alike": applicant_checks.find_similar_records(application),
-        "code_checks": applicant_checks.describe_check_digits(application),
+        **_answer_cards(application),
         "clarifications": answered_questions(application),
         "timeline": Timeline(request, application, timeline_entries(log.history_entries(application))),
         **emails_card_context(application.topic),
     }
+
+
+def _answer_cards(application: Application) -> dict[str, list[Answer]]:
+    """Divide the answers between the cards "details" and "written". The heading and "People" show the rest."""
+    shown_elsewhere = ("name", "municipality", "contact_name", "contact_email", "contact_phone")
+    checks = applicant_checks.describe_check_digits(application)
+    details = []
+    written = []
+    if not application.company_code:
+        # The coordinator should notice that it is missing.
+        details.append(Answer(_("Company code"), "–"))
+    for field, answer in present_answers(application, without=shown_elsewhere).items():
+        if field.section in (Section.CODE, Section.ORGANISATION):
+            details.append(answer._replace(warning=checks.get(field.name, "")))
+        else:
+            written.append(answer)
+    return {"details": details, "written": written}
 
 
 def emails_card_context(topic: str) -> dict[str, object]:

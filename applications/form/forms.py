@@ -12,9 +12,9 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, Section
-from applications.models.application import SECTION_FIELDS
+from applications.models.answers import QUOTATION_FIELDS, SECTION_FIELDS
 from applications.workflow.admission import already_member_message
-from applications.workflow.joining import PROMPTS, REGISTERED_ONLY_FIELDS
+from applications.workflow.joining import PROMPTS, excused_fields
 from cluster_portal.base.forms.changes import get_forward_field, normalise_for_comparison
 from cluster_portal.base.forms.editing import OptimisticLockModelForm
 from cluster_portal.base.forms.groups import FieldGroup, fields_named
@@ -58,12 +58,8 @@ class SectionForm(OptimisticLockModelForm):
                 field.required = (required and self.is_required_to_submit(name)) or was_submitted
 
     def is_required_to_submit(self, name: str) -> bool:
-        """Return whether the application cannot be submitted without the field `name`.
-
-        Call this only for fields that are normally required. Some of them are optional for an organisation that has no
-        company code.
-        """
-        return not (self.instance.without_code and name in REGISTERED_ONLY_FIELDS)
+        """Return whether this application needs the field `name`, which is one that is normally required."""
+        return name not in excused_fields(self.instance)
 
     def before_save(self) -> None:
         """Do nothing by default. A subclass overrides this to save data that is not stored on the application.
@@ -247,7 +243,9 @@ class CompanyCodeForm(CodeForm):
 
     def is_required_to_submit(self, name: str) -> bool:
         """Return whether the field `name` is required. The company code is optional if the organisation has none."""
-        return name != "company_code" or not self.data.get("without_code", self.instance.without_code)
+        if name != "company_code":
+            return True
+        return not (self.instance.received_on or self.data.get("without_code", self.instance.without_code))
 
     def before_save(self) -> None:
         """Save the entered first and last name to the applicant's account.
@@ -286,7 +284,10 @@ class OrganisationForm(CodeForm):
     class Meta:
         model = Application
         fields = [*SECTION_FIELDS[Section.ORGANISATION], "vat_code_confirmed"]
-        help_texts = {"name": _("A short name, without “UAB”.")}
+        help_texts = {
+            "name": _("A short name, without “UAB”."),
+            "address": _("It will be public, so you may leave out a home address. Outside Lithuania, add the country."),
+        }
         widgets = {
             "name": forms.TextInput(attrs={"autocomplete": "organization"}),
             "vat_code": forms.TextInput(attrs={"autocomplete": "off"}),
@@ -311,8 +312,7 @@ class ActivityForm(SectionForm):
     """The section on what the organisation does and why it wants to join. It asks for texts in one language."""
 
     REQUIRED = ("summary_lt", "summary_en", "motivation", "areas")
-    OPTIONAL = ("offers", "seeks", "description_lt", "description_en")
-    field_order = (*REQUIRED, *OPTIONAL)
+    field_order = REQUIRED
 
     offers = TagsField(label=_("What you offer"), required=False, help_text=OFFERS_HINT)
     seeks = TagsField(label=_("What you are looking for"), required=False, help_text=NEEDS_HINT)
@@ -332,10 +332,15 @@ class ActivityForm(SectionForm):
                 _("A longer text for your page, for example, your equipment, your customers and your markets."),
             ),
             "motivation": _("Seen by the coordinator and the founders only."),
+            "quotation": _(
+                "For example, what you expect of the cluster. If you are admitted, the sentence and its speaker will be"
+                " published in the cluster’s news."
+            ),
+            "quotation_speaker": _("A name and a job title. Get the person’s agreement first."),
         }
         widgets = {
             "areas": forms.CheckboxSelectMultiple,
-            **{name: forms.Textarea(attrs={"rows": 4}) for name in ("summary_lt", "summary_en")},
+            **{name: forms.Textarea(attrs={"rows": 4}) for name in ("summary_lt", "summary_en", "quotation")},
             **{name: forms.Textarea(attrs={"rows": 5}) for name in ("description_lt", "description_en", "motivation")},
         }
 
@@ -361,9 +366,12 @@ class ActivityForm(SectionForm):
     def field_groups(self) -> list[FieldGroup]:
         """Return the required questions, and then the optional ones."""
         title = gettext("Offers, needs and a description (optional)")
+        others = [field for field in self.visible_fields() if field.name not in (*self.REQUIRED, *QUOTATION_FIELDS)]
+        quotation = fields_named(self, QUOTATION_FIELDS)
         return [
             FieldGroup("", fields_named(self, self.REQUIRED)),
-            FieldGroup(title, fields_named(self, self.OPTIONAL), is_optional=True),
+            FieldGroup(title, others, is_optional=True),
+            FieldGroup(gettext("A sentence for the announcement (optional)"), quotation, is_optional=True),
         ]
 
     def writing_language(self) -> str:
@@ -375,7 +383,7 @@ class ActivityForm(SectionForm):
 
 
 class ContactForm(SectionForm):
-    """The section with the contact person, whom only the coordinator and the founders see."""
+    """The section with the contact person, who is never published."""
 
     class Meta:
         model = Application

@@ -1,13 +1,13 @@
 """The sections of the application form: their order, their URLs and what is missing in each."""
 
-from django import forms
 from django.urls import reverse
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.form.forms import SECTION_FORMS, display_value
+from applications.form.forms import SECTION_FORMS
 from applications.models import Application, Section
-from applications.submitted_copy import Answer, language_of_field
+from applications.models.answers import Readers
+from applications.shown_answers import Answer, present_answers
 from applications.workflow.joining import missing_field_errors
 
 # The sections in order. The last two, attachments and review, have their own views.
@@ -57,14 +57,14 @@ def next_incomplete_section(application: Application, after: str = "") -> str:
 
 def missing_answers_with_urls(application: Application) -> list[tuple[str, str]]:
     """Return (URL of the input, error message) for each required field that is empty, except the consent."""
-    missing = []
-    for name, message in missing_field_errors(application).items():
-        if name == "consent":
-            continue
-        # The areas are check boxes, so the link points to the first of them.
-        input_id = "id_areas_0" if name == "areas" else f"id_{name}"
-        missing.append((f"{section_url(application, _section_of_field(name))}#{input_id}", message))
-    return missing
+    missing = missing_field_errors(application)
+    return [(_input_url(application, name), message) for name, message in missing.items() if name != "consent"]
+
+
+def _input_url(application: Application, name: str) -> str:
+    # The areas are check boxes, so the link points to the first of them.
+    input_id = "id_areas_0" if name == "areas" else f"id_{name}"
+    return f"{section_url(application, _section_of_field(name))}#{input_id}"
 
 
 def section_checklist(application: Application) -> list[tuple[str, str, str, str]]:
@@ -82,15 +82,9 @@ def section_checklist(application: Application) -> list[tuple[str, str, str, str
     ]
 
 
-def answers_for_review(application: Application) -> list[tuple[str, str, list[Answer]]]:
-    """Return (title, URL, non-empty answers) for each section, for the applicant to check before submitting."""
-    sections = []
-    for section, form_class in SECTION_FORMS.items():
-        form = form_class(instance=application)
-        rows = []
-        for field in form.visible_fields():
-            value = form.stored.get(field.name)
-            if value not in (None, "", []) and not isinstance(field.field, forms.BooleanField):
-                rows.append(Answer(str(field.label), display_value(field, value), language_of_field(field.name)))
-        sections.append((str(SECTION_TITLES[section]), section_url(application, section), rows))
-    return sections
+def answers_for_review(application: Application) -> dict[str, list[Answer]]:
+    """Return the answers with links to change them, grouped by their readers: "public", "voters" and "desk"."""
+    groups: dict[str, list[Answer]] = {readers.name.lower(): [] for readers in Readers}
+    for field, answer in present_answers(application).items():
+        groups[field.readers.name.lower()].append(answer._replace(change_url=_input_url(application, field.name)))
+    return groups

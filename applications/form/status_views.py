@@ -20,7 +20,6 @@ from django.views.decorators.http import require_safe
 from applications import emails, submitted_copy
 from applications.exceptions import Refused, WrongStatus
 from applications.form.sections import (
-    answers_for_review,
     missing_answers_with_urls,
     next_incomplete_section,
     section_checklist,
@@ -32,6 +31,7 @@ from applications.models.application import FOR_APPLICANT
 from applications.models.revision import answered_questions
 from applications.models.rule import describe_voting_period
 from applications.permissions import is_applicant, may_edit, may_withdraw
+from applications.shown_answers import present_answers
 from applications.workflow import joining
 from applications.workflow.admission import already_member_message, build_unsaved_member
 from cluster_portal.base.forms import unsent
@@ -131,7 +131,12 @@ class AnswerForm(Prompts, forms.Form):
 
     prompts = {"answer": _("Write your answer.")}
 
-    answer = forms.CharField(label=_("Your answer"), max_length=5000, widget=forms.Textarea(attrs={"rows": 5}))
+    answer = forms.CharField(
+        label=_("Your answer"),
+        help_text=_("The founders will read the question and your answer."),
+        max_length=5000,
+        widget=forms.Textarea(attrs={"rows": 5}),
+    )
 
 
 def application_list(request: HttpRequest) -> HttpResponse:
@@ -220,7 +225,7 @@ def _render_draft_overview(request: HttpRequest, application: Application) -> Ht
     context = {
         "application": application,
         "tasks": section_checklist(application),
-        "sections": answers_for_review(application),
+        "answers": present_answers(application).values(),
         "missing": missing,
         "next_url": section_url(application, next_incomplete_section(application)),
         "asked_at": _last_question_time(application, logged_in_user_or_403(request)),
@@ -243,6 +248,7 @@ def submitted_revision_view(request: HttpRequest, pk: int, number: int, as_pdf: 
     context = {
         "application": application,
         "revision": revision,
+        "submission": submitted_copy.describe_submission(revision),
         "sections": submitted_copy.answers_by_section(revision),
     }
     return render(request, "applications/copy.html", context)

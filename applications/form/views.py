@@ -29,8 +29,10 @@ from applications.form.sections import (
     section_url,
 )
 from applications.models import ONE_OPEN_APPLICATION, Application, DraftEdit, Section, Status
+from applications.models.answers import ANSWERS
 from applications.permissions import is_applicant, may_edit, may_see_status
 from applications.workflow import joining
+from applications.workflow.admission import build_unsaved_member
 from applications.workflow.joining import CONFIRM
 from cluster_portal.base.database import violated_constraint
 from cluster_portal.base.forms import unsent
@@ -40,6 +42,7 @@ from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.permissions import keeps_rights
 from members.accounts.demo_roles import adopt_page_language
+from members.directory.cards import build_member_cards
 from members.fees.classes import class_for_employee_count, depends_on_size
 from members.models import FeeClass, User
 from members.permissions import logged_in_user_or_403
@@ -130,7 +133,7 @@ def start_application_view(request: HttpRequest) -> HttpResponse:
             return _render_or_save_section(request, draft, "code", typed_before)
         earlier = application_to_copy(request, person)
         if earlier:
-            initial = {name: getattr(earlier, name) for name in (*Application.COPIED, "employees", "motivation")}
+            initial = {answer.name: getattr(earlier, answer.name) for answer in ANSWERS if answer.name != "areas"}
         else:
             initial = {"contact_email": person.email}
         return _render_or_save_section(
@@ -376,8 +379,10 @@ def review_and_submit_view(request: HttpRequest, pk: int) -> HttpResponse:
         "is_applicant": is_applicant(request.user, application),
         "refused": request.method == "POST",
         "missing": missing_answers_with_urls(application),
-        "sections": answers_for_review(application),
+        "answers": answers_for_review(application),
     }
+    if application.name:
+        context["cards"] = build_member_cards([build_unsaved_member(application)], words=[])
     if depends_on_size(fee_classes := list(FeeClass.objects.all())):
         context["fee_class"] = class_for_employee_count(application.employees, fee_classes)
     return render(request, "applications/review.html", context, status=422 if request.method == "POST" else 200)

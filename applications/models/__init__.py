@@ -2,13 +2,13 @@
 
 from typing import TYPE_CHECKING
 
+from applications.models.answers import Section
 from applications.models.application import (
     ONE_OPEN_APPLICATION,
     OPEN_STATUSES,
     Application,
     Attachment,
     ClosingReason,
-    Section,
     Status,
     private_storage,
 )

@@ -18,6 +18,8 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
+from applications.models.answers import Section
+from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.bilingual import text_language
 from cluster_portal.base.text.cleaning import LineField, LongTextField
@@ -90,26 +92,6 @@ FOR_APPLICANT: "dict[str, StrOrPromise]" = {
     ClosingReason.SPAM: _("We took it for advertising or a test."),
 }
 
-
-class Section(models.TextChoices):
-    """The sections of an application, in order. The coordinator's question may refer to one of them."""
-
-    CODE = "code", _("Company code")
-    ORGANISATION = "organisation", _("Organisation")
-    ACTIVITY = "activity", _("Activity")
-    MOTIVATION = "motivation", _("Why you want to join")
-    CONTACT = "contact", _("Contact person")
-    ATTACHMENTS = "attachments", _("Attachments")
-
-
-# The fields that belong to each section.
-SECTION_FIELDS = {
-    Section.CODE: ["company_code"],
-    Section.ORGANISATION: ["name", "legal_name", "kind", "municipality", "address", "website", "employees", "vat_code"],
-    Section.ACTIVITY: ["areas", "summary_lt", "summary_en", "description_lt", "description_en", "offers", "seeks"],
-    Section.MOTIVATION: ["motivation"],
-    Section.CONTACT: ["contact_name", "contact_email", "contact_phone"],
-}
 
 TIME_TO_REOPEN = timedelta(days=30)
 # The applicant is reminded this many days before the answer is due.
@@ -266,7 +248,11 @@ class Application(Organisation):
     company_code_confirmed = models.BooleanField(_("company code confirmed in spite of its check digit"), default=False)
     vat_code_confirmed = models.BooleanField(_("VAT code confirmed in spite of its check digit"), default=False)
     motivation = LongTextField(_("why you want to join"), max_length=5000, blank=True)
-    consented_at = models.DateTimeField(_("confirmed by the applicant"), null=True, blank=True)
+    quotation = LineField(_("sentence for the announcement"), max_length=400, blank=True, default="", db_default="")
+    quotation_speaker = LineField(_("who says it"), max_length=120, blank=True, default="", db_default="")
+    # Only an application that the coordinator entered from a letter has this day.
+    received_on = models.DateField(_("day received"), null=True, blank=True, validators=[day_until_now])
+    consented_at = models.DateTimeField(_("confirmed, or received as a letter"), null=True, blank=True)
     information_request = LongTextField(_("what was asked"), max_length=5000, blank=True)
     question_section = models.CharField(
         _("section that the question is about"), max_length=12, choices=Section, blank=True, default="", db_default=""

@@ -1,6 +1,5 @@
 """Snapshots of an application, one for each time it was submitted."""
 
-from itertools import chain
 from typing import Any, NamedTuple
 
 import pgtrigger
@@ -11,7 +10,8 @@ from django.utils import timezone
 from django.utils.text import capfirst
 from django.utils.translation import gettext_lazy as _
 
-from applications.models.application import SECTION_FIELDS, Application, Section
+from applications.models.answers import ANSWERS, QUOTATION_FIELDS, SECTION_FIELDS, Readers, Section
+from applications.models.application import Application
 from cluster_portal.base.dates import localize_stored_date
 from cluster_portal.base.forms.changes import (
     Change,
@@ -118,10 +118,11 @@ class Revision(models.Model):
                 "section": application.question_section,
                 "answer": application.answer,
             }
+        names = [answer.name for answer in ANSWERS if answer.name not in QUOTATION_FIELDS]
         return cls.objects.create(
             application=application,
             number=peek_next_number(cls, application=application),
-            answers=snapshot_field_values(application, chain(*SECTION_FIELDS.values())),
+            answers=snapshot_field_values(application, names),
             files=[
                 f"{file.name} ({timezone.localtime(file.uploaded_at):%Y-%m-%d %H:%M})"
                 for file in application.attachments.all()
@@ -145,12 +146,13 @@ class Clarification(NamedTuple):
     changes: list[Change]
 
 
-def answered_questions(application: Application) -> list[Clarification]:
+def answered_questions(application: Application, readers: Readers = Readers.DESK) -> list[Clarification]:
     """Return the coordinator's questions that the applicant has answered, newest first.
 
     Each `Clarification` has the submitted version with the question and answer, and what changed since the previous
-    one.
+    one, as far as the `readers` may see it.
     """
+    hidden = {answer.name for answer in ANSWERS if answer.readers > readers}
     revisions = list(application.revisions.all())
     if len(revisions) > 1:
         load_related_objects(revisions)
@@ -158,7 +160,8 @@ def answered_questions(application: Application) -> list[Clarification]:
     previous: Revision | None = None
     for revision in revisions:
         if revision.question and previous:
-            answered.append(Clarification(revision, revision.changes_since(previous)))
+            changes = [change for change in revision.changes_since(previous) if change.field.name not in hidden]
+            answered.append(Clarification(revision, changes))
         elif revision.question:
             answered.append(Clarification(revision, changes=[]))
         previous = revision

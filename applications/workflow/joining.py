@@ -35,16 +35,27 @@ PROMPTS = {
     "legal_name": _("Enter the full legal name."),
     "kind": _("Choose the type of organisation."),
     "municipality": _("Choose the municipality."),
-    "areas": _("Choose at least one interest in the cluster."),
     "summary_lt": SUMMARY,
     "summary_en": SUMMARY,
+    "areas": _("Choose at least one interest in the cluster."),
     "motivation": _("Explain why you want to join."),
     "contact_name": _("Enter the name of the contact person."),
     "contact_email": _("Enter the email address of the contact person, for example, vardas@example.org."),
 }
 # A foreign or informal organisation, which has no Lithuanian company code, may leave these fields empty.
 REGISTERED_ONLY_FIELDS = {"company_code", "legal_name", "municipality"}
+# An application that came as a letter needs only these, also when it is submitted again.
+REQUIRED_OF_LETTER = {"name", "kind", "contact_name", "contact_email"}
 CONFIRM = _("Please tick the confirmation.")
+
+
+def excused_fields(application: Application) -> set[str]:
+    """Return the normally required fields that this application may leave empty."""
+    if application.received_on:
+        return set(PROMPTS) - REQUIRED_OF_LETTER
+    if application.without_code:
+        return REGISTERED_ONLY_FIELDS
+    return set()
 
 
 def missing_field_errors(application: Application) -> dict[str, str]:
@@ -61,10 +72,12 @@ def missing_field_errors(application: Application) -> dict[str, str]:
 
     missing = {}
     for name, prompt in PROMPTS.items():
-        if application.without_code and name in REGISTERED_ONLY_FIELDS:
+        if name in excused_fields(application):
             continue
         if name in values and not values[name]:
             missing[name] = str(prompt)
+    if application.quotation and not application.quotation_speaker:
+        missing["quotation_speaker"] = gettext("Enter who says the sentence for the announcement.")
     if not application.consented_at:
         missing["consent"] = str(CONFIRM)
     return missing

@@ -28,7 +28,10 @@ class RequestInformation(ApplicationStep):
         "answer_by": _("Enter the last day for the answer."),
     }
 
-    question = textarea_field(_("What should the applicant clarify?"), _("The applicant reads exactly these words."))
+    question = textarea_field(
+        _("What should the applicant clarify?"),
+        _("The applicant reads exactly these words. The founders will read the question and the answer."),
+    )
 
     section = forms.ChoiceField(
         label=_("Which section is it about?"),
@@ -81,7 +84,9 @@ class RecordAnswer(ApplicationStep):
 
     prompts = {"answer": _("Write what the applicant answered.")}
 
-    answer = textarea_field(_("What did the applicant answer by email or phone?"), _("The founders read it too."))
+    answer = textarea_field(
+        _("What did the applicant answer by email or phone?"), _("The founders will read the question and the answer.")
+    )
 
     def preview(self) -> Preview:
         """Describe the change of status that recording the answer causes."""

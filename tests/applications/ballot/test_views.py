@@ -61,9 +61,9 @@ def test_an_english_ballot_calls_offers_and_needs_by_their_english_names(client,
     for language in ("lt", "en"):
         with translation.override(language):
             pages[language] = markup(client.get(reverse("ballots:detail", args=[application.pk])))
-    assert "<dd>laser cutting</dd>" in pages["en"]
-    assert '<dd><span lang="lt">sklypai &lt;b&gt;</span></dd>' in pages["en"]
-    assert "<dd>Lazerinis pjovimas</dd>" in pages["lt"]
+    assert "<span>laser cutting</span>" in pages["en"]
+    assert '<span lang="lt">sklypai &lt;b&gt;</span>' in pages["en"]
+    assert "<span>Lazerinis pjovimas</span>" in pages["lt"]
 
 
 def test_the_ballot_bears_the_signal_only_while_it_waits_for_a_vote(client, application, coordinator, founders):

@@ -175,9 +175,10 @@ def test_the_drafts_page_lists_its_sections_and_goes_on_at_the_first_that_lacks_
 
 
 def test_the_review_has_a_way_to_change_each_section_and_no_empty_answers(signed_in, draft):
-    sections = signed_in.get(address(draft, "review")).context["sections"]
-    assert [url for _title, url, _answers in sections] == [address(draft, step) for step in SECTIONS]
-    answers = {answer.label: answer.text for _title, _url, found in sections for answer in found}
+    groups = signed_in.get(address(draft, "review")).context["answers"]
+    found = [answer for group in groups.values() for answer in group]
+    assert {answer.change_url.partition("#")[0] for answer in found} == {address(draft, step) for step in SECTIONS}
+    answers = {answer.label: answer.text for answer in found}
     assert (answers["Pavadinimas"], answers["Savivaldybė"]) == ("Juodraštis", str(draft.municipality))
     assert "" not in answers.values()
 

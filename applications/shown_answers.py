@@ -1,0 +1,53 @@
+"""Formats an application's answers for the review, the ballot, the desk and the submitted copy."""
+
+from collections.abc import Collection, Mapping, Sequence
+from typing import NamedTuple
+
+from applications.models import Application
+from applications.models.answers import ANSWERS, AnswerField, Readers
+from cluster_portal.base.forms.changes import format_field_value, get_forward_field
+from cluster_portal.base.text.bilingual import current_language
+
+
+class Answer(NamedTuple):
+    """One answer, formatted for display."""
+
+    label: str
+    text: str
+    language: str = ""  # This is set only for fields that have one version per language.
+    tags: Sequence[str] = ()  # A page shows offers and needs under their names in its own language.
+    change_url: str = ""
+    warning: str = ""
+
+
+def format_answers(values: Mapping[str, object]) -> dict[AnswerField, Answer]:
+    """Format the values that are not empty. Of a text that is given in both languages, only the reader's is kept."""
+    answers = {}
+    for field in ANSWERS:
+        text = format_field_value(get_forward_field(Application, field.name), values.get(field.name))
+        stem, _separator, language = field.name.rpartition("_")
+        if language not in ("lt", "en"):
+            language = ""
+        elif language != current_language() and values.get(f"{stem}_{current_language()}"):
+            continue
+        if text:
+            answers[field] = Answer(str(field.label), text, language)
+    return answers
+
+
+def present_answers(
+    application: Application, readers: Readers = Readers.DESK, without: Collection[str] = ()
+) -> dict[AnswerField, Answer]:
+    """Return the answers that the `readers` may see. `without` names those that their page shows elsewhere."""
+    values = {}
+    for field in ANSWERS:
+        if field.readers <= readers and field.name not in without:
+            value = getattr(application, field.name)
+            if get_forward_field(Application, field.name).many_to_many:
+                value = list(value.all())
+            values[field.name] = value
+    answers = format_answers(values)
+    for field, answer in answers.items():
+        if field.name in ("offers", "seeks"):
+            answers[field] = answer._replace(tags=values[field.name])
+    return answers
