@@ -12,8 +12,10 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import welcome
 from applications.models import Application, ClosingReason, Section, Status, Vote
+from applications.models.answers import Readers
 from applications.models.application import FOR_APPLICANT, end_of_day
 from applications.models.rule import describe_voting_period
+from applications.shown_answers import present_answers
 from cluster_portal.base.dates import localize_stored_date
 from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
@@ -104,6 +106,11 @@ def summary_and_website(context: Context) -> str:
     """Return the applying organisation's summary and website on separate lines, leaving out an empty one."""
     application = context["application"]
     return "\n".join(line for line in (application.summary, application.website) if line)
+
+
+def _list_public_answers(context: Context) -> str:
+    answers = present_answers(context["application"], Readers.PUBLIC).values()
+    return "\n".join(f"{answer.label}: {answer.text}" for answer in answers)
 
 
 ORGANISATION = text_placeholder("organisation", _("the organisation that applies"), _("Example"), "application")
@@ -301,6 +308,17 @@ KINDS = [
         VOTING_TIME,
         APPLICATION,
         comes_first=True,
+    ),
+    _define_mail_kind(
+        "application_entered",
+        _("To the applicant: the coordinator has entered the application"),
+        Placeholder("public", _("what admission will publish"), _("Example"), _list_public_answers, required=True),
+        VOTING_TIME,
+        APPLICATION,
+        link_placeholder(
+            "personal_data", _("link: how personal data are processed"), view_path_getter("personal-data")
+        ),
+        reason=GAVE_ADDRESS,
     ),
     _define_mail_kind("application_waiting", _("To the coordinator: a new application"), DESK),
     _define_mail_kind("applicant_asks", _("To the coordinator: an applicant asks"), *ASKED),

@@ -10,6 +10,7 @@ from django.apps import apps
 from django.db.models import Exists
 from django.db.models.signals import post_migrate
 from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
 
 import applications.addressed_tables
 import applications.ballot.waiting
@@ -20,6 +21,7 @@ import applications.desk.rule
 import applications.desk.start_page
 import applications.mail_kinds
 import applications.member_hooks
+import applications.permissions
 import applications.privacy
 import applications.questions.desk.admin
 import applications.questions.desk.log
@@ -138,7 +140,7 @@ import news.proposals.desk.start_page
 import news.proposals.mail_kinds
 import news.proposals.privacy
 import news.scheduled_changes
-from applications.models import Application, DecisionRule, Minutes, Vote
+from applications.models import DecisionRule, Minutes, Vote
 from cluster_portal.desk import entry_checks, navigation, rows, site, start_page
 from cluster_portal.desk.log import trails
 from cluster_portal.desk.navigation import Page
@@ -240,7 +242,16 @@ def register_desk_navigation() -> None:
     """Register the entries of the admin's menu, and the help template for each section of the menu."""
     navigation.MENU |= {
         "applications": [
-            Application,
+            Page(
+                pgettext_lazy("applications", "Open"),
+                "admin:applications_application_open",
+                lambda request: applications.permissions.may_manage_applications(request.user),
+            ),
+            Page(
+                pgettext_lazy("applications", "All"),
+                "admin:applications_application_changelist",
+                lambda request: applications.permissions.may_manage_applications(request.user),
+            ),
             Page(
                 _("Written votes"),
                 "admin:questions",

@@ -8,16 +8,22 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
-from django.urls import URLPattern, path
+from django.urls import URLPattern, path, reverse
+from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
+from applications.desk.open_list import group_open_applications
 from applications.desk.overview import overview_context, status_badge, vote_count_figures
 from applications.desk.steps import STEPS
+from applications.desk.steps.entering import EnterApplication
 from applications.models import Application, Status
 from applications.models.application import ApplicationQuerySet
+from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import day_in_words
-from cluster_portal.desk.admin import parse_pk
+from cluster_portal.base.uploads.attachments import validate_attachments
+from cluster_portal.desk.admin import parse_pk, submitted_data
 from cluster_portal.desk.filter_bar import FilterValues, values_if_several
+from cluster_portal.desk.navigation import Link
 from cluster_portal.desk.overviews import AdminWithOverview
 
 
@@ -93,7 +99,7 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         return Application.objects.filter(submitted_at__isnull=False).order_by(*self.ordering)
 
     def has_add_permission(self, request: HttpRequest, obj: Application | None = None) -> bool:
-        """Forbid adding applications in the admin. Applicants create them."""
+        """Forbid the admin's own form for adding. `enter_view` takes its place."""
         return False
 
     def has_change_permission(self, request: HttpRequest, obj: Application | None = None) -> bool:
@@ -101,14 +107,29 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         return False
 
     def get_urls(self) -> list[URLPattern]:
-        """Add a URL for each workflow action, such as opening the vote, and one for the current vote count."""
+        """Add the URLs of the open applications, of each step, and of the current vote count."""
         admin_view = self.admin_site.admin_view
-        urls = []
+        urls = [
+            path("open/", admin_view(self.open_list_view), name="applications_application_open"),
+            path("enter/", admin_view(self.enter_view), name="applications_application_enter"),
+        ]
         for verb_name, step in STEPS.items():
             view = admin_view(partial(self.step_view, step=step))
             urls.append(path(f"<int:pk>/{verb_name}/", view, name=f"applications_application_{verb_name}"))
         urls.append(path("<int:pk>/tally/", admin_view(self.tally_view), name="applications_application_tally"))
         return urls + super().get_urls()
+
+    def open_list_view(self, request: HttpRequest) -> HttpResponse:
+        groups = group_open_applications(request.user)
+        return self.show(request, "admin/applications/application/open.html", self.list_title, groups=groups)
+
+    def enter_view(self, request: HttpRequest) -> HttpResponse:
+        files = None
+        if request.method == "POST":
+            files = validate_attachments(request.FILES)
+            lock_table(Application)  # The lock makes a double click enter only one application.
+        letter = Application(received_on=timezone.localdate())
+        return self.run_step(request, EnterApplication(submitted_data(request), files, record=letter, instance=letter))
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Application | None:
         """Return the submitted application with this primary key and its ballot prefetched, or None."""
@@ -127,7 +148,10 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         if request.method not in ("GET", "HEAD"):
             raise PermissionDenied
         template = "admin/applications/application/overview.html"
-        return self.show(request, template, str(record), **overview_context(request, record))
+        context = overview_context(request, record)
+        if record.is_open and "_changelist_filters" not in request.GET:
+            context["back_link"] = Link(self.list_title, reverse("admin:applications_application_open"))
+        return self.show(request, template, str(record), **context)
 
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None

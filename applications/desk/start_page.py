@@ -137,7 +137,7 @@ WAITING = [
         page=PAGE,
         moment="updated_at",
         row_title=_("Read the answer of %(name)s"),
-        hint=_("Then open the vote"),
+        hint=_("Read the answer, then open the vote"),
         icon="message-square-reply",
         urgency=Urgency.DECISION,
         button=pgettext_lazy("to do", "Read"),
@@ -212,27 +212,26 @@ WAITING = [
     ),
 ]
 
-DATES = [
-    Source(
-        name="applications-votes",
-        title=_("Voting ends"),
-        records=lambda person: Application.objects.filter(status=Status.VOTING),
-        page=PAGE,
-        moment=BALLOT_ENDS_AT,
-        row_title=_("Voting ends"),
-        describe=describe_ballot,
-        details={"voted": VOTED, "entitled": ENTITLED},
-    ),
-    Source(
-        name="applications-answers",
-        title=_("Answer expected"),
-        records=lambda person: Application.objects.filter(answer_by__gte=timezone.localdate()),
-        page=PAGE,
-        moment="answer_by",
-        row_title=_("Answer expected"),
-        describe=lambda row: row.label,
-    ),
-]
+OPEN_BALLOTS = Source(
+    name="applications-votes",
+    title=_("Voting ends"),
+    records=lambda person: Application.objects.filter(status=Status.VOTING),
+    page=PAGE,
+    moment=BALLOT_ENDS_AT,
+    row_title=_("Voting ends"),
+    describe=describe_ballot,
+    details={"voted": VOTED, "entitled": ENTITLED},
+)
+AWAITED_ANSWERS = Source(
+    name="applications-answers",
+    title=_("Answer expected"),
+    records=lambda person: Application.objects.filter(answer_by__gte=timezone.localdate()),
+    page=PAGE,
+    moment="answer_by",
+    row_title=_("Answer expected"),
+    describe=lambda row: row.label,
+)
+DATES = [OPEN_BALLOTS, AWAITED_ANSWERS]
 
 
 def _summarise_open_ballots() -> Figure | None:

@@ -58,7 +58,8 @@ def admit(
     with alerting_on_self_granted_access(by):
         member.save()
         _replace_representatives(member, application)
-    member.areas.set(application.areas.all())
+    if application.areas.exists() or not application.received_on:
+        member.areas.set(application.areas.all())
     first_fees = FirstFees(member, application.employees)
     first_fees.charge()
     set_status(application, Status.ADMITTED, member=member, outside_decision=outside_decision)
@@ -104,7 +105,11 @@ def build_unsaved_member(application: Application) -> Member:
     for name in Application.COPIED:
         value = getattr(application, name)
         # A returning member keeps its old text in a language that the application leaves empty.
-        if value or not name.endswith(("_lt", "_en")):
+        keeps_old = name.endswith(("_lt", "_en"))
+        # It also keeps what a letter lacks, except an address that may be private and a former contact's phone.
+        if application.received_on and name not in ("address", "contact_phone"):
+            keeps_old = True
+        if value or not keeps_old:
             setattr(member, name, value)
     if application.employees is not None:
         member.employees = application.employees

@@ -1,6 +1,6 @@
 """Verbs for submitting, clarifying and withdrawing an application, and the check that it is complete."""
 
-from datetime import date, timedelta
+from datetime import date, datetime, time, timedelta
 from functools import partial
 from typing import Any
 
@@ -25,6 +25,7 @@ from applications.workflow.transitions import (
 )
 from cluster_portal.base.database import violated_constraint
 from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.required import require_not_none
 from members.models import Area, User
 
 SUMMARY = _("Describe the organisation in one or two sentences.")
@@ -95,21 +96,42 @@ def submit(application: Application, by: User) -> Application:
     Raise Incomplete if required data is missing. Raise AlreadyKnown if the organisation is a member or this user has
     already applied for it.
     """
+    _submit_and_send_receipt(application, timezone.now(), "application_submitted")
+    emails.email_staff(application, "application_waiting")
+    return application
+
+
+@verb(
+    Actor.COORDINATOR,
+    sources=(Status.DRAFT,),
+    targets=(Status.SUBMITTED,),
+    history_line=HistoryLine(_("Entered from a letter")),
+    # The coordinator must never submit a draft that an applicant is writing.
+    holds=lambda application: application.received_on is not None,
+)
+def enter(application: Application, by: User) -> Application:
+    """Submit a draft that the coordinator has made from a letter, as of the day received. It refuses as `submit` does.
+
+    Attach the letter first, so that the snapshot names it. The letter stands in for the applicant's confirmation.
+    """
+    received_at = timezone.make_aware(datetime.combine(require_not_none(application.received_on), time.min))
+    save_fields(application, consented_at=received_at)
+    _submit_and_send_receipt(application, received_at, "application_entered")
+    return application
+
+
+def _submit_and_send_receipt(application: Application, submitted_at: datetime, receipt: str) -> None:
     if missing := missing_field_errors(application):
         raise Incomplete(missing)
-    set_status_unless_duplicate(application, Status.SUBMITTED, submitted_at=timezone.now())
-    recipients = [emails.recipient_for_user(application.applicant)]
-    context = {"rule": DecisionRule.current()}
+    set_status_unless_duplicate(application, Status.SUBMITTED, submitted_at=submitted_at)
     revision = Revision.keep(application)
     emails.queue_application_email(
         application,
-        "application_submitted",
-        recipients,
-        context,
+        receipt,
+        [emails.recipient_for_user(application.applicant)],
+        {"rule": DecisionRule.current()},
         attach=partial(submitted_copy.render_revision_pdf, revision),
     )
-    emails.email_staff(application, "application_waiting")
-    return application
 
 
 def validate_answer_deadline(day: date) -> None:

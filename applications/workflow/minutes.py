@@ -24,6 +24,8 @@ from members.models import Municipality
 
 def complete_content(application: Application, content: MinutesData) -> MinutesData:
     """Return the content of any ballot's minutes, with the applicant and the application's earlier minutes added."""
+    if application.received_on:
+        content = {**content, "received_on": application.received_on.isoformat()}
     return {
         **content,
         "applicant": {
@@ -65,7 +67,7 @@ def word_content(minutes: Minutes) -> MinutesData:
             "grounds": describe_votes_and_quorum(numbers),
         },
         "sections": [
-            {"heading": _("Considered"), "facts": _applicant_rows(content["applicant"], content["submitted_at"])},
+            {"heading": _("Considered"), "facts": _applicant_rows(content)},
             {"heading": _("Decision rule"), "sentences": rule.in_words(numbers["founders"])},
             timeline_section(content, describe_event),
             {"heading": _("Founders’ votes"), **_votes_table(content["founders"])},
@@ -87,15 +89,19 @@ def _describe_decision(content: MinutesData) -> str:
     }[content["outcome"]]
 
 
-def _applicant_rows(facts: MinutesData, submitted_at: str) -> list[list[str]]:
+def _applicant_rows(content: MinutesData) -> list[list[str]]:
     """Return the facts about the applying organisation as [label, value] rows."""
+    facts = content["applicant"]
+    submitted = format_iso_datetime(content["submitted_at"])
+    if "received_on" in content:
+        submitted = format_iso_date(content["received_on"])
     municipality_names = facts["municipality"] or {}
     pairs = [
         (_("Application of"), facts["name"]),
         (_("Full legal name"), facts["legal_name"]),
         (_("Legal entity code"), facts["company_code"]),
         (_("Municipality"), municipality_names.get(translation.get_language())),
-        (_("Application submitted"), format_iso_datetime(submitted_at)),
+        (_("Application submitted"), submitted),
     ]
     return [[label, value or "–"] for label, value in pairs]
 

@@ -35,7 +35,8 @@ def test_the_coordinator_can_bring_every_application_to_an_end_whatever_the_foun
 
 
 def test_every_verb_of_the_coordinator_has_its_step():
-    assert set(STEPS) == {name for name, declared in VERBS.items() if declared.actor == Actor.COORDINATOR}
+    # Entering has no application yet, so its step is not among those of an overview.
+    assert {*STEPS, "enter"} == {name for name, declared in VERBS.items() if declared.actor == Actor.COORDINATOR}
 
 
 @pytest.mark.django_db

@@ -48,7 +48,11 @@ def test_a_page_leads_back_to_the_page_above_it(desk):
 def test_the_pages_of_a_section_are_tabs_of_its_lists_only(desk):
     assert tabs(desk.get(MEMBERS)) == [MEMBERS, "/admin/members/user/"]
     assert tabs(desk.get(f"{MEMBERS}{factories.member('Alfa').pk}/change/")) == []
-    assert tabs(desk.get(reverse("admin:questions"))) == ["/admin/applications/application/", "/admin/questions/"]
+    assert tabs(desk.get(reverse("admin:questions"))) == [
+        "/admin/applications/application/open/",
+        "/admin/applications/application/",
+        "/admin/questions/",
+    ]
 
 
 @pytest.mark.parametrize("pk", [0, 10**30])

@@ -1,0 +1,128 @@
+"""The step that enters an application which came on paper or by email."""
+
+from django import forms
+from django.conf import settings
+from django.db import transaction
+from django.urls import reverse
+from django.utils.html import format_html
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from applications.desk.steps.base import date_picker_field
+from applications.exceptions import AlreadyKnown
+from applications.models import Application, Attachment
+from applications.workflow import admission, joining
+from applications.workflow.transitions import save_fields
+from cluster_portal.base.forms.changes import get_forward_field
+from cluster_portal.base.uploads.attachments import CheckedFile, CheckedFileField
+from cluster_portal.country.lt.names import short_and_legal_names
+from cluster_portal.desk.navigation import Subject
+from cluster_portal.desk.steps import Preview, Step
+from members.models import User
+from members.people.entered import EnteredPerson
+
+
+class EnterApplication(Step[Application], forms.ModelForm):
+    """Make an application from a letter. Its `record` and its `instance` are one new `Application`."""
+
+    title = _("Enter an application")
+    template = "admin/applications/application/enter.html"
+    prompts = {**joining.PROMPTS, "received_on": _("Enter the day on which the application came.")}
+    person: EnteredPerson
+
+    received_on = date_picker_field(label=_("Day received"))
+    document = CheckedFileField(
+        label=_("The letter"),
+        help_text=_("A PDF, a photo or a signed document. Save an email as PDF. The founders will read it."),
+    )
+    name = forms.CharField(label=_("Organisation"), help_text=_("As in the letter, for example, UAB „Alfa“."))
+    contact_name = forms.CharField(label=_("Contact person"))
+    contact_email = forms.EmailField(label=_("Email"))
+    language = forms.ChoiceField(label=_("Language of emails"), choices=settings.LANGUAGES)
+
+    class Meta:
+        model = Application
+        fields = [
+            "received_on",
+            "document",
+            "name",
+            "kind",
+            "contact_name",
+            "contact_email",
+            "language",
+            "contact_phone",
+            "company_code",
+            "municipality",
+            "address",
+            "website",
+            "summary_lt",
+        ]
+        help_texts = {
+            "address": _("It will be public, so you may leave out a home address. Outside Lithuania, add the country.")
+        }
+        widgets = {"summary_lt": forms.Textarea(attrs={"rows": 2})}
+
+    def clean_document(self) -> CheckedFile:
+        if not self.cleaned_data["document"]:
+            raise forms.ValidationError(gettext("Choose a file."))
+        return self.cleaned_data["document"]
+
+    def clean_name(self) -> str:
+        """Return the name without its legal form, and keep the whole of it as the legal name."""
+        name, legal_name = short_and_legal_names(self.cleaned_data["name"])
+        self.record.legal_name = get_forward_field(Application, "legal_name").clean(legal_name, self.record)
+        return name
+
+    def clean_company_code(self) -> str:
+        code = self.cleaned_data["company_code"]
+        if message := admission.already_member_message(Application(company_code=code)):
+            raise forms.ValidationError(message)
+        return code
+
+    def clean_contact_email(self) -> str:
+        self.person = EnteredPerson.find(self.cleaned_data["contact_email"], self.cleaned_data.get("contact_name", ""))
+        return self.person.email
+
+    @property
+    def is_ready(self) -> bool:
+        """Whether the form has been filled in correctly, so that the page shows the preview."""
+        return super().is_valid()
+
+    def is_valid(self) -> bool:
+        """Accept only an email address that the preview has shown, because a typo gives the member to a stranger."""
+        return self.is_ready and self.data.get("previewed") == self.person.email
+
+    def preview(self) -> Preview:
+        if not self.is_ready:
+            return Preview([])
+        sentences = [
+            format_html("{} <strong>{}</strong>", gettext("Check the address letter by letter:"), self.person.email),
+            gettext(
+                "Whoever reads this mailbox gets a receipt, can open the application, and becomes the main"
+                " representative on admission."
+            ),
+        ]
+        if Application.objects.open().with_code_of(self.record).exists():
+            sentences.append(gettext("This organisation already has an open application."))
+        return Preview(sentences)
+
+    @transaction.atomic
+    def take(self, by: User) -> str:
+        """Create the account if there is none, and the application. The caller must lock the table of applications."""
+        applicant = self.person.get_or_create_account()
+        if not self.person.account:
+            save_fields(applicant, language=self.cleaned_data["language"])
+        # Without a company code, the verb would not notice a second press of the button.
+        if applicant.applications.open().filter(name=self.record.name).exists():
+            raise AlreadyKnown(gettext("This organisation already has an open application."))
+        self.record.applicant = applicant
+        self.record.save()
+        Attachment(application=self.record).keep(*self.cleaned_data["document"])
+        joining.enter(self.record, by)
+        return gettext("The application is entered, and its receipt is on its way. You can open the vote.")
+
+    def back_url(self) -> str:
+        return reverse("admin:applications_application_open")
+
+    def success_url(self) -> str:
+        return Subject(Application, self.record.pk).url
