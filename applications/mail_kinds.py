@@ -113,7 +113,12 @@ def _list_public_answers(context: Context) -> str:
     return "\n".join(f"{answer.label}: {answer.text}" for answer in answers)
 
 
-ORGANISATION = text_placeholder("organisation", _("the organisation that applies"), _("Example"), "application")
+def _organisation_name(context: Context) -> str:
+    """Return the applicant's name, or in an admission's emails the member's, which may have been corrected."""
+    return str(context.get("member") or context["application"])
+
+
+ORGANISATION = Placeholder("organisation", _("the organisation that applies"), _("Example"), _organisation_name)
 REFERENCE = text_placeholder(
     "application_number", _("the application’s number; a draft has none"), "P-2027-14", "application.reference"
 )

@@ -6,14 +6,16 @@ from django.conf import settings
 from django.db.models import Q
 from django.template.loader import render_to_string
 from django.urls import reverse
+from django.utils.safestring import SafeString
 from django.utils.translation import gettext
 
 from cluster_portal.base.text.bilingual import text_language
 from cluster_portal.base.uploads.photos import dimensions_from_name
 from cluster_portal.page_cache.parts import cached_part
-from members.directory import schema_org
+from members.directory import schema_org, social_image
+from members.directory.cards import Card, build_member_cards
 from members.models import Member
-from news.kinds import kind_flag_field_names
+from news.kinds import NewsKind, kind_flag_field_names
 from news.models import Post, PostQuerySet
 from news.slugs import get_post_by_slug_or_404
 
@@ -46,12 +48,26 @@ def article_context(post: Post, readable: PostQuerySet) -> dict[str, Any]:
         "linked_data": _article_json_ld(post, member),
         "member": member,
     }
+    if member:
+        context["cards"] = cards_beside(post, member)
+        # A member shares the cluster's news about it with people who do not know the cluster.
+        if isinstance(post.kind, NewsKind) and not post.is_from_member and not post.members_only:
+            context["introduces_cluster"] = True
+            context["shared_picture"] = (reverse("members:picture", args=[member.slug]), *social_image.SIZE)
     picture = post.first_picture
     # The service that makes a preview is not logged in, so it could not fetch the picture of a members-only post.
     if picture and not post.members_only:
         context["shared_picture"] = (reverse("media", args=[picture.name]), *dimensions_from_name(picture.name))
         context["shared_picture_alt"] = picture.alt
     return context
+
+
+def cards_beside(post: Post, member: Member) -> list[Card]:
+    """Return a list of the member's card from the directory. It does not repeat a summary that the post has."""
+    (card,) = build_member_cards([member], words=[])
+    if member.summary == post.summary:
+        card.summary = SafeString()
+    return [card]
 
 
 def _newer_and_older_posts(post: Post, readable: PostQuerySet) -> dict[str, Post | None]:

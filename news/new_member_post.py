@@ -1,18 +1,23 @@
-"""Writes the post that announces a new member: facts only, in both languages, with correct Lithuanian gender."""
+"""Writes the post that announces a new member: a short article in both languages."""
 
 import re
-from datetime import date
+from dataclasses import dataclass
 
-from django.template.loader import render_to_string
-from django.utils import formats, timezone, translation
+from django.utils import translation
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.changes import get_forward_field
+from cluster_portal.base.text.bilingual import Bilingual, current_language, text_language
 from cluster_portal.base.text.shortening import shorten
-from cluster_portal.base.text.typed_lists import listed
-from cluster_portal.country.lt.names import collapse_whitespace, gendered_word_for_member, quoted_name
+from cluster_portal.country.lt.names import (
+    collapse_whitespace,
+    gendered_word_for_member,
+    quoted_name,
+    with_lithuanian_quotes,
+)
 from cluster_portal.identity.current import identity
-from members.directory.tags import translate_tags, without_redundant_tags
 from members.models import Kind, Member
 from news.models import Post
 
@@ -20,29 +25,51 @@ from news.models import Post
 # the coordinator sees the backslashes when editing the text.
 SIGN = re.compile(r"([\\`*_\[\]<@]|~(?=~)|(?<=~)~|:(?=//)|(?<=www)\.|&(?=#?\w+;))")
 FIRST_SIGN = re.compile(r"^(\d+(?=[.)])|(?=[#>+~=-]))")
+BETWEEN_QUOTES = re.compile(r'[„“"«].*[“”"»]\.?')
+QUOTED = {"lt": "„{}“", "en": "“{}”"}
 
 
-def publish_new_member_post(member: Member) -> Post:
+@dataclass(frozen=True)
+class AnnouncementTexts:
+    """What people wrote for the post, as plain text. A title replaces the usual one, and the `closing` comes last."""
+
+    title_lt: str = ""
+    title_en: str = ""
+    quotation_lt: str = ""
+    quotation_en: str = ""
+    speaker_lt: str = ""
+    speaker_en: str = ""
+    closing_lt: str = ""
+    closing_en: str = ""
+
+    quotation = Bilingual()
+    speaker = Bilingual()
+
+
+def publish_new_member_post(member: Member, texts: AnnouncementTexts | None = None) -> Post:
     """Publish the post that announces the member's admission, and return it. The caller provides the transaction."""
     lock_table(Post)
-    post = build_new_member_post(member)
-    joined = member.joined_on or timezone.localdate()
-    post.body_lt = _new_member_post_body(member, joined, "lt")
-    post.body_en = _new_member_post_body(member, joined, "en")
+    post = build_new_member_post(member, texts or AnnouncementTexts())
     post.save()
     return post
 
 
-def build_new_member_post(member: Member) -> Post:
-    """Build the unsaved post that announces the member, without its body. The member may be unsaved too."""
+def build_new_member_post(member: Member, texts: AnnouncementTexts) -> Post:
+    """Build the unsaved post that announces the member. The member may be unsaved too."""
     title_lt, title_en = new_member_post_titles(member)
     _name, noun = lithuanian_name_and_noun(member)
+    with translation.override("lt"):
+        body_lt = _write_body(member, texts, texts.closing_lt)
+    with translation.override("en"):
+        body_en = _write_body(member, texts, texts.closing_en)
     return Post(
-        slug=Post.free_slug(f"{member.slug}-tapo-{noun}"),
-        title_lt=title_lt,
-        title_en=title_en,
+        slug=Post.free_slug(texts.title_lt or f"{member.slug}-tapo-{noun}"),
+        title_lt=texts.title_lt or title_lt,
+        title_en=texts.title_en or title_en,
         summary_lt=member.summary_lt,
         summary_en=member.summary_en,
+        body_lt=body_lt,
+        body_en=body_en,
         status=Post.Status.PUBLISHED,
         member=member,
     )
@@ -53,8 +80,8 @@ def new_member_post_titles(member: Member) -> tuple[str, str]:
     cluster = identity()
     name, noun = lithuanian_name_and_noun(member)
     title_lt = f"{name} tapo {cluster.name_genitive_lt} {noun}"
-    title_en = f"{collapse_whitespace(member.name)} joins the {cluster.name_en}"
-    # The two names together can be longer than a title. The post's text has both of them whole.
+    title_en = f"{with_lithuanian_quotes(collapse_whitespace(member.name))} joins the {cluster.name_en}"
+    # The two names together can be longer than a title.
     length = get_forward_field(Post, "title_lt").max_length or 0
     return shorten(title_lt, length), shorten(title_en, length)
 
@@ -72,48 +99,45 @@ def escape_markdown(text: str) -> str:
     return FIRST_SIGN.sub(r"\1\\", SIGN.sub(r"\\\1", collapse_whitespace(text)))
 
 
-def tags_as_markdown(tags: list[str]) -> str:
-    """Return a member's `tags` (what it offers or seeks) in the active language, as one line of Markdown.
-
-    A name that exists only in the other language is wrapped in a span with a `lang` attribute.
-    """
-    names = []
-    for tag in without_redundant_tags(translate_tags(tags)):
-        name = escape_markdown(tag.name)
-        if tag.language:
-            # This is Markdown source and the name is escaped for that, so `format_html` would escape it twice.
-            name = f'<span lang="{tag.language}">{name}</span>'
-        if tag.note:
-            name += f" ({escape_markdown(tag.note)})"
-        names.append(name)
-    return listed(names)
+def _write_body(member: Member, texts: AnnouncementTexts, closing: str) -> str:
+    """Return the post's text as Markdown in the active language."""
+    paragraphs = [_write_opening(member)]
+    if texts.quotation:
+        paragraphs.append(_write_quotation(texts))
+    paragraphs += [escape_markdown(line) for line in closing.splitlines() if line.strip()]
+    if member.is_example:
+        paragraphs.append(_("This is an example that shows how the portal works; it describes no real organisation."))
+    return "\n\n".join(paragraphs)
 
 
-def _new_member_post_body(member: Member, joined: date, language: str) -> str:
-    """Return the body of the post that announces the member, as Markdown in `language` ("lt" or "en")."""
-    name, noun = lithuanian_name_and_noun(member)
-    summary = member.summary_lt
-    if language != "lt":
-        name = member.name
-        summary = member.summary_en
-    legal_name = ""
-    if member.legal_name != member.name:
-        legal_name = member.legal_name
-    with translation.override(language):
-        context = {
-            "name": escape_markdown(name),
-            "noun": noun,
-            "cluster": escape_markdown(identity().genitive),
-            "legal_name": escape_markdown(legal_name),
-            "date": formats.date_format(joined, "DATE_FORMAT"),
-            "municipality": escape_markdown(member.municipality.name) if member.municipality else "",
-            "summary": escape_markdown(summary),
-            "summary_lt": escape_markdown(member.summary_lt),
-            "areas": ", ".join(escape_markdown(area.name[:1].lower() + area.name[1:]) for area in member.areas.all()),
-            "offers": tags_as_markdown(member.offers),
-            "seeks": tags_as_markdown(member.seeks),
-            "is_example": member.is_example,
-            "url": member.get_absolute_url(),
-        }
-        text = render_to_string(f"news/announcement_{language}.md", context)
-    return re.sub(r"\n{3,}", "\n\n", text).strip()
+def _write_opening(member: Member) -> str:
+    """Say who has joined. The sentence has no gender, so that it suits a firm, a university and a person alike."""
+    name = with_lithuanian_quotes(member.legal_name or member.name)
+    # A name without a company code may be a person's, which takes no quotation marks.
+    if member.company_code and not member.legal_name and current_language() == "lt":
+        name, _noun = lithuanian_name_and_noun(member)
+    who = f"[{escape_markdown(name)}]({member.get_absolute_url()})"
+    # In Lithuanian the place is in brackets, which would read badly after those of a name.
+    if member.municipality and not name.endswith(")"):
+        who = _("%(name)s, based in %(place)s,") % {"name": who, "place": member.municipality.name}
+    count = Member.objects.public().exclude(slug=member.slug).count() + 1
+    sentence = ngettext(
+        "%(who)s has joined the cluster, which now has %(count)d member.",
+        "%(who)s has joined the cluster, which now has %(count)d members.",
+        count,
+    )
+    return sentence % {"who": who, "count": count}
+
+
+def _write_quotation(texts: AnnouncementTexts) -> str:
+    """Return a block quotation with its speaker. One that nobody has translated stays in its own language."""
+    language = text_language(texts, "quotation")
+    words = texts.quotation
+    if language == "lt":
+        words = with_lithuanian_quotes(words)
+    if not BETWEEN_QUOTES.fullmatch(words):
+        words = QUOTED[language].format(words)
+    words = escape_markdown(words)
+    if language != current_language():
+        words = f'<span lang="{language}">{words}</span>'
+    return f"> {words}\n>\n> <small>{escape_markdown(texts.speaker)}</small>"

@@ -18,7 +18,7 @@ from members.fees.joining import FirstFees
 from members.models import Member, MembershipStep, Representative, User
 from members.people.access import access_loss_for_person, stop_future_emails
 from members.people.own_access import alerting_on_self_granted_access
-from news.new_member_post import publish_new_member_post
+from news.new_member_post import AnnouncementTexts, publish_new_member_post
 
 
 @verb(
@@ -31,7 +31,13 @@ from news.new_member_post import publish_new_member_post
     holds=lambda application: application.status == Status.APPROVED or application.ballot.tally().all_recused,
 )
 def admit(
-    application: Application, by: User, words: Mapping[str, Words] | None = None, outside_decision: str = ""
+    application: Application,
+    by: User,
+    words: Mapping[str, Words] | None = None,
+    outside_decision: str = "",
+    *,
+    corrections: Mapping[str, object] | None = None,
+    texts: AnnouncementTexts | None = None,
 ) -> Application:
     """Admit the applying organisation as a member of the cluster.
 
@@ -41,7 +47,8 @@ def admit(
 
     `outside_decision` names the decision, taken outside the portal, that admits the organisation. It is required if all
     founders recused themselves, and ignored otherwise. `words` maps language codes to a custom subject and text for the
-    announcement email.
+    announcement email. `corrections` has values for the member's fields, such as its name and logo, and leaves the
+    application as it was voted on. `texts` is for the post, which by default has the applicant's quotation.
     """
     lock_table(Member)  # The lock prevents two members from getting the same number or slug.
     refuse_duplicate(application)
@@ -52,7 +59,7 @@ def admit(
         )
     else:
         outside_decision = ""
-    member = build_unsaved_member(application)
+    member = build_unsaved_member(application, corrections)
     if member.pk:
         _record_readmission(member.pk, by)
     with alerting_on_self_granted_access(by):
@@ -64,7 +71,7 @@ def admit(
     first_fees.charge()
     set_status(application, Status.ADMITTED, member=member, outside_decision=outside_decision)
     reissue_with_admission(application)
-    post = publish_new_member_post(member)
+    post = publish_new_member_post(member, texts or proposed_texts(application))
     emails.notify_of_admission(application, member, post, words, has_fee=first_fees.is_anything_owed)
     return application
 
@@ -92,8 +99,15 @@ def _replace_representatives(member: Member, application: Application) -> None:
         stop_future_emails(access_loss_for_person(member, person))
 
 
-def build_unsaved_member(application: Application) -> Member:
-    """Return an unsaved `Member` filled with the application's data.
+def proposed_texts(application: Application) -> AnnouncementTexts:
+    """Return the applicant's quotation, which is taken to be in the language of the summary."""
+    if application.summary_en and not application.summary_lt:
+        return AnnouncementTexts(quotation_en=application.quotation, speaker_en=application.quotation_speaker)
+    return AnnouncementTexts(quotation_lt=application.quotation, speaker_lt=application.quotation_speaker)
+
+
+def build_unsaved_member(application: Application, corrections: Mapping[str, object] | None = None) -> Member:
+    """Return an unsaved `Member` filled with the application's data, and then with the coordinator's `corrections`.
 
     If a former member has the same company code, its record is reused. A former founder returns as an ordinary member,
     because that is what the founders voted on.
@@ -101,7 +115,7 @@ def build_unsaved_member(application: Application) -> Member:
     former = Member.objects.filter(status=Member.Status.FORMER).exclude(company_code="")
     member = former.filter(company_code=application.company_code).first()
     if member is None:
-        member = Member(slug=Member.free_slug(application.name), number=peek_next_number(Member))
+        member = Member(number=peek_next_number(Member))
     for name in Application.COPIED:
         value = getattr(application, name)
         # A returning member keeps its old text in a language that the application leaves empty.
@@ -111,6 +125,10 @@ def build_unsaved_member(application: Application) -> Member:
             keeps_old = True
         if value or not keeps_old:
             setattr(member, name, value)
+    for name, value in (corrections or {}).items():
+        setattr(member, name, value)
+    if not member.slug:
+        member.slug = Member.free_slug(member.name)
     if application.employees is not None:
         member.employees = application.employees
     member.joined_on = member.confirmed_on = timezone.localdate()

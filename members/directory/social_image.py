@@ -14,10 +14,11 @@ from django.shortcuts import get_object_or_404
 from django.utils.translation import get_language
 from django.views.decorators.cache import cache_control
 from django.views.decorators.http import require_safe
-from PIL import Image, ImageDraw, ImageFont
+from PIL import Image, ImageDraw, ImageFont, ImageOps
 
 from cluster_portal.base.concurrency import ConcurrencyLimit, respond_503_when_busy
 from cluster_portal.base.text.shortening import shorten
+from cluster_portal.base.uploads.light_copies import decode_stored_picture
 from cluster_portal.identity.current import identity
 from members.models import Member
 
@@ -27,6 +28,8 @@ SIZE = (WIDTH, HEIGHT)
 MARGIN = 80
 LINES_TOP = 462  # The vertical position of the decorative lines.
 LINES_HEIGHT = 84
+LOGO_BOX = (480, 150)
+LOGO_BOTTOM = 200
 PAPER = "#fafbf9"
 INK = "#1c211f"
 MUTED = "#545e59"
@@ -68,8 +71,8 @@ def load_font(weight: str, size: int) -> ImageFont.FreeTypeFont:
 def render_social_image(member: Member | None) -> bytes:
     """Draw the preview image for links shared on social media, in the active language, and return it as a PNG.
 
-    It shows the member's name, summary and place, or the cluster's headline and description if `member` is None. The
-    cluster's name is at the bottom.
+    It shows the member's logo, name, summary and place, or the cluster's headline and description if `member` is None.
+    The cluster's name is at the bottom.
     """
     cluster = identity()
     if member:
@@ -80,18 +83,25 @@ def render_social_image(member: Member | None) -> bytes:
         title = cluster.headline or cluster.name
         text = cluster.description or cluster.introduction
         place = ""
-    picture = Image.new("RGB", SIZE, PAPER)
+    logo = _load_logo(member)
+    # Many logos have a white background, which would show as a box on the paper.
+    picture = Image.new("RGB", SIZE, "white" if logo else PAPER)
     draw = ImageDraw.Draw(picture)
     draw_notched_lines(picture, cluster.primary_colour)
 
     top = MARGIN
     size = _fit_title_font_size(draw, title)
+    if logo:
+        picture.paste(logo, (MARGIN, LOGO_BOTTOM - logo.height), logo)
+        top = LOGO_BOTTOM + 20
+        size = min(size, 60)
     title_font = load_font("Semibold", size)
     for line in wrap_and_truncate(draw, title, title_font):
         draw.text((MARGIN, top), line, fill=INK, font=title_font)
         top += round(size * 1.15)
     text_font = load_font("Regular", size=38)
-    for line in wrap_and_truncate(draw, text, text_font):
+    lines_that_fit = min((LINES_TOP - top - 20) // 50, TEXT_LINES_MAX)
+    for line in wrap_and_truncate(draw, text, text_font, lines_that_fit):
         draw.text((MARGIN, top + 20), line, fill=MUTED, font=text_font)
         top += 50
 
@@ -103,8 +113,18 @@ def render_social_image(member: Member | None) -> bytes:
     draw.text((MARGIN, HEIGHT - 78), name_lines[0], fill=cluster.primary_colour, font=name_font)
 
     file = io.BytesIO()
-    picture.quantize(colors=64).save(file, "PNG", optimize=True)
+    picture.quantize(colors=256 if logo else 64).save(file, "PNG", optimize=True)
     return file.getvalue()
+
+
+def _load_logo(member: Member | None) -> Image.Image | None:
+    """Return the member's logo scaled to its box, or None if there is none or its file is lost."""
+    if member is None or not member.logo:
+        return None
+    try:
+        return ImageOps.contain(decode_stored_picture(str(member.logo)), LOGO_BOX)
+    except OSError:
+        return None
 
 
 def _fit_title_font_size(draw: ImageDraw.ImageDraw, title: str) -> int:
@@ -131,14 +151,16 @@ def draw_notched_lines(picture: Image.Image, colour: str) -> None:
     picture.paste(colour, (0, LINES_TOP), mask.resize((WIDTH, LINES_HEIGHT), Image.Resampling.BOX))
 
 
-def wrap_and_truncate(draw: ImageDraw.ImageDraw, text: str, face: ImageFont.FreeTypeFont) -> list[str]:
+def wrap_and_truncate(
+    draw: ImageDraw.ImageDraw, text: str, face: ImageFont.FreeTypeFont, lines_max: int = TEXT_LINES_MAX
+) -> list[str]:
     """Wrap the text, and shorten it if it needs more lines than there is room for."""
     for sign, pattern in SHIFTED_SIGNS.items():
         for shifted in pattern.findall(text):
             text = text.replace(shifted, f"{sign}({unicodedata.normalize('NFKC', shifted)})", 1)
     lines = _wrap_text(draw, text, face)
-    length = len(" ".join(lines[:TEXT_LINES_MAX]))
-    while len(lines) > TEXT_LINES_MAX:
+    length = len(" ".join(lines[:lines_max]))
+    while len(lines) > lines_max:
         lines = _wrap_text(draw, shorten(text, length), face)
         length -= 1
     return lines

@@ -212,7 +212,7 @@ class Post(EventDetails, CallDetails, PageDetails):
     def lead(self) -> str:
         """Return the summary to show above the text, or an empty string if the text already contains the summary.
 
-        For example, the text of a post about a new member repeats its summary.
+        For example, an older post about a new member repeats its summary.
         """
         words = " ".join(unaccented_lower_words(self.summary))
         return "" if words in " ".join(unaccented_lower_words(self.body)) else self.summary

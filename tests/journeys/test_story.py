@@ -51,7 +51,7 @@ def test_from_application_to_announcement(person, inbox, founders, coordinator, 
     save.click()
     page.locator("[name=areas]").first.check()
     page.fill("[name=summary_lt]", "Laisvosios ekonominės zonos valdytoja.")
-    page.locator("main summary").click()
+    page.locator("main summary").first.click()
     page.fill("[name=offers]", "sklypai gamybai, infrastruktūra")
     save.click()
     page.fill("[name=motivation]", "Norime pažinti šalies gamintojus.")
@@ -137,7 +137,7 @@ def roles_at_work() -> set[str]:
 def look_at_the_announcement(desk, pk: str) -> None:
     """Preview the admission emails with custom text, without admitting the organisation."""
     desk.goto(f"/admin/applications/application/{pk}/admit/")
-    desk.get_by_text("Pranešimo tekstas tik šiam priėmimui").click()
+    desk.get_by_text("Laiškas nariams").click()
     desk.fill("#id_text_lt_editor", "Džiaugiamės!")
     desk.get_by_role("button", name="Atnaujinti laiško peržiūrą").click()
     announced = desk.locator("#letters details").filter(has_text="Prie klasterio prisijungė")

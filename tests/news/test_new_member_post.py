@@ -1,18 +1,23 @@
 """Tests of the announcement of a new member: grammatical gender, quotation marks and facts."""
 
+from io import BytesIO
 from random import Random
+from urllib.parse import urlsplit
 
 import pytest
+from django.core.files.base import ContentFile
 from django.db import transaction
 from django.utils import translation
-from django.utils.html import escape
+from lxml import html
+from PIL import Image
 
-from cluster_portal.base.required import require_not_none
+from cluster_portal.identity.current import identity
 from cluster_portal.identity.models import Identity
-from members.models import Area, Member, Tag
+from members.models import Member
 from news.models import Post
-from news.new_member_post import new_member_post_titles, publish_new_member_post
+from news.new_member_post import AnnouncementTexts, new_member_post_titles, publish_new_member_post
 from tests.support import factories, longest_values
+from tests.support.uploads import encoded
 
 pytestmark = pytest.mark.django_db
 
@@ -70,68 +75,63 @@ def test_the_english_title_gives_the_bare_name():
     assert title == "Marijampolės LEZ joins the Production Innovation Valley cluster"
 
 
-def test_announce_publishes_the_facts_in_both_languages(db):
-    area = require_not_none(Area.objects.order_by("pk").first())
-    member = factories.member(
-        "Marijampolės LEZ",
-        joined_on="2021-03-05",
-        summary_lt="Kviečia gamintojus.",
-        offers=["sklypai"],
-        seeks=["gamintojai"],
-    )
-    member.areas.add(area)
-    member.refresh_from_db()
-    post = publish_new_member_post(member)
-    assert list(Post.objects.published()) == [post]
-    assert (post.slug, post.member) == ("marijampoles-lez-tapo-nare", member)
-    with translation.override("lt"):
-        html = post.html
-    assert "2021&nbsp;m. kovo&nbsp;5&nbsp;d. „Marijampolės LEZ“ tapo Gamybos inovacijų slėnio klasterio nare." in html
-    for fact in ("Kviečia gamintojus.", area.name_lt[1:], "sklypai", "gamintojai", f'href="/nariai/{member.slug}/"'):
-        assert fact in html
-    with translation.override("en"):
-        html = post.html
-    assert "On 5 March 2021 Marijampolės LEZ became a member of the Production" in html
-    for fact in ('<span lang="lt">Kviečia gamintojus.</span>', area.name_en[1:], f'href="/en/members/{member.slug}/"'):
-        assert fact in html
+def read(post, language):
+    """Return the post's paragraphs as plain text."""
+    with translation.override(language):
+        return [" ".join(one.text_content().split()) for one in html.fromstring(post.html).xpath("//p")]
 
 
-def test_offers_and_needs_have_their_english_names_or_are_marked_as_lithuanian(db):
-    Tag.introduce({"lazerinis pjovimas": "laser cutting"})
-    post = publish_new_member_post(
-        factories.member("Beta", offers=["lazerinis pjovimas", "sklypai"], seeks=["gamintojai"])
-    )
-    shown = {}
-    for language in ("lt", "en"):
-        with translation.override(language):
-            shown[language] = post.html
-    assert 'laser cutting, <span lang="lt">sklypai</span>' in shown["en"]
-    assert '<span lang="lt">gamintojai</span>' in shown["en"]
-    assert "lazerinis pjovimas, sklypai" in shown["lt"]
+def test_the_post_is_a_short_article_in_both_languages(founders):
+    member = factories.member("Raštas", legal_name='UAB "Raštas"', municipality_id="LT-25", offers=["laiptai"])
+    texts = AnnouncementTexts(quotation_lt="Augsime.", speaker_lt="Ona, vadovė", closing_lt="Sveiki!\n\nLaukėme.")
+    post = publish_new_member_post(member, texts)
+    assert read(post, "lt") == [
+        "Prie klasterio prisijungė UAB „Raštas“ (Marijampolė). Dabar klasteris vienija 6 narius.",
+        "„Augsime.“",
+        "Ona, vadovė",
+        "Sveiki!",
+        "Laukėme.",
+    ]
+    assert read(post, "en") == [
+        "UAB „Raštas“, based in Marijampolė, has joined the cluster, which now has 6 members.",
+        "„Augsime.“",
+        "Ona, vadovė",
+    ]
+    assert '<span lang="lt">„Augsime.“</span>' in post.body_en
+    assert "(/en/members/rastas/)" in post.body_en
 
 
-def test_a_name_is_shown_letter_for_letter(db):
-    name = "A*b*_c_ [x](http://e.lt) <b>&amp; #1"
-    post = publish_new_member_post(factories.member(name, legal_name="1. `UAB`\n\n# X"))
-    for language in ("lt", "en"):
-        with translation.override(language):
-            html = post.html
-        assert "A*b*_c_ [x](http://e.lt) &lt;b&gt;&amp;amp; #1" in html
-        assert "1. `UAB` # X" in html
-        assert ("<em>" in html, "<code>" in html, html.count("<a ")) == (False, False, 1)
-
-
-def test_a_plain_text_stands_in_the_post_without_backslashes(db):
-    summary = "Gamina stakles (ir dalis) Alytuje, Kaune & Rygoje. Dirba 5-ioms šalims!"
-    assert summary in publish_new_member_post(factories.member("Alfa-Beta", summary_lt=summary)).body_lt
+@pytest.mark.parametrize("typed", ["Augsime.", '"Augsime."', "„Augsime.“", ',,Augsime."'])
+def test_a_quotation_gets_one_pair_of_marks(typed):
+    post = publish_new_member_post(factories.member(), AnnouncementTexts(quotation_lt=typed, speaker_lt="Ona"))
+    assert read(post, "lt")[1] == "„Augsime.“"
 
 
 @pytest.mark.parametrize(
-    "summary", ["1. Stalai", "2) Kėdės", "# Stalai", "- Stalai", "+ Stalai", "> Stalai", "---", "~~~", "==="]
+    "typed",
+    ["A*b*_c_ [x](http://e.lt) <b>&amp; #1", "1. `UAB`", "2) Kėdės", "# A", "- A", "+ A", "> A", "---", "~~~", "==="],
 )
-def test_a_text_that_begins_with_a_sign_is_a_paragraph(db, summary):
-    html = publish_new_member_post(factories.member("Alfa", summary_lt=summary)).html
-    assert f"<p>{escape(summary)}</p>" in html
+def test_what_people_typed_is_shown_letter_for_letter(typed):
+    texts = AnnouncementTexts(quotation_en=typed, speaker_en=typed, closing_en=typed)
+    post = publish_new_member_post(factories.member("Alfa", legal_name=typed), texts)
+    assert read(post, "en") == [f"{typed} has joined the cluster, which now has 1 member.", f"“{typed}”", typed, typed]
+
+
+def test_a_plain_text_stands_in_the_post_without_backslashes():
+    words = "Gamina stakles (ir dalis) Alytuje, Kaune & Rygoje. Dirba 5-ioms šalims!"
+    assert words in publish_new_member_post(factories.member(), AnnouncementTexts(closing_lt=words)).body_lt
+
+
+def test_the_page_has_the_live_card_the_clusters_introduction_and_a_share_picture_with_the_logo(client):
+    logo = ContentFile(encoded(Image.new("RGB", (400, 100), "red")), name="a.png")
+    member = factories.member("Alfa", summary_lt="Gamina laiptus.", logo=logo)
+    post = publish_new_member_post(member)
+    Member.objects.update(offers=["turėklai"])
+    page = html.fromstring(client.get(post.get_absolute_url()).text)
+    text = page.xpath("string(//main)")
+    assert [text.count(words) for words in ("Gamina laiptus.", "turėklai", identity().introduction_lt)] == [1, 1, 1]
+    picture = client.get(urlsplit(page.xpath("//meta[@property='og:image']/@content")[0]).path)
+    assert Image.open(BytesIO(picture.content)).convert("RGB").getpixel((200, 150)) == (255, 0, 0)
 
 
 def test_announcements_of_namesakes_get_addresses_of_their_own(db):

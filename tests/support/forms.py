@@ -10,6 +10,8 @@ def filled_in(answer: Any, field: str = "csrfmiddlewaretoken") -> dict[str, str]
     content = html.fromstring(answer.content.decode()).get_element_by_id("content")
     for empty in content.xpath("//input[not(@value)][not(@type='checkbox' or @type='radio' or @type='file')]"):
         empty.set("value", "")  # A browser submits inputs without a value, but lxml would skip them.
+    for empty in content.xpath("//input[@type='radio'][@value=''][@checked]"):
+        del empty.attrib["checked"]  # lxml would submit it as "on".
     forms = content.forms
     [typed] = [dict(form.form_values()) for form in forms if field in form.fields]
     return {**typed, "_save": ""}

@@ -2,16 +2,20 @@
 
 from typing import Any
 
+import nh3
 from django import forms
 from django.conf import settings
 from django.utils.functional import cached_property
+from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications import emails
+from applications.desk.steps.announcement import AnnouncementForm
 from applications.desk.steps.base import ApplicationStep
 from applications.models import Colleague, Status
 from applications.workflow import admission
+from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.editor import WordingField
@@ -21,9 +25,11 @@ from cluster_portal.mail.outbox import Letter, MailPreview
 from cluster_portal.mail.words import Words, current_wording, wording_errors
 from members.fees.joining import FirstFees
 from members.fees.permissions import sees_fees
+from members.mail_kinds import name_and_email
 from members.mailing_recipients import MailingRecipients, find_recipients_and_left_out
 from members.mailings import recipients_by_member
 from members.models import Member
+from news.article import cards_beside
 from news.mail.audiences import subscriber_audience
 from news.mail.emails import send_post
 from news.models import Post
@@ -31,10 +37,10 @@ from news.new_member_post import build_new_member_post
 
 
 class Admit(ApplicationStep):
-    """Admit the applicant as a member, with a preview of the emails that this sends.
+    """Admit the applicant as a member, with a preview of the post and the emails.
 
-    The coordinator may edit the announcement email for this admission only. If all founders recused themselves, the
-    form also asks for the decision taken outside the portal.
+    The coordinator may correct what is published, and edit the announcement email for this admission only. If all
+    founders recused themselves, the form also asks for the decision taken outside the portal.
     """
 
     verb = admission.admit
@@ -70,6 +76,11 @@ class Admit(ApplicationStep):
         self.add_announcement_fields("lt", gettext("in Lithuanian"))
         self.add_announcement_fields("en", gettext("in English"))
         self.prompt_fields()
+        self.post_form = AnnouncementForm(self.record, self.data if self.is_bound else None, self.files)
+        self.post_form.full_clean()
+
+    def is_multipart(self) -> bool:
+        return self.post_form.is_multipart()
 
     def adapt_to(self, user: Account) -> None:
         """Note whether the user may see the fees that the admission proposes."""
@@ -113,24 +124,31 @@ class Admit(ApplicationStep):
             for fault in wording_errors(self.announcement, *chosen):
                 self.add_error(f"text_{language}", fault)
             words[language] = chosen
-        return {"words": words, "outside_decision": self.cleaned_data.get("outside_decision", "")}
+        if self.post_form.errors:
+            self.add_error(None, gettext("Nothing has been published yet. Correct the marked fields below."))
+        return {
+            "words": words,
+            "outside_decision": self.cleaned_data.get("outside_decision", ""),
+            "corrections": self.post_form.corrections(),
+            "texts": self.post_form.texts(),
+        }
 
     def preview(self) -> Preview:
         """Describe the member, representatives and news post that the admission creates, and show its emails."""
         application = self.record
-        member, post = self.unsaved_member_and_post
-        about = {"name": application, "number": member.number, "url": member.get_absolute_url()}
-        sentences = [gettext("“%(name)s” will become member no. %(number)d; its page will be %(url)s.") % about]
+        member, _post = self.unsaved_member_and_post
+        about = {"number": member.number, "url": member.get_absolute_url()}
+        sentences = [gettext("The organisation will become member no. %(number)d; its page will be %(url)s.") % about]
         is_returning = bool(member.pk)
         if is_returning:
             sentences.append(gettext("It was a member before: its record, number and address stay."))
             sentences.append(gettext("Its former representatives no longer act for it, and it is no longer a founder."))
-        sentences.append(gettext("%(person)s becomes its main representative.") % {"person": application.applicant})
+        person = name_and_email(application.applicant)
+        sentences.append(gettext("%(person)s becomes its main representative.") % {"person": person})
         for colleague in Colleague.objects.editors_of(application).select_related("accepted_by"):
             sentences.append(gettext("%(person)s becomes its editor.") % {"person": colleague.accepted_by})
-        sentences.append(
-            gettext("A news post will be published in both languages: “%(title)s”.") % {"title": post.title}
-        )
+        if member.address:
+            sentences.append(gettext("Its page will show this address: %(address)s") % {"address": member.address})
         if self.shows_fees:
             sentences += FirstFees(member, application.employees).describe_fees()
         return Preview(sentences, letters=self.letters())
@@ -147,8 +165,18 @@ class Admit(ApplicationStep):
     @cached_property
     def unsaved_member_and_post(self) -> tuple[Member, Post]:
         """Return the member and the news post that the admission would create, without saving them."""
-        member = admission.build_unsaved_member(self.record)
-        return member, build_new_member_post(member)
+        member = admission.build_unsaved_member(self.record, self.post_form.corrections())
+        return member, build_new_member_post(member, self.post_form.texts())
+
+    def post_html(self) -> SafeString:
+        """Return the post's text in the active language, without its link to a page that does not exist yet."""
+        _member, post = self.unsaved_member_and_post
+        return mark_safe(nh3.clean(post.html, tags=nh3.ALLOWED_TAGS - {"a"}))
+
+    def extra_context(self) -> dict[str, object]:
+        member, post = self.unsaved_member_and_post
+        other_language = "en" if current_language() == "lt" else "lt"
+        return {"other_language": other_language, "post": post, "cards": cards_beside(post, member)}
 
     def letters(self) -> list[Letter]:
         """Return a preview of every email that the admission would send.

@@ -19,6 +19,10 @@ class FieldGroup:
         """Whether any of the fields has a value or an error, which must not be folded away."""
         return any(field.value() or field.errors for field in self.fields)
 
+    @property
+    def has_errors(self) -> bool:
+        return any(field.errors for field in self.fields)
+
 
 def fields_named(form: forms.BaseForm, names: Iterable[str]) -> list[forms.BoundField]:
     """Return the form's fields with these names, leaving out those that it has removed."""

@@ -42,7 +42,7 @@ def open_picture(name: str) -> IO[bytes]:
 @lru_cache(maxsize=512)
 def _compress_logo(name: str) -> bytes:
     """Return a stored logo as a small WebP. It is put on white, as on every page, because transparency is heavy."""
-    logo = _decode_stored_picture(name)
+    logo = decode_stored_picture(name)
     logo.thumbnail(LOGO_BOX)
     on_white = Image.alpha_composite(Image.new("RGBA", logo.size, "white"), logo)
     return encode_webp_within_size(on_white, LOGO_BYTES, QUALITY)
@@ -51,10 +51,10 @@ def _compress_logo(name: str) -> bytes:
 @lru_cache(maxsize=512)
 def _compress_photo(name: str) -> bytes:
     """Return the stored small copy of a photograph within the bytes that a new one may have."""
-    return encode_webp_within_size(_decode_stored_picture(name), SMALL_BYTES, QUALITY)
+    return encode_webp_within_size(decode_stored_picture(name), SMALL_BYTES, QUALITY)
 
 
-def _decode_stored_picture(name: str) -> Image.Image:
+def decode_stored_picture(name: str) -> Image.Image:
     """Return the pixels of a stored picture."""
     with default_storage.open(name) as file:
         return Image.open(file, formats=FORMATS).convert("RGBA")

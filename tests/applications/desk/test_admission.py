@@ -4,9 +4,10 @@ from copy import deepcopy
 from datetime import timedelta
 
 import pytest
+from django.core.files.base import ContentFile
 from django.utils import timezone
 
-from applications.models import Status
+from applications.models import Application, Attachment, Status
 from applications.workflow import admission, voting
 from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.models import Identity
@@ -17,7 +18,9 @@ from news.tasks import mail_new_posts
 from tests.support import factories
 from tests.support.applications.desk import url
 from tests.support.fees.factories import fee_settings
+from tests.support.forms import filled_in
 from tests.support.markup import markup
+from tests.support.photographs import logo
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("approved")]
 
@@ -192,3 +195,63 @@ def test_a_second_admission_is_refused_with_the_present_status(desk, application
     assert application.get_status_display() in page
     assert 'type="submit" class="button default"' not in page
     assert Member.objects.filter(is_founder=False).count() == 1
+
+
+def preview(desk, application, page, **changes):
+    return desk.post(url(application, "admit"), filled_in(page, "title_lt") | changes | {"_preview": ""})
+
+
+def admit(desk, application, page, **changes):
+    assert desk.post(url(application, "admit"), filled_in(page, "title_lt") | changes).status_code == 302
+    return Post.objects.get()
+
+
+def test_a_corrected_name_reaches_the_post_and_the_emails_but_not_what_was_voted_on(desk, application):
+    Application.objects.update(address="Liepų al. 7-12")
+    page = preview(desk, application, desk.get(url(application, "admit")), name="Alfa ir Ko")
+    post = admit(desk, application, page, name="Omega", address="", summary_en="Precise parts.")
+    assert (post.member.slug, post.member.address, post.summary_en) == ("omega", "", "Precise parts.")
+    assert post.title_lt.startswith("„Omega“ tapo")
+    welcome = OutgoingMail.objects.get(kind="member_welcome")
+    assert "„Omega“" in welcome.subject
+    assert "/naujienos/omega-tapo-nare/" in welcome.text
+    application.refresh_from_db()
+    assert (application.name, application.address) == ("Alfa", "Liepų al. 7-12")
+    assert {minutes.content["applicant"]["name"] for minutes in application.minutes.all()} == {"Alfa"}
+
+
+def test_a_sole_traders_corrected_title_leaves_no_wrong_gender(desk, application):
+    Application.objects.filter(pk=application.pk).update(name="Jonas Jonaitis", legal_name="", company_code="")
+    title = "Jonas Jonaitis tapo klasterio nariu"
+    post = admit(desk, application, preview(desk, application, desk.get(url(application, "admit")), title_lt=title))
+    assert (post.title_lt, post.slug) == (title, "jonas-jonaitis-tapo-klasterio-nariu")
+    assert post.body_lt.startswith("Prie klasterio prisijungė [Jonas Jonaitis]")
+
+
+@pytest.mark.parametrize(("posted", "is_quoted"), [({}, True), ({"quotation_lt": ""}, False)])
+def test_the_quotation_is_published_unless_it_is_dropped(desk, application, posted, is_quoted):
+    Application.objects.update(quotation="Augsime.", quotation_speaker="Ona Smilgytė")
+    desk.post(url(application, "admit"), posted)
+    post = Post.objects.get()
+    assert ["Smilgytė" in body for body in (post.body_lt, post.body_en)] == [is_quoted, is_quoted]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("name", "is_proposed"), [("Logotipas.png", True), ("parašas.png", False)])
+def test_only_a_picture_that_is_called_a_logo_is_proposed(desk, application, name, is_proposed):
+    Attachment(application=application).keep(name, "image/png", ContentFile(logo().read()))
+    post = admit(desk, application, desk.get(url(application, "admit")))
+    assert bool(post.member.logo) == is_proposed
+
+
+@pytest.mark.slow
+def test_a_mistake_admits_nobody_and_keeps_the_uploaded_logo(desk, application, approved):
+    Attachment(application=application).keep("a.png", "image/png", ContentFile(logo().read()))
+    strangers = Attachment(application=approved[1])
+    strangers.keep("b.png", "image/png", ContentFile(logo().read()))
+    typed = {"name": "", "quotation_lt": "Augsime.", "attached_logo": strangers.pk, "logo": logo()}
+    page = desk.post(url(application, "admit"), filled_in(desk.get(url(application, "admit")), "title_lt") | typed)
+    assert set(page.context["step"].post_form.errors) == {"name", "speaker_lt", "attached_logo"}
+    post = admit(desk, application, page, name="Alfa", speaker_lt="Ona")
+    assert post.member.logo.width <= 480
+    assert "Augsime." in post.body_lt

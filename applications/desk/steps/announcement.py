@@ -1,0 +1,140 @@
+"""The part of the admission's form in which the coordinator corrects what will be published."""
+
+from collections.abc import Mapping
+from dataclasses import asdict
+from typing import cast
+
+from django import forms
+from django.core.files.uploadedfile import UploadedFile
+from django.utils.datastructures import MultiValueDict
+from django.utils.functional import Promise
+from django.utils.text import capfirst
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from applications.desk.steps.base import textarea_field
+from applications.models import Application, Attachment
+from applications.workflow import admission
+from cluster_portal.base.forms.groups import FieldGroup, fields_named
+from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.text.cleaning import clean_line
+from cluster_portal.base.uploads.pictures import REFUSALS, KeepsPicture
+from members.organisation.logo import LogoField, resize_to_png
+from news.new_member_post import AnnouncementTexts, new_member_post_titles
+
+OF_MEMBER = ("name", "legal_name", "address", "summary_lt", "summary_en")
+TITLES = ("title_lt", "title_en")
+WORDS = ("quotation_lt", "speaker_lt", "closing_lt", "quotation_en", "speaker_en", "closing_en")
+CLOSING_HINT = _("They end the post as you type them, so say who is speaking.")
+
+
+class _WrappedLine(forms.CharField):
+    """One optional line of text. It is typed in a text area, so that all of it is in sight."""
+
+    def __init__(self, label: str | Promise, max_length: int, rows: int = 2) -> None:
+        super().__init__(
+            label=capfirst(label), max_length=max_length, required=False, widget=forms.Textarea({"rows": rows})
+        )
+
+    def to_python(self, value: object) -> str:
+        return clean_line(super().to_python(value) or "")
+
+
+class AnnouncementForm(Prompts, forms.Form):
+    """Optional corrections of the new member and its post. A text that is not posted at all stays as proposed."""
+
+    attached_logo = forms.ModelChoiceField(
+        Attachment.objects.none(),
+        label=_("Attached picture"),
+        required=False,
+        blank=True,
+        empty_label=_("None of them"),
+        widget=forms.RadioSelect,
+    )
+    logo = LogoField(label=_("Upload a logo"), required=False, widget=KeepsPicture)
+    name = _WrappedLine(_("name"), 120, rows=1)
+    legal_name = _WrappedLine(_("full legal name"), 200, rows=1)
+    address = _WrappedLine(_("address"), 200, rows=1)
+    summary_lt = _WrappedLine(_("summary (Lithuanian)"), 200)
+    summary_en = _WrappedLine(_("summary (English)"), 200)
+    title_lt = _WrappedLine(_("Post’s title (Lithuanian)"), 200)
+    title_en = _WrappedLine(_("Post’s title (English)"), 200)
+    quotation_lt = _WrappedLine(_("Quotation (Lithuanian)"), 600, rows=3)
+    quotation_en = _WrappedLine(_("Quotation (English)"), 600, rows=3)
+    speaker_lt = _WrappedLine(_("Who says it (Lithuanian)"), 200, rows=1)
+    speaker_en = _WrappedLine(_("Who says it (English)"), 200, rows=1)
+    closing_lt = textarea_field(_("Your own words (Lithuanian)"), CLOSING_HINT, max_length=2000, rows=3, required=False)
+    closing_en = textarea_field(_("Your own words (English)"), CLOSING_HINT, max_length=2000, rows=3, required=False)
+
+    def __init__(
+        self, application: Application, data: Mapping[str, object] | None, files: MultiValueDict[str, UploadedFile]
+    ) -> None:
+        """Bind the form to the proposed values, overlaid with the posted `data` if there are any."""
+        self.application = application
+        member = admission.build_unsaved_member(application)
+        self.values = {name: getattr(member, name) for name in OF_MEMBER} | asdict(
+            admission.proposed_texts(application)
+        )
+        pictures = application.attachments.filter(content_type__startswith="image/")
+        if data is not None:
+            self.values.update(data.items())
+        elif named_logo := pictures.filter(name__icontains="logo").last():
+            # Any other picture could be a private one, such as a photograph of the signed letter.
+            self.values["attached_logo"] = named_logo.pk
+        super().__init__(self.values, files)
+        self.fields["name"].required = True
+        if pictures:
+            cast(forms.ModelChoiceField, self.fields["attached_logo"]).queryset = pictures
+        else:
+            del self.fields["attached_logo"]
+
+    def clean(self) -> None:
+        cleaned = self.cleaned_data
+        if cleaned.get("attached_logo") and not cleaned.get("logo"):
+            try:
+                with cleaned["attached_logo"].file.open() as picture:
+                    cleaned["logo"] = resize_to_png(picture)
+            except forms.ValidationError as error:
+                self.add_error("attached_logo", error)
+            except FileNotFoundError:
+                self.add_error("attached_logo", REFUSALS["picture"])
+        for language in ("lt", "en"):
+            if cleaned.get(f"quotation_{language}") and not (cleaned.get("speaker_lt") or cleaned.get("speaker_en")):
+                self.add_error(f"speaker_{language}", gettext("Enter who says the sentence for the announcement."))
+        self._renew_untouched_titles()
+
+    def _renew_untouched_titles(self) -> None:
+        """Let the titles follow a corrected name, unless they differ from those that the page proposed."""
+        member = admission.build_unsaved_member(self.application, self.corrections())
+        for name, usual in zip(TITLES, new_member_post_titles(member), strict=True):
+            if self.cleaned_data.get(name) in ("", self.values.get(f"usual_{name}")):
+                self.cleaned_data[name] = ""
+                self.values[name] = usual
+            self.values[f"usual_{name}"] = usual
+
+    def corrections(self) -> dict[str, object]:
+        """Return the valid values of the member's fields. A returning member keeps its logo if none is chosen."""
+        corrections = {name: self.cleaned_data[name] for name in OF_MEMBER if name in self.cleaned_data}
+        if logo := self.cleaned_data.get("logo"):
+            corrections["logo"] = logo
+        return corrections
+
+    def texts(self) -> AnnouncementTexts:
+        return AnnouncementTexts(**{name: self.cleaned_data.get(name, "") for name in (*TITLES, *WORDS)})
+
+    def logo_preview(self) -> str:
+        """Return the chosen logo as a data: URL, because it is not stored yet."""
+        logo = self.cleaned_data.get("logo")
+        if not logo:
+            return ""
+        return KeepsPicture().preview(logo.open().read())
+
+    def field_groups(self) -> list[FieldGroup]:
+        logo_title = gettext("Logo")
+        if "attached_logo" in self.fields:
+            logo_title = gettext("Logo: choose an attached picture, or upload one")
+        return [
+            FieldGroup(logo_title, fields_named(self, ["attached_logo", "logo"])),
+            FieldGroup(gettext("Name, address, summary and title"), fields_named(self, [*OF_MEMBER, *TITLES])),
+            FieldGroup(gettext("The quotation and your own words"), fields_named(self, WORDS)),
+        ]
