@@ -19,7 +19,7 @@ from applications.ballot.forms import BallotForm, ObjectionForm, RecusalForm
 from applications.ballot.paper import BallotPaper
 from applications.exceptions import Refused
 from applications.minutes import LANGUAGES, stored_pdf_if_intact
-from applications.models import Application, Attachment, Minutes, Question, Scan, Status, Vote
+from applications.models import Application, Attachment, Ballot, Minutes, Question, Scan, Status, Vote
 from applications.models.answers import Readers
 from applications.models.revision import answered_questions
 from applications.permissions import may_see_minutes, may_see_scan
@@ -64,6 +64,10 @@ def vote_view(request: HttpRequest, paper: BallotPaper) -> HttpResponseBase:
                 paper.count_against_rate_limit()
                 voting.cast_vote(paper.subject, paper.person, choice, comment, link=paper.link, member=paper.founder)
             messages.success(request, _vote_success_message(choice))
+            if closed := Ballot.objects.filter(pk=paper.subject.ballot.pk).exclude(closed_at=None).first():
+                messages.info(
+                    request, gettext("Voting has closed: %(outcome)s.") % {"outcome": closed.outcome_in_words}
+                )
             if paper.link or isinstance(paper.subject, Question):
                 return paper.redirect_to_ballot(request)
             return redirect("ballots:list")

@@ -34,11 +34,13 @@ from cluster_portal.base.text.cleaning import collapse_doubled_quotes
 from cluster_portal.base.text.rendering import ITEM, LINK, as_html, as_text, as_typed, typed_text_to_markdown
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.base.text.spacing import keep_spacing
+from cluster_portal.country.lt.names import IN_QUOTES, with_lithuanian_quotes
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.kinds import Context, EmailKind
 from cluster_portal.mail.models import LEAVE_MARK, Wording
 
 PLACEHOLDER = re.compile(r"\{([^{}\s]*)\}")
+ORGANISATION_PLACEHOLDERS = ("organisation", "member", "founder")
 # Email clients turn text that matches this into a link.
 LOOKS_LIKE_URL = re.compile(r"://|\w\.\w")
 # In plain text, a link's URL follows its label in angle brackets.
@@ -193,6 +195,7 @@ def render_email(kind: EmailKind, language: str, context: Context, words: Words 
     with translation.override(language):
         words = words or valid_wording_by_language(kind, [language])[language]
         values = _placeholder_values(kind, words, context)
+        words = Words(*(_drop_second_quotes(part, values) for part in words))
         # A subject must be one line, even if an organisation's name contains a line break.
         subject = shorten(" ".join(fill_placeholders(words.subject, values).split()), SUBJECT_LENGTH)
         subject = collapse_doubled_quotes(subject)
@@ -227,10 +230,20 @@ def _placeholder_values(kind: EmailKind, words: Words, context: Context) -> dict
         value = placeholder.value(context)
         if not isinstance(value, LongText):
             value = LINE_ENDS.sub("\n", str(value)).strip()
+        if placeholder.name in ORGANISATION_PLACEHOLDERS:
+            value = with_lithuanian_quotes(value)
         if placeholder.is_link:
             value = Url(value)
         values[placeholder.name] = value
     return values
+
+
+def _drop_second_quotes(text: str, values: Mapping[str, str]) -> str:
+    """Remove the quotation marks around the placeholder of a name that has its own, such as UAB „Alfa“."""
+    for name in ORGANISATION_PLACEHOLDERS:
+        if IN_QUOTES.search(values.get(name, "")):
+            text = re.sub(rf'[„“"](\{{{name}\}})[“”"]', r"\1", text)
+    return text
 
 
 def _inbox_preview(paragraphs: list[Paragraph]) -> str:
@@ -352,13 +365,13 @@ def _label_if_url_is_empty(link: re.Match[str]) -> str:
 def fill_placeholders(text: str, values: Mapping[str, str]) -> str:
     """Return `text` with each {placeholder} replaced by its value.
 
-    If a value ends in a full stop ("gruodžio 9 d.", "Alfa Inc."), a full stop after the placeholder is dropped.
+    If a value ends as a sentence does ("gruodžio 9 d.", "Welcome!"), a full stop after the placeholder is dropped.
     """
 
     def replacement(match: re.Match[str]) -> str:
         name, full_stop = match.groups()
         value = values[name]
-        if value.endswith("."):
+        if value.endswith((".", "!", "?")):
             return value
         return value + full_stop
 

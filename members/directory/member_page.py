@@ -184,6 +184,14 @@ def _member_json_ld(member: Member, photos: list[MemberPhoto]) -> list[dict]:
     Email addresses and the contact person are left out.
     """
     page = settings.SITE_URL + member.get_absolute_url()
+    address = {
+        "@type": "PostalAddress",
+        "streetAddress": member.address,
+        "addressLocality": str(member.municipality or ""),
+    }
+    # Only a Lithuanian organisation has either of these.
+    if member.municipality or member.company_code:
+        address["addressCountry"] = "LT"
     organisation = {
         "@type": "Organization",
         "@id": page,
@@ -197,12 +205,7 @@ def _member_json_ld(member: Member, photos: list[MemberPhoto]) -> list[dict]:
         "identifier": member.company_code,
         "vatID": member.vat_code,
         "foundingDate": str(member.founded or ""),
-        "address": {
-            "@type": "PostalAddress",
-            "streetAddress": member.address,
-            "addressLocality": str(member.municipality or ""),
-            "addressCountry": "LT",
-        },
+        "address": address,
         "memberOf": schema_org.cluster_json_ld(),
     }
     crumbs = schema_org.breadcrumbs_json_ld((_("Members"), reverse("members:list")), (member.name, ""))

@@ -1,5 +1,6 @@
 """Tests of who receives which email at each step of an application."""
 
+import re
 from datetime import date, timedelta
 from typing import Any
 
@@ -341,3 +342,13 @@ def test_an_admission_reaches_active_representatives_once_and_the_applicant_firs
     found = [recipient.email for recipient in emails.admission_recipients(application)]
     assert found[0] == applicant.email
     assert sorted(found[1:]) == sorted(["partner@example.org", *(founder.voter.email for founder in founders)])
+
+
+@pytest.mark.parametrize("name", ['UAB "Prekyba"', "UAB „Prekyba“"])
+def test_a_name_with_its_own_quotation_marks_gets_no_second_pair(applicant, coordinator, founders, name):
+    applicant.language = "en"
+    applicant.save()
+    admission.admit(factories.approved(applicant, coordinator, founders, name=name), coordinator)
+    for mail in OutgoingMail.objects.filter(topic__startswith="application:"):
+        assert "UAB „Prekyba“" in mail.subject
+        assert not re.search('[„“]UAB|"Prekyba', mail.subject + mail.text)

@@ -16,6 +16,7 @@ from applications.models import Application, Vote
 from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, FoundersVote
 from applications.workflow import voting
 from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.locality import is_trial_without_email
 from cluster_portal.base.uploads.attachments import CheckedFileField, format_size_limit, validate_attachments
 from cluster_portal.desk.steps import Preview, RecordT, Step
 from cluster_portal.mail.models import BadAddress
@@ -142,8 +143,12 @@ class RecordVotes(StepFromPaper[Application], ApplicationStep):
         """Describe how votes entered from paper or a meeting count, and how long founders can object to them."""
         ballot = self.record.ballot
         closes = formats.date_format(timezone.localtime(ballot.ends_at), "DATETIME_FORMAT")
+        marked = gettext("The votes count and are marked everywhere as cast on paper or at a meeting.")
+        if is_trial_without_email():
+            no_wait = gettext("In this trial you can press “Close the vote” as soon as the result is clear.")
+            return Preview([marked, no_wait])
         sentences = [
-            gettext("The votes count and are marked everywhere as cast on paper or at a meeting."),
+            marked,
             gettext(
                 "The voters of each founder get an email. They may confirm the vote, change it or object until"
                 " %(moment)s."

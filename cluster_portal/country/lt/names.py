@@ -157,11 +157,11 @@ def quoted_name(name: str, legal_name: str, is_company: bool) -> str:
 
     Examples are „Alfa“, UAB „Alfa“ and Kauno universitetas. Proper names are quoted, but not descriptive ones, which
     end in a noun such as "universitetas". A company's name is always quoted. A name that already has quotation marks
-    keeps them.
+    gets no more.
     """
     name = collapse_whitespace(name)
     if IN_QUOTES.search(name):
-        return name
+        return with_lithuanian_quotes(name)
     first, _, rest = name.partition(" ")
     if rest and first.lower() in LEGAL_FORMS:
         if first.lower() in OTHER_FORMS and _ends_in_organisation_noun(rest):

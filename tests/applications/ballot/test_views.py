@@ -533,3 +533,12 @@ def test_a_change_of_a_vote_is_taken_at_once_with_what_was_typed(client, voted, 
     assert client.post(voted, {"choice": choice, "comment": comment}).status_code == 302
     vote = application.ballot.votes.get()
     assert (vote.choice, vote.comment) == (choice, comment)
+
+
+def test_the_deciding_voter_is_told_that_voting_has_closed(client, application, founders):
+    told = []
+    for founder in founders[:3]:
+        client.force_login(founder.voter)
+        page = client.post(reverse("ballots:detail", args=[application.pk]), {"choice": "for"}, follow=True)
+        told.append("Balsavimas baigtas: pritarta." in page.text)
+    assert told == [False, False, True]

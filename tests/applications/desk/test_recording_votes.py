@@ -193,3 +193,9 @@ def test_the_page_says_when_the_vote_can_be_closed(desk, clock, application, coo
     assert 'class="button" href="' + reverse(
         "admin:applications_application_close_voting", args=[application.pk]
     ) in markup(desk.get(page))
+
+
+def test_a_trial_announces_no_wait_for_objections(trial, desk, application):
+    sentences = " ".join(desk.get(record_votes_url(application)).context["preview"].lines)
+    assert "bandom" in sentences.lower()
+    assert not any(character.isdigit() for character in sentences)

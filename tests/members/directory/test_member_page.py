@@ -272,3 +272,9 @@ def test_odd_searches_are_answered(client, query):
 )
 def test_highlighting_escapes(text, words, expected):
     assert highlight(text, words) == expected
+
+
+@pytest.mark.parametrize(("municipality", "is_claimed"), [(None, False), ("LT-25", True)])
+def test_lithuania_is_claimed_only_for_a_member_known_to_be_there(client, municipality, is_claimed):
+    member = factories.member("Koks", address="Brīvības iela 1", company_code="", municipality_id=municipality)
+    assert ("addressCountry" in client.get(member.get_absolute_url()).text) == is_claimed
