@@ -27,7 +27,7 @@ from cluster_portal.desk.models import Note, Task
 from cluster_portal.desk.steps import Preview, StepRefused
 from cluster_portal.mail.models import OutgoingMail
 from members.certificates import revoke_certificate
-from members.directory.export import PRIVATE_COLUMNS
+from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
 from members.emails import invitation_outbox_key
 from members.fees import register_corrections
 from members.fees.desk.membership import TouchesFees
@@ -56,33 +56,7 @@ from members.people.access import (
 )
 from members.people.own_access import alerting_on_self_granted_access
 
-FIELDS = (
-    "name",
-    "legal_name",
-    "kind",
-    "company_code",
-    "vat_code",
-    "municipality",
-    "address",
-    "website",
-    "email",
-    "phone",
-    "public_contact",
-    *PRIVATE_COLUMNS,
-    "language",
-    "areas",
-    "summary_lt",
-    "summary_en",
-    "description_lt",
-    "description_en",
-    "offers",
-    "seeks",
-    "certifications",
-    "founded",
-    "employees",
-    "joined_on",
-    "logo",
-)
+FIELDS = (*CSV_COLUMNS, "certifications", "logo", "public_contact", *PRIVATE_COLUMNS, "language")
 LIST_FIELDS = ("areas", "offers", "seeks", "certifications")
 SIMILAR_NAME_THRESHOLD = 0.3  # Names with a higher trigram similarity are suggested for merging.
 

@@ -7,8 +7,10 @@ from typing import ClassVar
 
 from django import forms
 from django.contrib import messages
+from django.contrib.postgres.fields import ArrayField
 from django.core.exceptions import PermissionDenied
 from django.db import transaction
+from django.db.models import CharField, TextField
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
@@ -43,22 +45,12 @@ from members.permissions import (
 View = Callable[[HttpRequest, Member], HttpResponse]
 # These are called with a member that has withdrawn its departure. `contents.py` adds them.
 AFTER_STAYING: list[Callable[[Member], None]] = []
-# The form fields whose text `_render_edit_forbidden` shows again, so that the user does not lose it.
-TEXTS = (
-    "name",
-    "legal_name",
-    "summary_lt",
-    "summary_en",
-    "description_lt",
-    "description_en",
-    "offers",
-    "seeks",
-    "certifications",
-    "public_contact",
-    "website",
-    "address",
-    "reason",
-)
+# The member's fields whose text `_render_edit_forbidden` shows again, so that the user does not lose it.
+TEXTS = [
+    field.name
+    for field in Member._meta.concrete_fields
+    if isinstance(field, CharField | TextField | ArrayField) and not field.choices
+]
 
 
 def member_editor_required(view: View) -> Callable[..., HttpResponse]:
@@ -102,7 +94,7 @@ def _render_edit_forbidden(request: HttpRequest, slug: str) -> HttpResponse:
         raise PermissionDenied
     labels = {field.name: str(capfirst(field.verbose_name)) for field in Member._meta.concrete_fields}
     typed = []
-    for name in TEXTS:
+    for name in (*TEXTS, "reason"):
         text = request.POST.get(name, "").strip()
         if text:
             typed.append((labels.get(name, ""), text))

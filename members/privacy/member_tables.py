@@ -5,17 +5,17 @@
 
 from django.utils.translation import gettext_lazy as _
 
+from members.directory.export import CSV_COLUMNS
 from members.privacy.table_types import DownloadTable
 
+EXPORTED = " ".join(column for column in CSV_COLUMNS if column not in ("municipality", "areas"))
 OF_MEMBER = [
     DownloadTable(
         key="record",
         model="members.Member",
         title=_("Organisation"),
-        fields="number name legal_name kind company_code vat_code status is_founder joined_on municipality__name_lt"
-        " address website email phone summary_lt summary_en description_lt description_en offers seeks founded"
-        " employees logo contact_name contact_email contact_phone created_at confirmed_on public_contact"
-        " certifications language",
+        fields=f"number {EXPORTED} municipality__name_lt status is_founder logo contact_name contact_email"
+        " contact_phone created_at confirmed_on public_contact certifications language",
         of="pk",
     ),
     DownloadTable(
@@ -71,8 +71,7 @@ OF_MEMBER = [
         key="history",
         model="members.MemberEvent",
         title=_("History of the organisation’s page"),
-        fields="pgh_created_at name legal_name status address website email phone summary_lt summary_en description_lt"
-        " description_en offers seeks certifications",
+        fields=f"pgh_created_at {EXPORTED} status certifications",
         of="pgh_obj",
     ),
 ]

@@ -9,15 +9,18 @@ from pathlib import Path
 from django.conf import settings
 from django.contrib import admin
 from django.contrib.admin.utils import flatten_fieldsets
+from django.db.models import TextField
 
+from applications.models.answers import ANSWERS
+from cluster_portal.base.text.cleaning import LineField
 from members.desk import merging
 from members.directory.api import MemberDetailOut
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
 from members.import_export.rows import CellParser
-from members.models import Member
+from members.models import Member, Organisation
 from members.organisation.forms import ProfileForm, RecordForm
-from members.organisation.views import TEXTS
 from members.privacy.member_tables import OF_MEMBER
+from tests.support import factories
 
 # These fields are set by the portal, by the database or by a step.
 WORKED_OUT = {
@@ -46,6 +49,11 @@ SUMMARIES = {"summary_lt", "summary_en"}
 NO_COLUMN = {"logo", "takes_messages"}
 # The released formats of spreadsheets and of the cluster's file have no place for these. Members enter them themselves.
 NOT_IN_FILES = {"certifications", "public_contact", "language", *NO_COLUMN}
+# The desk has these elsewhere on a member's overview, or only in its form.
+NOT_IN_DETAILS = {"name", "kind", "vat_code", "municipality", "areas", "offers", "seeks", "founded", "employees"}
+NOT_IN_DETAILS |= {"joined_on", "certifications", *SUMMARIES, *DESCRIPTIONS, *NO_COLUMN, *CONTACT}
+# An import takes a cell as it is for these.
+PLAIN_TEXTS = {field.name for field in Member._meta.concrete_fields if isinstance(field, LineField | TextField)}
 PAGE = ("detail", "page/head", "page/details", "page/contact", "page/facts")
 
 
@@ -70,22 +78,13 @@ def places() -> dict[str, tuple]:
             [*ProfileForm._meta.fields, *RecordForm._meta.fields],
             {"joined_on", *CONTACT},
         ),
-        "members/organisation/views.py: TEXTS, given back where a form cannot be saved": (
-            TEXTS,
-            {
-                "kind",
-                "company_code",
-                "vat_code",
-                "municipality",
-                "email",
-                "phone",
-                "areas",
-                "founded",
-                "employees",
-                "joined_on",
-                *NO_COLUMN,
-                *CONTACT,
-            },
+        "members/organisation/forms.py: ProfileForm.field_groups": (
+            [field.name for group in ProfileForm(instance=factories.member()).field_groups() for field in group.fields],
+            {"joined_on", *CONTACT, *RecordForm._meta.fields},
+        ),
+        "templates/admin/members/member/details.html": (
+            named_in("templates/admin/members/member/details.html", r"member\.(\w+)"),
+            NOT_IN_DETAILS,
         ),
         "templates/members/detail.html or its parts": (
             [
@@ -105,26 +104,14 @@ def places() -> dict[str, tuple]:
             {"takes_messages", "public_contact", *CONTACT},
         ),
         "members/directory/export.py: CSV_COLUMNS or PRIVATE_COLUMNS": ([*CSV_COLUMNS, *PRIVATE_COLUMNS], NOT_IN_FILES),
-        "members/import_export/rows.py: Cells.readers, unless a cell is taken as it is": (
+        "members/import_export/rows.py: CellParser.readers": (
             CellParser(False).readers,
-            {"legal_name", "address", "contact_name", *SUMMARIES, *DESCRIPTIONS, *NOT_IN_FILES},
+            {*PLAIN_TEXTS, *NOT_IN_FILES},
         ),
         "members/privacy/member_tables.py: OF_MEMBER, record": ([*download["record"], "areas"], {"takes_messages"}),
         "members/privacy/member_tables.py: OF_MEMBER, history": (
             download["history"],
-            {
-                "public_contact",
-                "kind",
-                "company_code",
-                "vat_code",
-                "municipality",
-                "areas",
-                "founded",
-                "employees",
-                "joined_on",
-                *NO_COLUMN,
-                *CONTACT,
-            },
+            {"public_contact", "municipality", "areas", *NO_COLUMN, *CONTACT},
         ),
         "docs/identity.md: the fields of founders and members": (
             named_in("docs/identity.md", r"`(\w+?)(?:_\*)?`"),
@@ -141,6 +128,12 @@ def test_a_field_of_a_member_stands_everywhere(db):
         for name in sorted(fields.difference(present, left_out))
     ]
     assert not lacking, "\n".join(["", *lacking])
+
+
+def test_a_field_of_an_organisation_is_asked_for_and_copied_on_admission():
+    fields = {field.name for field in Organisation._meta.fields} - WORKED_OUT
+    assert not fields - {answer.name for answer in ANSWERS}, "Add it to ANSWERS in applications/models/answers.py."
+    assert not fields - set(Organisation.COPIED), "Add it to COPIED in members/models/organisation.py."
 
 
 def test_the_api_has_nothing_of_the_contact_person():
