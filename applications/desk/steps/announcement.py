@@ -2,12 +2,11 @@
 
 from collections.abc import Mapping
 from dataclasses import asdict
-from typing import cast
+from typing import TYPE_CHECKING, cast
 
 from django import forms
 from django.core.files.uploadedfile import UploadedFile
 from django.utils.datastructures import MultiValueDict
-from django.utils.functional import Promise
 from django.utils.text import capfirst
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -22,6 +21,9 @@ from cluster_portal.base.uploads.pictures import REFUSALS, KeepsPicture
 from members.organisation.logo import LogoField, resize_to_png
 from news.new_member_post import AnnouncementTexts, new_member_post_titles
 
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
 OF_MEMBER = ("name", "legal_name", "address", "summary_lt", "summary_en")
 TITLES = ("title_lt", "title_en")
 WORDS = ("quotation_lt", "speaker_lt", "closing_lt", "quotation_en", "speaker_en", "closing_en")
@@ -31,7 +33,7 @@ CLOSING_HINT = _("They end the post as you type them, so say who is speaking.")
 class _WrappedLine(forms.CharField):
     """One optional line of text. It is typed in a text area, so that all of it is in sight."""
 
-    def __init__(self, label: str | Promise, max_length: int, rows: int = 2) -> None:
+    def __init__(self, label: "StrOrPromise", max_length: int, rows: int = 2) -> None:
         super().__init__(
             label=capfirst(label), max_length=max_length, required=False, widget=forms.Textarea({"rows": rows})
         )
