@@ -18,7 +18,7 @@ from cluster_portal.country.lt.names import (
     with_lithuanian_quotes,
 )
 from cluster_portal.identity.current import identity
-from members.models import Kind, Member
+from members.models import Kind, Member, Municipality
 from news.models import Post
 
 # These match what CommonMark treats as markup anywhere, and at the start of a line. Nothing more is escaped, because
@@ -119,7 +119,7 @@ def _write_opening(member: Member) -> str:
     who = f"[{escape_markdown(name)}]({member.get_absolute_url()})"
     # In Lithuanian the place is in brackets, which would read badly after those of a name.
     if member.municipality and not name.endswith(")"):
-        who = _("%(name)s, based in %(place)s,") % {"name": who, "place": member.municipality.name}
+        who = _("%(name)s, based in %(place)s,") % {"name": who, "place": _name_place(member.municipality)}
     count = Member.objects.public().exclude(slug=member.slug).count() + 1
     sentence = ngettext(
         "%(who)s has joined the cluster, which now has %(count)d member.",
@@ -127,6 +127,13 @@ def _write_opening(member: Member) -> str:
         count,
     )
     return sentence % {"who": who, "count": count}
+
+
+def _name_place(municipality: Municipality) -> str:
+    """Return "Kaunas" for „Kauno miestas“. Only a city's English name has the nominative that people use."""
+    if municipality.name_en.endswith(" City"):
+        return municipality.name_en.removesuffix(" City")
+    return municipality.name
 
 
 def _write_quotation(texts: AnnouncementTexts) -> str:

@@ -82,18 +82,18 @@ def read(post, language):
 
 
 def test_the_post_is_a_short_article_in_both_languages(founders):
-    member = factories.member("Raštas", legal_name='UAB "Raštas"', municipality_id="LT-25", offers=["laiptai"])
+    member = factories.member("Raštas", legal_name='UAB "Raštas"', municipality_id="LT-15", offers=["laiptai"])
     texts = AnnouncementTexts(quotation_lt="Augsime.", speaker_lt="Ona, vadovė", closing_lt="Sveiki!\n\nLaukėme.")
     post = publish_new_member_post(member, texts)
     assert read(post, "lt") == [
-        "Prie klasterio prisijungė UAB „Raštas“ (Marijampolė). Dabar klasteris vienija 6 narius.",
+        "Prie klasterio prisijungė UAB „Raštas“ (Kaunas). Dabar klasteris vienija 6 narius.",
         "„Augsime.“",
         "Ona, vadovė",
         "Sveiki!",
         "Laukėme.",
     ]
     assert read(post, "en") == [
-        "UAB „Raštas“, based in Marijampolė, has joined the cluster, which now has 6 members.",
+        "UAB „Raštas“, based in Kaunas, has joined the cluster, which now has 6 members.",
         "„Augsime.“",
         "Ona, vadovė",
     ]
