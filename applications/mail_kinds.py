@@ -317,7 +317,9 @@ KINDS = [
     _define_mail_kind(
         "application_entered",
         _("To the applicant: the coordinator has entered the application"),
-        Placeholder("public", _("what admission will publish"), _("Example"), _list_public_answers, required=True),
+        Placeholder(
+            "public", _("what admission will publish"), _("Name: Example"), _list_public_answers, required=True
+        ),
         VOTING_TIME,
         APPLICATION,
         link_placeholder(

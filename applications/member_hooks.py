@@ -1,4 +1,4 @@
-"""Facts about a member that come from applications: its admission, and obstacles to merging or removing it."""
+"""What applications add to members: the admission, obstacles to merging or removing one, and corrected addresses."""
 
 from django.db.models import F
 from django.utils import timezone
@@ -7,8 +7,10 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
+from applications import emails
 from applications.models import Application, Ballot, Status
-from members.models import Member
+from applications.workflow import joining
+from members.models import Member, User
 
 
 def describe_admission_decision(member: Member) -> str | SafeString:
@@ -59,3 +61,14 @@ def why_cannot_mark_as_mistake(member: Member) -> str:
     if Ballot.objects.filter(question=None, entitled=member).exists():
         return _("It was a founder during a vote, so it is no mistake. If it has left, end its membership instead.")
     return ""
+
+
+def follow_corrected_address(applicant: User, wrong_address: str) -> None:
+    """Take a mistyped address out of the applications that the desk entered, and send again what went to it."""
+    entered = applicant.applications.exclude(received_on=None)
+    entered.filter(contact_email__iexact=wrong_address).update(contact_email=applicant.email)
+    for application in entered.open():
+        emails.cancel_unsent_emails(application, "application_entered", *emails.QUESTIONS)
+        joining.send_receipt(application.revisions.earliest("number"), "application_entered")
+        if application.status == Status.INFORMATION_REQUESTED:
+            emails.email_applicant(application, "information_requested")

@@ -2,7 +2,7 @@
 
 from django.contrib.auth.models import AnonymousUser
 
-from applications.models import Application, Ballot, Colleague, Scan, Status
+from applications.models import Application, Ballot, ClosingReason, Colleague, Scan, Status
 from applications.questions.permissions import active_members_of
 from applications.workflow import joining
 from cluster_portal.desk.permissions import DeskArea, works_on
@@ -40,10 +40,12 @@ def may_see_status(user: User | AnonymousUser, application: Application) -> bool
 def may_see_attachments(user: User | AnonymousUser, application: Application) -> bool:
     """Return whether the user may open the application's attachments.
 
-    The applicant and the colleagues always may. The coordinator may after submission. Voters of the entitled founders
+    The applicant and the colleagues may. The coordinator may after submission. Voters of the entitled founders
     may unless the application was withdrawn.
     """
-    if may_see_status(user, application):
+    # A letter that was entered by mistake may have been given to a stranger's email address.
+    is_misdirected = application.received_on and application.closing_reason == ClosingReason.MISTAKE
+    if may_see_status(user, application) and not is_misdirected:
         return True
     if may_manage_applications(user) and application.submitted_at is not None:
         return True

@@ -7,6 +7,7 @@ from applications.models import Application
 from applications.models.answers import ANSWERS, AnswerField, Readers
 from cluster_portal.base.forms.changes import format_field_value, get_forward_field
 from cluster_portal.base.text.bilingual import current_language
+from cluster_portal.base.text.cleaning import WebsiteField
 
 
 class Answer(NamedTuple):
@@ -15,6 +16,7 @@ class Answer(NamedTuple):
     label: str
     text: str
     language: str = ""  # This is set only for fields that have one version per language.
+    is_url: bool = False
     tags: Sequence[str] = ()  # A page shows offers and needs under their names in its own language.
     change_url: str = ""
     warning: str = ""
@@ -24,14 +26,15 @@ def format_answers(values: Mapping[str, object]) -> dict[AnswerField, Answer]:
     """Format the values that are not empty. Of a text that is given in both languages, only the reader's is kept."""
     answers = {}
     for field in ANSWERS:
-        text = format_field_value(get_forward_field(Application, field.name), values.get(field.name))
+        column = get_forward_field(Application, field.name)
+        text = format_field_value(column, values.get(field.name))
         stem, _separator, language = field.name.rpartition("_")
         if language not in ("lt", "en"):
             language = ""
         elif language != current_language() and values.get(f"{stem}_{current_language()}"):
             continue
         if text:
-            answers[field] = Answer(str(field.label), text, language)
+            answers[field] = Answer(str(field.label), text, language, is_url=isinstance(column, WebsiteField))
     return answers
 
 

@@ -522,6 +522,7 @@ def register_account_hooks() -> None:
     members.people.access.ADDRESS_PREVIEWS += [members.fees.billing.describe_billing_email_clearing]
     members.people.access.ADDRESS_CONSEQUENCES += [members.fees.billing.clear_leavers_billing_email]
     members.people.access.STAYING_ADDRESSES += [members.fees.billing.describe_billing_email_to_check]
+    members.people.corrected_addresses.ACCOUNT_HOOKS += [applications.member_hooks.follow_corrected_address]
     members.people.corrected_addresses.HOOKS += [
         members.fees.mail.missed_notices.return_missed_notices_to_desk,
         news.mail.missed_invitations.resend_missed_invitations,

@@ -15,6 +15,7 @@ from cluster_portal.country.lt.names import (
     collapse_whitespace,
     gendered_word_for_member,
     quoted_name,
+    split_legal_form,
     with_lithuanian_quotes,
 )
 from cluster_portal.identity.current import identity
@@ -113,9 +114,10 @@ def _write_body(member: Member, texts: AnnouncementTexts, closing: str) -> str:
 def _write_opening(member: Member) -> str:
     """Say who has joined. The sentence has no gender, so that it suits a firm, a university and a person alike."""
     name = with_lithuanian_quotes(member.legal_name or member.name)
-    # A name without a company code may be a person's, which takes no quotation marks.
-    if member.company_code and not member.legal_name and current_language() == "lt":
-        name, _noun = lithuanian_name_and_noun(member)
+    # Any other name may be a person's or a university's, which takes no quotation marks.
+    form, rest = split_legal_form(name)
+    if form in ("uab", "ab", "mb"):
+        name = f"{form.upper()} „{rest}“"
     who = f"[{escape_markdown(name)}]({member.get_absolute_url()})"
     # In Lithuanian the place is in brackets, which would read badly after those of a name.
     if member.municipality and not name.endswith(")"):
@@ -147,4 +149,6 @@ def _write_quotation(texts: AnnouncementTexts) -> str:
     words = escape_markdown(words)
     if language != current_language():
         words = f'<span lang="{language}">{words}</span>'
-    return f"> {words}\n>\n> <small>{escape_markdown(texts.speaker)}</small>"
+    if not texts.speaker:
+        return f"> {words}"
+    return f"> {words}\n>\n> *{escape_markdown(texts.speaker)}*"

@@ -18,9 +18,7 @@ from applications.desk.steps import STEPS
 from applications.desk.steps.entering import EnterApplication
 from applications.models import Application, Status
 from applications.models.application import ApplicationQuerySet
-from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import day_in_words
-from cluster_portal.base.uploads.attachments import validate_attachments
 from cluster_portal.desk.admin import parse_pk, submitted_data
 from cluster_portal.desk.filter_bar import FilterValues, values_if_several
 from cluster_portal.desk.navigation import Link
@@ -124,12 +122,9 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         return self.show(request, "admin/applications/application/open.html", self.list_title, groups=groups)
 
     def enter_view(self, request: HttpRequest) -> HttpResponse:
-        files = None
-        if request.method == "POST":
-            files = validate_attachments(request.FILES)
-            lock_table(Application)  # The lock makes a double click enter only one application.
         letter = Application(received_on=timezone.localdate())
-        return self.run_step(request, EnterApplication(submitted_data(request), files, record=letter, instance=letter))
+        step = EnterApplication(submitted_data(request), request.FILES or None, record=letter, instance=letter)
+        return self.run_step(request, step)
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Application | None:
         """Return the submitted application with this primary key and its ballot prefetched, or None."""

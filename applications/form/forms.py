@@ -326,7 +326,9 @@ class ActivityForm(SectionForm):
         }
         help_texts = {
             "areas": _("In which of the cluster’s activities would you like to take part?"),
-            **dict.fromkeys(("summary_lt", "summary_en"), _("One or two sentences for the directory.")),
+            **dict.fromkeys(
+                ("summary_lt", "summary_en"), _("One or two sentences for the directory and the announcement.")
+            ),
             **dict.fromkeys(
                 ("description_lt", "description_en"),
                 _("A longer text for your page, for example, your equipment, your customers and your markets."),

@@ -120,8 +120,8 @@ def build_unsaved_member(application: Application, corrections: Mapping[str, obj
         value = getattr(application, name)
         # A returning member keeps its old text in a language that the application leaves empty.
         keeps_old = name.endswith(("_lt", "_en"))
-        # It also keeps what a letter lacks, except an address that may be private and a former contact's phone.
-        if application.received_on and name not in ("address", "contact_phone"):
+        # It also keeps what a letter lacks, unless that may be private or out of date by now.
+        if application.received_on and name not in ("legal_name", "address", "contact_phone"):
             keeps_old = True
         if value or not keeps_old:
             setattr(member, name, value)

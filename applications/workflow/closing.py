@@ -71,7 +71,7 @@ def close(application: Application, by: User, reason: str, words: str = "") -> A
         closing_words=words.strip(),
         closed_at=timezone.now(),
     )
-    emails.cancel_unsent_emails(application, *emails.QUESTIONS)
+    emails.cancel_unsent_emails(application, *emails.QUESTIONS, "application_entered")
     if reason != ClosingReason.SPAM:
         emails.email_applicant(application, "application_closed")
     return application

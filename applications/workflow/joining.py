@@ -124,7 +124,12 @@ def _submit_and_send_receipt(application: Application, submitted_at: datetime, r
     if missing := missing_field_errors(application):
         raise Incomplete(missing)
     set_status_unless_duplicate(application, Status.SUBMITTED, submitted_at=submitted_at)
-    revision = Revision.keep(application)
+    send_receipt(Revision.keep(application), receipt)
+
+
+def send_receipt(revision: Revision, receipt: str) -> None:
+    """Queue the email named `receipt` to the applicant, with a copy of what was submitted."""
+    application = revision.application
     emails.queue_application_email(
         application,
         receipt,

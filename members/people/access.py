@@ -22,7 +22,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.emails import invitation_outbox_key
 from members.models import Billing, Member, MemberInvitation, Representative, User
 from members.people.addressed_tables import correct_contact_entries
-from members.people.corrected_addresses import AddressCorrection, make_up_for_missed_emails
+from members.people.corrected_addresses import ACCOUNT_HOOKS, AddressCorrection, make_up_for_missed_emails
 from members.people.email_addresses import current_and_past_addresses
 from members.people.named_fields import (
     clear_person_from_member_fields,
@@ -247,6 +247,8 @@ def clean_up_corrected_address(person: User, old_address: str) -> list[str]:
     sentences that say what is sent again.
     """
     correct_contact_entries(person, old_address)
+    for hook in ACCOUNT_HOOKS:
+        hook(person, old_address)
     sentences = []
     for member in Member.objects.filter(pk__in=person.representations.values("member")):
         if not _still_has_access_via_member(member, old_address):

@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from members.models import Member
+from members.models import Member, User
 
 
 @dataclass(frozen=True)
@@ -19,6 +19,8 @@ class AddressCorrection:
 
 # Each hook returns sentences for staff who work on members, about what it has done. `contents.py` adds them.
 HOOKS: list[Callable[[AddressCorrection], list[str]]] = []
+# These get a corrected account and its wrong address, even if it has no member yet.
+ACCOUNT_HOOKS: list[Callable[[User, str], None]] = []
 
 
 def make_up_for_missed_emails(correction: AddressCorrection) -> list[str]:

@@ -63,9 +63,9 @@ def test_the_whole_story_emails_each_person_once_a_step(mails, application, appl
     decided = "Steigėjai pritarė: „Alfa & Ko“"
     assert mails() == sorted((to, decided) for to in ("coordinator@example.org", *voters))
     admission.admit(application, coordinator)
-    news = "Prie klasterio prisijungė „Alfa & Ko“"
+    news = "Naujas klasterio narys: Alfa & Ko"
     assert mails() == sorted(
-        [("applicant@example.org", "Organizacija „Alfa & Ko“ priimta į klasterį")]
+        [("applicant@example.org", "Esate priimti į klasterį: Alfa & Ko")]
         + [(founder.voter.email, news) for founder in founders]
     )
     assert {mail.topic for mail in OutgoingMail.objects.all()} == {opened.topic}

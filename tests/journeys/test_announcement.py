@@ -67,7 +67,7 @@ def test_an_applicants_logo_and_quotation_reach_the_announcement(person, applica
 
     desk = person(coordinator.email)
     desk.goto(f"/admin/applications/application/{draft.pk}/admit/")
-    desk.get_by_text("Logotipas: pasirinkite").click()
+    desk.get_by_text("Logotipas", exact=True).click()
     desk.get_by_label("alfa.png").check()
     desk.get_by_label("alfa.png").press("Enter")
     expect(desk.locator("#post img.logo")).to_be_visible()

@@ -140,7 +140,7 @@ def look_at_the_announcement(desk, pk: str) -> None:
     desk.get_by_text("Laiškas nariams").click()
     desk.fill("#id_text_lt_editor", "Džiaugiamės!")
     desk.get_by_role("button", name="Atnaujinti laiško peržiūrą").click()
-    announced = desk.locator("#letters details").filter(has_text="Prie klasterio prisijungė")
+    announced = desk.locator("#letters details").filter(has_text="Naujas klasterio narys")
     announced.locator("summary").click()
     expect(announced.get_by_role("blockquote").filter(has_text="Džiaugiamės!")).to_be_visible()
     assert "/admit/" in desk.url

@@ -101,6 +101,11 @@ def test_the_post_is_a_short_article_in_both_languages(founders):
     assert "(/en/members/rastas/)" in post.body_en
 
 
+@pytest.mark.parametrize("typed", ["UAB Alfa", "Alfa, UAB", 'UŽDAROJI AKCINĖ BENDROVĖ "Alfa"'])
+def test_a_companys_legal_name_is_written_in_the_usual_way(typed):
+    assert "[UAB „Alfa“]" in publish_new_member_post(factories.member("Alfa", legal_name=typed)).body_lt
+
+
 @pytest.mark.parametrize("typed", ["Augsime.", '"Augsime."', "„Augsime.“", ',,Augsime."'])
 def test_a_quotation_gets_one_pair_of_marks(typed):
     post = publish_new_member_post(factories.member(), AnnouncementTexts(quotation_lt=typed, speaker_lt="Ona"))

@@ -111,8 +111,7 @@ class Admit(ApplicationStep):
     def clean(self) -> dict[str, Any]:
         """Validate the email that announces the new member, and return the keyword arguments for `admission.admit`.
 
-        The key "words" has the email's subject and text by language. An empty subject or text is replaced with the
-        usual one. The key "outside_decision" names the decision taken outside the portal, if any.
+        An empty subject or text is replaced with the usual one.
         """
         super().clean()
         words = {}
@@ -141,7 +140,7 @@ class Admit(ApplicationStep):
         sentences = [gettext("The organisation will become member no. %(number)d; its page will be %(url)s.") % about]
         is_returning = bool(member.pk)
         if is_returning:
-            sentences.append(gettext("It was a member before: its record, number and address stay."))
+            sentences.append(gettext("It was a member before: its record, number and URL stay."))
             sentences.append(gettext("Its former representatives no longer act for it, and it is no longer a founder."))
         person = name_and_email(application.applicant)
         sentences.append(gettext("%(person)s becomes its main representative.") % {"person": person})

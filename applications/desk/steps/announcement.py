@@ -6,7 +6,9 @@ from typing import TYPE_CHECKING, cast
 
 from django import forms
 from django.core.files.uploadedfile import UploadedFile
+from django.urls import reverse
 from django.utils.datastructures import MultiValueDict
+from django.utils.html import format_html
 from django.utils.text import capfirst
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -27,7 +29,7 @@ if TYPE_CHECKING:
 OF_MEMBER = ("name", "legal_name", "address", "summary_lt", "summary_en")
 TITLES = ("title_lt", "title_en")
 WORDS = ("quotation_lt", "speaker_lt", "closing_lt", "quotation_en", "speaker_en", "closing_en")
-CLOSING_HINT = _("They end the post as you type them, so say who is speaking.")
+CLOSING_HINT = _("They end the post in this language as you type them, so say who is speaking.")
 
 
 class _WrappedLine(forms.CharField):
@@ -42,10 +44,16 @@ class _WrappedLine(forms.CharField):
         return clean_line(super().to_python(value) or "")
 
 
+class _PictureChoice(forms.ModelChoiceField):
+    def label_from_instance(self, picture: Attachment) -> str:
+        url = reverse("applications:attachment", args=[picture.application_id, picture.pk])
+        return format_html('{} <img class="attached-picture" src="{}" alt="" loading="lazy">', picture.name, url)
+
+
 class AnnouncementForm(Prompts, forms.Form):
     """Optional corrections of the new member and its post. A text that is not posted at all stays as proposed."""
 
-    attached_logo = forms.ModelChoiceField(
+    attached_logo = _PictureChoice(
         Attachment.objects.none(),
         label=_("Attached picture"),
         required=False,
@@ -80,7 +88,7 @@ class AnnouncementForm(Prompts, forms.Form):
         pictures = application.attachments.filter(content_type__startswith="image/")
         if data is not None:
             self.values.update(data.items())
-        elif named_logo := pictures.filter(name__icontains="logo").last():
+        elif named_logo := pictures.filter(name__iregex=r"(^|[^a-z])logo").last():
             # Any other picture could be a private one, such as a photograph of the signed letter.
             self.values["attached_logo"] = named_logo.pk
         super().__init__(self.values, files)
@@ -124,6 +132,13 @@ class AnnouncementForm(Prompts, forms.Form):
     def texts(self) -> AnnouncementTexts:
         return AnnouncementTexts(**{name: self.cleaned_data.get(name, "") for name in (*TITLES, *WORDS)})
 
+    def lacks_translation(self) -> bool:
+        """Return whether a text that both posts show is given in only one language."""
+        cleaned = self.cleaned_data
+        return any(
+            bool(cleaned.get(f"{name}_lt")) != bool(cleaned.get(f"{name}_en")) for name in ("summary", "quotation")
+        )
+
     def logo_preview(self) -> str:
         """Return the chosen logo as a data: URL, because it is not stored yet."""
         logo = self.cleaned_data.get("logo")
@@ -132,11 +147,11 @@ class AnnouncementForm(Prompts, forms.Form):
         return KeepsPicture().preview(logo.open().read())
 
     def field_groups(self) -> list[FieldGroup]:
-        logo_title = gettext("Logo")
-        if "attached_logo" in self.fields:
-            logo_title = gettext("Logo: choose an attached picture, or upload one")
         return [
-            FieldGroup(logo_title, fields_named(self, ["attached_logo", "logo"])),
-            FieldGroup(gettext("Name, address, summary and title"), fields_named(self, [*OF_MEMBER, *TITLES])),
+            FieldGroup(gettext("Logo"), fields_named(self, ["attached_logo", "logo"])),
+            FieldGroup(
+                gettext("The member’s name, address and summary, and the post’s title"),
+                fields_named(self, [*OF_MEMBER, *TITLES]),
+            ),
             FieldGroup(gettext("The quotation and your own words"), fields_named(self, WORDS)),
         ]

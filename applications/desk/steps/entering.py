@@ -4,6 +4,7 @@ from django import forms
 from django.conf import settings
 from django.db import transaction
 from django.urls import reverse
+from django.utils.formats import date_format
 from django.utils.html import format_html
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -13,13 +14,22 @@ from applications.exceptions import AlreadyKnown
 from applications.models import Application, Attachment
 from applications.workflow import admission, joining
 from applications.workflow.transitions import save_fields
+from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.changes import get_forward_field
-from cluster_portal.base.uploads.attachments import CheckedFile, CheckedFileField
+from cluster_portal.base.uploads.attachments import ACCEPT, CheckedFile
+from cluster_portal.base.uploads.documents import DocumentsField, DocumentsInput
 from cluster_portal.country.lt.names import short_and_legal_names
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step
 from members.models import User
 from members.people.entered import EnteredPerson
+
+
+class _LetterField(DocumentsField):
+    """The pages and enclosures of a letter. What is voted on must not be editable."""
+
+    takes_office = False
+    widget = DocumentsInput(attrs=ACCEPT.copy())
 
 
 class EnterApplication(Step[Application], forms.ModelForm):
@@ -28,12 +38,11 @@ class EnterApplication(Step[Application], forms.ModelForm):
     title = _("Enter an application")
     template = "admin/applications/application/enter.html"
     prompts = {**joining.PROMPTS, "received_on": _("Enter the day on which the application came.")}
-    person: EnteredPerson
 
     received_on = date_picker_field(label=_("Day received"))
-    document = CheckedFileField(
+    document = _LetterField(
         label=_("The letter"),
-        help_text=_("A PDF, a photo or a signed document. Save an email as PDF. The founders will read it."),
+        help_text=_("PDFs, photos or signed documents. Save an email as PDF. The founders will read them."),
     )
     name = forms.CharField(label=_("Organisation"), help_text=_("As in the letter, for example, UAB „Alfa“."))
     contact_name = forms.CharField(label=_("Contact person"))
@@ -62,10 +71,11 @@ class EnterApplication(Step[Application], forms.ModelForm):
         }
         widgets = {"summary_lt": forms.Textarea(attrs={"rows": 2})}
 
-    def clean_document(self) -> CheckedFile:
-        if not self.cleaned_data["document"]:
-            raise forms.ValidationError(gettext("Choose a file."))
-        return self.cleaned_data["document"]
+    def clean_document(self) -> list[CheckedFile]:
+        files = self.cleaned_data["document"]
+        if not 1 <= len(files) <= settings.ATTACHMENTS_MAX:
+            raise forms.ValidationError(gettext("Choose from 1 to %(max)d files.") % {"max": settings.ATTACHMENTS_MAX})
+        return files
 
     def clean_name(self) -> str:
         """Return the name without its legal form, and keep the whole of it as the legal name."""
@@ -80,8 +90,7 @@ class EnterApplication(Step[Application], forms.ModelForm):
         return code
 
     def clean_contact_email(self) -> str:
-        self.person = EnteredPerson.find(self.cleaned_data["contact_email"], self.cleaned_data.get("contact_name", ""))
-        return self.person.email
+        return EnteredPerson.find(self.cleaned_data["contact_email"]).email
 
     @property
     def is_ready(self) -> bool:
@@ -90,17 +99,24 @@ class EnterApplication(Step[Application], forms.ModelForm):
 
     def is_valid(self) -> bool:
         """Accept only an email address that the preview has shown, because a typo gives the member to a stranger."""
-        return self.is_ready and self.data.get("previewed") == self.person.email
+        return self.is_ready and self.data.get("previewed") == self.record.contact_email
 
     def preview(self) -> Preview:
         if not self.is_ready:
             return Preview([])
+        day = date_format(self.cleaned_data["received_on"])
         sentences = [
-            format_html("{} <strong>{}</strong>", gettext("Check the address letter by letter:"), self.person.email),
+            format_html(
+                "{} <strong>{}</strong>",
+                gettext("Check the email address letter by letter:"),
+                self.record.contact_email,
+            ),
             gettext(
                 "Whoever reads this mailbox gets a receipt, can open the application, and becomes the main"
                 " representative on admission."
             ),
+            gettext("The minutes will give this name and day of submission: %(name)s, %(day)s")
+            % {"name": self.record, "day": day},
         ]
         if Application.objects.open().with_code_of(self.record).exists():
             sentences.append(gettext("This organisation already has an open application."))
@@ -108,16 +124,20 @@ class EnterApplication(Step[Application], forms.ModelForm):
 
     @transaction.atomic
     def take(self, by: User) -> str:
-        """Create the account if there is none, and the application. The caller must lock the table of applications."""
-        applicant = self.person.get_or_create_account()
-        if not self.person.account:
+        """Create the application, and the contact person's account if there is none."""
+        # After a double click, the second request waits here and then finds what the first has created.
+        lock_table(Application)
+        person = EnteredPerson.find(self.record.contact_email, self.record.contact_name)
+        applicant = person.get_or_create_account()
+        if not person.account:
             save_fields(applicant, language=self.cleaned_data["language"])
-        # Without a company code, the verb would not notice a second press of the button.
+        # Without a company code, the verb would not notice the second request.
         if applicant.applications.open().filter(name=self.record.name).exists():
             raise AlreadyKnown(gettext("This organisation already has an open application."))
         self.record.applicant = applicant
         self.record.save()
-        Attachment(application=self.record).keep(*self.cleaned_data["document"])
+        for file in self.cleaned_data["document"]:
+            Attachment(application=self.record).keep(*file)
         joining.enter(self.record, by)
         return gettext("The application is entered, and its receipt is on its way. You can open the vote.")
 

@@ -24,6 +24,7 @@ class DocumentsInput(KeepsFiles):
 class DocumentsField(forms.FileField):
     """A field for several uploads, including office documents. It cleans to a list of `CheckedFile`."""
 
+    takes_office = True
     widget = DocumentsInput(
         attrs={"accept": ",".join([ACCEPT["accept"], *(f".{ending}" for ending in inspection.OFFICE_KINDS)])}
     )
@@ -37,7 +38,7 @@ class DocumentsField(forms.FileField):
         errors = []
         for upload in data or []:
             try:
-                files.append(validate_attachment(upload, takes_office=True))
+                files.append(validate_attachment(upload, takes_office=self.takes_office))
             except ValidationError as error:
                 errors += errors_with_file_name(error, clean_line(upload.name or ""))
         for file in files:

@@ -99,10 +99,10 @@ def test_the_words_of_an_announcement_hold_for_this_admission_only(desk, applica
     announcements = OutgoingMail.objects.exclude(announcement="")
     assert set(announcements.filter(language="lt").values_list("subject", flat=True)) == {"Ura: Alfa"}
     assert "Sveikiname!" in announcements.filter(language="lt")[0].text
-    assert [mail.subject for mail in announcements.filter(language="en")] == ["“Alfa” has joined the cluster"]
+    assert [mail.subject for mail in announcements.filter(language="en")] == ["Alfa has joined the cluster"]
     desk.post(url(approved[1], "admit"))
     announcements = announcements.exclude(pk__in=announcements.filter(topic=application.topic))
-    assert {mail.subject for mail in announcements.filter(language="lt")} == {"Prie klasterio prisijungė „Beta“"}
+    assert {mail.subject for mail in announcements.filter(language="lt")} == {"Naujas klasterio narys: Beta"}
 
 
 def test_a_link_puts_no_words_into_the_announcement(desk, application):
@@ -213,7 +213,7 @@ def test_a_corrected_name_reaches_the_post_and_the_emails_but_not_what_was_voted
     assert (post.member.slug, post.member.address, post.summary_en) == ("omega", "", "Precise parts.")
     assert post.title_lt.startswith("„Omega“ tapo")
     welcome = OutgoingMail.objects.get(kind="member_welcome")
-    assert "„Omega“" in welcome.subject
+    assert "Omega" in welcome.subject
     assert "/naujienos/omega-tapo-nare/" in welcome.text
     application.refresh_from_db()
     assert (application.name, application.address) == ("Alfa", "Liepų al. 7-12")
@@ -237,10 +237,12 @@ def test_the_quotation_is_published_unless_it_is_dropped(desk, application, post
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("name", "is_proposed"), [("Logotipas.png", True), ("parašas.png", False)])
+@pytest.mark.parametrize(("name", "is_proposed"), [("Logotipas.png", True), ("katalogo viršelis.png", False)])
 def test_only_a_picture_that_is_called_a_logo_is_proposed(desk, application, name, is_proposed):
     Attachment(application=application).keep(name, "image/png", ContentFile(logo().read()))
-    post = admit(desk, application, desk.get(url(application, "admit")))
+    page = desk.get(url(application, "admit"))
+    assert ("pasirinkite jį toliau" in page.text) != is_proposed
+    post = admit(desk, application, page)
     assert bool(post.member.logo) == is_proposed
 
 

@@ -9,7 +9,8 @@ from django.utils import timezone
 
 from applications.desk.log import history_entries
 from applications.models import Application, Status
-from applications.workflow import admission, balloting, joining, voting
+from applications.permissions import may_see_attachments
+from applications.workflow import admission, balloting, closing, joining, voting
 from applications.workflow.minutes import word_content
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Member, User
@@ -78,6 +79,33 @@ def test_mistakes_are_named_at_their_fields(desk):
         "company_code": member.company_code,
     }
     assert set(desk.post(ENTER, letter(**mistakes)).context["step"].errors) == set(mistakes)
+
+
+def test_a_page_that_is_chosen_after_the_preview_joins_the_first(desk):
+    second = SimpleUploadedFile("priedas.pdf", b"%PDF-1.5 %%EOF")
+    desk.post(ENTER, filled_in(desk.post(ENTER, letter(previewed="")), "previewed") | {"document": second})
+    assert [file.name for file in Application.objects.get().attachments.all()] == ["raštas.pdf", "priedas.pdf"]
+
+
+def test_closing_a_mistake_takes_the_letter_away_from_that_mailbox(desk, coordinator):
+    desk.post(ENTER, letter())
+    entered = Application.objects.get()
+    assert may_see_attachments(entered.applicant, entered)
+    closed = closing.close(entered, coordinator, "mistake")
+    assert [may_see_attachments(user, closed) for user in (entered.applicant, coordinator)] == [False, True]
+    assert OutgoingMail.objects.get(kind="application_entered").recalled
+
+
+def test_a_corrected_address_gets_the_application_its_receipt_and_the_question(desk, coordinator):
+    desk.post(ENTER, letter())
+    entered = joining.request_information(Application.objects.get(), coordinator, "Ką gaminate?")
+    path = reverse("admin:members_user_change", args=[entered.applicant_id])
+    desk.post(path, filled_in(desk.get(path), "email") | {"email": "tikra@example.org"})
+    assert Application.objects.get().addresses == {"tikra@example.org"}
+    assert set(OutgoingMail.objects.filter(topic=entered.topic, recalled=False).values_list("to", "kind")) == {
+        ("tikra@example.org", "application_entered"),
+        ("tikra@example.org", "information_requested"),
+    }
 
 
 def test_a_second_press_enters_nothing(desk):
