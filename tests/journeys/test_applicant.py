@@ -132,7 +132,7 @@ def test_a_text_that_is_too_long_stays_whole_and_is_counted(person, applicant):
     draft = factories.application(applicant)
     page = person(applicant.email)
     page.goto(f"/prasymai/{draft.pk}/activity/")
-    page.locator("main summary").click()
+    page.locator("main summary").first.click()
     field = page.locator("[name=description_lt]")
     field.fill("ž" * 5003)
     expect(field.locator("+ .counter")).to_have_text("5003 / 5000")

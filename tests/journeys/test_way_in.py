@@ -77,7 +77,7 @@ def test_what_is_typed_is_kept_and_tags_are_chosen_from_what_others_use(person, 
     draft = factories.application(applicant)
     page = person(applicant.email)
     page.goto(f"/prasymai/{draft.pk}/activity/")
-    page.locator("main summary").click()
+    page.locator("main summary").first.click()
     page.locator("[name=offers]").press_sequentially("tekinimas; laz")
     page.get_by_role("button", name="+ lazerinis pjovimas").click()
     expect(page.locator("[name=offers]")).to_have_value("tekinimas;\nlazerinis pjovimas\n")

@@ -46,7 +46,7 @@ def scenes(page: Page, language: str) -> Iterator[tuple[str, int]]:
     yield "application", 810
 
     coordinator.follow("Applications", "Žaliosios dangos (pavyzdys)", "Admit to the cluster")
-    yield "admission", 768
+    yield "admission", 1060
 
     coordinator.follow("Applications", "Written votes", "Kitų metų biudžetas (pavyzdys)")
     yield "question", 860
