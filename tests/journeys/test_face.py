@@ -112,6 +112,8 @@ def test_an_email_that_is_asked_for_on_a_phone_comes_into_view(person, coordinat
 def test_the_menus_of_the_desk_work_by_keyboard(person, coordinator, width, menu):
     page = person(coordinator.email, width=width)
     page.goto("/admin/")
+    # The page's own buttons are measured now, because the open menu covers a part of one.
+    assert faults(page) == []
     button = page.locator(f"{menu} > summary")
     account = page.get_by_role("link", name="Paskyra", exact=True)
     button.press("Enter")
