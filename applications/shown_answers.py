@@ -16,7 +16,7 @@ class Answer(NamedTuple):
     label: str
     text: str
     language: str = ""  # This is set only for fields that have one version per language.
-    is_url: bool = False
+    website: str = ""
     tags: Sequence[str] = ()  # A page shows offers and needs under their names in its own language.
     change_url: str = ""
     warning: str = ""
@@ -34,7 +34,8 @@ def format_answers(values: Mapping[str, object]) -> dict[AnswerField, Answer]:
         elif language != current_language() and values.get(f"{stem}_{current_language()}"):
             continue
         if text:
-            answers[field] = Answer(str(field.label), text, language, is_url=isinstance(column, WebsiteField))
+            website = text if isinstance(column, WebsiteField) else ""
+            answers[field] = Answer(str(field.label), text, language, website)
     return answers
 
 

@@ -35,6 +35,7 @@ def test_an_application_with_every_field_at_its_limit_is_admitted(client, coordi
     }
     activity = longest.texts(random, Application, "summary_lt", "description_lt")
     motivation = longest.texts(random, Application, "motivation")
+    quotation = longest.texts(random, Application, "quotation", "quotation_speaker")
     tags = {"offers": longest.phrases(random), "seeks": longest.phrases(random)}
     contact = {**longest.texts(random, Application, "contact_name"), "contact_email": longest.email("ona")}
 
@@ -44,7 +45,13 @@ def test_an_application_with_every_field_at_its_limit_is_admitted(client, coordi
     typed_tags = {side: "\n".join(phrases) for side, phrases in tags.items()}
     sections: dict[str, dict] = {
         "organisation": {**organisation, "municipality": "LT-25"},
-        "activity": {**activity, **motivation, **typed_tags, "areas": [area.pk for area in Area.objects.all()]},
+        "activity": {
+            **activity,
+            **motivation,
+            **quotation,
+            **typed_tags,
+            "areas": [area.pk for area in Area.objects.all()],
+        },
         "contact": contact,
     }
     for section, data in sections.items():
@@ -68,6 +75,6 @@ def test_an_application_with_every_field_at_its_limit_is_admitted(client, coordi
     post = Post.objects.published().get(member=member)
     post.clean_fields()
     assert member.name in post.title_lt
-    assert [phrase for phrase in member.offers + member.seeks if phrase not in post.body_lt] == []
+    assert [text for text in quotation.values() if text not in post.body_lt] == []
     queued = set(OutgoingMail.objects.filter(status="queued").values_list("kind", "to"))
     assert {("member_welcome", applicant.email), ("member_announcement", founders[0].voter.email)} <= queued
