@@ -5,16 +5,17 @@
 
 from django.utils.translation import gettext_lazy as _
 
-from members.directory.export import CSV_COLUMNS
+from members.models import Organisation
 from members.privacy.table_types import DownloadTable
 
-EXPORTED = " ".join(column for column in CSV_COLUMNS if column not in ("municipality", "areas"))
+COPIED = " ".join(name for name in Organisation.COPIED if not name.startswith(("municipality", "contact_")))
+PROFILE = f"{COPIED} summary_en description_en email phone founded employees joined_on"
 OF_MEMBER = [
     DownloadTable(
         key="record",
         model="members.Member",
         title=_("Organisation"),
-        fields=f"number {EXPORTED} municipality__name_lt status is_founder logo contact_name contact_email"
+        fields=f"number {PROFILE} municipality__name_lt status is_founder logo contact_name contact_email"
         " contact_phone created_at confirmed_on public_contact certifications language",
         of="pk",
     ),
@@ -71,7 +72,7 @@ OF_MEMBER = [
         key="history",
         model="members.MemberEvent",
         title=_("History of the organisation’s page"),
-        fields=f"pgh_created_at {EXPORTED} status certifications",
+        fields=f"pgh_created_at {PROFILE} status certifications",
         of="pgh_obj",
     ),
 ]
