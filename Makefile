@@ -16,7 +16,9 @@ unexport PYTHONIOENCODING
 .PHONY: help run dev test test-slow snapshot drill lint types texts messages lock sbom audit bench soak screenshots install reset check python catalogue packages
 .DELETE_ON_ERROR:
 
-CATALOGUES := $(patsubst %.po,%.mo,$(wildcard cluster_portal/locale/*/LC_MESSAGES/*.po))
+LOCALE := cluster_portal/locale
+CATALOGUES := $(patsubst %.po,%.mo,$(wildcard $(LOCALE)/*/LC_MESSAGES/django*.po))
+CATALOGUES += $(foreach language,lt en,$(LOCALE)/council/$(language)/LC_MESSAGES/django.mo)
 # The linters need these variables to load the settings. Nothing connects to these URLs.
 LINT_ENV := SECRET_KEY=lint DEBUG=1 DATABASE_URL=postgres://lint@127.0.0.1:1/lint REDIS_URL=redis://127.0.0.1:1/0
 
@@ -143,6 +145,10 @@ $(VENV)/dev.stamp: requirements-dev.txt tests/requirements.lock $(VENV)/run.stam
 catalogue: $(CATALOGUES)
 
 %.mo: %.po deploy/catalogues.py $(VENV)/run.stamp
+	@$(BIN)/python deploy/catalogues.py $<
+
+# This makes the board's catalogue too.
+$(LOCALE)/council/%/LC_MESSAGES/django.mo: $(LOCALE)/%/LC_MESSAGES/board.po $(LOCALE)/lt/LC_MESSAGES/django.mo cluster_portal/base/admitting_body.py
 	@$(BIN)/python deploy/catalogues.py $<
 
 # The tests need some Debian packages: a browser for the journeys, a dictionary and gettext for checking the

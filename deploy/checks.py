@@ -14,6 +14,7 @@ from pathlib import Path
 from urllib.parse import quote, urlsplit
 
 from cluster_portal.base import environment
+from cluster_portal.base.admitting_body import FOUNDERS
 from cluster_portal.mail.connection import MailConnection, SslMailConnection, ehlo_hostname
 from cluster_portal.mail.microsoft_errors import cause_of
 from cluster_portal.mail.oauth import LOOPBACK, OAuthClient, TokenError
@@ -78,6 +79,18 @@ def check_environment(host: str) -> None:
         raise Refusal(
             f"The portal of {site} is on this server: one server has one. To rename it, write the new name into"
             f" {ENVIRONMENT_FILE} and {SITE}, run “portal reload”, then this again."
+        )
+
+
+def check_admitting_body(wanted: str | None) -> None:
+    """Raise Refusal if the option would have no effect, because an existing environment file has another body."""
+    if not wanted or not ENVIRONMENT_FILE.exists():
+        return
+    present = read_environment(ENVIRONMENT_FILE).get("ADMITTING_BODY") or FOUNDERS
+    if present != wanted:
+        raise Refusal(
+            f"This portal’s admitting body is “{present}”. To change it, set ADMITTING_BODY={wanted} in"
+            f" {ENVIRONMENT_FILE}, and run “portal reload”."
         )
 
 

@@ -15,6 +15,7 @@ from argparse import ArgumentParser, Namespace, RawDescriptionHelpFormatter
 from contextlib import suppress
 from pathlib import Path
 
+from cluster_portal.base.admitting_body import BODIES, FOUNDERS
 from deploy import checks, releases
 from deploy.processes import install_units, manual_start_commands
 from deploy.server import (
@@ -74,6 +75,7 @@ def main() -> None:
         "--new", action="store_true", help="start empty: the coordinator enters the cluster in a browser"
     )
     start.add_argument("--cluster", type=Path, metavar="FILE.toml", help="another cluster's data (docs/identity.md)")
+    parser.add_argument("--admitting-body", choices=BODIES, help="who admits members (the default is founders)")
     parser.add_argument("--self-signed", action="store_true", help="do not ask Let's Encrypt for a certificate")
     parser.add_argument("--no-systemd", action="store_true", help="say how to start the processes instead")
     options = parser.parse_args()
@@ -91,6 +93,7 @@ def install(options: Namespace) -> None:
     checks.check_system(options.no_systemd)
     checks.validate_host_and_email(options.host, options.coordinator)
     checks.check_environment(options.host)
+    checks.check_admitting_body(options.admitting_body)
     checks.check_ports(80, 443, PORT)
     checks.check_redis(6379)
     if options.cluster:
@@ -102,7 +105,7 @@ def install(options: Namespace) -> None:
         install_packages(with_certbot=not options.self_signed)
         _create_system_users()
         make_database()
-        write_environment(options.host, mail)
+        write_environment(options.host, mail, options.admitting_body or FOUNDERS)
         releases.ensure_bare_repository(CLONE)
         if CURRENT.exists():
             releases.link_virtualenv(CURRENT.resolve())
@@ -188,7 +191,7 @@ def make_database() -> None:
         run_sql("CREATE DATABASE portal OWNER \"portal-owner\" TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C.UTF-8'")
 
 
-def write_environment(host: str, mail: dict[str, str]) -> None:
+def write_environment(host: str, mail: dict[str, str], admitting_body: str) -> None:
     """Write the portal's environment file with new secret keys, unless the file already exists."""
     if ENVIRONMENT_FILE.exists():
         say(f"{ENVIRONMENT_FILE} is kept as it is.")
@@ -203,6 +206,7 @@ def write_environment(host: str, mail: dict[str, str]) -> None:
         "REDIS_URL": "redis://127.0.0.1:6379/0",
         "DATA_DIR": str(DATA_DIR),
         "BACKUP_DIR": str(BACKUPS),
+        "ADMITTING_BODY": admitting_body,
         **mail,
     }
     lines = "".join(f"{name}={shlex.quote(value)}\n" for name, value in variables.items())

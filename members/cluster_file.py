@@ -3,9 +3,11 @@
 from collections.abc import Iterator
 from typing import Any, ClassVar
 
+from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.admitting_body import FOUNDERS
 from cluster_portal.base.numbering import lock_and_get_next_number
 from cluster_portal.country.lt.places import Places
 from cluster_portal.identity.cluster_file import Fault, File, Table
@@ -82,8 +84,9 @@ class FoundersTable(MembersTable):
         return founder
 
     def save(self, record: Member, key: str, entry: dict[str, Any], loaded: dict[str, int]) -> None:
-        """Save a founding member from the cluster's TOML file. Its joining date defaults to the cluster's start."""
-        record.joined_on = record.joined_on or Identity.objects.values_list("formed_on", flat=True).first()
+        """Save the member. A real founder joined when the cluster was formed, but a board's member may be newer."""
+        if settings.ADMITTING_BODY == FOUNDERS:
+            record.joined_on = record.joined_on or Identity.objects.values_list("formed_on", flat=True).first()
         super().save(record, key, entry, loaded)
 
     def find_faults(self, file: File) -> Iterator[Fault]:

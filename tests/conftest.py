@@ -66,6 +66,7 @@ def pytest_configure(config: pytest.Config) -> None:
         DEBUG="0",
         DEMO="1",
         TRIAL="0",
+        ADMITTING_BODY="founders",
         SECRET_KEY="of-the-tests-" + "x" * 50,
         ALLOWED_HOSTS="localhost,127.0.0.1,testserver",
     )

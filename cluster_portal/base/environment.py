@@ -1,10 +1,12 @@
 """Validation of the environment variables in `.env.example`. An invalid value stops the portal from starting.
 
-The installer uses this module too, so it must import nothing but the standard library.
+The installer uses this module too, so it must import no third-party package.
 """
 
 import re
 from collections.abc import Mapping
+
+from cluster_portal.base.admitting_body import BODIES
 
 # The accepted spellings of a boolean variable.
 ON = ("1", "true", "on", "yes", "y", "ok")
@@ -66,6 +68,7 @@ WANTED = {
     "DEBUG": SWITCH,
     "DEMO": SWITCH,
     "TRIAL": SWITCH,
+    "ADMITTING_BODY": ("|".join(BODIES), "founders, board or council"),
     "EMAIL_URL": (
         rf"smtp(s|\+tls|\+ssl)?://({PERSON})?{HOST}/?",
         "smtp+tls://NAME:PASSWORD@HOST:587, name and password percent-encoded",

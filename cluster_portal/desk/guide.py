@@ -16,6 +16,7 @@ from django.core.files.images import get_image_dimensions
 from django.utils.safestring import SafeString, mark_safe
 from markdown_it import MarkdownIt
 
+from cluster_portal.base.admitting_body import name_body
 from cluster_portal.base.required import require_not_none
 
 FILES = {
@@ -67,7 +68,8 @@ class GuideTask:
 
 def read_guide_tasks(language: str) -> list[GuideTask]:
     """Return the tasks of the guide in this language."""
-    _opening, *sections = FILES[language].read_text("utf-8").split("\n## ")
+    guide = name_body(FILES[language].read_text("utf-8"), settings.ADMITTING_BODY)
+    _opening, *sections = guide.split("\n## ")
     return [GuideTask(**require_not_none(TASK.fullmatch(section)).groupdict()) for section in sections]
 
 

@@ -4,6 +4,7 @@ import importlib.util
 import os
 import secrets
 
+from cluster_portal.base.admitting_body import FOUNDERS
 from cluster_portal.base.environment import OFF, ON
 from cluster_portal.base.folders import COMMAND, ENV_FILE, is_running
 from cluster_portal.local_services.backing import BackingServices
@@ -33,16 +34,19 @@ def read_dotenv() -> None:
 def build_local_environment(services: BackingServices, port: int) -> dict[str, str]:
     """Return the environment variables for a local portal that uses this database and Redis and serves on `port`.
 
-    By default the portal is a demo with production settings. SECRET_KEY, ALLOWED_HOSTS, SITE_URL and DEMO keep their
-    values if this process has them set. The default secret key is generated once and saved in the data folder.
+    By default the portal is a demo with production settings. SECRET_KEY, ALLOWED_HOSTS, SITE_URL, DEMO and
+    ADMITTING_BODY keep their values if this process has them set. The default secret key is generated once and saved in
+    the data folder. The default admitting body is that of the last successful start.
     """
-    secret_key = read_state(services.data_dir).get("secret_key") or secrets.token_urlsafe(48)
+    state = read_state(services.data_dir)
+    secret_key = state.get("secret_key") or secrets.token_urlsafe(48)
     update_state(services.data_dir, secret_key=secret_key)
     variables = {
         "SECRET_KEY": secret_key,
         "ALLOWED_HOSTS": "localhost,127.0.0.1,[::1]",
         "SITE_URL": f"http://127.0.0.1:{port}",
         "DEMO": "1",
+        "ADMITTING_BODY": state.get("environment", {}).get("ADMITTING_BODY", FOUNDERS),
         "DATABASE_OWNER_URL": "",
     }
     variables = {name: os.environ.get(name) or value for name, value in variables.items()}

@@ -29,6 +29,7 @@ from django.utils import translation
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.admitting_body import name_body
 from cluster_portal.base.text import plain
 from cluster_portal.base.text.cleaning import collapse_doubled_quotes
 from cluster_portal.base.text.rendering import ITEM, LINK, as_html, as_text, as_typed, typed_text_to_markdown
@@ -109,7 +110,7 @@ class Paragraph(NamedTuple):
 def default_wording(kind: EmailKind, language: str) -> Words:
     """Return the default subject and text of a kind of email, from its template file."""
     source = Engine.get_default().get_template(f"{kind.template}_{language}.txt").source
-    subject, _line, text = source.strip().partition("\n")
+    subject, _line, text = name_body(source, settings.ADMITTING_BODY).strip().partition("\n")
     return Words(subject.strip(), text.strip())
 
 

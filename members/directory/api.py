@@ -38,7 +38,9 @@ class MemberOut(Schema):
     legal_name: str
     former_names: list[str] = Field(description="Names that it had, by which `q` finds it too")
     kind: Literal["company", "institution", "other"]
-    is_founder: bool
+    is_founder: bool = Field(
+        description="It has a seat in the body that admits members, which may be a board or council"
+    )
     is_coordinator: bool
     company_code: str = Field(description="Nine digits (seven before 2004), or empty")
     vat_code: str
@@ -97,7 +99,7 @@ class MemberFilters(Schema):
     municipality: list[str] = Field([], description="ISO 3166-2:LT code or Lithuanian name")
     offers: list[str] = Field([], description="What they offer, by any of its names")
     seeks: list[str] = Field([], description="What they look for, by any of its names")
-    role: list[Literal["founder", "member"]] = []
+    role: list[Literal["founder", "member"]] = Field([], description="With or without a seat, as `is_founder` says")
     sort: Literal["name", "joined"] | None = None
     page: int = Field(1, ge=1, le=1_000_000)
     lang: Language | None = Field(None, description="Else the language is taken from Accept-Language")

@@ -15,6 +15,7 @@ CONFIGURATION = (
     "DEBUG",
     "DEMO",
     "TRIAL",
+    "ADMITTING_BODY",
     "ALLOWED_HOSTS",
     "SITE_URL",
     "PORT",

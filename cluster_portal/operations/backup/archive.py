@@ -23,6 +23,8 @@ from typing import IO, Any, cast
 
 from django.core.management import CommandError
 
+from cluster_portal.base.admitting_body import FOUNDERS
+
 DUMP = "database.dump"
 MANIFEST = "manifest.json"
 # Every file that `age` has encrypted starts with these bytes.
@@ -46,6 +48,7 @@ class Manifest:
     migrations: list[str]
     rows: dict[str, int]
     parts: dict[str, list[Any]]
+    admitting_body: str = FOUNDERS
 
     @property
     def backup_time(self) -> datetime:
@@ -86,8 +89,11 @@ class ArchiveWriter:
 
         The keyword arguments are all fields of `Manifest` except `parts`.
         """
-        manifest = Manifest(parts=self.parts, **manifest_fields)
-        text = json.dumps(asdict(manifest), ensure_ascii=False, indent=1)
+        manifest = asdict(Manifest(parts=self.parts, **manifest_fields))
+        # Releases up to 1.4 fail on an unknown field before they can say that the backup needs a newer version.
+        if manifest["admitting_body"] == FOUNDERS:
+            del manifest["admitting_body"]
+        text = json.dumps(manifest, ensure_ascii=False, indent=1)
         self.add(MANIFEST, BytesIO(text.encode()))
 
 

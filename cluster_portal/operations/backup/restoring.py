@@ -109,8 +109,8 @@ def restore(
 def _check_backup_restorable(manifest: Manifest, replace: bool) -> None:
     """Raise CommandError if the backup that `manifest` describes must not be restored here.
 
-    That is so if it comes from a newer version of the portal or of PostgreSQL. It is also so if the database already
-    contains a portal and `replace` is false.
+    That is so if it comes from a newer version of the portal or of PostgreSQL, or has another admitting body. It is
+    also so if the database already contains a portal and `replace` is false.
     """
     if unknown := set(manifest.migrations) - database.known_migrations():
         raise CommandError(
@@ -121,6 +121,12 @@ def _check_backup_restorable(manifest: Manifest, replace: bool) -> None:
         raise CommandError(
             f"The backup is of PostgreSQL {manifest.postgres}, and this server is {database.postgres_major()}: restore"
             " it on a newer one."
+        )
+    if manifest.admitting_body != settings.ADMITTING_BODY:
+        raise CommandError(
+            f"The backup’s admitting body is “{manifest.admitting_body}”, and this portal’s is"
+            f" “{settings.ADMITTING_BODY}”: set ADMITTING_BODY={manifest.admitting_body} in its configuration, restart"
+            " it, and restore again. You can change the setting afterwards."
         )
     if replace:
         # The current tables are not queried in this case, because they may belong to another version.
