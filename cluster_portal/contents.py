@@ -36,6 +36,7 @@ import applications.retention
 import applications.tasks
 import cluster_portal.desk.notes
 import cluster_portal.identity.desk
+import cluster_portal.identity.forms
 import cluster_portal.identity.start_page
 import cluster_portal.identity.totals
 import cluster_portal.mail.desk
@@ -390,6 +391,7 @@ def register_member_hooks() -> None:
     members.desk.mistakes.OBSTACLES += [applications.questions.member_hooks.why_cannot_mark_as_mistake]
     members.desk.mistakes.EFFECTS += [news.desk.mistakes.describe_detaching_member]
     members.desk.mistakes.DETACHERS += [news.desk.mistakes.detach_mistaken_member]
+    cluster_portal.identity.forms.HAS_COORDINATING_MEMBER += [members.desk.steps.founders.has_coordinating_member]
     members.desk.steps.founders.OBSTACLES += [applications.questions.member_hooks.why_cannot_change_founder_status]
     members.desk.steps.status.DEACTIVATION_EFFECTS += [applications.questions.member_hooks.describe_deactivation]
     members.models.invitations.URGENT_PAGES += [applications.questions.member_hooks.page_for_new_owner]

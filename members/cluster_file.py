@@ -9,9 +9,10 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.admitting_body import FOUNDERS
 from cluster_portal.base.numbering import lock_and_get_next_number
+from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.country.lt.places import Places
 from cluster_portal.identity.cluster_file import Fault, File, Table
-from cluster_portal.identity.models import Identity
+from cluster_portal.identity.models import OWN_OFFICE_FIELDS, OWN_OFFICE_NEEDS_IT, Identity
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
 from members.models import Area, Member, Municipality
 from members.models.places import find_municipality_by_name
@@ -65,7 +66,7 @@ class MembersTable(Table):
 
 
 class FoundersTable(MembersTable):
-    """The founders. The file's top-level key `coordinator` names the one that coordinates the cluster.
+    """The founders. The file's top-level key `coordinator` names the one that coordinates the cluster, if any.
 
     In a demo, `demo_account` gives a founder an account to vote with.
     """
@@ -90,7 +91,16 @@ class FoundersTable(MembersTable):
         super().save(record, key, entry, loaded)
 
     def find_faults(self, file: File) -> Iterator[Fault]:
-        """Yield the errors in the TOML file's list of founders, including a `coordinator` key that names no founder."""
+        """Also require a founder, and either a `coordinator` among them or the details of the cluster's own office."""
         yield from super().find_faults(file)
-        if not isinstance(self.entries(file), dict) or file.get("coordinator") not in list(self.entries(file)):
-            yield Fault("coordinator", _("Must be the key of one of the founders."))
+        founders = self.entries(file)
+        if "coordinator" in file:
+            if not isinstance(founders, dict) or file["coordinator"] not in list(founders):
+                yield Fault("coordinator", _("Must be the key of one of the founders."))
+            return
+        if not founders:
+            yield Fault(self.name, _("Name at least one founder."))
+        identity = file.get("identity")
+        for name in OWN_OFFICE_FIELDS:
+            if isinstance(identity, dict) and not clean_line(str(identity.get(name, ""))):
+                yield Fault(f"identity.{name}", str(OWN_OFFICE_NEEDS_IT))

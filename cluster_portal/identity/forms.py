@@ -1,5 +1,6 @@
 """The desk's form for editing the cluster's identity."""
 
+from collections.abc import Callable
 from typing import Any, cast
 
 from django import forms
@@ -17,10 +18,12 @@ from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads.pictures import KeepsPicture
 from cluster_portal.identity import totals
 from cluster_portal.identity.logo import logo_svg_from_upload
-from cluster_portal.identity.models import Identity
+from cluster_portal.identity.models import OWN_OFFICE_FIELDS, OWN_OFFICE_NEEDS_IT, Identity
 from cluster_portal.identity.picture import PictureField, PictureInput
 
 COLOUR_INPUT = forms.TextInput(attrs={"type": "color"})
+# The hook says whether a member coordinates the cluster. `contents.py` adds it.
+HAS_COORDINATING_MEMBER: list[Callable[[], bool]] = []
 # The home page may show the totals of this many years, counted back from the current one.
 TOTALS_YEARS = 3
 # This separates the descriptions of the years' totals in a hidden field.
@@ -89,7 +92,10 @@ class IdentityForm(EditForm):
             "name_lt": _("At the head of every page, in emails and documents."),
             "short_name_lt": _("At the head of the desk."),
             "official_name_lt": _("On the page about the cluster, if it differs from the name."),
-            "company_code": _("In the minutes, if the cluster is a legal entity."),
+            "company_code": _(
+                "In the minutes, if the cluster is a legal entity. Without a coordinating member, the code and the"
+                " registered office are public too."
+            ),
             "seat": _("In the minutes. Without it, they give the postal address."),
             "formed_on": _("On the page about the cluster."),
             "contact_person": _("On the home page, “About” and “How to join”, and in the welcome email."),
@@ -145,8 +151,19 @@ class IdentityForm(EditForm):
         return [("", gettext("Do not show")), *choices]
 
     def clean(self) -> dict[str, Any]:
-        """Ask for a description of the home page's picture, and let its small copy and description follow it."""
         cleaned = super().clean()
+        self._refuse_emptying_own_office(cleaned)
+        self._follow_picture(cleaned)
+        return cleaned
+
+    def _refuse_emptying_own_office(self, cleaned: dict[str, object]) -> None:
+        emptied = [name for name in OWN_OFFICE_FIELDS if cleaned.get(name) == "" and getattr(self.instance, name)]
+        if emptied and not any(has_one() for has_one in HAS_COORDINATING_MEMBER):
+            for name in emptied:
+                self.add_error(name, OWN_OFFICE_NEEDS_IT)
+
+    def _follow_picture(self, cleaned: dict[str, object]) -> None:
+        """Ask for a description of the home page's picture, and let its small copy and description follow it."""
         picture = cleaned.get("picture")
         if picture is False:
             self.instance.small_picture = ""
@@ -155,7 +172,6 @@ class IdentityForm(EditForm):
             self._assign_uploaded_picture(cast(PictureField, self.fields["picture"]))
             if cleaned.get("picture_alt_lt") == "":
                 self.add_error("picture_alt_lt", gettext("Describe the picture in a few words."))
-        return cleaned
 
     def _assign_uploaded_picture(self, field: PictureField) -> None:
         """Give the identity the small copy of a newly chosen picture, and the URL with which a preview shows it."""

@@ -41,6 +41,9 @@ PLAIN_MARK = (
 )
 PLAIN_PRIMARY = "#234b6b"
 PLAIN_SIGNAL = "#d99a00"
+# Without a coordinating member the cluster answers for personal data itself, so the privacy notice needs these fields.
+OWN_OFFICE_FIELDS = ("company_code", "seat", "contact_email")
+OWN_OFFICE_NEEDS_IT = _("Fill this in: no member coordinates the cluster, so it answers for personal data itself.")
 hex_colour = RegexValidator(r"^#[0-9a-fA-F]{6}\Z", _("A colour is # and six hexadecimal digits, such as #1d3f72."))
 
 

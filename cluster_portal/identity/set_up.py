@@ -19,9 +19,10 @@ from cluster_portal.base.text.shortening import shorten
 from cluster_portal.identity import colours
 from cluster_portal.identity.cluster_file import Fault, File, FileRefused, load
 from cluster_portal.identity.forms import COLOUR_INPUT
-from cluster_portal.identity.models import PLAIN_PRIMARY
+from cluster_portal.identity.models import OWN_OFFICE_FIELDS, PLAIN_PRIMARY
 
 PORTAL_IS_OPEN = _("The portal is open. “First steps” at the desk leads you through the rest.")
+FOR_OWN_OFFICE = _("Required if no member coordinates the cluster.")
 
 
 def non_empty_lines(text: str) -> list[str]:
@@ -72,7 +73,23 @@ class SetUpForm(Prompts, forms.Form):
     coordinator = forms.CharField(
         label=_("Coordinating founder"),
         max_length=120,
-        help_text=_("The founder that coordinates the cluster, as written above."),
+        required=False,
+        help_text=_(
+            "The founder that coordinates the cluster, as written above. Leave this empty if the cluster is a legal"
+            " entity that runs its own office, and give its details below."
+        ),
+    )
+    official_name_lt = forms.CharField(
+        label=_("Official name"), max_length=200, required=False, help_text=_("If it differs from the name.")
+    )
+    company_code = forms.CharField(
+        label=_("Legal entity code"), max_length=20, required=False, help_text=FOR_OWN_OFFICE
+    )
+    seat = forms.CharField(
+        label=_("Address of the registered office"), max_length=200, required=False, help_text=FOR_OWN_OFFICE
+    )
+    contact_email = forms.EmailField(
+        label=_("The cluster’s public email"), max_length=254, required=False, help_text=FOR_OWN_OFFICE
     )
     areas = forms.CharField(
         label=_("Interests in the cluster"),
@@ -167,15 +184,17 @@ class SetUpForm(Prompts, forms.Form):
         data = self.cleaned_data
         founders = names_by_slug(data["founders"], fallback="founder")
         areas = names_by_slug(list(data["areas"]), fallback="area")
-        identity = {name: data[name] for name in ("name_lt", "name_genitive_lt", "primary_colour")}
+        of_identity = ("name_lt", "name_genitive_lt", "official_name_lt", *OWN_OFFICE_FIELDS, "primary_colour")
+        identity = {name: data[name] for name in of_identity}
         identity["name_en"] = data["name_en"] or data["name_lt"]
         file: File = {
             "key": "set-up-at-the-desk",
             "identity": identity,
-            "coordinator": next(key for key, name in founders.items() if name == data["coordinator"]),
             "founders": {key: {"name": name} for key, name in founders.items()},
             "areas": {key: {"name_lt": name, "name_en": data["areas"][name]} for key, name in areas.items()},
         }
+        if data["coordinator"]:
+            file["coordinator"] = next(key for key, name in founders.items() if name == data["coordinator"])
         if not data["vocabulary"]:
             file["vocabulary"] = False
         return file

@@ -33,6 +33,7 @@ class MembershipStep(models.Model):
         FOUND = "found", _("Became a founder")
         END_FOUNDING = "end-founding", _("No longer a founder")
         COORDINATE = "coordinate", _("Became the coordinator")
+        STAND_DOWN = "stand-down", _("No longer the coordinator")
         MISTAKE = "mistake", _("Entered by mistake")
         # An ending and a readmission on one day undo each other. They get these kinds when a step is dated before them,
         # so that no query counts them.
@@ -77,6 +78,7 @@ class MembershipStep(models.Model):
                         "found",
                         "end-founding",
                         "coordinate",
+                        "stand-down",
                         "mistake",
                         "void-end",
                         "void-readmit",

@@ -6,7 +6,7 @@ from cluster_portal.desk.steps import StepRefused
 from members.desk.steps.applying import apply_membership_step
 from members.desk.steps.base import MemberStep
 from members.desk.steps.departures import end_due_memberships
-from members.desk.steps.founders import AppointCoordinator, MakeFounder, RevokeFounderStatus
+from members.desk.steps.founders import AppointCoordinator, EndCoordination, MakeFounder, RevokeFounderStatus
 from members.desk.steps.status import EndOfMembership, EndOfSuspension, Readmission, Suspension
 from members.models import Member, User
 
@@ -26,6 +26,7 @@ STEPS: dict[str, type[MemberStep]] = {
         MakeFounder,
         RevokeFounderStatus,
         AppointCoordinator,
+        EndCoordination,
         Suspension,
         EndOfSuspension,
         EndOfMembership,

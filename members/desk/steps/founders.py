@@ -1,4 +1,4 @@
-"""The steps that change who the founders are, and which of them is the coordinator."""
+"""The steps that change who the founders are, and which of them, if any, is the coordinator."""
 
 from collections.abc import Callable
 from datetime import date
@@ -6,6 +6,8 @@ from datetime import date
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
+from cluster_portal.identity.current import identity
+from cluster_portal.identity.models import OWN_OFFICE_FIELDS
 from members.desk.steps.base import MemberStep
 from members.models import Member, MembershipStep, Representative, User
 from members.people import access
@@ -149,8 +151,9 @@ class AppointCoordinator(MemberStep):
                 " founder has."
             ),
             _("Who may work at this desk stays as it is: that right is each person’s own."),
-            _("The change is kept in the histories of both with your name, and can be undone."),
         ]
+        if has_coordinating_member():
+            sentences.append(_("The change is kept in the histories of both with your name, and can be undone."))
         return sentences
 
     @classmethod
@@ -161,3 +164,46 @@ class AppointCoordinator(MemberStep):
             current.save()
         member.is_coordinator = True
         member.save()
+
+
+class EndCoordination(MemberStep):
+    """The step that leaves the cluster without a coordinating member."""
+
+    kind = Kind.STAND_DOWN
+    title = gettext_lazy("End its role as coordinator")
+    done = gettext_lazy("The cluster runs its own office now.")
+
+    @classmethod
+    def obstacle(cls, member: Member) -> str:
+        if not member.is_coordinator:
+            return _("Nothing was changed: the member does not coordinate the cluster.")
+        return ""
+
+    def obstacles(self) -> list[str]:
+        """Also require the cluster's own details. The member's page offers the step without them, to say so."""
+        if all(getattr(identity(), name) for name in OWN_OFFICE_FIELDS):
+            return super().obstacles()
+        return [
+            _(
+                "Only a cluster that is a legal entity can do without a coordinating member. First enter its code,"
+                " registered office and contact email under Settings → The cluster’s data."
+            )
+        ]
+
+    @classmethod
+    def effects(cls, member: Member) -> list[str]:
+        return [
+            _("%(name)s no longer coordinates; it stays a founder with its vote.") % {"name": member},
+            _("The cluster itself answers for personal data. The pages show its code, registered office and email."),
+            _("Who may work at this desk stays as it is: that right is each person’s own."),
+            _("The change is kept in the member’s history with your name, and can be undone."),
+        ]
+
+    @classmethod
+    def make(cls, member: Member, day: date) -> None:
+        member.is_coordinator = False
+        member.save()
+
+
+def has_coordinating_member() -> bool:
+    return Member.objects.filter(is_coordinator=True).exists()
