@@ -8,7 +8,7 @@ from django.utils.translation import override
 
 from cluster_portal.base.text.cleaning import unaccented_lower_words
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
-from members.import_export.billing_emails import BILLING_EMAIL, field_of_column
+from members.import_export.billing_columns import BILLING_EMAIL, FEE_CLASS, field_of_column
 from members.import_export.downloads import PORTAL_COLUMNS
 from members.import_export.rows import TEXT_LENGTH_MAX
 
@@ -119,8 +119,19 @@ TITLES = {
     "language": "kalba, bendravimo kalba, laisku kalba, susirasinejimo kalba, preferred language, el mail language",
     "": "nr, eil nr, eiles nr",
 }
-# A column with such a title may describe the members instead of listing their products, so it is only proposed.
-ACTIVITY_TITLES = ("veikla", "imones veikla", "pagrindine veikla", "activity", "activities")
+SERVICES = r"(paslaug(a|os)|produktai|produkcija|gaminiai|prekes|services|products)"
+SERVICES_TITLE = (
+    rf"((teikiam|siulom|pagrindin)\w+ |imones |main |veikla (ir )?)*{SERVICES}"
+    rf"(( ir| bei| and)?( teikiamos)? {SERVICES})*"
+    r"|(paslaugu|produktu) (aprasymas|sarasas)"
+)
+# Columns with these titles are read only at the desk, where a person confirms them. The first free field applies.
+PROPOSED_TITLES = (
+    (SERVICES_TITLE, "offers"),
+    (SERVICES_TITLE, "description_lt"),
+    (r"(imones |pagrindine )?veikla|activity|activities", "offers"),
+    (r"(nario |narystes )?mokesc(io|iu) (grupe|klase|kategorija)|fee (class|group|category)|class of fee", FEE_CLASS),
+)
 
 
 def normalise_title(title: str) -> str:
@@ -206,10 +217,12 @@ def match_titles_to_fields(titles: list[str]) -> list[str | None]:
     return columns
 
 
-def propose_fields(titles: list[str], columns: list[str | None]) -> list[str]:
+def propose_fields(titles: list[str], columns: list[str | None], never: list[str]) -> list[str]:
     """Return the member field to preselect for each column, where a person confirms them. "" leaves a column out."""
     proposed = [column or "" for column in columns]
-    for index, title in enumerate(titles):
-        if columns[index] is None and "offers" not in proposed and normalise_title(title) in ACTIVITY_TITLES:
-            proposed[index] = "offers"
+    for pattern, field in PROPOSED_TITLES:
+        for index, title in enumerate(titles):
+            is_free = columns[index] is None and not proposed[index] and field not in (*proposed, *never)
+            if is_free and re.fullmatch(pattern, normalise_title(title[:TEXT_LENGTH_MAX])):
+                proposed[index] = field
     return proposed

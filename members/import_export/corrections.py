@@ -17,7 +17,7 @@ from cluster_portal.base.text.typed_lists import join_phrases, split_phrases_to_
 from cluster_portal.country.lt.date_parsing import parse_year_or_month
 from cluster_portal.identity.current import identity
 from members.directory.export import PRIVATE_COLUMNS
-from members.import_export.billing_emails import BILLING_EMAIL, field_of_column
+from members.import_export.billing_columns import BILLING_EMAIL, field_of_column
 from members.import_export.importing import Importer, RowEffect
 from members.import_export.rows import EMAIL, TEXT_LENGTH_MAX, Line, split_phones
 from members.import_export.unreadable import UnreadableValue

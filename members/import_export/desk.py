@@ -22,7 +22,7 @@ from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.desk.admin import StaffReads
 from cluster_portal.desk.permissions import DeskArea
 from members.directory.export import CSV_COLUMNS
-from members.import_export.billing_emails import BILLING_EMAIL
+from members.import_export.billing_columns import BILLING_EMAIL
 from members.import_export.column_titles import match_titles_to_fields, propose_fields
 from members.import_export.preview import (
     changes_apart_from,
@@ -94,7 +94,9 @@ class ColumnMatchingForm(Prompts, forms.Form):
             choices.append((column, member_field_label(column)))
         for column in permitted_private_columns(upload):
             choices.append((column, gettext("%(column)s – not public") % {"column": member_field_label(column)}))
-        proposed = propose_fields(upload.titles, upload.columns)
+        # A whole column would replace the descriptions that members have written.
+        written = ["description_lt"] if Member.objects.exclude(description_lt="").exists() else []
+        proposed = propose_fields(upload.titles, upload.columns, never=written)
         for index, (title, column) in enumerate(zip(upload.titles, proposed, strict=True)):
             distinct_values = list(dict.fromkeys(cells[index] for _line, cells in upload.rows if cells[index]))
             self.fields[str(index)] = forms.ChoiceField(

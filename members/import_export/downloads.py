@@ -25,11 +25,11 @@ from members.directory.export import (
     render_csv,
     with_municipality_and_areas,
 )
-from members.import_export.billing_emails import (
+from members.import_export.billing_columns import (
     BILLING_EMAIL,
     field_of_column,
     load_billing_emails,
-    may_transfer_billing_emails,
+    may_transfer_billing_columns,
 )
 from members.models import Member, Representative, Transfer, User
 
@@ -112,7 +112,7 @@ def translated_member_rows(members: QuerySet[Member], reader: User) -> Iterator[
     The billing emails are included if there are any and the reader works on fees.
     """
     columns = [*PORTAL_COLUMNS, *CSV_COLUMNS, *PRIVATE_COLUMNS]
-    billing_emails = load_billing_emails() if may_transfer_billing_emails(reader) else {}
+    billing_emails = load_billing_emails() if may_transfer_billing_columns(reader) else {}
     if billing_emails:
         columns.append(BILLING_EMAIL)
     columns.append("language")

@@ -15,9 +15,18 @@ from cluster_portal.country.lt.date_parsing import months_come_first
 from cluster_portal.country.lt.names import short_and_legal_names, split_legal_form, with_lithuanian_quotes
 from cluster_portal.country.lt.search import normalised_name_words
 from members.bulk_creation import BATCH_SIZE, MEMBERS_PER_STATEMENT, NewMember, bulk_create_members
-from members.import_export.billing_emails import BILLING_EMAIL, load_billing_emails, save_billing_emails
+from members.import_export.billing_columns import (
+    BILLING_EMAIL,
+    BILLING_FIELDS,
+    FEE_CLASS,
+    load_billing_emails,
+    load_chosen_classes,
+    save_billing_column,
+)
+from members.import_export.desk_reading import move_sentence_from_offers, skip_unknown_choices
+from members.import_export.downloads import is_members_download
 from members.import_export.matching import Lookalikes, MemberIndex, all_names, bare_name
-from members.import_export.rows import CellParser, Line, find_suspended_lines, split_member_rows
+from members.import_export.rows import CellParser, Line, ParsedRow, find_suspended_lines, split_member_rows
 from members.import_export.unreadable import UnreadableValue, hold_back_partial_contact
 from members.models import Area, Member, Municipality
 from members.organisation.forms import validate_joining_date
@@ -40,21 +49,6 @@ class RowEffect:
         return new_areas
 
 
-@dataclass(frozen=True)
-class ParsedRow:
-    """A member's row of a file: its cells, the values of those that were read, and the others' errors, by column."""
-
-    line: Line
-    cells: dict[str, str]
-    values: dict[str, Any]
-    errors: dict[str, str]
-
-    @property
-    def name_and_code(self) -> tuple[str, str]:
-        """Return what identifies the row's organisation. Either may be empty."""
-        return self.values.get("name", ""), self.values.get("company_code", "")
-
-
 class Importer:
     """An import that has been worked out but not yet saved. `save_members` saves it.
 
@@ -70,23 +64,26 @@ class Importer:
         *,
         leave_out_unreadable: bool = False,
         corrections: Mapping[Line, dict[str, str]] | None = None,
-        propose_places: bool = False,
+        at_desk: bool = False,
     ) -> None:
         """Validate the rows of a member list and work out what they change, without saving anything.
 
         `titles` are the file's column titles, and `columns` names the member field of each. `failed_cells` has the line
         and column index of each cell with a formula error. Such cells leave the stored values unchanged. With
         `leave_out_unreadable`, so do the cells that cannot be read, which otherwise keep their whole rows out.
-        `corrections` has texts by line and member field, which are read instead of the file's. With `propose_places`, a
-        file without municipalities gives a member that has none, or has moved, the one that its address names.
+        `corrections` has texts by line and member field, which are read instead of the file's. With `at_desk`,
+        `desk_reading.py` applies, and a file without municipalities gives a member that has none, or has moved, the one
+        that its address names.
         """
         members = Member.objects.unmerged().select_related("municipality").defer("search_vector")
         self.members = list(members.prefetch_related("areas", "steps"))
         self.index = MemberIndex(self.members)
         self.columns = columns
         self.billing_emails = load_billing_emails() if BILLING_EMAIL in columns else {}
+        self.chosen_classes = load_chosen_classes() if FEE_CLASS in columns else {}
         self.leave_out_unreadable = leave_out_unreadable
-        self.propose_places = propose_places and "municipality" not in columns
+        self.propose_places = at_desk and "municipality" not in columns
+        self.moves_sentences = at_desk and not is_members_download(titles)
         # The line of each member in the file. The key is `id(member)`, because new members have no primary key yet.
         self.lines: dict[int, Line] = {}
 
@@ -95,6 +92,7 @@ class Importer:
         # One effect for each row that changes something.
         self.effects: list[RowEffect] = []
         self.unchanged = 0
+        self.has_moved_sentences = False
         # The line and column of each formula error in a member's row.
         self.skipped_cells: list[tuple[Line, str]] = []
         # The values that are left out, or that would be with `leave_out_unreadable`.
@@ -108,6 +106,7 @@ class Importer:
         self.parser = CellParser(months_come_first(cells.get("joined_on", "") for _line, cells in member_rows))
         failed = {(line, columns[index]) for line, index in failed_cells}
         parsed_rows = [self.parse_row(line, cells) for line, cells in member_rows]
+        self.unknown_choices = skip_unknown_choices(parsed_rows) if at_desk else {}
         self.contested_pks = self.index.find_contested(row.name_and_code for row in parsed_rows)
         self.listed_pks = {member.pk for row in parsed_rows for member in self.index.find(*row.name_and_code)}
         names = {row.line: [row.values.get("name", ""), row.values.get("legal_name", "")] for row in parsed_rows}
@@ -196,20 +195,25 @@ class Importer:
 
         Return the row's error messages by column. If there are any, no member is changed.
         """
-        values = {column: value for column, value in row.values.items() if column not in skipped}
+        for column in skipped:
+            row.values.pop(column, None)
+        matches = self.index.find(*row.name_and_code)
+        is_new = not matches
+        member = Member() if is_new else matches[0]
+        if self.moves_sentences and move_sentence_from_offers(row, member):
+            self.has_moved_sentences = True
+        values = dict(row.values)
         areas = values.pop("areas", None)
         billing_email = values.pop(BILLING_EMAIL, None)
+        fee_class = values.pop(FEE_CLASS, None)
         if values.get("language") == "":
             # Every member has a language, so an empty cell cannot erase it.
             del values["language"]
-        matches = self.index.find(*row.name_and_code)
         errors = self.matching_errors(row, matches) | row.errors
         if "name" in errors or "company_code" in errors:
             # Validate the other cells too, so that the user sees all of the row's errors at once.
             return errors | field_errors(Member(**values), values)
 
-        is_new = not matches
-        member = Member() if is_new else matches[0]
         if "legal_name" not in row.cells:
             values |= self.derive_names(values["name"], member)
         if self.propose_places:
@@ -223,6 +227,9 @@ class Importer:
         # Members enter billing emails themselves, so an empty cell of an older list must not clear one.
         if billing_email and billing_email.lower() != old_billing_email.lower():
             changes[BILLING_EMAIL] = (old_billing_email, billing_email)
+        old_class = self.chosen_classes.get(member.pk)
+        if fee_class and fee_class != old_class:
+            changes[FEE_CLASS] = (old_class, fee_class)
         if changes or is_new:
             self.effects.append(RowEffect(line=row.line, member=member, is_new=is_new, changes=changes))
         else:
@@ -377,7 +384,7 @@ class Importer:
         self._create_members()
         self._replace_areas()
         self._update_members()
-        self._replace_billing_emails()
+        self._update_billing()
         consequences = []
         for effect in self.effects:
             old_values = {column: old for column, (old, _new) in effect.changes.items()}
@@ -406,13 +413,13 @@ class Importer:
             if not effect.is_new:
                 columns.update(effect.changes)
                 effect.member.updated_at = now
-        columns -= {"areas", BILLING_EMAIL}
+        columns -= {"areas", *BILLING_FIELDS}
         Member.objects.bulk_update(self.updated_members, [*columns, "updated_at"], batch_size=MEMBERS_PER_STATEMENT)
 
-    def _replace_billing_emails(self) -> None:
-        """Save the changed billing emails."""
-        effects = [effect for effect in self.effects if BILLING_EMAIL in effect.changes]
-        save_billing_emails({effect.member.pk: effect.changes[BILLING_EMAIL][1] for effect in effects})
+    def _update_billing(self) -> None:
+        for column in BILLING_FIELDS:
+            effects = [effect for effect in self.effects if column in effect.changes]
+            save_billing_column(column, {effect.member.pk: effect.changes[column][1] for effect in effects})
 
 
 def set_fields(member: Member, values: dict[str, Any]) -> None:

@@ -11,7 +11,12 @@ from django.utils.translation import ngettext
 from cluster_portal.base.forms.changes import Change
 from cluster_portal.desk.figures import Figure
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
-from members.import_export.billing_emails import BILLING_EMAIL, field_of_column, may_transfer_billing_emails
+from members.import_export.billing_columns import (
+    BILLING_FIELDS,
+    FEE_CLASS,
+    field_of_column,
+    may_transfer_billing_columns,
+)
 from members.import_export.corrections import CellToCheck, Corrections, may_be_mistyped_code
 from members.import_export.importing import Importer, RowEffect
 from members.import_export.reading import clean_cell
@@ -22,7 +27,7 @@ from members.models import Transfer, Upload
 # Each cell to check is a form field, of which Django accepts a limited number. A file with more is corrected in Excel.
 CELLS_TO_CHECK_MAX = 3_000
 # The preview folds a member's first values if there are several, but still shows those of these columns.
-SHOWN_WHEN_FOLDED = ("municipality", "contact_email", BILLING_EMAIL)
+SHOWN_WHEN_FOLDED = ("municipality", "contact_email", *BILLING_FIELDS)
 
 
 def dry_run_and_store_outcome(upload: Upload, *, with_corrections: bool = True) -> Importer:
@@ -73,6 +78,10 @@ def dry_run_and_store_outcome(upload: Upload, *, with_corrections: bool = True) 
         "unread": upload.outcome.get("unread", []),
         "failed_cells": upload.outcome.get("failed_cells", []),
         "skipped_cells": [[line, _title_of(upload, column)] for line, column in importer.skipped_cells],
+        "unknown_choices": [
+            [column, _title_of(upload, column), "; ".join(cells)] for column, cells in importer.unknown_choices.items()
+        ],
+        "sentences_title": _title_of(upload, "offers") if importer.has_moved_sentences else "",
         "missing_founders": [[founder.pk, founder.name] for founder in importer.missing_founders],
         "leaves_out": upload.outcome.get("leaves_out", False),
         "left_out_values": describe_left_out_values(upload, left_out),
@@ -87,7 +96,7 @@ def _work_out_import(upload: Upload, *, with_corrections: bool) -> tuple[Importe
     permitted = (*CSV_COLUMNS, *permitted_private_columns(upload))
     columns = [column if column in permitted else "" for column in upload.columns]
     failed_cells = upload.outcome.get("failed_cells", [])
-    read_rows = partial(Importer, upload.titles, columns, upload.rows, failed_cells, propose_places=True)
+    read_rows = partial(Importer, upload.titles, columns, upload.rows, failed_cells, at_desk=True)
     leaves_out = upload.outcome.get("leaves_out", False)
     if leaves_out or not with_corrections:
         return read_rows(leave_out_unreadable=leaves_out), []
@@ -174,8 +183,8 @@ def describe_left_out_values(upload: Upload, values: list[UnreadableValue]) -> l
 
 def permitted_private_columns(upload: Upload) -> tuple[str, ...]:
     """Return the columns that are not public and that the upload's user may import."""
-    if may_transfer_billing_emails(upload.person):
-        return (*PRIVATE_COLUMNS, BILLING_EMAIL, "language")
+    if may_transfer_billing_columns(upload.person):
+        return (*PRIVATE_COLUMNS, *BILLING_FIELDS, "language")
     return (*PRIVATE_COLUMNS, "language")
 
 
@@ -207,12 +216,14 @@ def _list_field_changes(effect: RowEffect, similar_name: str) -> list[list[str]]
 
 def _describe_new_member(effect: RowEffect, similar_name: str) -> dict[str, str]:
     member = effect.member
+    _old_class, fee_class = effect.changes.get(FEE_CLASS, ("", ""))
     return {
         "name": member.name,
         "similar_name": similar_name,
         "place": str(member.municipality or ""),
         # Commas would hide where a cell has been split.
-        "offers": "; ".join(member.offers),
+        "offers": "; ".join(member.offers) or member.summary_lt or member.description_lt,
+        "fee_class": str(fee_class),
         "contact": member.contact_email or member.contact_name,
         "joined_on": str(member.joined_on or ""),
     }

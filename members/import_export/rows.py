@@ -6,8 +6,9 @@ Lithuanian and English.
 
 import re
 from collections.abc import Callable, Sequence
+from dataclasses import dataclass
 from datetime import date
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 
 from django.conf import settings
@@ -22,9 +23,9 @@ from cluster_portal.country.lt.codes import clean_code, clean_vat_code
 from cluster_portal.country.lt.date_parsing import parse_possible_dates, parse_year_or_month
 from cluster_portal.country.lt.names import collapse_whitespace
 from cluster_portal.country.lt.places import Places
-from members.import_export.billing_emails import BILLING_EMAIL
+from members.import_export.billing_columns import BILLING_EMAIL, FEE_CLASS
 from members.import_export.downloads import is_members_download
-from members.models import Area, Kind, Municipality
+from members.models import Area, FeeClass, Kind, Municipality
 from members.models.organisation import TAG_LENGTH
 from members.models.places import find_municipality_by_name
 from members.organisation.forms import TagsField
@@ -91,6 +92,26 @@ LETTER = re.compile(r"[^\W\d_]")
 
 Line = int | str  # A row's number, or its number and sheet name as in "12 (Members)".
 Texts = dict[str, str]  # A row's cells by member field.
+
+
+@dataclass(frozen=True)
+class ParsedRow:
+    """A member's row of a file: its cells, the values of those that were read, and the others' errors, by column."""
+
+    line: Line
+    cells: dict[str, str]
+    values: dict[str, Any]
+    errors: dict[str, str]
+
+    @property
+    def name_and_code(self) -> tuple[str, str]:
+        """Return what identifies the row's organisation. Either may be empty."""
+        return self.values.get("name", ""), self.values.get("company_code", "")
+
+    def skip(self, column: str) -> None:
+        """Let the cell change nothing and raise no error."""
+        self.values.pop(column, None)
+        self.errors.pop(column, None)
 
 
 def split_member_rows(
@@ -331,6 +352,7 @@ class CellParser:
             "email": self.parse_email,
             "contact_email": self.parse_email,
             BILLING_EMAIL: self.parse_email,
+            FEE_CLASS: self.parse_fee_class,
             "phone": self.parse_phone,
             "contact_phone": self.parse_phone,
             "areas": self.parse_areas,
@@ -382,6 +404,22 @@ class CellParser:
             known = ", ".join(LANGUAGE_WORDS)
             raise ValidationError(_("“%(cell)s” is not one of: %(known)s.") % {"cell": cell, "known": known})
         return codes[0]
+
+    @cached_property
+    def _classes_chosen_by_hand(self) -> list[FeeClass]:
+        return list(FeeClass.objects.filter(from_employees=None))
+
+    def parse_fee_class(self, cell: str) -> FeeClass | None:
+        """Return the class with this name. One that goes by size is refused, as the member would never leave it."""
+        name = collapse_whitespace(cell).casefold()
+        if not name:
+            return None
+        named = [
+            one for one in self._classes_chosen_by_hand if name in (one.name_lt.casefold(), one.name_en.casefold())
+        ]
+        if len(named) != 1:
+            raise ValidationError(_("Choose one of the classes in the list."))
+        return named[0]
 
     def parse_company_code(self, cell: str) -> str:
         """Return the company code, also from a text such as "į. k. 301844044"."""

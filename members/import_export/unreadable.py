@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from cluster_portal.desk.models import Note
 from members.bulk_creation import BATCH_SIZE
 from members.directory.export import PRIVATE_COLUMNS
-from members.import_export.billing_emails import field_of_column
+from members.import_export.billing_columns import field_of_column
 from members.import_export.rows import Line
 from members.models import Member, User
 
