@@ -126,7 +126,7 @@ QUESTION = (
     text_placeholder(
         "question",
         _("what the coordinator asks"),
-        _("What do you produce?"),
+        _("Who are your customers?"),
         "application.information_request",
         required=True,
     ),
@@ -149,7 +149,7 @@ GIVEN_REASON = _("the reason that the coordinator gave")
 REASON = text_placeholder(
     "reason",
     GIVEN_REASON,
-    _("The organisation does not yet produce anything."),
+    _("The organisation has not begun to operate yet."),
     "application.rejection_reason",
     required=True,
 )

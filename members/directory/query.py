@@ -23,7 +23,7 @@ PAGE_SIZE = 24
 VALUES_MAX = 20  # The most values of one parameter that are used. Further ones are ignored.
 # The label of each parameter.
 TITLES = {
-    "group": gettext_lazy("What members make"),
+    "group": gettext_lazy("What members offer"),
     "area": gettext_lazy("Interests in the cluster"),
     "offers": gettext_lazy("Offers"),
     "seeks": gettext_lazy("Looking for"),

@@ -27,7 +27,7 @@ from members.organisation.logo import LogoField, LogoInput
 from members.vocabulary.english import tags_member_may_translate
 
 TAGS_MAX = 12
-OFFERS_HINT = _("Up to 12 short phrases, one to a line, for example, “product design”.")
+OFFERS_HINT = _("Up to 12 short phrases, one to a line, for example, “equipment hire”.")
 NEEDS_HINT = _("Up to 12 short phrases, one to a line, for example, “transport services”.")
 
 

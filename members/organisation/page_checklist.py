@@ -42,7 +42,7 @@ def build_checklist(member: Member, waiting: RecordChange | None) -> list[Checkl
         ),
         ChecklistItem(
             is_present=member.photos.exists(),
-            advice=_("Add photographs of what you make."),
+            advice=_("Add photographs of your work or premises."),
             url=reverse("organisation-photos", args=[member.slug]) + "#id_new_photos",
         ),
         ChecklistItem(
@@ -57,7 +57,7 @@ def build_checklist(member: Member, waiting: RecordChange | None) -> list[Checkl
         ),
         ChecklistItem(
             is_present=bool(member.description_lt),
-            advice=_("Describe your organisation: what you make, for whom, what you are proud of."),
+            advice=_("Describe your organisation: what you do, for whom, what you are proud of."),
             url="#id_description_lt",
         ),
         ChecklistItem(

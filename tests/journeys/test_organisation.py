@@ -49,7 +49,7 @@ def test_a_logo_from_svg_is_seen_accepted_and_shown_and_a_photograph_is_added(op
     page.get_by_role("link", name="Redaguoti").click()
     expect(page.get_by_role("link", name="Įkelkite logotipą")).to_have_count(0)
 
-    page.get_by_role("link", name="Pridėkite savo gaminių nuotraukų").click()
+    page.get_by_role("link", name="Pridėkite savo darbų ar patalpų nuotraukų").click()
     photo = {"name": "cechas.jpg", "mimeType": "image/jpeg", "buffer": jpeg("green").read()}
     page.get_by_label("Pridėti nuotraukų").set_input_files(photo)
     page.get_by_role("button", name="Išsaugoti nuotraukas").click()

@@ -21,7 +21,7 @@ def test_a_stranger_writes_to_a_member_that_offers_what_another_looks_for(person
     found = faults(page, "member")
     page.emulate_media(media="print")  # In print, the contact details come first and buttons are hidden.
     contact = page.locator(".profile-contact").bounding_box()
-    assert contact["y"] < page.get_by_role("heading", name="Gaminiai ir paslaugos").bounding_box()["y"]
+    assert contact["y"] < page.get_by_role("heading", name="Ką siūlome").bounding_box()["y"]
     expect(page.locator(".btn:visible")).to_have_count(0)
     page.emulate_media(media="screen")
     page.goto("/nariai/?view=matches")

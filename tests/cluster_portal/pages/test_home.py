@@ -64,7 +64,7 @@ def test_a_few_members_each_have_a_tile_that_is_headed_by_what_they_make(client)
     factories.member("Alfa", offers=["tvoros"])
     factories.member("Gama")
     factories.member("Buvęs", status="former", offers=["lietos detalės"])
-    assert sections(client)["Ką gamina mūsų nariai"] == ["Tvoros", "Vartai, tvoros", "Gama"]
+    assert sections(client)["Ką siūlo mūsų nariai"] == ["Tvoros", "Vartai, tvoros", "Gama"]
     page = markup(client.get("/"))
     assert '<span translate="no">Beta</span> · Marijampolė' in page
     assert 'translate="no">Gama</a>' in page
@@ -159,5 +159,5 @@ def test_the_page_has_under_300_words_and_at_most_ten_queries_with_6_and_with_30
         news(number, title_lt="Penki nariai parodoje turės bendrą stendą", body_lt=PICTURE)
     factories.call()
     assert_within_limits(client)
-    assert {"Ką gamina mūsų nariai", "Naujienos", "Nariai"} < set(sections(client))
+    assert {"Ką siūlo mūsų nariai", "Naujienos", "Nariai"} < set(sections(client))
     assert 'href="/nariai/">Visos grupės' in markup(client.get("/"))

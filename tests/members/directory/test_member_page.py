@@ -120,7 +120,7 @@ def test_offers_come_first_and_lead_to_the_directory_in_their_own_language(clien
     factories.member("Alfa", offers=["kūgiai & rutuliai"], description_lt="Dirbame nuo seno.")
     body = markup(client.get("/en/members/alfa/")).partition("<main")[2]
     link = '?offers=k%C5%ABgiai%20%26%20rutuliai"><span lang="lt">kūgiai &amp; rutuliai</span></a>'
-    assert body.index("What we make") < body.index(link) < body.index("Dirbame nuo seno.")
+    assert body.index("What we offer") < body.index(link) < body.index("Dirbame nuo seno.")
 
 
 def test_a_page_with_only_a_name_has_no_empty_parts(client):
