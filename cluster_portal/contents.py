@@ -371,7 +371,7 @@ def register_desk_search_and_log() -> None:
 def register_member_hooks() -> None:
     """Register the other apps' checks and clean-ups for when a member is renamed, merged or removed as a mistake.
 
-    Also register the activities by which a member's involvement is judged.
+    Also register the activities by which a member's involvement is judged, and the question of who coordinates.
     """
     members.desk.involvement.ACTIVITIES += news.desk.involvement.ACTIVITIES
     members.desk.renaming.TITLED += news.desk.start_page.SEARCHED
