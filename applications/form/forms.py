@@ -25,7 +25,7 @@ from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_v
 from members.fees.classes import depends_on_size
 from members.figures.forms import EmployeesField
 from members.models import Area, FeeClass, User
-from members.organisation.forms import NEEDS_HINT, OFFERS_HINT, TagsField
+from members.organisation.forms import ADDRESS_HINT, NEEDS_HINT, OFFERS_HINT, TagsField
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -286,7 +286,7 @@ class OrganisationForm(CodeForm):
         fields = [*SECTION_FIELDS[Section.ORGANISATION], "vat_code_confirmed"]
         help_texts = {
             "name": _("A short name, without “UAB”."),
-            "address": _("It will be public, so you may leave out a home address. Outside Lithuania, add the country."),
+            "address": ADDRESS_HINT,
         }
         widgets = {
             "name": forms.TextInput(attrs={"autocomplete": "organization"}),

@@ -27,6 +27,7 @@ from members.organisation.logo import LogoField, LogoInput
 from members.vocabulary.english import tags_member_may_translate
 
 TAGS_MAX = 12
+ADDRESS_HINT = _("It will be public, so you may leave out a home address. Outside Lithuania, add the country.")
 OFFERS_HINT = _("Up to 12 short phrases, one to a line, for example, “equipment hire”.")
 NEEDS_HINT = _("Up to 12 short phrases, one to a line, for example, “transport services”.")
 

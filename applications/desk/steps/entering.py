@@ -22,6 +22,7 @@ from cluster_portal.country.lt.names import short_and_legal_names
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step
 from members.models import User
+from members.organisation.forms import ADDRESS_HINT
 from members.people.entered import EnteredPerson
 
 
@@ -29,6 +30,7 @@ class _LetterField(DocumentsField):
     """The pages and enclosures of a letter. What is voted on must not be editable."""
 
     takes_office = False
+    # Django adds `multiple` to the dictionary, which other inputs share.
     widget = DocumentsInput(attrs=ACCEPT.copy())
 
 
@@ -66,9 +68,7 @@ class EnterApplication(Step[Application], forms.ModelForm):
             "website",
             "summary_lt",
         ]
-        help_texts = {
-            "address": _("It will be public, so you may leave out a home address. Outside Lithuania, add the country.")
-        }
+        help_texts = {"address": ADDRESS_HINT}
         widgets = {"summary_lt": forms.Textarea(attrs={"rows": 2})}
 
     def clean_document(self) -> list[CheckedFile]:
