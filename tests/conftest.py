@@ -40,6 +40,7 @@ gc.set_threshold(50_000)
 SLOWEST = [
     "tests/journeys/test_crawl.py",
     "tests/journeys/test_day_one.py",
+    "tests/journeys/test_association.py",
     "tests/test_package.py",
     "tests/benchmarks/test_bench.py",
     "tests/released/test_data.py",

@@ -37,7 +37,7 @@ def install(folder: Path) -> Path:
 
 
 def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_data(tmp_path):
-    """One test covers another cluster's file, kill -9, a restart and Ctrl-C, because a first start is slow."""
+    """One test covers a cluster file, a council, kill -9, a restart and Ctrl-C, because a first start is slow."""
     command = install(tmp_path / "environment")
     installed = {file.name for file in tmp_path.glob("environment/lib/*/site-packages/cluster_portal/docs/*")}
     assert installed == {"guide.md", "guide.lt.md"}
@@ -45,7 +45,7 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
     port = free_port()
     home.mkdir()
     data = home / ".local" / "share" / "cluster-portal"
-    variables = environment(data, HOME=str(home), PORT=str(port))
+    variables = environment(data, HOME=str(home), PORT=str(port), ADMITTING_BODY="council")
     del variables["DATA_DIR"]
     run = [command, "run", "--cluster", SECOND_CLUSTER]
     portal = subprocess.Popen(run, cwd=home, env=variables, stdout=subprocess.PIPE, text=True)
@@ -60,6 +60,7 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
         assert "Baltijos medienos klasteris" in pages["/"]
         assert re.search(r">\s*Nariai\s*</a>", pages["/"])
         assert "Baltic Wood cluster" in pages["/en/"]
+        assert "The council decides who joins." in read(port, "/en/about/").text
         assert ":root" in read(port, re.search(r'href="(/static/css/site/site[^"]+)"', pages["/"])[1]).text
         mails = re.findall(r"\?mail=(\d+)", pages["/demo/mail/"])
         assert any(read(port, f"/demo/mail/?mail={mail}&part=pdf").content.startswith(b"%PDF") for mail in mails)
@@ -72,6 +73,7 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
     try:
         assert f"Portal ready at http://127.0.0.1:{port}/" in read_until_ready(portal)
         assert "Baltijos medienos klasteris" in read(port, "/").text
+        assert "sprendžia taryba" in read(port, "/apie/").text
         children = children_of(portal.pid)
     finally:
         portal.send_signal(signal.SIGINT)

@@ -189,7 +189,7 @@ def test_earlier_releases_are_upgraded_with_a_pause_and_the_next_release_without
 
 def test_this_code_is_installed_empty_set_up_and_restored_where_an_upgrade_fails(versions):
     with new_server(versions, "main") as server:
-        install(server, "--new")
+        install(server, "--new", "--admitting-body", "board")
         # A second run, without the option, completes the installation and loads no cluster either.
         said = install(server, "--no-systemd")
         assert "  portal run web\n" in said
@@ -200,6 +200,7 @@ def test_this_code_is_installed_empty_set_up_and_restored_where_an_upgrade_fails
         before = home(server)
         assert "Maisto klasteris" in before
         assert "bandomasis" not in before
+        assert "sprendžia valdyba" in server.run(*VISITOR, "show", "/apie/")
         assert server.run(*VISITOR, "show", "/demo/mail/").startswith("(404,")
         server.run("runuser", "-u", "portal", "--", "sh", "-c", TRAP)
         server.run("systemctl", "start", "portal-backup")

@@ -115,3 +115,12 @@ def test_the_mail_server_is_logged_in_to_before_anything_is_installed(tmp_path):
     assert "cannot be used" in refusal(log_in, server.port, "r@ght")
     assert "PORT= (a number)" in refusal(log_in, 0, "\nPORT=smtp")
     assert "cannot be read" in refusal(checks.read_and_test_mail_settings, tmp_path / "none.env")
+
+
+def test_a_second_run_does_not_ignore_another_admitting_body(tmp_path, monkeypatch):
+    monkeypatch.setattr(checks, "ENVIRONMENT_FILE", file := tmp_path / "portal.env")
+    checks.check_admitting_body("board")
+    file.write_text("ADMITTING_BODY=council\n")
+    checks.check_admitting_body(None)
+    checks.check_admitting_body("council")
+    assert "set ADMITTING_BODY=board" in refusal(checks.check_admitting_body, "board")

@@ -11,7 +11,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils.html import escape
 
-from cluster_portal.identity.models import Identity, LaidOut
+from cluster_portal.identity.models import OWN_OFFICE_FIELDS, Identity, LaidOut
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Member, Tag
 from members.vocabulary.loading import add_new_default_terms
@@ -47,7 +47,7 @@ def test_the_superuser_is_led_to_the_page_and_what_it_says_opens_the_portal(desk
         assert desk.get(path).url == ADDRESS
     page = desk.get(ADDRESS)
     assert page.status_code == 200
-    assert set(page.context["form"].fields) == {*TYPED, "vocabulary"}
+    assert set(page.context["form"].fields) == {*TYPED, *OWN_OFFICE_FIELDS, "official_name_lt", "vocabulary"}
 
     answer = desk.post(ADDRESS, TYPED)
     assert answer.url == "/admin/"
@@ -78,7 +78,6 @@ def test_the_superuser_is_led_to_the_page_and_what_it_says_opens_the_portal(desk
         ({"founders": " \n\n "}, "Užpildykite lauką „Steigėjai“."),
         ({"founders": "Beržo baldai\nberžo  BALDAI"}, "Steigėjas įrašytas du kartus."),
         ({"founders": f"Beržo baldai\n{'a' * 300}"}, f"„{'a' * 59}…“: Sutrumpinkite"),
-        ({"coordinator": ""}, "Užpildykite lauką „Koordinuojantis steigėjas“."),
         ({"coordinator": "Uosis"}, "Tokio steigėjo"),
         ({"areas": "Pjovimas | Sawing | Sägen"}, "Eilutėje „Pjovimas | Sawing | Sägen“"),
         ({"areas": "Pjovimas | "}, "turi būti du pavadinimai"),

@@ -318,3 +318,11 @@ def test_a_backup_is_dated_by_its_data_however_long_the_files_take(portal, monke
     monkeypatch.setattr(files.Uploads, "read", read_slowly)
     with archive.open_archive_for_reading(portal.back_up()) as opened:
         assert archive.verify_archive(opened).backup_time < later
+
+
+def test_a_restore_does_not_change_the_admitting_body(portal, settings):
+    settings.ADMITTING_BODY = "board"
+    assert "set ADMITTING_BODY=founders" in refusal(portal, portal.archive, "--replace")
+    of_board = portal.back_up()
+    settings.ADMITTING_BODY = "founders"
+    assert "set ADMITTING_BODY=board" in refusal(portal, of_board, "--replace")

@@ -1,0 +1,161 @@
+"""Browser test of an association that has a board and no coordinating member."""
+
+import re
+import subprocess
+import sys
+from html import unescape
+from urllib.parse import urlsplit
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.journeys.hand import Hand
+from tests.journeys.trial import APPLICANT, apply, fill, latest_email, running_trial, vote_from_email
+from tests.support import pdf
+from tests.support.members.accounts import code_in
+from tests.support.paths import ROOT
+from tests.support.supervisor import environment
+
+pytestmark = [pytest.mark.slow, pytest.mark.journey]
+LIST = """Pavadinimas;Kontaktinis asmuo;El. paštas;Paslaugos
+Pušyno klinika;Asta Astaitė;asta@example.org;Gydome nugaros skausmus.
+Kopų viešbutis;Benas Benaitis;benas@example.org;nakvynė, pirtys
+Druskų kambarys;Daina Dainaitė;daina@example.org;haloterapija
+"""
+VOTERS = ("asta@example.org", "benas@example.org")
+END_WRITTEN_VOTE = """
+from applications.models import Question
+from applications.tasks import close_due_ballots
+from tests.support.applications.questions import reach_deadline
+reach_deadline(Question.objects.get())
+close_due_ballots()
+"""
+# Placeholders, fields of the API and query parameters keep their names.
+FOUNDER = re.compile(r"(?:(?<![{_?])founder|steigėj).{0,60}", re.IGNORECASE)
+SPOKEN_ATTRIBUTE = re.compile(r'(?:aria-label|title|alt|placeholder|content|data-label)="([^"]*)"')
+
+
+def test_a_board_admits_and_all_members_vote_and_nobody_is_called_a_founder(tmp_path, new_context):
+    with running_trial(tmp_path / "data", new_context, ADMITTING_BODY="board") as trial:
+        desk = Hand(trial.open_page())
+        desk.page.set_viewport_size({"width": 1280, "height": 800})
+        mailbox = trial.open_page()
+        applicant = trial.open_page()
+        set_up(desk, trial.printed_url("Set up your cluster: "))
+        apply(applicant, mailbox)
+        admit(desk, mailbox)
+        hold_written_vote(desk, mailbox, trial)
+
+        voter = trial.open_page()
+        log_in(voter, mailbox, VOTERS[0])
+        texts = {}
+        for language, home in (("lt", "/"), ("en", "/en/")):
+            trial.sql(f"UPDATE members_user SET language = '{language}' RETURNING id")
+            public = crawl(mailbox, home)
+            texts |= public
+            for role, page, start in (
+                ("member", applicant, home),
+                ("voter", voter, home),
+                ("desk", desk.page, "/admin/"),
+            ):
+                pages = crawl(page, start, known=public)
+                texts |= {f"{role} {language} {path}": text for path, text in pages.items()}
+        texts["emails"] = str(trial.sql("SELECT subject FROM mail_outgoingmail UNION SELECT text FROM mail_content"))
+        minutes = trial.sql("SELECT pdf_lt, pdf_en FROM applications_minutes")
+        texts["minutes"] = " ".join(pdf.text(bytes(file)) for files in minutes for file in files)
+
+    assert len(texts) > 200
+    assert {place: found[0] for place, text in texts.items() if (found := FOUNDER.search(text))} == {}
+    for place, words in (
+        ("/apie/", "Kas taps nariu, sprendžia valdyba."),
+        ("/en/personal-data/", "Asociacija „Sveikata“ Legal entity code 301844044"),
+        ("voter en /en/ballots/", "Nauja kepykla"),
+        ("emails", "Jūs balsuojate valdybos nario"),
+        ("emails", "Sprendimas priimtas: Biudžetas"),
+        ("minutes", "Klasterio valdybos balsavimo raštu protokolas"),
+        ("minutes", "Minutes of the board’s written vote"),
+        ("minutes", "Už – 3, prieš – 0"),
+    ):
+        assert words in texts[place]
+
+
+def set_up(desk, link):
+    page = desk.page
+    page.goto(link)
+    expect(page.locator("main")).to_contain_text("sprendžia valdyba")
+    fill(page, first_name="Ona", last_name="Onaitė", email="ona@example.org", founders="Pušyno klinika\nKopų viešbutis")
+    fill(page, name_lt="Sveikatos klasteris", name_genitive_lt="Sveikatos klasterio")
+    fill(page, official_name_lt="Asociacija „Sveikata“", company_code="301844044")
+    fill(page, seat="Sodų g. 1, Birštonas", contact_email="info@example.org")
+    desk.press("button", "Atverti portalą")
+    desk.open("Importuokite narių sąrašą")
+    page.set_input_files("[name=file]", {"name": "nariai.csv", "mimeType": "", "buffer": LIST.encode()})
+    desk.press("button", "Tikrinti failą")
+    expect(page.get_by_label("Paslaugos")).to_have_value("offers")
+    desk.press("button", "Tikrinti failą")
+    desk.press("button", "Importuoti 3 narius")
+    desk.begin()
+    desk.open("Paskirkite kiekvieno valdybos nario balsuotoją")
+    desk.press("button", "Paskirti balsuotojus")
+
+
+def admit(desk, mailbox):
+    desk.begin()
+    desk.open("Nauja kepykla")
+    desk.press("link", "Pradėti balsavimą")
+    desk.press("button", "Pradėti valdybos balsavimą")
+    for voter in VOTERS:
+        vote_from_email(mailbox, voter)
+    desk.page.reload()
+    desk.press("link", "Užbaigti balsavimą")
+    desk.press("button", "Užbaigti valdybos balsavimą")
+    desk.press("link", "Priimti į klasterį")
+    desk.press("button", "Priimti nariu")
+
+
+def hold_written_vote(desk, mailbox, trial):
+    desk.begin()
+    desk.new("Balsavimas raštu")
+    fill(desk.page, title="Biudžetas", text="Patvirtinti biudžetą.")
+    desk.press("button", "Peržiūra")
+    desk.press("button", "Pradėti balsavimą")
+    for voter in (*VOTERS, APPLICANT):
+        vote_from_email(mailbox, voter)
+    command = [sys.executable, "manage.py", "shell", "--command", END_WRITTEN_VOTE]
+    subprocess.run(command, cwd=ROOT, env=environment(trial.data_dir), check=True)
+
+
+def log_in(page, mailbox, email):
+    page.goto("/prasymai/naujas/")
+    fill(page, email=email)
+    page.get_by_role("button", name="Atsiųsti kodą").click()
+    page.locator("[name=code]").wait_for()
+    fill(page, code=code_in(latest_email(mailbox, email)))
+    with page.expect_navigation():
+        page.get_by_role("button", name="Tęsti").click()
+
+
+def crawl(page, start, known=()):
+    """Return the prose of the pages and PDFs below `start`, by path. Paths that differ only in numbers count as one."""
+    texts = {}
+    paths = [start]
+    seen = {re.sub(r"\d+", "", path) for path in (start, *known)}
+    for path in paths:
+        response = page.request.get(path)
+        assert response.status < 500, path
+        content_type = response.headers["content-type"]
+        if "pdf" in content_type:
+            texts[path] = pdf.text(response.body())
+        if "html" not in content_type:
+            continue
+        html = response.text()
+        words = [re.sub(r"<[^>]*>", " ", html), *SPOKEN_ATTRIBUTE.findall(html)]
+        texts[path] = " ".join(unescape(" ".join(words)).split())
+        for link in re.findall(r'<a\s[^>]*href="(/[^"]*)"', html):
+            linked = urlsplit(link).path
+            kind = re.sub(r"\d+", "", linked)
+            is_in_this_language = linked.startswith("/en/") == (start == "/en/")
+            if kind not in seen and linked.startswith(start) and is_in_this_language:
+                seen.add(kind)
+                paths.append(linked)
+    return texts

@@ -1,0 +1,125 @@
+"""Tests of an association's list: services in sentences, classes of fee, and choices that the portal lacks."""
+
+import pytest
+from django.utils import timezone
+
+from members.fees.yearly_amounts import suggest_yearly_fees
+from members.import_export.column_titles import match_titles_to_fields, propose_fields
+from members.import_export.desk_reading import is_sentence
+from members.models import Area, Billing, FeeClass, Member
+from tests.support import factories
+from tests.support.markup import markup
+from tests.support.members.import_export import PAGE, cells_to_check, choose, load, press
+
+pytestmark = pytest.mark.django_db
+SENTENCE = "Garso įrašų studija: filmų ir žaidimų įgarsinimas bei suvedimas, įrangos nuoma."
+LONG = " ".join([SENTENCE] * 3)
+CLASSES = "name;Mokesčio grupė\nUAB Alfa;mokslo  įstaiga\nUAB Beta;Įmonė\nUAB Gama;Garbės\nUAB Delta;Garbės\n"
+
+
+@pytest.fixture
+def desk(client, coordinator):
+    client.force_login(coordinator)
+    return client
+
+
+@pytest.fixture
+def exempt():
+    FeeClass.objects.create(name_lt="Įmonė", amount=300, from_employees=0)
+    return FeeClass.objects.create(name_lt="Mokslo įstaiga", amount=0)
+
+
+def preview(desk, content):
+    """Upload the list, and accept the proposed columns if the desk asks."""
+    page = choose(desk, content)
+    if not page.context["is_matching"]:
+        return page
+    fields = page.context["form"].fields
+    proposed = {name: field.initial for name, field in fields.items() if field.valid_value(field.initial)}
+    return desk.post(PAGE, {"match": "", **proposed}, follow=True)
+
+
+@pytest.mark.parametrize(
+    ("titles", "proposed"),
+    [
+        (["Prekės ženklas", "Paslaugos", "Mokesčio grupė"], ["", "offers", "fee_class"]),
+        (["Ieškomos paslaugos", "Produktai ir paslaugos"], ["", "offers"]),
+        (["Veikla", "Teikiamos paslaugos"], ["", "offers"]),
+        (["Services", "Products"], ["description_lt", "offers"]),
+    ],
+)
+def test_proposed_columns(titles, proposed):
+    assert propose_fields(titles, match_titles_to_fields(titles), never=[]) == proposed
+
+
+@pytest.mark.parametrize(
+    ("cell", "expected"),
+    [
+        (SENTENCE.rstrip("."), True),
+        (f"Nuoma; {SENTENCE}", True),
+        ("Gydome nugaros skausmą, atliekame masažus.", True),
+        ("Tekinimas, frezavimas, suvirinimas.", False),
+        ("Masažai, pirtys ir kt.", False),
+        ("Nakvynė; pirtys.", False),
+        ("", False),
+    ],
+)
+def test_a_sentence_is_told_from_a_list(cell, expected):
+    assert is_sentence(cell) is expected
+
+
+def test_a_sentence_fills_the_first_empty_text_that_holds_it_and_is_found(desk):
+    factories.member("Alfa", summary_lt="Savi žodžiai.", description_lt="", offers=["garsas"])
+    content = f"name;Paslaugos\nAlfa;{SENTENCE}\nBeta;{SENTENCE}\nDelta;{LONG}\nGama;nakvynė, pirtys\n"
+    page = preview(desk, content)
+    assert cells_to_check(page) == []
+    assert "sakiniai neskaidomi" in markup(page)
+    press(desk, page)
+    assert list(Member.objects.order_by("name").values_list("summary_lt", "description_lt", "offers")) == [
+        ("Savi žodžiai.", SENTENCE, ["garsas"]),
+        (SENTENCE, "", []),
+        ("", LONG, []),
+        ("", "", ["nakvynė", "pirtys"]),
+    ]
+    assert desk.get("/api/v1/members?q=įgarsinimas").json()["count"] == 3
+    assert preview(desk, content).context["upload"].outcome["changes"] == []
+
+
+def test_a_class_that_is_chosen_by_hand_is_set_and_other_values_are_reported_once(desk, exempt):
+    page = preview(desk, CLASSES)
+    assert cells_to_check(page) == []
+    assert "Mokesčio grupė: Mokslo įstaiga" in markup(page)
+    for shown in (page, press(desk, page)):
+        assert markup(shown).count("praleidžiamos: Įmonė; Garbės.") == 1
+    assert list(Billing.objects.values_list("member__name", "fee_class")) == [("Alfa", exempt.pk)]
+    fees = suggest_yearly_fees(list(Member.objects.order_by("name")), timezone.localdate().year)
+    assert [fee.amount for fee in fees] == [0, 300, 300, 300]
+    for content in (CLASSES, "name;Mokesčio grupė\nUAB Alfa;\n"):
+        assert preview(desk, content).context["upload"].outcome["changes"] == []
+
+
+def test_a_colleague_without_fees_sets_no_class(desk, coordinator, exempt):
+    # The session remembers the columns from a time when she worked on fees.
+    preview(desk, CLASSES)
+    coordinator.desk_areas = ["members"]
+    coordinator.save()
+    press(desk, preview(desk, CLASSES))
+    assert (Member.objects.count(), Billing.objects.count()) == (4, 0)
+    assert 'value="fee_class"' not in markup(choose(desk, "Narys;Mokesčio grupė\nUAB Alfa;Įmonė\n"))
+
+
+@pytest.mark.parametrize("title", ["Sritys", "Tipas"])
+def test_a_column_of_unknown_choices_has_one_message_and_erases_nothing(desk, title):
+    alfa = factories.member("Alfa", kind="other", legal_name="VšĮ „Alfa“")
+    alfa.areas.add(Area.objects.first())
+    rows = "".join(f"UAB Narys {number};Klinika\n" for number in range(30))
+    page = preview(desk, f"name;{title}\nAlfa;\n{rows}")
+    outcome = page.context["upload"].outcome
+    assert (outcome["cells"], outcome["errors"], outcome["added"], outcome["updated"]) == ([], [], 30, 0)
+    assert markup(page).count("Klinika") == 1
+
+
+def test_the_command_reads_none_of_this(tmp_path, exempt):
+    load(tmp_path, f"name;Produktai;Paslaugos;Mokesčio grupė\nUAB Alfa;Kepame duoną.;{SENTENCE};Mokslo įstaiga\n")
+    assert Member.objects.values_list("summary_lt", "description_lt", "offers").get() == ("", "", ["Kepame duoną."])
+    assert not Billing.objects.exists()
