@@ -28,6 +28,7 @@ SKIPPED_FOLDERS = {".venv", ".local", ".local-own", ".git", "node_modules"}
 
 PLACEHOLDER = re.compile(r"%\(\w+\)[a-z]|%[sd]|\{\w*\}")
 NOT_PROSE = re.compile(
+    r"<code>.*?</code>|"
     r"\{%.*?%\}|\{\{.*?\}\}|\{#.*?#\}|\{\w+\}|<[^>]*>|&\w+;|`[^`]*`|\]\([^)]*\)|https?://\S+|\S+@\S+|"
     r"[\w.-]+\.(?:lt|org|com|xml|csv)\b",
     re.S,

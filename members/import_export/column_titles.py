@@ -218,7 +218,10 @@ def match_titles_to_fields(titles: list[str]) -> list[str | None]:
 
 
 def propose_fields(titles: list[str], columns: list[str | None], never: list[str]) -> list[str]:
-    """Return the member field to preselect for each column, where a person confirms them. "" leaves a column out."""
+    """Return the member field to preselect for each column, where a person confirms them. "" leaves a column out.
+
+    The fields in `never` are not proposed for a title that `columns` does not know.
+    """
     proposed = [column or "" for column in columns]
     for pattern, field in PROPOSED_TITLES:
         for index, title in enumerate(titles):

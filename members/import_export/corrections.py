@@ -13,11 +13,12 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.forms.changes import format_field_value
-from cluster_portal.base.text.typed_lists import join_phrases, split_phrases_to_fit
+from cluster_portal.base.text.typed_lists import join_phrases, listed, split_phrases_to_fit
 from cluster_portal.country.lt.date_parsing import parse_year_or_month
 from cluster_portal.identity.current import identity
 from members.directory.export import PRIVATE_COLUMNS
 from members.import_export.billing_columns import BILLING_EMAIL, field_of_column
+from members.import_export.desk_reading import fits_column
 from members.import_export.importing import Importer, RowEffect
 from members.import_export.rows import EMAIL, TEXT_LENGTH_MAX, Line, split_phones
 from members.import_export.unreadable import UnreadableValue
@@ -116,6 +117,14 @@ class Corrections:
         else:
             cell.hint = value.reason
         self.cells.append(cell)
+        if value.column == "offers" and not value.member.description_lt:
+            self._propose_offers_as_description(value)
+
+    def _propose_offers_as_description(self, value: UnreadableValue) -> None:
+        """Keep every word of a list that does not fit into the offers."""
+        text = listed(split_phrases_to_fit(value.cell, TAG_LENGTH))
+        if fits_column(text, "description_lt"):
+            self.cells.append(CellToCheck(value.line, "description_lt", value.member.name, cell="", value=text))
 
     def _find_stored_value(self, value: UnreadableValue) -> object:
         """Return what the portal has in the place of the unreadable value."""

@@ -6,16 +6,16 @@ from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.text.typed_lists import BREAK, split_phrases_to_fit
 from members.import_export.billing_columns import FEE_CLASS, field_of_column
-from members.import_export.rows import ParsedRow
+from members.import_export.rows import Line, ParsedRow
 from members.models import Member
 from members.models.organisation import TAG_LENGTH
 
 # Up to this many unknown choices in a column are taken for typos, and corrected one by one.
 TYPOS_MAX = {"areas": 3, "kind": 3, FEE_CLASS: 0}
 TEXT_COLUMNS = ("summary_lt", "description_lt")
-# The full stops of „ir kt.“, „ir pan.“ and „t. t.“ end a list, and those of other short words an abbreviation.
-SENTENCE_END = re.compile(r"(?<!\bkt)(?<!\bpan)(?<!\bt)(?<!\betc)[.!]$|\w{5}\. [A-ZĄČĘĖĮŠŲŪŽ]")
-ITEM_WORDS_MAX = 3
+# A final full stop proves nothing, because many lists have one. A verb or a second sentence does.
+VERB = re.compile(r"^\w{3,}(?:[aio]me|mės) |\b(?:mes|yra|teikia|siūlo|gamina|užsiima|atlieka|we)\b", re.IGNORECASE)
+SECOND_SENTENCE = re.compile(r"\w{5}[.!] [A-ZĄČĘĖĮŠŲŪŽ]")
 
 
 def skip_unknown_choices(rows: list[ParsedRow]) -> dict[str, list[str]]:
@@ -35,35 +35,36 @@ def skip_unknown_choices(rows: list[ParsedRow]) -> dict[str, list[str]]:
 
 def is_sentence(cell: str) -> bool:
     """Return whether a cell of products or services is prose, which would lose words or sense as a list."""
-    phrases = split_phrases_to_fit(cell, TAG_LENGTH)
-    too_long = [phrase for phrase in phrases if len(phrase) > TAG_LENGTH]
-    has_full_stop = bool(SENTENCE_END.search(cell))
-    has_list_marks = bool(re.search(BREAK, cell))
-    if too_long:
-        return has_full_stop or not has_list_marks or too_long == phrases
-    has_only_short_items = len(phrases) > 2 and all(len(phrase.split()) <= ITEM_WORDS_MAX for phrase in phrases)
-    return has_full_stop and not has_list_marks and not has_only_short_items
+    if VERB.search(cell) or SECOND_SENTENCE.search(cell):
+        return True
+    # In a list with semicolons or lines, one long item does not make the others prose.
+    is_running_text = not re.search(BREAK, cell)
+    return is_running_text and any(len(phrase) > TAG_LENGTH for phrase in split_phrases_to_fit(cell, TAG_LENGTH))
 
 
-def move_sentence_from_offers(row: ParsedRow, member: Member) -> bool:
-    """Make a sentence in the row's offers the summary or the description, and return whether one of them has it now.
+def take_sentences_from_offers(rows: list[ParsedRow]) -> dict[Line, str]:
+    """Skip the sentences in the column of offers, and return them by line. Its empty cells then erase no offers."""
+    sentences = {row.line: row.cells["offers"] for row in rows if is_sentence(row.cells.get("offers", ""))}
+    if sentences:
+        for row in rows:
+            if row.line in sentences or not row.cells["offers"]:
+                row.skip("offers")
+    return sentences
 
-    A text that the member or the row already has is never replaced.
-    """
-    cell = row.cells.get("offers", "")
-    if not is_sentence(cell) or row.values.get("offers") == member.offers:
-        return False
+
+def place_sentence(sentence: str, row: ParsedRow, member: Member) -> bool:
+    """Make the sentence the row's summary or description if that is empty, and return whether one of them has it."""
     texts = {column: row.values.get(column, getattr(member, column)) for column in TEXT_COLUMNS}
-    if not any(clean_line(cell) in clean_line(text) for text in texts.values()):
-        free = [column for column, text in texts.items() if not text and _fits(cell, column)]
-        if not free:
-            return False
-        row.values[free[0]] = cell
-    row.skip("offers")
-    return True
+    if any(clean_line(sentence) in clean_line(text) for text in texts.values()):
+        return True
+    for column, text in texts.items():
+        if not text and fits_column(sentence, column):
+            row.values[column] = sentence
+            return True
+    return False
 
 
-def _fits(cell: str, column: str) -> bool:
+def fits_column(cell: str, column: str) -> bool:
     if column == "summary_lt" and "\n" in cell:
         return False
     return len(cell) <= require_not_none(field_of_column(column).max_length)

@@ -23,7 +23,7 @@ from members.import_export.billing_columns import (
     load_chosen_classes,
     save_billing_column,
 )
-from members.import_export.desk_reading import move_sentence_from_offers, skip_unknown_choices
+from members.import_export.desk_reading import place_sentence, skip_unknown_choices, take_sentences_from_offers
 from members.import_export.downloads import is_members_download
 from members.import_export.matching import Lookalikes, MemberIndex, all_names, bare_name
 from members.import_export.rows import CellParser, Line, ParsedRow, find_suspended_lines, split_member_rows
@@ -83,7 +83,6 @@ class Importer:
         self.chosen_classes = load_chosen_classes() if FEE_CLASS in columns else {}
         self.leave_out_unreadable = leave_out_unreadable
         self.propose_places = at_desk and "municipality" not in columns
-        self.moves_sentences = at_desk and not is_members_download(titles)
         # The line of each member in the file. The key is `id(member)`, because new members have no primary key yet.
         self.lines: dict[int, Line] = {}
 
@@ -92,7 +91,8 @@ class Importer:
         # One effect for each row that changes something.
         self.effects: list[RowEffect] = []
         self.unchanged = 0
-        self.has_moved_sentences = False
+        # The names of the members that have no room for the sentence in their column of offers.
+        self.without_room: list[str] = []
         # The line and column of each formula error in a member's row.
         self.skipped_cells: list[tuple[Line, str]] = []
         # The values that are left out, or that would be with `leave_out_unreadable`.
@@ -107,6 +107,9 @@ class Importer:
         failed = {(line, columns[index]) for line, index in failed_cells}
         parsed_rows = [self.parse_row(line, cells) for line, cells in member_rows]
         self.unknown_choices = skip_unknown_choices(parsed_rows) if at_desk else {}
+        self.sentences: dict[Line, str] = {}
+        if at_desk and not is_members_download(titles):
+            self.sentences = take_sentences_from_offers(parsed_rows)
         self.contested_pks = self.index.find_contested(row.name_and_code for row in parsed_rows)
         self.listed_pks = {member.pk for row in parsed_rows for member in self.index.find(*row.name_and_code)}
         names = {row.line: [row.values.get("name", ""), row.values.get("legal_name", "")] for row in parsed_rows}
@@ -200,8 +203,8 @@ class Importer:
         matches = self.index.find(*row.name_and_code)
         is_new = not matches
         member = Member() if is_new else matches[0]
-        if self.moves_sentences and move_sentence_from_offers(row, member):
-            self.has_moved_sentences = True
+        if row.line in self.sentences and not place_sentence(self.sentences[row.line], row, member):
+            self.without_room.append(row.cells["name"])
         values = dict(row.values)
         areas = values.pop("areas", None)
         billing_email = values.pop(BILLING_EMAIL, None)

@@ -81,7 +81,8 @@ def dry_run_and_store_outcome(upload: Upload, *, with_corrections: bool = True) 
         "unknown_choices": [
             [column, _title_of(upload, column), "; ".join(cells)] for column, cells in importer.unknown_choices.items()
         ],
-        "sentences_title": _title_of(upload, "offers") if importer.has_moved_sentences else "",
+        "sentences_title": _title_of(upload, "offers") if importer.sentences else "",
+        "without_room": importer.without_room,
         "missing_founders": [[founder.pk, founder.name] for founder in importer.missing_founders],
         "leaves_out": upload.outcome.get("leaves_out", False),
         "left_out_values": describe_left_out_values(upload, left_out),
@@ -222,7 +223,8 @@ def _describe_new_member(effect: RowEffect, similar_name: str) -> dict[str, str]
         "similar_name": similar_name,
         "place": str(member.municipality or ""),
         # Commas would hide where a cell has been split.
-        "offers": "; ".join(member.offers) or member.summary_lt or member.description_lt,
+        "offers": "; ".join(member.offers),
+        "text": member.summary_lt or member.description_lt,
         "fee_class": str(fee_class),
         "contact": member.contact_email or member.contact_name,
         "joined_on": str(member.joined_on or ""),

@@ -32,6 +32,8 @@ close_due_ballots()
 """
 # Placeholders, fields of the API and query parameters keep their names.
 FOUNDER = re.compile(r"(?:(?<![{_?])founder|steigėj).{0,60}", re.IGNORECASE)
+# Paths that differ only in these parts show the same page. `test_admitting_body.py` reads the text of every email.
+SAME_KIND = re.compile(r"\d+|(?<=/mail/wording/).+(?=/)")
 SPOKEN_ATTRIBUTE = re.compile(r'(?:aria-label|title|alt|placeholder|content|data-label)="([^"]*)"')
 
 
@@ -72,8 +74,8 @@ def test_a_board_admits_and_all_members_vote_and_nobody_is_called_a_founder(tmp_
         ("voter en /en/ballots/", "Nauja kepykla"),
         ("emails", "Jūs balsuojate valdybos nario"),
         ("emails", "Sprendimas priimtas: Biudžetas"),
-        ("minutes", "Klasterio valdybos balsavimo raštu protokolas"),
-        ("minutes", "Minutes of the board’s written vote"),
+        ("minutes", "Klasterio valdybos balsavimo protokolas"),
+        ("minutes", "Minutes of the board’s vote"),
         ("minutes", "Už – 3, prieš – 0"),
     ):
         assert words in texts[place]
@@ -136,10 +138,10 @@ def log_in(page, mailbox, email):
 
 
 def crawl(page, start, known=()):
-    """Return the prose of the pages and PDFs below `start`, by path. Paths that differ only in numbers count as one."""
+    """Return the prose of the pages and PDFs below `start`, by path, with one page of each kind."""
     texts = {}
     paths = [start]
-    seen = {re.sub(r"\d+", "", path) for path in (start, *known)}
+    seen = {SAME_KIND.sub("", path) for path in (start, *known)}
     for path in paths:
         response = page.request.get(path)
         assert response.status < 500, path
@@ -153,7 +155,7 @@ def crawl(page, start, known=()):
         texts[path] = " ".join(unescape(" ".join(words)).split())
         for link in re.findall(r'<a\s[^>]*href="(/[^"]*)"', html):
             linked = urlsplit(link).path
-            kind = re.sub(r"\d+", "", linked)
+            kind = SAME_KIND.sub("", linked)
             is_in_this_language = linked.startswith("/en/") == (start == "/en/")
             if kind not in seen and linked.startswith(start) and is_in_this_language:
                 seen.add(kind)

@@ -56,7 +56,10 @@ def test_proposed_columns(titles, proposed):
     ("cell", "expected"),
     [
         (SENTENCE.rstrip("."), True),
-        (f"Nuoma; {SENTENCE}", True),
+        ("Gydome nugarą.\nTurime baseiną.", True),
+        ("Šeimos viešbutis. Pirtis.", True),
+        ("Klinika teikia chirurgijos, odontologijos paslaugas", True),
+        ("Metalo konstrukcijų gamyba ir montavimas, dažymas.", False),
         ("Gydome nugaros skausmą, atliekame masažus.", True),
         ("Tekinimas, frezavimas, suvirinimas.", False),
         ("Masažai, pirtys ir kt.", False),
@@ -83,6 +86,19 @@ def test_a_sentence_fills_the_first_empty_text_that_holds_it_and_is_found(desk):
     ]
     assert desk.get("/api/v1/members?q=įgarsinimas").json()["count"] == 3
     assert preview(desk, content).context["upload"].outcome["changes"] == []
+
+
+def test_a_column_of_sentences_never_replaces_what_members_have_written(desk):
+    for name in ("Alfa", "Beta"):
+        factories.member(name, summary_lt="Savi žodžiai.", description_lt="Ir dar.", offers=["garsas"])
+    page = preview(desk, "name;Paslaugos\nAlfa;Gydome nugaros, sąnarių ligas.\nBeta;\n")
+    assert page.context["upload"].outcome["changes"] == []
+    assert "savo tekstus: Alfa" in markup(page)
+
+
+def test_a_list_with_a_long_item_is_also_proposed_as_the_description(desk):
+    press(desk, preview(desk, f'name;Paslaugos\nUAB Alfa;"Nuoma; {SENTENCE}"\n'))
+    assert Member.objects.values_list("offers", "description_lt").get() == (["Nuoma"], f"Nuoma; {SENTENCE}")
 
 
 def test_a_class_that_is_chosen_by_hand_is_set_and_other_values_are_reported_once(desk, exempt):
