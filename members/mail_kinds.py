@@ -89,6 +89,8 @@ def _describe_voter_changes(context: Context) -> str:
             lines.append(str(_("Its voters may vote again: the membership is active.")))
         else:
             lines.append(str(_("Nobody can vote for it: the membership is suspended or has ended.")))
+    if not context["member"].is_founder:
+        lines.append(str(_("The member is no longer a founder.")))
     lines += map(_describe_voter_change, context["changes"])
     return "\n".join([*lines, _describe_who_changed(context)])
 

@@ -3,6 +3,7 @@
 from collections.abc import Callable
 from datetime import date
 
+from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
@@ -102,7 +103,8 @@ class RevokeFounderStatus(FounderStatusStep):
         else:
             sentences.append(_("Nobody has the role of voter in it."))
         with_other_role = member.representatives.exclude(role=Representative.Role.VOTER).values("user")
-        for person in User.objects.filter(representations__member=member).exclude(pk__in=with_other_role):
+        people = User.objects.filter(representations__in=_roles_except_contact_person(member))
+        for person in people.exclude(pk__in=with_other_role):
             sentences += access.describe_person_removal(member, person)
         sentences += [
             _("In written votes, its main representatives vote for it instead of its voters."),
@@ -119,8 +121,13 @@ class RevokeFounderStatus(FounderStatusStep):
         """End the member's founder status and delete its voter roles."""
         member.is_founder = False
         member.save()
-        with access.cleaning_up_lost_roles(member.representatives.all()):
+        with access.cleaning_up_lost_roles(_roles_except_contact_person(member)):
             member.representatives.filter(role=Representative.Role.VOTER).delete()
+
+
+def _roles_except_contact_person(member: Member) -> QuerySet[Representative]:
+    """Leave out a voter who is also the contact person. She has not left the member, and keeps that access."""
+    return member.representatives.exclude(user__email__iexact=member.contact_email)
 
 
 class AppointCoordinator(MemberStep):

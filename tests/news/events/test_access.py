@@ -95,12 +95,6 @@ def erase(alfa, desk):
     anonymise(ona())
 
 
-def end_founding(alfa, desk):
-    Member.objects.filter(pk=alfa.pk).update(is_founder=True)
-    ona().representations.update(role="voter")
-    apply_step_by_kind(alfa, "end-founding", reason="Sutarta")
-
-
 @pytest.mark.slow
 @pytest.mark.parametrize("has_moved", [False, True])
 @pytest.mark.parametrize(
@@ -112,7 +106,6 @@ def end_founding(alfa, desk):
         remove_on_persons_record,
         close_account,
         erase,
-        end_founding,
     ],
 )
 def test_every_way_of_removing_a_person_clears_the_contact_and_passes_their_place_on(

@@ -12,10 +12,12 @@ from django.utils import translation
 from applications.exceptions import NotEntitled
 from applications.models import Status
 from applications.workflow import voting
+from cluster_portal.mail.models import OutgoingMail
 from members.desk.steps import STEPS, StepRefused, apply_step_by_kind
 from members.models import Member
 from members.people.voters import create_voter
 from members.permissions import founder_user_votes_for
+from members.tasks import tell_of_voters
 from tests.support import factories
 from tests.support.markup import markup
 
@@ -226,3 +228,14 @@ def test_the_steps_name_the_member_in_lithuanian(desk, founders):
         assert not re.search(r"\b[Jj](?:is|o|ame)\b", page.split("<h2>Kas įvyks</h2>")[1].split("</ul>")[0]), name
     page = markup(desk.get(step(member, "found")))
     assert "narys turės vieną balsą ir bus skaičiuojamas nustatant kvorumą." in page
+
+
+def test_the_end_of_a_seat_is_announced_and_leaves_the_member_its_contact_person(desk, founders):
+    leaving = founders[0]
+    Member.objects.filter(pk=leaving.pk).update(contact_name="Ona", contact_email=leaving.voter.email)
+    desk.post(step(leaving, "end-founding"))
+    tell_of_voters()
+    leaving.refresh_from_db()
+    assert (leaving.contact_name, leaving.contact_email) == ("Ona", leaving.voter.email)
+    assert not leaving.representatives.exists()
+    assert OutgoingMail.objects.filter(to=leaving.voter.email, content__text__contains="nebėra steigėjas").exists()
