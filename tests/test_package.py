@@ -73,7 +73,7 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
     try:
         assert f"Portal ready at http://127.0.0.1:{port}/" in read_until_ready(portal)
         assert "Baltijos medienos klasteris" in read(port, "/").text
-        assert "sprendžia taryba" in read(port, "/apie/").text
+        assert "priima taryba" in read(port, "/apie/").text
         children = children_of(portal.pid)
     finally:
         portal.send_signal(signal.SIGINT)

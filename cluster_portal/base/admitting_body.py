@@ -17,6 +17,7 @@ BOARD_WORDS = {
     "founders": "board members",
     "founder": "board member",
     "steigėjų(?= (balsavim|sprendim))": "valdybos",
+    "steigėjai(?= (ne)?pritarė)": "valdyba",
     "steigėjas": "valdybos narys",
     "steigėja": "valdybos narė",
     "steigėjo": "valdybos nario",

@@ -5,8 +5,9 @@ import re
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.text.typed_lists import BREAK, split_phrases_to_fit
+from cluster_portal.country.lt.names import short_and_legal_names
 from members.import_export.billing_columns import FEE_CLASS, field_of_column
-from members.import_export.rows import Line, ParsedRow
+from members.import_export.rows import Line, ParsedRow, Texts
 from members.models import Member
 from members.models.organisation import TAG_LENGTH
 
@@ -16,6 +17,14 @@ TEXT_COLUMNS = ("summary_lt", "description_lt")
 # A final full stop proves nothing, because many lists have one. A verb or a second sentence does.
 VERB = re.compile(r"^\w{3,}(?:[aio]me|mės) |\b(?:mes|yra|teikia|siūlo|gamina|užsiima|atlieka|we)\b", re.IGNORECASE)
 SECOND_SENTENCE = re.compile(r"\w{5}[.!] [A-ZĄČĘĖĮŠŲŪŽ]")
+
+
+def name_by_legal_name(cells: Texts) -> Texts:
+    """Fill an empty name from the legal name, because in a list with a column of brands not every member has one."""
+    if cells["name"] or not cells.get("legal_name"):
+        return cells
+    name, _legal_name = short_and_legal_names(cells["legal_name"])
+    return cells | {"name": name}
 
 
 def skip_unknown_choices(rows: list[ParsedRow]) -> dict[str, list[str]]:

@@ -23,7 +23,12 @@ from members.import_export.billing_columns import (
     load_chosen_classes,
     save_billing_column,
 )
-from members.import_export.desk_reading import place_sentence, skip_unknown_choices, take_sentences_from_offers
+from members.import_export.desk_reading import (
+    name_by_legal_name,
+    place_sentence,
+    skip_unknown_choices,
+    take_sentences_from_offers,
+)
 from members.import_export.downloads import is_members_download
 from members.import_export.matching import Lookalikes, MemberIndex, all_names, bare_name
 from members.import_export.rows import CellParser, Line, ParsedRow, find_suspended_lines, split_member_rows
@@ -100,6 +105,8 @@ class Importer:
 
         # `left_out` has the line and text of each row that is not about a member, such as a heading.
         member_rows, self.left_out = split_member_rows(titles, columns, rows, self.is_existing_member)
+        if at_desk:
+            member_rows = [(line, name_by_legal_name(cells)) for line, cells in member_rows]
         if corrections:
             member_rows = [(line, cells | corrections.get(line, {})) for line, cells in member_rows]
         self.suspended_lines = find_suspended_lines(titles, rows)

@@ -82,6 +82,7 @@ def dry_run_and_store_outcome(upload: Upload, *, with_corrections: bool = True) 
             [column, _title_of(upload, column), "; ".join(cells)] for column, cells in importer.unknown_choices.items()
         ],
         "sentences_title": _title_of(upload, "offers") if importer.sentences else "",
+        "changes_classes": any(FEE_CLASS in effect.changes and not effect.is_new for effect in effects),
         "without_room": importer.without_room,
         "missing_founders": [[founder.pk, founder.name] for founder in importer.missing_founders],
         "leaves_out": upload.outcome.get("leaves_out", False),

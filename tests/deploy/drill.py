@@ -200,7 +200,7 @@ def test_this_code_is_installed_empty_set_up_and_restored_where_an_upgrade_fails
         before = home(server)
         assert "Maisto klasteris" in before
         assert "bandomasis" not in before
-        assert "sprendžia valdyba" in server.run(*VISITOR, "show", "/apie/")
+        assert "priima valdyba" in server.run(*VISITOR, "show", "/apie/")
         assert server.run(*VISITOR, "show", "/demo/mail/").startswith("(404,")
         server.run("runuser", "-u", "portal", "--", "sh", "-c", TRAP)
         server.run("systemctl", "start", "portal-backup")

@@ -69,7 +69,7 @@ def test_a_board_admits_and_all_members_vote_and_nobody_is_called_a_founder(tmp_
     assert len(texts) > 200
     assert {place: found[0] for place, text in texts.items() if (found := FOUNDER.search(text))} == {}
     for place, words in (
-        ("/apie/", "Kas taps nariu, sprendžia valdyba."),
+        ("/apie/", "Naujus klasterio narius priima valdyba."),
         ("/en/personal-data/", "Asociacija „Sveikata“ Legal entity code 301844044"),
         ("voter en /en/ballots/", "Nauja kepykla"),
         ("emails", "Jūs balsuojate valdybos nario"),
@@ -84,7 +84,7 @@ def test_a_board_admits_and_all_members_vote_and_nobody_is_called_a_founder(tmp_
 def set_up(desk, link):
     page = desk.page
     page.goto(link)
-    expect(page.locator("main")).to_contain_text("sprendžia valdyba")
+    expect(page.locator("main")).to_contain_text("priima valdyba")
     fill(page, first_name="Ona", last_name="Onaitė", email="ona@example.org", founders="Pušyno klinika\nKopų viešbutis")
     fill(page, name_lt="Sveikatos klasteris", name_genitive_lt="Sveikatos klasterio")
     fill(page, official_name_lt="Asociacija „Sveikata“", company_code="301844044")

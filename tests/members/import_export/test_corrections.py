@@ -62,7 +62,7 @@ def test_a_mistyped_code_that_is_left_out_is_noted_on_its_member(desk):
 def test_an_offer_that_is_too_long_does_not_take_the_others_with_it(desk):
     too_long = "Įvairių formų ir dydžių metalinių rėmų gamyba pagal užsakovo brėžinius"
     page = choose(desk, f'name;offers\nUAB Beta;"{too_long}; Rėmų, skirtų stogams, gamyba; Dažymas; {too_long} 2"\n')
-    [(hint,)] = cells_to_check(page, "hint")
+    hint = dict(cells_to_check(page, "column", "hint"))["offers"]
     assert hint.endswith(f": {too_long}; {too_long} 2")
     press(desk, page)
     assert Member.objects.get().offers == ["Rėmų, skirtų stogams, gamyba", "Dažymas"]

@@ -106,12 +106,22 @@ def test_a_class_that_is_chosen_by_hand_is_set_and_other_values_are_reported_onc
     assert cells_to_check(page) == []
     assert "Mokesčio grupė: Mokslo įstaiga" in markup(page)
     for shown in (page, press(desk, page)):
-        assert markup(shown).count("praleidžiamos: Įmonė; Garbės.") == 1
+        assert markup(shown).count("reikšmės: Įmonė; Garbės.") == 1
     assert list(Billing.objects.values_list("member__name", "fee_class")) == [("Alfa", exempt.pk)]
     fees = suggest_yearly_fees(list(Member.objects.order_by("name")), timezone.localdate().year)
     assert [fee.amount for fee in fees] == [0, 300, 300, 300]
     for content in (CLASSES, "name;Mokesčio grupė\nUAB Alfa;\n"):
         assert preview(desk, content).context["upload"].outcome["changes"] == []
+
+
+def test_the_preview_says_that_a_new_class_changes_no_existing_fee(desk, exempt):
+    factories.member("Alfa")
+    assert "Esamų mokesčių sumos nesikeičia" in markup(preview(desk, CLASSES))
+
+
+def test_a_member_without_a_brand_goes_by_its_legal_name(desk):
+    press(desk, preview(desk, "legal_name;name;address\nUAB „Alfa“;Pušynas;Kaunas\nUAB „Beta“;;Utena\n"))
+    assert dict(Member.objects.values_list("name", "legal_name")) == {"Pušynas": "UAB „Alfa“", "Beta": "UAB „Beta“"}
 
 
 def test_a_colleague_without_fees_sets_no_class(desk, coordinator, exempt):
