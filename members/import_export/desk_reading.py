@@ -15,7 +15,7 @@ from members.models.organisation import TAG_LENGTH
 TYPOS_MAX = {"areas": 3, "kind": 3, FEE_CLASS: 0}
 TEXT_COLUMNS = ("summary_lt", "description_lt")
 # A final full stop proves nothing, because many lists have one. A verb or a second sentence does.
-VERB = re.compile(r"^\w{3,}(?:[aio]me|mės) |\b(?:mes|yra|teikia|siūlo|gamina|užsiima|atlieka|we)\b", re.IGNORECASE)
+VERB = re.compile(r"^(?:mes )?\w{3,}[aio]m(?:e|ės) |\b(?:yra|teikia|siūlo|gamina|užsiima|atlieka|we)\b", re.IGNORECASE)
 SECOND_SENTENCE = re.compile(r"\w{5}[.!] [A-ZĄČĘĖĮŠŲŪŽ]")
 
 
@@ -37,7 +37,7 @@ def skip_unknown_choices(rows: list[ParsedRow]) -> dict[str, list[str]]:
         unknown[column] = list(dict.fromkeys(cells))
         for row in rows:
             # The column may mean something else altogether, so its empty cells erase nothing.
-            if column in row.errors or not row.cells[column]:
+            if column in row.errors or not row.cells.get(column):
                 row.skip(column)
     return unknown
 

@@ -64,6 +64,7 @@ def test_proposed_columns(titles, proposed):
         ("Tekinimas, frezavimas, suvirinimas.", False),
         ("Masažai, pirtys ir kt.", False),
         ("Nakvynė; pirtys.", False),
+        ("Drėgmės izoliacija, MES sistemos", False),
         ("", False),
     ],
 )
