@@ -9,6 +9,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from cluster_portal.base.forms.changes import Change
+from cluster_portal.base.text.shortening import shorten
 from cluster_portal.desk.figures import Figure
 from members.directory.export import CSV_COLUMNS, PRIVATE_COLUMNS
 from members.import_export.billing_columns import (
@@ -225,7 +226,7 @@ def _describe_new_member(effect: RowEffect, similar_name: str) -> dict[str, str]
         "place": str(member.municipality or ""),
         # Commas would hide where a cell has been split.
         "offers": "; ".join(member.offers),
-        "text": member.summary_lt or member.description_lt,
+        "first_words": shorten(member.summary_lt or member.description_lt, 26),
         "fee_class": str(fee_class),
         "contact": member.contact_email or member.contact_name,
         "joined_on": str(member.joined_on or ""),
