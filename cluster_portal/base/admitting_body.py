@@ -37,7 +37,7 @@ START_OF_PROSE_WORD = r"(?<![\w{/#=`-])(?<!%\()"
 
 
 def name_body(text: str, body: str) -> str:
-    """Replace the founders with this body in a source text. Never pass a text that has users' words in it."""
+    """Replace the word "founder" with this body's word. Call it before users' text fills any placeholder."""
     if body == FOUNDERS:
         return text
     for pattern, words in BOARD_WORDS.items():

@@ -109,7 +109,7 @@ class ParsedRow:
         return self.values.get("name", ""), self.values.get("company_code", "")
 
     def skip(self, column: str) -> None:
-        """Let the cell change nothing and raise no error."""
+        """Drop this column's value and error, so that the member keeps what it has."""
         self.values.pop(column, None)
         self.errors.pop(column, None)
 
@@ -410,7 +410,10 @@ class CellParser:
         return list(FeeClass.objects.filter(from_employees=None))
 
     def parse_fee_class(self, cell: str) -> FeeClass | None:
-        """Return the class with this name. One that goes by size is refused, as the member would never leave it."""
+        """Return the fee class with this name, or None for an empty cell.
+
+        A class for a number of employees is refused. Setting it by hand would keep the member there when it grows.
+        """
         name = collapse_whitespace(cell).casefold()
         if not name:
             return None
