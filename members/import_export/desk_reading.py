@@ -4,7 +4,7 @@ import re
 
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.cleaning import clean_line
-from cluster_portal.base.text.typed_lists import BREAK, split_phrases_to_fit
+from cluster_portal.base.text.typed_lists import ASIDE, BREAK, split_phrases_to_fit
 from cluster_portal.country.lt.names import short_and_legal_names
 from members.import_export.billing_columns import FEE_CLASS, field_of_column
 from members.import_export.rows import Line, ParsedRow, Texts
@@ -17,6 +17,8 @@ TEXT_COLUMNS = ("summary_lt", "description_lt")
 # A final full stop proves nothing, because many lists have one. A verb or a second sentence does.
 VERB = re.compile(r"^(?:mes )?\w{3,}[aio]m(?:e|ės) |\b(?:yra|teikia|siūlo|gamina|užsiima|atlieka|we)\b", re.IGNORECASE)
 SECOND_SENTENCE = re.compile(r"\w{5}[.!] [A-ZĄČĘĖĮŠŲŪŽ]")
+# An item of a list whose brackets hold a comma.
+ITEM_WITH_BRACKETS = re.compile(r"(?:^|(?<=, ))[^,()]+\([^,()]+,[^()]+\)[^,()]*(?=, |$)")
 
 
 def name_by_legal_name(cells: Texts) -> Texts:
@@ -25,6 +27,20 @@ def name_by_legal_name(cells: Texts) -> Texts:
         return cells
     name, _legal_name = short_and_legal_names(cells["legal_name"])
     return cells | {"name": name}
+
+
+def keep_brackets_whole(cells: Texts) -> Texts:
+    """Quote an offer or a need such as „masažai (veido, kūno)“, so that its comma does not split it."""
+    quoted = {}
+    for column in ("offers", "seeks"):
+        cell = cells.get(column, "")
+        # With these marks, `split_phrases` decides by itself which commas separate.
+        if re.search(f'"|{BREAK}|, {ASIDE}', cell) or is_sentence(cell):
+            continue
+        quoted_cell = ITEM_WITH_BRACKETS.sub(r'"\g<0>"', cell)
+        if quoted_cell != cell and not is_sentence(quoted_cell):
+            quoted[column] = quoted_cell
+    return cells | quoted
 
 
 def skip_unknown_choices(rows: list[ParsedRow]) -> dict[str, list[str]]:

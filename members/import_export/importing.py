@@ -24,6 +24,7 @@ from members.import_export.billing_columns import (
     save_billing_column,
 )
 from members.import_export.desk_reading import (
+    keep_brackets_whole,
     name_by_legal_name,
     place_sentence,
     skip_unknown_choices,
@@ -106,7 +107,7 @@ class Importer:
         # `left_out` has the line and text of each row that is not about a member, such as a heading.
         member_rows, self.left_out = split_member_rows(titles, columns, rows, self.is_existing_member)
         if at_desk:
-            member_rows = [(line, name_by_legal_name(cells)) for line, cells in member_rows]
+            member_rows = [(line, keep_brackets_whole(name_by_legal_name(cells))) for line, cells in member_rows]
         if corrections:
             member_rows = [(line, cells | corrections.get(line, {})) for line, cells in member_rows]
         self.suspended_lines = find_suspended_lines(titles, rows)

@@ -102,6 +102,21 @@ def test_a_list_with_a_long_item_is_also_proposed_as_the_description(desk):
     assert Member.objects.values_list("offers", "description_lt").get() == (["Nuoma"], f"Nuoma; {SENTENCE}")
 
 
+@pytest.mark.parametrize(
+    "offers",
+    [
+        ["masažai (veido, pėdų, kūno)", "kaukės (veido, kūno)", "pirtys"],
+        ["masažai (veido", "pirtys"],
+        ["baldai (stalai, kėdės), išskyrus lovas"],
+    ],
+)
+def test_a_comma_between_brackets_separates_nothing(desk, offers):
+    content = f"name;Paslaugos\nUAB Alfa;{', '.join(offers)}\n"
+    press(desk, preview(desk, content))
+    assert Member.objects.get().offers == offers
+    assert preview(desk, content).context["upload"].outcome["changes"] == []
+
+
 def test_a_class_that_is_chosen_by_hand_is_set_and_other_values_are_reported_once(desk, exempt):
     page = preview(desk, CLASSES)
     assert cells_to_check(page) == []
