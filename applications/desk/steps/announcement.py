@@ -2,14 +2,13 @@
 
 from collections.abc import Mapping
 from dataclasses import asdict
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from django import forms
 from django.core.files.uploadedfile import UploadedFile
 from django.urls import reverse
 from django.utils.datastructures import MultiValueDict
 from django.utils.html import format_html
-from django.utils.text import capfirst
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
@@ -18,30 +17,15 @@ from applications.models import Application, Attachment
 from applications.workflow import admission
 from cluster_portal.base.forms.groups import FieldGroup, fields_named
 from cluster_portal.base.forms.prompts import Prompts
-from cluster_portal.base.text.cleaning import clean_line
+from cluster_portal.base.forms.wrapped_line import WrappedLineField
 from cluster_portal.base.uploads.pictures import REFUSALS, KeepsPicture
 from members.organisation.logo import LogoField, resize_to_png
 from news.new_member_post import AnnouncementTexts, new_member_post_titles
-
-if TYPE_CHECKING:
-    from django_stubs_ext import StrOrPromise
 
 OF_MEMBER = ("name", "legal_name", "address", "summary_lt", "summary_en")
 TITLES = ("title_lt", "title_en")
 WORDS = ("quotation_lt", "speaker_lt", "closing_lt", "quotation_en", "speaker_en", "closing_en")
 CLOSING_HINT = _("They end the post in this language as you type them, so say who is speaking.")
-
-
-class _WrappedLine(forms.CharField):
-    """One optional line of text. It is typed in a text area, so that all of it is in sight."""
-
-    def __init__(self, label: "StrOrPromise", max_length: int, rows: int = 2) -> None:
-        super().__init__(
-            label=capfirst(label), max_length=max_length, required=False, widget=forms.Textarea({"rows": rows})
-        )
-
-    def to_python(self, value: object) -> str:
-        return clean_line(super().to_python(value) or "")
 
 
 class _PictureChoice(forms.ModelChoiceField):
@@ -62,17 +46,17 @@ class AnnouncementForm(Prompts, forms.Form):
         widget=forms.RadioSelect,
     )
     logo = LogoField(label=_("Upload a logo"), required=False, widget=KeepsPicture)
-    name = _WrappedLine(_("name"), 120, rows=1)
-    legal_name = _WrappedLine(_("full legal name"), 200, rows=1)
-    address = _WrappedLine(_("address"), 200, rows=1)
-    summary_lt = _WrappedLine(_("summary (Lithuanian)"), 200)
-    summary_en = _WrappedLine(_("summary (English)"), 200)
-    title_lt = _WrappedLine(_("Post’s title (Lithuanian)"), 200)
-    title_en = _WrappedLine(_("Post’s title (English)"), 200)
-    quotation_lt = _WrappedLine(_("Quotation (Lithuanian)"), 600, rows=3)
-    quotation_en = _WrappedLine(_("Quotation (English)"), 600, rows=3)
-    speaker_lt = _WrappedLine(_("Who says it (Lithuanian)"), 200, rows=1)
-    speaker_en = _WrappedLine(_("Who says it (English)"), 200, rows=1)
+    name = WrappedLineField(_("name"), 120, rows=1)
+    legal_name = WrappedLineField(_("full legal name"), 200, rows=1)
+    address = WrappedLineField(_("address"), 200, rows=1)
+    summary_lt = WrappedLineField(_("summary (Lithuanian)"), 200)
+    summary_en = WrappedLineField(_("summary (English)"), 200)
+    title_lt = WrappedLineField(_("Post’s title (Lithuanian)"), 200)
+    title_en = WrappedLineField(_("Post’s title (English)"), 200)
+    quotation_lt = WrappedLineField(_("Quotation (Lithuanian)"), 600, rows=3)
+    quotation_en = WrappedLineField(_("Quotation (English)"), 600, rows=3)
+    speaker_lt = WrappedLineField(_("Who says it (Lithuanian)"), 200, rows=1)
+    speaker_en = WrappedLineField(_("Who says it (English)"), 200, rows=1)
     closing_lt = textarea_field(_("Your own words (Lithuanian)"), CLOSING_HINT, max_length=2000, rows=3, required=False)
     closing_en = textarea_field(_("Your own words (English)"), CLOSING_HINT, max_length=2000, rows=3, required=False)
 

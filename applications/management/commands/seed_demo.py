@@ -40,7 +40,7 @@ from members.demo_drawings import drawing_as_photo_files, render_all_drawings
 from members.fees.demo import create_example_fees
 from members.figures.demo import create_example_figures
 from members.figures.disclosure import published_totals
-from members.models import Area, Mailing, Member, MemberPhoto, Representative, User
+from members.models import Area, Mailing, Member, MemberPhoto, Representative, Tag, User
 from members.organisation.logo import LOGO_SIDE
 from members.people.voters import create_voter
 from members.permissions import founder_user_votes_for
@@ -187,6 +187,7 @@ def _create_demo_members(examples: dict[str, Any], owner: User, coordinator: Use
     `examples` is the data in `seed_demo.toml`. `owner` becomes the main representative of the first member, with which
     `coordinator` has kept in touch.
     """
+    Tag.introduce(examples["english_names"])
     areas = list(Area.objects.all())
     members = {}
     for index, (slug, entry) in enumerate(examples["members"].items()):

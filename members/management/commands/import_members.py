@@ -16,9 +16,10 @@ from cluster_portal.base.text.shortening import shorten
 from members.import_export.column_titles import COLUMNS, match_titles_to_fields
 from members.import_export.importing import Importer, RowEffect
 from members.import_export.reading import MemberTable, read_table
-from members.models import Member, Tag
+from members.models import Member
 from members.people.access import revoke_unanswered_invitations
 from members.people.contact_persons import invitations_to_former_contacts
+from members.vocabulary.english import untranslated_tags
 
 QUOTED_LENGTH_MAX = 60
 
@@ -113,9 +114,9 @@ class Command(BaseCommand):
 
     def report_untranslated_tags(self) -> None:
         """Print how many tags have no English name, with the URL of the desk page where they can be named."""
-        count = Tag.objects.filter(name_en="").count()
+        count = untranslated_tags().count()
         if count:
-            url = settings.SITE_URL + reverse("admin:members_tag_changelist") + "?name_en__isempty=1"
+            url = settings.SITE_URL + reverse("admin:members_member_translate")
             self.stdout.write(f"Offers and needs without an English name: {count}. To give them names: {url}")
 
 

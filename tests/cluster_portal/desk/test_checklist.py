@@ -71,7 +71,8 @@ def test_each_item_is_done_when_the_data_say_so_and_the_list_goes_with_the_last(
         ("/paskyra/2fa/", lambda: Authenticator.objects.create(user=coordinator, type="totp", data={})),
         ("/paskyra/password/set/", lambda: Authenticator.objects.create(user=coordinator, type="webauthn", data={})),
     ]
-    assert len(steps) == len(CHECKLIST) - 2  # The founders' codes and the successor's name have their own tests.
+    # The founders' codes, the translation and the successor's name have their own tests.
+    assert len(steps) == len(CHECKLIST) - 3
     left = [address for address, _do in steps]
     assert undone(desk) == left
     page = desk.get("/admin/").content.decode()

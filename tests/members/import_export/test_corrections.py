@@ -132,7 +132,7 @@ def test_activities_are_proposed_as_offers_and_the_result_leads_to_their_transla
     page = choose(desk, "Pavadinimas;Veikla\nAlfa;Kurėnų dervavimas\n")
     columns = {field.name: field.value() for field in page.context["form"]}
     result = press(desk, desk.post(PAGE, {"match": "", **columns}, follow=True))
-    assert (len(Member.objects.get().offers), "?name_en__isempty=1" in result.text) == (1, True)
+    assert (len(Member.objects.get().offers), "/member/translate/" in result.text) == (1, True)
 
 
 def test_a_language_is_read_in_words_and_an_empty_cell_keeps_it(tmp_path):

@@ -32,7 +32,7 @@ def test_both_separators_with_and_without_bom(tmp_path, start, mark):
         ["BaltLed", "301844044", "Kauno m. sav.", "bendradarbiavimas|bendra-rinkodara", "LED|optika", "2020-04-27"],
     ]
     out, err = load(tmp_path, start + "\r\n".join(mark.join(row) for row in rows))
-    nameless = "Offers and needs without an English name: 2. To give them names: http://127.0.0.1:8000/admin/members/tag/?name_en__isempty=1"
+    nameless = "Offers and needs without an English name: 2. To give them names: http://127.0.0.1:8000/admin/members/member/translate/"
     assert (out, err) == (f"+ BaltLed\n{nameless}\n1 added, 0 updated, 0 unchanged.\n", "")
     member = Member.objects.get()
     assert (member.municipality_id, member.areas.count(), member.offers) == ("LT-15", 2, ["LED", "optika"])

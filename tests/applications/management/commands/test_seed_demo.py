@@ -21,7 +21,8 @@ from cluster_portal.local_services.folder import log_ins_file
 from cluster_portal.local_services.prepare import seed
 from cluster_portal.mail.models import OutgoingMail
 from members.demo_drawings import FOLDER, drawing_as_photo_files
-from members.models import Member, MemberPhoto, Representative, Tag, TagGroup, User
+from members.desk.translating.texts import list_untranslated_texts
+from members.models import Member, MemberPhoto, Representative, TagGroup, User
 from news.demo import _create_demo_event
 from news.models import Picture, Post, Proposal
 from news.tasks import mail_new_posts
@@ -115,9 +116,9 @@ def test_nothing_is_invented_about_the_real_members():
     assert not any(post.first_picture for post in Post.objects.exclude(title_lt__endswith="(pavyzdys)"))
 
 
-def test_offers_in_lithuanian_fill_the_groups_and_one_waits_for_its_english_name():
+def test_offers_in_lithuanian_fill_the_groups_and_all_have_their_english():
     assert TagGroup.objects.with_members().count() >= 8
-    assert [tag.name_lt for tag in Tag.objects.filter(name_en="")] == ["ąžuoliniai laiptai"]
+    assert list_untranslated_texts() == []
     for query in ("laser cutting", "milling"):
         assert [member.slug for member in Member.objects.search(query)] == ["pavyzdine-gamykla"]
 

@@ -1,0 +1,1 @@
+"""The page on which the coordinator gives the members' texts their English, with a translator of her own."""
