@@ -238,13 +238,14 @@ def email_erasure_completed(number: int, address: str, language: str) -> None:
 
 
 def email_message_to_member(
-    member: Member, to: list[Recipient], by: User, sender: Member | None, subject: str, text: str, key: str
+    member: Member, to: list[Recipient], by: User, sender: Member | str | None, subject: str, text: str, key: str
 ) -> None:
     """Email a member the message that the user `by` wrote to it through the portal, and send `by` a copy.
 
     The message goes to the recipients `to`, or to the staff if there are none. `sender` is the member on whose behalf
-    it was written, if any. Replies go to the writer. `key` prevents sending the same message twice. The copy's row in
-    the outbox is not linked to the member, so that it does not reveal who was written to.
+    it was written, or the company's name that an outsider typed. Replies go to the writer. `key` prevents sending the
+    same message twice. The copy's row in the outbox is not linked to the member, so that it does not reveal who was
+    written to.
     """
     queue_mails(
         key=f"message:{key}",
@@ -269,7 +270,7 @@ def coordinator_recipients() -> list[Recipient]:
     return users_as_recipients(staff_with_access(DeskArea.MEMBERS) or staff_with_access())
 
 
-def email_message_to_coordinator(by: User, sender: Member | None, subject: str, text: str, key: str) -> None:
+def email_message_to_coordinator(by: User, sender: Member | str | None, subject: str, text: str, key: str) -> None:
     """Email the coordinator a message, and send `by` a copy. `email_message_to_member` explains the arguments."""
     queue_mails(
         key=f"message:{key}",

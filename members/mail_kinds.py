@@ -153,10 +153,13 @@ def _describe_role_changes(context: Context) -> str:
     return "\n".join([*lines, _describe_who_changed(context)])
 
 
-def _describe_sending_member(context: Context) -> str:
-    """Return a sentence naming the member for which a message was written, or an empty string if there is none."""
+def _describe_sending_organisation(context: Context) -> str:
+    """Return a sentence naming the member or company for which a message was written, or "" if there is none."""
     if not context["sender"]:
         return ""
+    # Anybody can type a member's name, so this must not read like the sentence about a representative.
+    if isinstance(context["sender"], str):
+        return _("Company, as given by the sender: %(company)s") % {"company": context["sender"]}
     return _("Written on behalf of “%(member)s”.") % {"member": context["sender"]}
 
 
@@ -199,9 +202,9 @@ MESSAGE_AUTHOR = (
     ),
     Placeholder(
         "behalf",
-        _("for which member (optional)"),
+        _("for which member or company (optional)"),
         _("Written on behalf of “%(member)s”.") % {"member": _("Example")},
-        _describe_sending_member,
+        _describe_sending_organisation,
     ),
 )
 CHANGES = changes_placeholder(_("was:"), _("is now:"))

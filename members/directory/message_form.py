@@ -81,6 +81,12 @@ class MessageForm(Prompts, forms.Form):
         max_length=254,
         widget=forms.EmailInput(attrs={"autocomplete": "email"}),
     )
+    company = forms.CharField(
+        label=gettext_lazy("Company (optional)"),
+        max_length=200,
+        required=False,
+        widget=forms.TextInput(attrs={"autocomplete": "organization"}),
+    )
     sender = forms.ModelChoiceField(Member.objects.none(), label=gettext_lazy("You write for"))
     subject = forms.CharField(label=gettext_lazy("Subject"), max_length=200)
     text = forms.CharField(label=gettext_lazy("Message"), max_length=5000, widget=forms.Textarea(attrs={"rows": 10}))
@@ -101,6 +107,8 @@ class MessageForm(Prompts, forms.Form):
         if person:
             for name in ("name", "email"):
                 del self.fields[name]
+        if writers:
+            del self.fields["company"]
         if len(writers) > 1:
             sender = cast(forms.ModelChoiceField, self.fields["sender"])
             sender.queryset = Member.objects.filter(pk__in=[member.pk for member in writers])
@@ -110,6 +118,9 @@ class MessageForm(Prompts, forms.Form):
     def clean_name(self) -> str:
         """Reduce the name to one clean line, because it is inserted into a sentence of the email."""
         return clean_line(self.cleaned_data["name"])
+
+    def clean_company(self) -> str:
+        return clean_line(self.cleaned_data["company"])
 
     @property
     def sole_represented_member(self) -> Member | None:
@@ -165,6 +176,10 @@ def write_message_view(request: HttpRequest, slug: str = "") -> HttpResponse:
         person=person,
         writers=writers,
     )
+    if member:
+        form.fields["text"].help_text = _(
+            "To send drawings or other files, add a link, or attach them when you reply to the answer."
+        )
     refusal = _describe_why_unreachable(member)
     is_ready = is_post and not refusal and form.is_valid() and _send_or_check_author_code(request, form)
     if is_ready and _send_message(request, member, form):
@@ -325,7 +340,7 @@ def _send_message(request: HttpRequest, member: Member | None, form: MessageForm
         form.add_error(None, message)
         return False
 
-    sender = data.get("sender") or form.sole_represented_member
+    sender = data.get("sender") or form.sole_represented_member or data["company"]
     with transaction.atomic():
         if member is None:
             emails.email_message_to_coordinator(author, sender, data["subject"], data["text"], str(key))

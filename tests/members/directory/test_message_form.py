@@ -337,3 +337,18 @@ def test_a_question_that_would_reach_nobody_is_refused_and_kept(client, writer):
     Identity.objects.update(contact_email="")
     page = signed(client, writer).post(ASK, typed())
     assert (page.status_code, "Ar turite lęšių?" in page.text, mails()) == (410, True, {})
+
+
+@pytest.mark.parametrize(("path", "to"), [(WRITE, "owner@example.org"), (ASK, "biuras@example.org")])
+def test_an_outsider_may_name_a_company_which_the_email_does_not_vouch_for(client, member, path, to):
+    Identity.objects.update(contact_email="biuras@example.org")
+    form = typed(name="Jonas", email="jonas@example.org", company="Kita &\nKo")
+    assert "Kita &amp;" in client.post(path, form, follow=True).text
+    client.post(path, {**form, "code": code_for("jonas@example.org")})
+    assert "Siuntėjo nurodyta įmonė: Kita & Ko" in mails()[to].text
+
+
+def test_a_representative_is_not_asked_for_a_company_and_is_told_how_to_send_drawings(client, member):
+    page = signed(client, User.objects.get(email="voter@example.org")).get(WRITE).text
+    assert 'name="company"' not in page
+    assert "brėžinių" in page
