@@ -8,8 +8,9 @@ class Refusal extends Error {
   }
 }
 
-// Wire up a dialog's buttons. `confirm` and `remove` get its named parts, and it closes once they succeed.
-const wire = (dialog, editor, { confirm, remove }) => {
+// Wire up a dialog's buttons. `confirm` and `remove` get its named parts, and it closes once they succeed, unless
+// `showNext` returns true because there is more to ask.
+const wire = (dialog, editor, { confirm, remove, showNext }) => {
   // Outside the form, typing in the dialog is no unsaved change, and Enter submits nothing.
   document.body.append(dialog);
   const parts = Object.fromEntries([...dialog.querySelectorAll("[data-part]")].map((one) => [one.dataset.part, one]));
@@ -20,6 +21,7 @@ const wire = (dialog, editor, { confirm, remove }) => {
     error.textContent = "";
     try {
       await action(parts, error.dataset);
+      if (dialog.open && showNext?.()) return;
       dialog.close();
       editor.view.focus();
     } catch (refusal) {
@@ -101,34 +103,68 @@ const upload = async (url, form, file, { description, confirm }, messages) => {
   return answer.url;
 };
 
+// Draw a small copy of a chosen file, so that the writer sees which picture to describe.
+const drawPreview = async (file) => {
+  const canvas = document.createElement("canvas");
+  // The upload explains what is wrong with a file that cannot be drawn.
+  const picture = await createImageBitmap(file).catch(() => null);
+  if (!picture) return canvas;
+  canvas.height = 320;
+  canvas.width = (canvas.height * picture.width) / picture.height;
+  canvas.getContext("2d").drawImage(picture, 0, 0, canvas.width, canvas.height);
+  picture.close();
+  return canvas;
+};
+
 const pictureDialog = (dialog, editor, url, form) => {
-  let newFile; // Without a file, the dialog describes the selected picture.
+  let files = []; // The dialog asks about each in turn. Without files, it describes the selected picture.
+  let position = 0;
+  const showNext = () => {
+    const file = files[position];
+    if (!file) return false;
+    parts.name.textContent = files.length > 1 ? `${position + 1}/${files.length} · ${file.name}` : file.name;
+    parts.preview.replaceChildren();
+    drawPreview(file).then((canvas) => file === files[position] && parts.preview.replaceChildren(canvas));
+    parts.description.value = "";
+    parts.description.focus();
+    return true;
+  };
   const { parts, show } = wire(dialog, editor, {
     confirm: async ({ description }, messages) => {
-      const file = newFile;
+      const file = files[position];
       const alt = description.value.trim();
       if (!alt) throw new Refusal(messages.description, description);
       if (!file) return editor.commands.updateAttributes("image", { alt });
       const src = await upload(url, form, file, parts, messages);
       // The writer may have cancelled during the upload.
-      if (dialog.open && file === newFile) editor.chain().setImage({ src, alt }).scrollIntoView().run();
+      if (!dialog.open || file !== files[position]) return;
+      if (editor.state.selection.$from.nodeBefore?.type.name === "image" && position) editor.commands.splitBlock();
+      editor.chain().setImage({ src, alt }).scrollIntoView().run();
+      position += 1;
     },
-    remove: () => editor.commands.deleteSelection(),
+    remove: () => {
+      if (files.length) position += 1;
+      else editor.commands.deleteSelection();
+    },
+    showNext,
   });
-  const describe = (file) => {
-    newFile = file;
-    parts.remove.hidden = Boolean(file);
-    parts.description.value = file ? "" : (editor.getAttributes("image").alt ?? "");
+  const describe = (chosen) => {
+    files = [...chosen];
+    position = 0;
+    parts.remove.hidden = files.length === 1;
+    parts.chosen.hidden = !files.length;
+    parts.description.value = editor.getAttributes("image").alt ?? "";
     show();
+    showNext();
   };
   parts.file.addEventListener("change", () => {
-    if (parts.file.files.length) describe(parts.file.files[0]);
+    if (parts.file.files.length) describe(parts.file.files);
     // Choosing the same file again must count as a change.
     parts.file.value = "";
   });
-  // A pasted or dropped `file` and a selected picture need only a description. Otherwise a file is chosen first.
-  return (file) => {
-    if (file || editor.state.selection.node?.type.name === "image") describe(file);
+  // Pasted or dropped files and a selected picture need only descriptions. Otherwise files are chosen first.
+  return (pasted = []) => {
+    if (pasted.length || editor.state.selection.node?.type.name === "image") describe(pasted);
     else parts.file.click();
   };
 };

@@ -38,8 +38,8 @@ const asBareText = (tiptap, transfer, losses) => {
   return wordsOf(own) === wordsOf(written) ? own : written;
 };
 
-// Return ProseMirror's handlers for pasting and dropping. `addPicture` opens the dialog, if the text takes pictures.
-export const pastingProps = (tiptap, box, editor, addPicture) => {
+// Return ProseMirror's handlers for pasting and dropping. `addPictures` opens the dialog, if the text takes pictures.
+export const pastingProps = (tiptap, box, editor, addPictures) => {
   // Whether the text on its way in must not join the paragraph at the cursor. The first item of a list would pass its
   // number on to the second, and a table's row would gain that paragraph's words.
   let needsOwnLines = false;
@@ -51,7 +51,7 @@ export const pastingProps = (tiptap, box, editor, addPicture) => {
 
   const fitted = (html) => {
     const losses = new Set();
-    const body = readHtml(html, Boolean(addPicture), losses, bareText);
+    const body = readHtml(html, Boolean(addPictures), losses, bareText);
     fitToSchema(body, editor.schema, losses);
     showNotices(box, losses);
     const isFromEditor = Boolean(body.querySelector("[data-pm-slice]"));
@@ -65,9 +65,8 @@ export const pastingProps = (tiptap, box, editor, addPicture) => {
   // Take the files of a paste or a drop, and return whether there were any. Word adds a picture of any copied text.
   const takeFiles = (transfer) => {
     if (!transfer?.files.length || hasWords(readHtml(transfer.getData("text/html"), false, new Set()))) return false;
-    const areLeftOut = !addPicture || transfer.files.length > 1;
-    showNotices(box, new Set(areLeftOut ? ["pictures"] : []));
-    addPicture?.(transfer.files[0]);
+    showNotices(box, new Set(addPictures ? [] : ["pictures"]));
+    addPictures?.(transfer.files);
     return true;
   };
 

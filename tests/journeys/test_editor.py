@@ -113,3 +113,25 @@ def test_a_text_is_pasted_from_word_and_an_untouched_one_stays_as_it_was(person,
     expect(desk.locator(".messagelist")).to_be_visible()
     post.refresh_from_db()
     assert (post.body_lt, post.body_en, complaints) == (AS_STORED, untouched, [])
+
+
+def test_several_pictures_are_chosen_at_once_and_described_in_turn(person, coordinator):
+    desk = person(coordinator.email)
+    desk.goto("/admin/news/post/add/?kind=news")
+    desk.locator("[name=title_lt]").fill("Nariai parodoje")
+    with desk.expect_file_chooser() as chooser:
+        desk.get_by_role("button", name="Paveikslėlis").click()
+    chooser.value.set_files([PHOTOGRAPH, {**PHOTOGRAPH, "buffer": b"damaged"}, PHOTOGRAPH])
+    dialog = desk.get_by_role("dialog")
+    expect(dialog.locator("canvas")).to_be_visible()
+    press(desk, *"Stendas", "Enter")
+    expect(dialog).to_contain_text("2/3")
+    press(desk, *"Sugadinta", "Enter")
+    expect(dialog.locator(".editor-error")).not_to_be_empty()
+    dialog.get_by_role("button", name="Pašalinti").click()
+    expect(dialog).to_contain_text("3/3")
+    press(desk, *"Nariai", "Enter")
+    expect(dialog).to_be_hidden()
+    desk.get_by_role("button", name="Paskelbti…").click()
+    expect(desk.get_by_role("button", name="Paskelbti dabar")).to_be_visible()
+    assert re.sub(r"\(/media/\S+\)", "", Post.objects.get().body_lt) == "![Stendas]\n\n![Nariai]"
