@@ -7,7 +7,6 @@ from django.db.models import Q
 from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils.safestring import SafeString
-from django.utils.translation import gettext
 
 from cluster_portal.base.text.bilingual import text_language
 from cluster_portal.base.uploads.photos import dimensions_from_name
@@ -71,10 +70,13 @@ def cards_beside(post: Post, member: Member) -> list[Card]:
 
 
 def _newer_and_older_posts(post: Post, readable: PostQuerySet) -> dict[str, Post | None]:
-    """Return `{"newer": ..., "older": ...}`: the posts next to this one among the readable news, or None."""
+    """Return `{"newer": ..., "older": ...}`: the readable posts of the same list next to this one, or None."""
     if not post.kind.is_news:
         return {"newer": None, "older": None}
-    posts = readable.in_news().only("slug", "title_lt", "title_en", *kind_flag_field_names())
+    posts = readable.plain_news()
+    if post.is_event or post.is_call:
+        posts = readable.events_and_calls()
+    posts = posts.only("slug", "title_lt", "title_en", *kind_flag_field_names())
     time = post.published_at
     # The preview of a new post has no primary key.
     pk = post.pk or 0
@@ -112,5 +114,7 @@ def _article_json_ld(post: Post, member: Member | None) -> list[dict[str, Any]]:
         if post.is_from_member:
             properties["author"] = properties["about"]
     article = {name: value for name, value in properties.items() if value}
-    breadcrumbs = schema_org.breadcrumbs_json_ld((gettext("News"), reverse("news:list")), (post.title, ""))
+    breadcrumbs = schema_org.breadcrumbs_json_ld(
+        (str(post.kind.list_title), reverse(post.kind.list_url_name)), (post.title, "")
+    )
     return [article, *post.kind.linked_data(), breadcrumbs]

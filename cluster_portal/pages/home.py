@@ -160,11 +160,10 @@ def _largest_groups(groups: list[TagGroup]) -> list[TagGroup]:
 def _events_call_and_news(*, is_for_member: bool) -> tuple[list[Post], list[Post], list[Post]]:
     """Return the next events, one open call and the latest plain news that the reader may see, from one query."""
     visible = Post.objects.for_reader(is_for_member=is_for_member)
-    plain_news = visible.in_news().filter(is_event=False, is_call=False)
     is_shown = (
         Q(pk__in=visible.upcoming()[:POSTS_IN_A_ROW])
         | Q(pk__in=visible.open_calls()[:1])
-        | Q(pk__in=plain_news[:POSTS_IN_A_ROW])
+        | Q(pk__in=visible.plain_news()[:POSTS_IN_A_ROW])
     )
     posts = list(visible.filter(is_shown).for_tiles())
     events = sorted((post for post in posts if post.is_event), key=lambda event: (event.starts_at, event.pk))

@@ -16,13 +16,11 @@ from cluster_portal.page_cache.parts import cached_part
 from members.directory import schema_org
 from members.permissions import may_read_for_members
 from news.events.calendar import public_ics_feed
-from news.events.status_labels import label_events_for_user
+from news.events.status_labels import LabelledEvent, label_events_for_user
 from news.models import Post
 from news.permissions import readable_posts
 
 PAGE_SIZE = 20
-# The list shows only the latest closed calls. Older ones can still be found in the news.
-CLOSED_SHOWN = 3
 # The calendar has the latest entries. This many cover several years of a cluster's events.
 CALENDAR_ENTRIES_MAX = 200
 
@@ -33,20 +31,21 @@ CALENDAR_ENTRIES_MAX = 200
 def event_list(request: HttpRequest) -> HttpResponse:
     """Show the public list of events: the coming ones, soonest first, then the past ones, latest first.
 
-    The first page also lists the open calls for partners and the latest closed ones. A logged-in person sees
-    which events they are registered for.
+    The first page also lists the open calls for partners, and closed ones stand among the past events. A logged-in
+    person sees which events they are registered for.
     """
     posts = readable_posts(request.user).for_tiles()
-    page = Paginator(posts.agenda(), PAGE_SIZE).get_page(request.GET.get("page"))
-    events = label_events_for_user(page, request.user)
+    page = Paginator(posts.agenda_with_closed_calls(), PAGE_SIZE).get_page(request.GET.get("page"))
+    events = label_events_for_user([post for post in page if post.is_event], request.user)
+    labelled = {event.post: event for event in events}
     calls = []
     if page.number == 1:
-        calls = _open_and_recently_closed_calls(is_for_member=may_read_for_members(request.user))
+        calls = _load_open_calls(is_for_member=may_read_for_members(request.user))
     calendar_url = settings.SITE_URL + reverse("events:calendar")
     context = {
         "page_obj": page,
         "coming": [event for event in events if not event.post.is_over],
-        "past": [event for event in events if event.post.is_over],
+        "past": [labelled.get(post, LabelledEvent(post)) for post in page if post.is_call or post.is_over],
         "calls": calls,
         "subscription": f"webcal://{calendar_url.partition('://')[2]}",
     }
@@ -54,10 +53,8 @@ def event_list(request: HttpRequest) -> HttpResponse:
 
 
 @cached_part
-def _open_and_recently_closed_calls(*, is_for_member: bool) -> list[Post]:
-    """Return the open calls for partners, followed by the latest closed ones."""
-    posts = Post.objects.for_reader(is_for_member=is_for_member).for_tiles()
-    return [*posts.open_calls(), *posts.closed_calls()[:CLOSED_SHOWN]]
+def _load_open_calls(*, is_for_member: bool) -> list[Post]:
+    return list(Post.objects.for_reader(is_for_member=is_for_member).for_tiles().open_calls())
 
 
 @login_not_required

@@ -96,7 +96,7 @@ def traces(post: Post, client: Client | None = None) -> set[str]:
 @pytest.mark.parametrize("make", [factories.event, factories.call])
 def test_a_stranger_finds_nothing_of_it_before_or_after_it_was_public(desk, alfa, applicant, make):
     for slug, days in (("sena", 2), ("nauja", 0)):
-        secret(slug=slug, title_lt=slug, members_only=False, published_at=timezone.now() - timedelta(days))
+        factories.call(slug, title_lt=slug, is_closed_early=True, published_at=timezone.now() - timedelta(days))
     post = make("slaptas", title_lt=SECRET, summary_lt=SECRET, member=alfa, members_only=True, admits_guests=False)
     file = SimpleUploadedFile(f"{SECRET}.pdf", b"%PDF-1.4 %%EOF")
     edit(desk, post, picture=upload(), picture_alt_lt=SECRET, new_files=file)

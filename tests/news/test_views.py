@@ -28,17 +28,23 @@ def test_the_list_shows_published_posts_newest_first_and_no_other(client, hidden
     assert dict(response.cookies) == {}
 
 
+@pytest.mark.parametrize("status", ["active", "former"])
+def test_a_post_without_a_picture_is_listed_with_the_logo_of_its_active_member(client, db, status):
+    make_post("alfa", member=factories.member("Alfa", logo="logos/alfa.png", status=status))
+    assert ("logos/alfa.png" in client.get("/naujienos/").text) == (status == "active")
+
+
 def test_an_empty_list_points_to_the_members(client, db):
     assert 'href="/nariai/"' in client.get("/naujienos/").content.decode().split("<main")[1]
 
 
 def test_the_list_has_twelve_posts_a_page_and_as_many_queries_for_many(client, db, django_assert_num_queries):
     make_post("viena")
-    with django_assert_num_queries(4):
+    with django_assert_num_queries(5):
         client.get("/naujienos/")
     for number in range(20):
         make_post(f"n{number}")
-    with django_assert_num_queries(4):
+    with django_assert_num_queries(5):
         response = client.get("/naujienos/")
     assert len(response.context["page_obj"].object_list) == 12
     assert len(client.get("/naujienos/?page=2").context["page_obj"].object_list) == 9

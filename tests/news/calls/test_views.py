@@ -108,7 +108,7 @@ def test_members_read_only_the_answers_whose_writers_were_told_so(client, applic
 @pytest.mark.parametrize("how", ["by the clock", "early"])
 def test_a_closed_call_is_marked_wherever_it_is_shown(client, clock, members, how):
     factories.call(member=members["Alfa"])
-    pages = ["/naujienos/", PAGE, "/renginiai/", "/paieska/?q=stendas", "/nariai/alfa/", "/naujienos/atom.xml"]
+    pages = [PAGE, "/renginiai/", "/paieska/?q=stendas", "/nariai/alfa/", "/naujienos/atom.xml"]
 
     def marks() -> tuple:
         entry = Calendar.from_ical(client.get("/renginiai/kalendorius.ics").content).events[0]
@@ -121,7 +121,7 @@ def test_a_closed_call_is_marked_wherever_it_is_shown(client, clock, members, ho
     assert "Atsakymų laukiame" in client.get("/").text
     Post.objects.update(is_closed_early=True) if how == "early" else clock(at(15, 0))
     assert marks() == ({(False, True)}, "Partnerių paieška baigėsi: Stendas", False)
-    assert "Stendas" not in client.get("/").text
+    assert "Stendas" not in client.get("/").text + client.get("/naujienos/").text
 
 
 @pytest.mark.django_db(transaction=True)

@@ -72,18 +72,31 @@ def test_tiles_keep_the_marks_of_cancelled_events_of_calls_and_of_posts_for_memb
     assert re.search("Partner search Answer by .* For members only$", words(factories.call(members_only=True)))
 
 
-def test_the_news_begin_with_the_next_three_events_and_show_no_post_twice(client, clock, django_assert_num_queries):
+def test_the_news_list_only_news_with_the_next_events_and_open_calls_beside_them(client, clock):
     clock(at(2, 9))
-    published_at = at(1, 9) - timedelta(days=30)
     for day in (12, 1, 13, 10, 11):
-        factories.event(f"d{day}", starts_at=at(day, 10), published_at=published_at, places=5)
-    for number in range(10):
-        make_post(f"n{number}", number + 1)
-    with django_assert_num_queries(4):
-        pages = markup(client.get("/naujienos/"))
-    pages += markup(client.get("/naujienos/?page=2"))
-    slugs = re.findall(r'class="cover" href="/naujienos/(\w+)/"', pages)
-    assert slugs == ["d10", "d11", "d12", *(f"n{number}" for number in range(10)), "d13", "d1"]
+        factories.event(f"d{day}", starts_at=at(day, 10))
+    factories.call("open")
+    factories.call("closed", is_closed_early=True)
+    factories.call("private", members_only=True)
+    make_post("news")
+    listed, beside = markup(client.get("/en/news/")).split("Coming up")
+    assert re.findall(r'href="/en/news/(\w+)/" lang', listed) == ["news"]
+    assert re.findall(r'href="/en/news/(\w+)/" lang', beside) == ["d10", "d11", "d12", "open"]
+    assert client.get("/api/v1/news").json()["count"] == client.get("/en/news/atom.xml").text.count("<entry") == 8
+
+
+def test_the_pages_of_events_reach_every_past_event_and_closed_call(client, clock):
+    clock(at(2, 9))
+    expected = []
+    for number in range(11):
+        time = at(1, 9) - timedelta(days=2 * number)
+        expected.append(factories.event(f"event{number}", starts_at=time).slug)
+        published_at = time - timedelta(days=1)
+        expected.append(factories.call(f"call{number}", published_at=published_at, answer_by=time.date()).slug)
+    factories.call("private", members_only=True, is_closed_early=True)
+    pages = markup(client.get("/renginiai/")) + markup(client.get("/renginiai/?page=2"))
+    assert re.findall(r'class="cover" href="/naujienos/(\w+)/"', pages) == expected
 
 
 def test_the_list_of_events_has_the_coming_ones_then_the_calls_then_the_past_ones(client, clock):

@@ -44,7 +44,7 @@ def test_what_comes_is_first_and_what_was_below(client):
         factories.event(f"d{day}", title_lt=title, starts_at=at(day, 10), cancelled_at=at(4, 9) if day == 5 else None)
     in_order = ["Atšauktas", "Artimas", "Vėlesnis", "Buvęs", "Seniausias"]
     headings = re.findall(r"<h[23][^>]*>(?:<a [^>]*>)?([^<]+)", markup(client.get("/renginiai/")))
-    assert headings == ["Artimiausi renginiai", *in_order[:3], "Praėję renginiai", *in_order[3:]]
+    assert headings == ["Artimiausi renginiai", *in_order[:3], "Praėję renginiai ir baigtos paieškos", *in_order[3:]]
     assert [one["title"] for one in client.get("/api/v1/events").json()["results"]] == in_order
     assert re.findall(r'<a class="cover"[^>]*>([^<]+)', markup(client.get("/"))) == ["Artimas", "Vėlesnis"]
     assert [path for path in ("/naujienos/", "/sitemap.xml") if "/renginiai/" not in markup(client.get(path))] == []

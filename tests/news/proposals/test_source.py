@@ -9,6 +9,7 @@ from django.urls import reverse
 
 from members.models import Member, Representative
 from tests.support import factories
+from tests.support.news.posts import make_post
 
 pytestmark = pytest.mark.django_db
 NAMED = 'Nario įrašas: <span translate="no">Alfa</span>'
@@ -38,8 +39,10 @@ def test_the_feed_names_the_member(client, alfa):
     assert NAMED in unescape(client.get(reverse("news:feed")).text)
 
 
-@pytest.mark.parametrize("url_name", ["news:list", "events:list"])
-def test_lists_name_the_member_only_on_its_own_posts_and_without_more_queries(client, alfa, url_name):
+@pytest.mark.parametrize(("url_name", "count"), [("news:list", 3), ("events:list", 6)])
+def test_lists_name_the_member_only_on_its_own_posts_and_without_more_queries(client, alfa, url_name, count):
+    make_post("apie-nari", member=alfa)
+    make_post("nario", member=alfa, is_from_member=True)
     factories.event("apie", member=alfa)
     factories.event(member=alfa, is_from_member=True)
     factories.call(member=alfa, is_from_member=True)
@@ -47,12 +50,13 @@ def test_lists_name_the_member_only_on_its_own_posts_and_without_more_queries(cl
     with CaptureQueriesContext(connection) as for_few:
         client.get(reverse(url_name))
     for number in range(2):
+        make_post(f"naujiena-{number}", member=alfa, is_from_member=True)
         factories.event(f"renginys-{number}", member=alfa, is_from_member=True)
         factories.call(f"paieska-{number}", member=alfa, is_from_member=True)
     with CaptureQueriesContext(connection) as for_many:
         page = client.get(reverse(url_name)).text
     assert len(for_many) == len(for_few)
-    assert page.count("Nario įrašas:") == 6
+    assert page.count("Nario įrašas:") == count
 
 
 def test_the_members_page_shows_its_members_only_posts_only_to_those_who_may_read_them(client, alfa):
