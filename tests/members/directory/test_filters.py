@@ -74,7 +74,15 @@ def test_a_few_members_have_no_filters_map_or_order_and_what_an_address_chooses_
     for _number in range(SMALL_DIRECTORY_MAX):
         factories.member()
     context = client.get("/nariai/").context
-    assert ([each.name for each in context["filters"]], len(context["views"])) == (["municipality"], 2)
+    assert ([each.name for each in context["filters"]], len(context["views"])) == (["municipality"], 1)
+
+
+def test_the_map_is_offered_from_the_third_municipality(client):
+    is_offered = []
+    for code in (None, "LT-25", "LT-15", "LT-15", "LT-57"):
+        factories.member(municipality_id=code)
+        is_offered.append("view=map" in client.get("/nariai/").text)
+    assert is_offered == [False, False, False, False, True]
 
 
 def test_who_finds_nothing_asks_the_coordinator_for_it(client, coordinator):
