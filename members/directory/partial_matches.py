@@ -1,6 +1,7 @@
 """The members that match only a part of a search. Pages show them after the full matches. The API does not."""
 
 import re
+from collections import Counter
 from dataclasses import replace
 
 from cluster_portal.base.text.cleaning import fold_case_and_accents
@@ -61,7 +62,12 @@ def build_partial_match_cards(query: str, others: MemberQuerySet, *, has_results
     for member in candidates:
         found = offered[member] | maker.search_words_in_description(member)
         matched[member] = {word for word in words if word in found or nouns.get(word) in found}
-    candidates.sort(key=lambda member: (member not in suppliers, -len(matched[member]), not offered[member]))
+    # A word that few members have says more, as "addiction" does in "addiction treatment".
+    frequency = Counter(word for found in matched.values() for word in found)
+    commonness = {member: sum(frequency[word] for word in found) for member, found in matched.items()}
+    candidates.sort(
+        key=lambda member: (member not in suppliers, -len(matched[member]), not offered[member], commonness[member])
+    )
     shown = [member for member in candidates if member in suppliers or matched[member] == set(words)][:PAGE_SIZE]
     most = max(map(len, matched.values()), default=0)
     if most and not has_results:
