@@ -99,7 +99,7 @@ def message_form_url(member: Member, side: str, names: list[str]) -> str:
 def _other_active_members(members: list[Member]) -> QuerySet[Member]:
     """Return the other active members, with only the fields that a list of partners needs."""
     others = Member.objects.public().exclude(pk__in=[member.pk for member in members])
-    return others.only("name", "slug", "logo", "takes_messages", "offers", "seeks")
+    return others.only("name", "slug", "takes_messages", "offers", "seeks")
 
 
 def _matching_tag_count_expression(side: str, names: list[str]) -> Func:

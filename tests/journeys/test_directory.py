@@ -8,6 +8,8 @@ from playwright.sync_api import expect
 from cluster_portal.base.required import require_not_none
 from members.models import Area
 from tests.support import factories
+from tests.support.news.posts import make_post
+from tests.support.photographs import logo
 
 pytestmark = [pytest.mark.slow, pytest.mark.journey, pytest.mark.django_db(transaction=True)]
 
@@ -109,3 +111,16 @@ def test_without_scripts(browser, live_server, members):
     expect(page.locator(".results-head p")).to_be_in_viewport()
     expect(page.get_by_role("list", name="Pasirinkti filtrai")).to_contain_text("LED")
     context.close()
+
+
+@pytest.mark.parametrize("width", [360, 1280])
+def test_a_wide_logo_is_shown_wide_and_on_white(person, width):
+    make_post("alfa", member=factories.member("Alfa", logo=logo()))
+    page = person(width=width, color_scheme="dark")
+    for path in ("/", "/nariai/", "/nariai/alfa/", "/naujienos/", "/naujienos/alfa/"):
+        page.goto(path)
+        picture = page.locator("img.logo")
+        picture.scroll_into_view_if_needed()
+        assert picture.evaluate("logo => logo.decode().then(() => logo.width)") > 100, path
+        expect(picture).to_have_css("object-fit", "contain")
+        expect(picture).to_have_css("background-color", "rgb(255, 255, 255)")

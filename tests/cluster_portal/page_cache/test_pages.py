@@ -91,7 +91,7 @@ def test_a_page_of_an_error_never_shows_a_name_that_was_not_committed(client):
 # Each entry has a change, the pages that show it, and the text expected there afterwards.
 CHANGES = {
     "a member's summary": (
-        lambda: Member.objects.filter(slug="alfa").update(summary_lt="Antra santrauka"),
+        lambda: Member.objects.filter(slug="alfa").update(summary_lt="Antra santrauka", offers=[]),
         ["/nariai/", "/en/members/", "/nariai/alfa/", "/en/members/alfa/", "/api/v1/members", "/api/v1/members/alfa"],
         "Antra santrauka",
     ),
@@ -229,6 +229,7 @@ def test_a_page_made_before_a_commit_is_not_given_after_it(when, alfa, rf):
 
 
 def test_without_redis_every_page_is_there_and_every_change_seen(alfa):
+    Member.objects.update(offers=[])
     with broker_at(f"redis://127.0.0.1:{free_port()}/0"):
         assert "Pirma santrauka" in text("/nariai/alfa/")
         assert "Pirma santrauka" in text("/nariai/?kind=company")
