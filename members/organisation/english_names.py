@@ -1,6 +1,8 @@
-"""The part of a member's form that asks what its offers and needs are called in English."""
+"""The parts of a member's form that keep the English of its offers, needs and summary up to date."""
 
 from django import forms
+from django.contrib import messages
+from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
 from cluster_portal.base.text.cleaning import clean_line
@@ -32,3 +34,11 @@ class EnglishNameField(forms.CharField):
 def form_field_name_for_tag(tag: Tag) -> str:
     """Return the name of the form field for the tag's English name."""
     return f"english_{tag.pk}"
+
+
+def warn_of_outdated_english(request: HttpRequest, form: forms.ModelForm) -> None:
+    """Remind the user of the English summary, if the member's saved form has changed only the Lithuanian one."""
+    english = form.instance.summary_en
+    if english and "summary_lt" in form.changed_data and "summary_en" not in form.changed_data:
+        message = _("You changed only the Lithuanian summary. Check that the English one still holds: %(english)s")
+        messages.warning(request, message % {"english": english})

@@ -28,6 +28,7 @@ from members import emails
 from members.directory import member_page
 from members.models import Departure, Member, RecordChange
 from members.organisation import page_checklist
+from members.organisation.english_names import warn_of_outdated_english
 from members.organisation.forms import ProfileForm, RecordForm
 from members.organisation.history import member_revisions, photo_revisions
 from members.organisation.logo import resize_uploaded_logo
@@ -138,6 +139,7 @@ def edit_organisation(request: HttpRequest, member: Member) -> HttpResponse:
             if reported := [edit for edit in edits if edit.field.name != "public_contact"]:
                 emails.email_member_edited(member, logged_in_user_or_403(request), reported)
         messages.success(request, _("The page of your organisation has been saved."))
+        warn_of_outdated_english(request, form)
         return redirect("edit-organisation", member.slug)
     # The form has written the submitted values into the instance. The rest of the page must show the stored ones.
     member = Member.objects.select_related("municipality").get(pk=member.pk)

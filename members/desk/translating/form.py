@@ -9,7 +9,6 @@ from django.utils.translation import gettext as _
 
 from cluster_portal.base.forms.wrapped_line import WrappedLineField
 from members.desk.translating.texts import Text, read_numbered_lines, save_translations
-from members.models import Member
 
 
 class TranslationsForm(forms.Form):
@@ -24,8 +23,8 @@ class TranslationsForm(forms.Form):
             str(english) for key, english in data.items() if key.startswith("english_") and english and key not in keys
         ]
         for text in texts:
-            field = WrappedLineField(f"{text.number}. {text.lithuanian}", text.max_length, rows=1)
-            if isinstance(text.record, Member):
+            field = WrappedLineField(text.line, text.max_length, rows=1)
+            if text.is_summary:
                 field.widget.attrs["rows"] = 3
             field.widget.attrs["lang"] = "en"
             # With this attribute, a browser takes no typing in a line that is already too long.
@@ -35,23 +34,25 @@ class TranslationsForm(forms.Form):
     @classmethod
     def from_pasted(cls, texts: list[Text], pasted: str) -> Self:
         """Fill the form from numbered lines, and put a hint on each field whose line is doubtful."""
-        translations, strays = read_numbered_lines(pasted, texts)
-        form = cls(texts, {text.key: found[0] for text, found in translations.items() if len(set(found)) == 1})
-        form.left_out = strays
+        lines = read_numbered_lines(pasted, texts)
+        form = cls(texts, {text.key: found[0] for text, found in lines.translations.items() if len(set(found)) == 1})
+        form.left_out = lines.strays
         # Somebody who pasted nothing wants to type the translations.
         if not pasted.strip():
             return form
         for text in texts:
-            found = translations.get(text, [])
+            found = lines.translations.get(text, [])
             field = form[text.key]
             if not found:
                 field.help_text = _("Missing from the translation")
             elif len(found) > 1:
                 field.help_text = _("Pasted more than once")
+            elif text in lines.maybe_cut:
+                field.help_text = _("Its end may be among the lines that were left out")
             elif found == [text.lithuanian]:
                 field.help_text = _("Same as the Lithuanian")
             if len(set(found)) > 1:
-                form.left_out += [f"{text.number}. {english}" for english in found]
+                form.left_out += [f"[{text.number}] {english}" for english in found]
         return form
 
     def rows(self) -> list[tuple[Text, forms.BoundField]]:

@@ -1,5 +1,7 @@
 """The page's three steps: copying the texts, comparing them with the pasted translation, and saving."""
 
+from itertools import zip_longest
+
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
@@ -11,7 +13,7 @@ from cluster_portal.base.text.shortening import shorten
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.identity.current import identity
 from members.desk.translating.form import TranslationsForm
-from members.desk.translating.texts import list_untranslated_texts, write_portions
+from members.desk.translating.texts import list_untranslated_texts, read_numbered_lines, write_portions
 from members.models import Member
 
 TITLE = gettext_lazy("Translate the members’ texts into English")
@@ -27,9 +29,12 @@ def translate_texts_view(member_admin: DeskAdmin, request: HttpRequest) -> HttpR
     if is_saving:
         lock_table(Member)
     untranslated = list_untranslated_texts()
-    if request.method != "POST":
+    boxes = request.POST.getlist("pasted")
+    unusable = [box for box in boxes if box.strip() and not read_numbered_lines(box, untranslated).has_translation]
+    if request.method != "POST" or unusable:
         texts = untranslated[:TEXTS_MAX]
-        context = {"texts": texts, "portions": write_portions(texts), "total": len(untranslated)}
+        portions = list(zip_longest(write_portions(texts), boxes, fillvalue=""))
+        context = {"texts": texts, "portions": portions, "unusable": unusable, "total": len(untranslated)}
         return member_admin.show(request, "admin/members/member/translate.html", TITLE, **context)
 
     shown = set(request.POST.get("shown", "").split())
@@ -40,7 +45,7 @@ def translate_texts_view(member_admin: DeskAdmin, request: HttpRequest) -> HttpR
             _save_and_report(member_admin, request, form)
             return redirect(request.path)
     else:
-        form = TranslationsForm.from_pasted(texts, "\n".join(request.POST.getlist("pasted")))
+        form = TranslationsForm.from_pasted(texts, "\n".join(boxes))
     return member_admin.show(request, "admin/members/member/translations.html", _("Check the translation"), form=form)
 
 

@@ -3,7 +3,13 @@
 import pytest
 
 from members.desk.translating import views
-from members.desk.translating.texts import Text, list_untranslated_texts, read_numbered_lines, write_portions
+from members.desk.translating.texts import (
+    PastedLines,
+    Text,
+    list_untranslated_texts,
+    read_numbered_lines,
+    write_portions,
+)
 from members.models import Member, Tag
 from tests.support import factories
 from tests.support.forms import filled_in
@@ -30,11 +36,11 @@ def numbers():
 
 @pytest.fixture
 def lines(numbers):
-    return [f"{numbers[lithuanian]}. {english}" for lithuanian, english in ENGLISH.items()]
+    return [f"[{numbers[lithuanian]}] {english}" for lithuanian, english in ENGLISH.items()]
 
 
-def paste(desk, *portions, page=None):
-    return desk.post(PAGE, filled_in(page or desk.get(PAGE), "shown") | {"pasted": portions})
+def paste(desk, *lines, page=None):
+    return desk.post(PAGE, filled_in(page or desk.get(PAGE), "shown") | {"pasted": "\n".join(lines)})
 
 
 def save(desk, page, **corrections):
@@ -50,24 +56,22 @@ def stored():
 def test_only_public_texts_without_english_are_listed_and_a_shared_one_once(desk, numbers):
     factories.member(summary_lt="Buvęs narys.", offers=["vonios"], status="former")
     factories.member(summary_lt="Išversta.", summary_en="Translated.")
-    [portion] = desk.get(PAGE).context["portions"]
-    assert portion.splitlines() == [f"{numbers[lithuanian]}. {lithuanian}" for lithuanian in ENGLISH]
+    [(portion, _pasted)] = desk.get(PAGE).context["portions"]
+    assert portion.splitlines() == [f"[{numbers[lithuanian]}] {lithuanian}" for lithuanian in ENGLISH]
 
 
 def test_portions_have_whole_lines_and_fit_a_translator():
-    texts = [Text(Tag(pk=number), str(number), "ž" * 43, 60) for number in range(5001, 5201)]
+    texts = [Text(Tag(pk=number), "ž" * 40, 60) for number in range(200)]
     portions = write_portions(texts)
     assert [len(portion) for portion in portions] == [4486, 4486, 1222]
-    assert read_numbered_lines("\n".join(portions), texts) == ({text: ["ž" * 43] for text in texts}, [])
+    assert read_numbered_lines("\n".join(portions), texts).translations == {text: ["ž" * 40] for text in texts}
 
 
-@pytest.mark.parametrize(
-    "start", ["5001. ", "5001.", "5001 ", "5001) ", "[5001] ", "**5001.** ", "\ufeff 5001 – ", "5001\t"]
-)
+@pytest.mark.parametrize("start", ["N. ", "N.", "N ", "N) ", "[N] ", "**[N]** ", "[ N ] ", "\ufeff N – ", "N\t"])
 @pytest.mark.parametrize("english", ["24-hour care", "-20 °C storage", ".NET"])
 def test_a_number_is_read_however_it_is_set_off(start, english):
-    text = Text(Tag(pk=1), "5001", "slauga", 60)
-    assert read_numbered_lines(start + english, [text]) == ({text: [english]}, [])
+    text = Text(Tag(pk=1), "slauga", 60)
+    assert read_numbered_lines(start.replace("N", text.number) + english, [text]) == PastedLines({text: [english]})
 
 
 def test_lines_in_any_order_are_saved_after_the_review_and_then_found(desk, client, lines):
@@ -87,7 +91,7 @@ def test_faulty_lines_are_named_and_the_rest_is_kept(desk, numbers):
         ("pirtys", "s" * 61),
         ("gidai", "gidai"),
     ]
-    review = paste(desk, "2. A clinic.", *(f"{numbers[lithuanian]}. {english}" for lithuanian, english in pasted))
+    review = paste(desk, "2. A clinic.", *(f"[{numbers[lithuanian]}] {english}" for lithuanian, english in pasted))
     faults = review.context["form"].texts_by_fault()
     assert {fault: [text.lithuanian for text in texts] for fault, texts in faults.items()} == {
         "Trūksta vertimo": ["Klinika."],
@@ -116,6 +120,39 @@ def test_nothing_that_changed_meanwhile_is_overwritten(desk, lines, is_pasted_fi
     result = markup(save(desk, page))
     assert ("A spa.; A clinic.; saunas" in result) == is_pasted_first
     assert stored() == {"Gydykla.": "Our own words.", "masažai": "massages", "pirtys": "baths", "gidai": "guides"}
+
+
+def test_joined_lines_are_parted_and_a_broken_one_is_named(desk, lines):
+    review = paste(desk, " ".join(lines).replace("A clinic", "A\nclinic"))
+    [[cut]] = review.context["form"].texts_by_fault().values()
+    save(desk, review, **{cut.key: "A clinic."})
+    assert stored() == ENGLISH
+
+
+def test_a_portion_that_is_still_lithuanian_or_renumbered_is_asked_for_again(desk, lines):
+    page = desk.get(PAGE)
+    [(lithuanian, _pasted)] = page.context["portions"]
+    for unusable in (lithuanian, "1. A spa."):
+        again = desk.post(PAGE, filled_in(page, "shown") | {"pasted": [lines[0], unusable]})
+        assert again.text.count('class="errorlist"') == 1
+        assert f">{lines[0]}</textarea>" in again.text
+
+
+def test_an_outdated_line_is_left_out_even_if_the_page_was_opened_again(desk, lines):
+    Member.objects.filter(name="Beta").update(summary_lt="Vaistinė.")
+    assert paste(desk, *lines).context["form"].left_out == [lines[1]]
+
+
+@pytest.mark.parametrize("is_at_desk", [True, False])
+def test_who_changes_only_the_lithuanian_summary_is_reminded_of_the_english(desk, coordinator, is_at_desk):
+    alfa = factories.member("Alfa", summary_lt="Gydykla.", summary_en="A spa.")
+    alfa.representatives.create(user=coordinator, role="owner")
+    url = f"/admin/members/member/{alfa.pk}/change/" if is_at_desk else "/mano-organizacija/alfa/"
+    is_reminded = []
+    for changes in ({"summary_lt": "Klinika."}, {"summary_lt": "Vaistinė.", "summary_en": "A pharmacy."}, {}):
+        page = desk.post(url, filled_in(desk.get(url), "summary_lt") | changes, follow=True)
+        is_reminded.append("tik lietuvišką santrauką" in page.text)
+    assert is_reminded == [True, False, False]
 
 
 def test_numbers_stay_the_same_from_round_to_round(desk, lines, monkeypatch):
