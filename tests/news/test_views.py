@@ -1,10 +1,12 @@
 """Tests of the public news pages and feeds."""
 
+from datetime import timedelta
 from xml.etree import ElementTree
 
 import pytest
 from django.urls import reverse
-from django.utils import translation
+from django.utils import timezone, translation
+from lxml import html
 
 from cluster_portal.base.required import require_not_none
 from news.models import Post
@@ -134,3 +136,17 @@ def test_a_control_character_in_a_post_does_not_break_the_feed(client, db):
         for entry in root.findall("a:entry", atom)
     }
     assert entries == {"B": "<p>trys\n \ufffdketuri\ufffd penki</p>", "A B": "<p>vienas\ndu</p>"}
+
+
+@pytest.mark.parametrize(("body_en", "expected"), [("A hall.", ["Salė > 5", "Stendas"]), ("![Hall]({})", ["Hall"])])
+def test_a_translation_without_pictures_ends_with_the_lithuanian_ones(client, db, body_en, expected):
+    url = "/media/news/0123456789abcdef-1440x960.webp"
+    make_post("sale", body_lt=f"![Salė > 5]({url})\n\nTekstas ![Stendas]({url})", body_en=body_en.format(url))
+    assert html.fromstring(client.get("/en/news/sale/").text).xpath("//article//img/@alt") == expected
+
+
+def test_the_link_to_the_newer_post_skips_events(client, db):
+    make_post("sena", 3)
+    factories.event(published_at=timezone.now() - timedelta(days=2))
+    newer = make_post("nauja", 1)
+    assert client.get("/naujienos/sena/").context["newer"] == newer
