@@ -31,6 +31,8 @@ BENEFITS_SHOWN = 3
 GROUPS_SHOWN = 8
 MEMBERS_SHOWN = 12
 GROUPS_IN_A_ROW = 4
+# Together, the groups must count at least this share of the members that have offers.
+SHARE_IN_GROUPS = 0.75
 LOGOS_IN_A_ROW = 6
 POSTS_IN_A_ROW = 3
 # A member's tile is headed by two offers if there are at most this many tiles, and otherwise by one.
@@ -85,7 +87,7 @@ def _render_shared_parts(*, is_for_member: bool) -> HomeParts:
     names = {*chips, *(name for member in foremost for name in member.offers)}
     tags = {tag.value: tag for tag in translate_tags(names)}
     first_sentence = SENTENCE_END.split(cluster.introduction)[0]
-    groups = _tag_groups_with_members(len(members))
+    groups = _tag_groups_with_members([member.offers for member in members])
     context = {
         "cluster": cluster,
         "lead": first_words(first_sentence, LEAD_WORDS),
@@ -139,15 +141,18 @@ def _capitalise_tag(tag: ShownTag) -> ShownTag:
     return tag._replace(name=capfirst(tag.name))
 
 
-def _tag_groups_with_members(member_count: int) -> list[TagGroup]:
-    """Return the groups that have members, in the vocabulary's order.
+def _tag_groups_with_members(offered: list[list[str]]) -> list[TagGroup]:
+    """Return the groups that have members, in the vocabulary's order. `offered` has each member's offers.
 
     Return none if the members are few, or if their offers do not fill a row of groups. Their own tiles then say more.
     """
-    if member_count < MEMBERS_SHOWN:
+    if len(offered) < MEMBERS_SHOWN:
         return []
     groups = list(TagGroup.objects.with_members())
     if len(groups) < GROUPS_IN_A_ROW:
+        return []
+    # In another trade the groups match by chance, and would present a dental laboratory as metalworking.
+    if sum(group.member_count for group in groups) < SHARE_IN_GROUPS * sum(map(bool, offered)):
         return []
     return groups
 

@@ -94,6 +94,14 @@ def test_twelve_members_are_shown_by_group_and_by_logo_once_their_offers_fill_a_
     assert "Visos grupės" not in page
 
 
+def test_groups_that_fit_few_members_do_not_stand_for_the_cluster(client, vocabulary):
+    for offer in [*OFFERS, *["masažai"] * 8]:
+        factories.member(offers=[offer])
+    page = client.get("/").text
+    assert "?group=" not in page
+    assert "Masažai" in page
+
+
 def test_events_with_a_call_and_news_have_a_row_each_and_no_post_is_shown_twice(client):
     for number in (4, 2, 3, 1):
         event(number)
