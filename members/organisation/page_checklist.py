@@ -27,7 +27,7 @@ def build_checklist(member: Member, waiting: RecordChange | None) -> list[Checkl
     return [
         ChecklistItem(
             is_present=bool(member.summary_lt),
-            advice=_("Describe what you do in a sentence: it is shown in the directory."),
+            advice=_("Describe what you do in a sentence: it is shown at the top of your page."),
             url="#id_summary_lt",
         ),
         ChecklistItem(
