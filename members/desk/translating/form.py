@@ -7,6 +7,7 @@ from typing import Self
 from django import forms
 from django.utils.translation import gettext as _
 
+from cluster_portal.base.forms.prompts import allow_overlong_input
 from cluster_portal.base.forms.wrapped_line import WrappedLineField
 from members.desk.translating.texts import Text, read_numbered_lines, save_translations
 
@@ -27,8 +28,7 @@ class TranslationsForm(forms.Form):
             if text.is_summary:
                 field.widget.attrs["rows"] = 3
             field.widget.attrs["lang"] = "en"
-            # With this attribute, a browser takes no typing in a line that is already too long.
-            del field.widget.attrs["maxlength"]
+            allow_overlong_input(field)
             self.fields[text.key] = field
 
     @classmethod
