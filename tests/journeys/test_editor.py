@@ -119,6 +119,7 @@ def test_several_pictures_are_chosen_at_once_and_described_in_turn(person, coord
     desk = person(coordinator.email)
     desk.goto("/admin/news/post/add/?kind=news")
     desk.locator("[name=title_lt]").fill("Nariai parodoje")
+    desk.locator("#id_body_lt_editor").click()
     with desk.expect_file_chooser() as chooser:
         desk.get_by_role("button", name="Paveikslėlis").click()
     chooser.value.set_files([PHOTOGRAPH, {**PHOTOGRAPH, "buffer": b"damaged"}, PHOTOGRAPH])

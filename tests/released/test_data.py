@@ -60,7 +60,8 @@ PAGES_1_0_0 = {
     "nobody": {
         "/": ["Žaliosios dangos (pavyzdys)", "Klasterio diena gamykloje"],
         "/en/": ["Production Innovation Valley cluster", "The cluster’s day at a factory"],
-        "/nariai/": ["Aedilis", "Marijampolės LEZ", "Pavyzdinė gamykla su ženklu."],
+        "/nariai/": ["Aedilis", "Marijampolės LEZ", "Pavyzdinė gamykla"],
+        "/nariai/pavyzdine-gamykla/": ["Pavyzdinė gamykla su ženklu."],
         "/en/members/pavyzdine-gamykla/": ["Here a member tells what it makes", "/media/logos/"],
         "/naujienos/klasterio-diena-gamykloje/": ["Susitikome <strong>gamykloje</strong>", "/media/news/"],
     },

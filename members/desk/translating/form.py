@@ -7,12 +7,12 @@ from typing import Self
 from django import forms
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.forms.prompts import allow_overlong_input
+from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.wrapped_line import WrappedLineField
 from members.desk.translating.texts import Text, read_numbered_lines, save_translations
 
 
-class TranslationsForm(forms.Form):
+class TranslationsForm(Prompts, forms.Form):
     """A field for the English of each text. A text whose field stays empty is left for another time."""
 
     def __init__(self, texts: list[Text], data: Mapping[str, object]) -> None:
@@ -28,8 +28,8 @@ class TranslationsForm(forms.Form):
             if text.is_summary:
                 field.widget.attrs["rows"] = 3
             field.widget.attrs["lang"] = "en"
-            allow_overlong_input(field)
             self.fields[text.key] = field
+        self.prompt_fields()
 
     @classmethod
     def from_pasted(cls, texts: list[Text], pasted: str) -> Self:
