@@ -40,5 +40,5 @@ def warn_of_outdated_english(request: HttpRequest, form: forms.ModelForm) -> Non
     """Remind the user of the English summary, if the member's saved form has changed only the Lithuanian one."""
     english = form.instance.summary_en
     if english and "summary_lt" in form.changed_data and "summary_en" not in form.changed_data:
-        message = _("You changed only the Lithuanian summary. Check that the English one is still right: %(english)s")
+        message = _("You changed only the Lithuanian summary. Check that the English one is still correct: %(english)s")
         messages.warning(request, message % {"english": english})
