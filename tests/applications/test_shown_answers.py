@@ -37,7 +37,7 @@ def test_the_review_separates_what_becomes_public(client, applicant):
     page = html.fromstring(client.get(reverse("applications:review", args=[draft.pk])).text)
     panels = page.xpath("//main//section")
     assert [found_in(panel.text_content()) for panel in panels[:3]] == [PUBLIC | QUOTATION, FOR_VOTERS, FOR_DESK]
-    assert panels[0].xpath("normalize-space(.//li[@class='tile']//h3)") == "Alfa"
+    assert panels[0].xpath("normalize-space(.//li[@class='tile of-member']//h3)") == "Alfa"
 
 
 def test_the_ballot_the_desk_and_the_copy_follow_the_list(client, applicant, coordinator, founders):
