@@ -133,7 +133,9 @@ def test_each_report_is_a_page_a_pdf_and_a_workbook_whose_numbers_lead_on(name, 
     assert [standard for standard in (b"pdfaid:part", b"pdfuaid:part") if standard not in document] == []
     text = "".join(sheet.extract_text() for sheet in PdfReader(BytesIO(document)).pages)
     book = load_workbook(BytesIO(desk.get(reverse(f"admin:report-{name}-xlsx", args=[year])).content))
-    below = [None, page.context["report"].caveat] if name == "year" else []
+    # Records that begin on the first or the last day of a year may need no caveat.
+    caveat = page.context["report"].caveat
+    below = [None, caveat] if caveat else []
     for sheet, table in zip(book.worksheets[: len(tables)], tables, strict=True):
         assert " ".join(table.title.split()) in " ".join(text.split())
         assert [cell.value for cell in sheet["A"][1:]] == [row.label for row in table.rows] + below
