@@ -22,6 +22,7 @@ from members.directory.query import PAGE_SIZE
 from members.models import Member
 from tests.benchmarks import (
     account_forms,
+    actions,
     backups,
     bench,
     desk_visits,
@@ -103,6 +104,15 @@ def portal(transactional_db, monkeypatch, settings):
 )
 def test_what_a_suite_does_in_the_portal_works(program, arguments, portal):
     program(*arguments)
+
+
+def test_every_action_that_people_wait_for_is_timed(portal, monkeypatch):
+    monkeypatch.setattr(actions, "IMPORTED", 2)
+    monkeypatch.setattr(actions, "CREDITS_OF_A_MONTH", 10)
+    stopwatch = actions.Stopwatch()
+    for action in (*actions.EVERYDAY, actions.open_written_vote):
+        action(stopwatch)
+    assert len(stopwatch.times) == 9
 
 
 def test_what_the_portal_is_compared_with_reads_its_tables(portal):
