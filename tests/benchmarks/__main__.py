@@ -15,7 +15,19 @@ from cluster_portal.local_services.folder import ROOT
 from tests.benchmarks.bench import QUICK, Bench, Effort
 from tests.benchmarks.figures import Figure, table, write
 
-SUITES = ("directory", "logged_in", "visit", "mail", "accounts", "exports", "desk", "questions", "statement", "backups")
+SUITES = (
+    "waiting",
+    "directory",
+    "logged_in",
+    "visit",
+    "mail",
+    "accounts",
+    "exports",
+    "desk",
+    "questions",
+    "statement",
+    "backups",
+)
 WHEN_ASKED = ("soak",)  # These run only when named, as `make soak` does.
 
 

@@ -27,6 +27,19 @@ PORTAL, REFERENCE, HELLO = "cluster_portal.wsgi", "tests.benchmarks.reference", 
 CONNECTIONS = (1, 16)
 WARM_UP_SECONDS = 1
 PAGE_SIZE = 24  # This must match the directory's page size. The reference project uses it.
+# These override any values from .env or the shell, because a benchmark must not contact other machines.
+NO_OTHER_MACHINES = dict.fromkeys(
+    (
+        "DATABASE_OWNER_URL",
+        "EMAIL_URL",
+        *(f"EMAIL_OAUTH_{name}" for name in ("TENANT", "CLIENT_ID", "CLIENT_SECRET", "TOKEN_URL")),
+        "SENTRY_DSN",
+        "STORAGE_URL",
+        "CSRF_TRUSTED_ORIGINS",
+        "GUNICORN_CMD_ARGS",
+    ),
+    "",
+)
 
 
 @dataclass(frozen=True)
@@ -113,7 +126,10 @@ def memory(child: Child) -> dict[int, float]:
 class Bench:
     """A context manager that runs the services of one benchmark run."""
 
-    def __init__(self, effort: Effort) -> None:
+    def __init__(self, effort: Effort, root: Path = ROOT, python: str = sys.executable) -> None:
+        """`root` and `python` belong to the checkout that is measured."""
+        self.root = root
+        self.python = python
         self.effort = effort
         self.folder = Path(tempfile.mkdtemp(prefix="portal-bench-"))
         self.services = BackingServices(self.folder / "services", durable=not effort.quick)
@@ -153,19 +169,7 @@ class Bench:
         """Return the environment of a production portal on this database. `keeping` enables the page cache."""
         return {
             **os.environ,
-            # Override any values from .env or the shell, because a benchmark must not contact other machines.
-            **dict.fromkeys(
-                (
-                    "DATABASE_OWNER_URL",
-                    "EMAIL_URL",
-                    *(f"EMAIL_OAUTH_{name}" for name in ("TENANT", "CLIENT_ID", "CLIENT_SECRET", "TOKEN_URL")),
-                    "SENTRY_DSN",
-                    "STORAGE_URL",
-                    "CSRF_TRUSTED_ORIGINS",
-                    "GUNICORN_CMD_ARGS",
-                ),
-                "",
-            ),
+            **NO_OTHER_MACHINES,
             "DJANGO_SETTINGS_MODULE": "tests.benchmarks.settings" if self.effort.quick else "cluster_portal.settings",
             "PAGE_CACHE": "1" if keeping else "0",
             "DEBUG": "0",
@@ -182,8 +186,8 @@ class Bench:
     def run(self, module: str, *arguments: str, database: str = "", keeping: bool = True) -> str:
         """Run `python -m module …` in the portal's environment and return its output. Exit if it fails."""
         ended = subprocess.run(
-            [sys.executable, "-m", module, *arguments],
-            cwd=ROOT,
+            [self.python, "-m", module, *arguments],
+            cwd=self.root,
             env=self.environment(database, keeping=keeping),
             capture_output=True,
             text=True,
@@ -210,8 +214,8 @@ class Bench:
         environment = self.environment(database, keeping=keeping, SITE_URL=f"http://127.0.0.1:{port}", **more)
         options = ["--no-control-socket", "--bind", f"127.0.0.1:{port}", "--access-logfile", "-", "--preload"]
         options += ["--workers", str(workers or self.effort.processes), "--threads", str(threads)]
-        command = [sys.executable, "-m", "gunicorn", application, *options]
-        child = Child(f"web-{port}", command, self.services.logs, env=environment)
+        command = [self.python, "-m", "gunicorn", application, *options]
+        child = Child(f"web-{port}", command, self.services.logs, env=environment, cwd=self.root)
         server = Server(port, child)
         self.servers.append(server)
         wait_until(lambda: not port_is_free(port), [child], 120, application)
