@@ -20,7 +20,6 @@ from django.core.validators import MaxLengthValidator, URLValidator
 from django.db import models
 from django.http import HttpRequest, QueryDict, UnreadablePostError
 from django.utils.deprecation import MiddlewareMixin
-from django.utils.encoding import punycode
 from django.utils.functional import Promise
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext_lazy as _
@@ -163,9 +162,9 @@ def clean_domain(domain: str) -> str:
 
 
 def punycode_email_address(address: str) -> str:
-    """Return the email address with its domain in Punycode, as Django sends it to mail servers."""
+    """Return the email address with its domain in Punycode, as mail servers expect it."""
     local, at, domain = address.rpartition("@")
-    return f"{local}{at}{punycode(domain)}"
+    return local + at + domain.encode("idna").decode()
 
 
 class CleanTextMiddleware(MiddlewareMixin):

@@ -3,6 +3,7 @@
 import re
 
 import pytest
+from django.db.models import Value
 from django.utils import timezone
 
 from applications.models import Application
@@ -87,12 +88,31 @@ def test_the_coordinators_own_words_have_line_ends_of_every_kind(inbox, end):
 
 def test_answers_go_to_whom_the_email_is_from_and_a_pdf_comes_with_it(inbox):
     pdf = b"%PDF-1.7\n" + bytes(range(256)) * 20 + b"%%EOF"
-    ask("Kiek?", reply_to="rašantis@žalgiris.lt", attach=lambda language: AttachedFile(f"prašymas-{language}.pdf", pdf))
+    ask("Kiek?", reply_to="rasantis@žalgiris.lt", attach=lambda language: AttachedFile(f"prašymas-{language}.pdf", pdf))
     delivered(inbox)
     [(_recipient, message)] = inbox.mails
     [attached] = message.iter_attachments()
     assert (attached.get_filename(), attached.get_content()) == ("prašymas-lt.pdf", pdf)
     assert str(message["Reply-To"]).endswith("@xn--algiris-cxb.lt")
+
+
+def test_a_calendar_file_keeps_its_letters_line_ends_and_method(inbox):
+    calendar = "BEGIN:VCALENDAR\r\nSUMMARY:Ąžuolų diena\r\nEND:VCALENDAR\r\n"
+    ask("Kiek?", attach=lambda language: AttachedFile("renginys.ics", calendar.encode()))
+    delivered(inbox)
+    [(_recipient, message)] = inbox.mails
+    [attached] = message.iter_attachments()
+    assert (attached.get_content(), attached.get_param("method")) == (calendar, "PUBLISH")
+
+
+@pytest.mark.parametrize(
+    "address", ["rašantis@example.org", "a@example.org, b@example.org", "a\nb@example.org", "a@", "a"]
+)
+def test_an_address_that_smtp_cannot_carry_fails_its_email(inbox, address):
+    ask("Kiek?")
+    OutgoingMail.objects.update(to=Value(address))
+    assert (delivery.deliver_due(), inbox.mails) == (0, [])
+    assert OutgoingMail.objects.get().error.startswith("553 Invalid address")
 
 
 def test_a_line_without_an_end_arrives_whole(inbox):
