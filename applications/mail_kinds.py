@@ -21,7 +21,7 @@ from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placehol
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.placeholders import context_value_getter, link_placeholder, text_placeholder, view_path_getter
 from cluster_portal.mail.topics import Topics
-from members.mail_kinds import INVITATION, PEOPLE_CHANGED, name_and_email
+from members.mail.mail_kinds import INVITATION, PEOPLE_CHANGED, name_and_email
 from members.models import Invitation, Member
 
 

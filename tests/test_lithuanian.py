@@ -31,7 +31,7 @@ from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import BadAddress
 from members import certificates
 from members.desk.steps import STEPS
-from members.mailings import create_draft_mailing
+from members.mail.mailings import create_draft_mailing
 from members.models import Member, Representative, Transfer, User
 from news.models import Post
 from tests.support import factories

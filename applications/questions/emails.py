@@ -21,7 +21,7 @@ from applications.vote_links import VoteLink
 from cluster_portal.mail.kinds import GAVE_ADDRESS
 from cluster_portal.mail.models import OutgoingMail, Wording
 from cluster_portal.mail.outbox import Recipient, queue_mails
-from members.emails import invitation_outbox_key
+from members.mail.emails import invitation_outbox_key
 from members.models import Member, MemberInvitation, Representative, User
 from members.models.member import MemberQuerySet
 from members.people.contact_persons import Contact, classify_contacts

@@ -10,8 +10,8 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.base.forms.changes import Change, diff_field_values, get_forward_field, snapshot_field_values
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.steps import Preview, Step
-from members import emails
 from members.desk.renaming import append_old_name_search_link, set_slug_from_name, validate_name_unique
+from members.mail import emails
 from members.models import Member, RecordChange, User
 
 if TYPE_CHECKING:

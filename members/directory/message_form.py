@@ -32,8 +32,8 @@ from cluster_portal.base.text.typed_lists import listed
 from cluster_portal.country.lt.search import clean_query_with_warning
 from cluster_portal.mail.models import BadAddress
 from cluster_portal.mail.outbox import Recipient, deliverable_recipients
-from members import emails
 from members.directory.tags import deduplicate_by_name, translate_tags
+from members.mail import emails
 from members.models import Member, ReceivedMessage, Representative, User
 from members.people.languages import address_as_recipient
 from members.people.represented import listed_access_address

@@ -24,8 +24,8 @@ from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.mail.models import BadAddress
-from members import emails
 from members.directory import member_page
+from members.mail import emails
 from members.models import Departure, Member, RecordChange
 from members.organisation import page_checklist
 from members.organisation.english_names import warn_of_outdated_english

@@ -23,7 +23,7 @@ from cluster_portal.base.requests.rate_limits import count_and_check_limit
 from cluster_portal.base.text.cleaning import canonical_email_address, punycode_email_address
 from cluster_portal.desk.permissions import keeps_rights, works_on
 from cluster_portal.mail.models import OutgoingMail
-from members import emails
+from members.mail import emails
 from members.models import (
     Access,
     AccessRequest,

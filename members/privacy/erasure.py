@@ -23,7 +23,7 @@ from cluster_portal.base.database import lock_table
 from cluster_portal.base.erased import placeholder_email_address
 from cluster_portal.mail import outbox
 from cluster_portal.mail.models import BadAddress, OutgoingMail
-from members import emails
+from members.mail import emails
 from members.models import ErasureRequest, Member, Representative, User
 from members.people.roles import close_account_and_delete_roles, is_last_owner
 from members.people.voters import founders_losing_last_voter

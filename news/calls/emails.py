@@ -2,8 +2,8 @@
 
 from django.utils.translation import gettext as _
 
-from members.mailing_recipients import MailingRecipients, find_recipients_and_left_out
-from members.mailings import recipients_by_member
+from members.mail.mailing_recipients import MailingRecipients, find_recipients_and_left_out
+from members.mail.mailings import recipients_by_member
 from members.models import Member
 from news.models import Post
 

@@ -13,7 +13,7 @@ from applications.mail_kinds import BALLOT
 from applications.models import Application, Colleague
 from applications.workflow import admission, balloting, closing, joining, voting
 from cluster_portal.mail.models import Announcement, OutgoingMail, Subscription
-from members import emails
+from members.mail import emails
 from members.models import Departure, MembershipStep, Representative
 from members.people.invitations import find_active_user_by_email
 from members.people.roles import set_roles

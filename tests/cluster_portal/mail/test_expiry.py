@@ -12,8 +12,8 @@ from cluster_portal.mail import delivery, outbox
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import Content, OutgoingMail
 from cluster_portal.mail.words import default_wording
-from members import emails
 from members.accounts.adapter import AccountAdapter
+from members.mail import emails
 from members.models import MemberInvitation
 from news.mail.confirmations import ask_to_confirm_subscription
 from tests.support import factories

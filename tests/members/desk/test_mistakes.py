@@ -16,7 +16,7 @@ from cluster_portal.reports.tables import READINESS, YEAR, compute_tables, summa
 from members.certificates import issue_certificate
 from members.desk.merging import merge_members
 from members.desk.steps import apply_step_by_kind
-from members.mailings import create_draft_mailing
+from members.mail.mailings import create_draft_mailing
 from members.models import (
     Departure,
     Member,

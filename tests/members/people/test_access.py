@@ -10,13 +10,13 @@ from applications.vote_links import VoteLink
 from applications.workflow.admission import admit
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import Recipient
-from members import mailings
 from members.desk.merging import merge_members
 from members.desk.steps import STEPS
 from members.desk.steps.applying import apply_membership_step
 from members.fees.mail.emails import email_remaining_debt
 from members.fees.mail.recipients import payer_of
 from members.fees.notices import fees_awaiting_first_notice, send_notices
+from members.mail import mailings
 from members.models import Billing, FeeSettings, Member, MemberInvitation, User
 from members.people import invitations
 from members.people.named_fields import NAMING_FIELDS

@@ -5,7 +5,7 @@ from django.test import Client
 from django.urls import reverse
 
 from members.accounts.undoing_changes import undo_change_url
-from members.mailings import recipients_by_member
+from members.mail.mailings import recipients_by_member
 from members.models import Member, Representative, User
 from members.people.represented import addresses_with_member_access, members_of_address, members_represented_by
 from tests.support import factories

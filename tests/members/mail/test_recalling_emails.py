@@ -13,13 +13,13 @@ from cluster_portal.desk.models import Task
 from cluster_portal.mail.delivery import deliver_due
 from cluster_portal.mail.models import Content, OutgoingMail, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_notification, resend
-from members import emails, mailings
 from members.desk.merging import merge_members
 from members.desk.steps import STEPS
 from members.desk.steps.applying import apply_membership_step
 from members.directory.message_form import recipients as message_recipients
 from members.fees.notices import send_notices
 from members.figures.desk.asking import _queue_request_or_reminder
+from members.mail import emails, mailings
 from members.models import Mailing, Member, MemberAccessRequest, MemberInvitation, Representative, User, YearlyFigures
 from members.people import invitations
 from members.people.roles import set_roles
@@ -417,7 +417,7 @@ def test_a_database_that_fails_during_the_check_fails_no_email(monkeypatch):
         raise OperationalError
 
     message()
-    monkeypatch.setattr("members.recalling_emails.roles_by_address", time_out)
+    monkeypatch.setattr("members.mail.recalling_emails.roles_by_address", time_out)
     with pytest.raises(OperationalError):
         deliver_due()
     assert set(OutgoingMail.objects.values_list("status", flat=True)) == {"queued"}

@@ -215,7 +215,7 @@ MY_ORGANISATION = main_link_placeholder(
     _("link: the page on which its representatives keep its data"), my_organisation_path
 )
 CONFIRM_DATA = main_link_placeholder(_("link: the page that confirms the data"), context_value_getter("link"))
-# For a mailing, `members/mailings.py` replaces these two with the subject and text that the coordinator wrote.
+# For a mailing, `members/mail/mailings.py` replaces these two with the subject and text that the coordinator wrote.
 SUBJECT = text_placeholder("subject", _("the subject that was written"), _("Meeting in May"), "mailing")
 TEXT = text_placeholder("text", _("the text that was written"), _("We meet on 14 May."), "text", required=True)
 
