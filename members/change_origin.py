@@ -4,9 +4,7 @@ from collections.abc import Mapping
 
 from django.conf import settings
 from django.db.models import Q
-from django.urls import reverse
-
-from cluster_portal.base.cached_urls import cached_reverse_in
+from django.urls import reverse, translate_url
 
 
 def was_made_at_desk(metadata: Mapping[str, object]) -> bool:
@@ -16,5 +14,6 @@ def was_made_at_desk(metadata: Mapping[str, object]) -> bool:
 
 def made_in_members_own_form_q() -> Q:
     """Return a condition for history rows: the change was made in a member's form under “My organisation”."""
-    prefixes = "|".join(cached_reverse_in(language, "my-organisation") for language, _name in settings.LANGUAGES)
+    path = reverse("my-organisation")
+    prefixes = "|".join(translate_url(path, language) for language, _name in settings.LANGUAGES)
     return Q(pgh_context__metadata__url__regex=f"^({prefixes})[^/]+/$")

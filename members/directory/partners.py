@@ -6,10 +6,10 @@ from typing import NamedTuple
 from urllib.parse import quote, urlencode
 
 from django.db.models import F, Func, IntegerField, Q, QuerySet
+from django.urls import reverse
 from django.utils.html import format_html_join
 from django.utils.safestring import SafeString
 
-from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.base.text.typed_lists import separator
 from cluster_portal.country.lt.search import text_array_expression
 from members.directory.tags import ShownTag, join_html, translate_tags, without_redundant_tags
@@ -88,12 +88,12 @@ def find_potential_customers(suppliers: list[Member], limit: int) -> Demand:
 
 def directory_url_for_tags(side: str, names: list[str]) -> str:
     """Return the URL of the members that have any of these tags among their "offers" or "seeks", as `side` says."""
-    return f"{cached_reverse('members:list')}?{_tags_query_string(side, names)}"
+    return f"{reverse('members:list')}?{_tags_query_string(side, names)}"
 
 
 def message_form_url(member: Member, side: str, names: list[str]) -> str:
     """Return the URL for writing to the member about these of its "offers" or its "seeks", as `side` says."""
-    return f"{cached_reverse('members:write', member.slug)}?{_tags_query_string(side, names)}"
+    return f"{reverse('members:write', args=[member.slug])}?{_tags_query_string(side, names)}"
 
 
 def _other_active_members(members: list[Member]) -> QuerySet[Member]:

@@ -3,9 +3,9 @@
 import pghistory
 import pgtrigger
 from django.db import models
+from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.base.text.bilingual import Bilingual
 from cluster_portal.base.text.cleaning import LineField
 from cluster_portal.base.uploads.files import RowFileField
@@ -51,7 +51,7 @@ class MemberPhoto(models.Model):
     @property
     def url(self) -> str:
         """Return the URL path of the large file."""
-        return cached_reverse("media", str(self.file))
+        return reverse("media", args=[str(self.file)])
 
     @property
     def size(self) -> tuple[int, int]:

@@ -1,10 +1,10 @@
 """The tag `{% photo %}` and the filter `light`, which show uploaded photographs and logos in sizes that fit."""
 
 from django import template
+from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
-from cluster_portal.base.cached_urls import cached_reverse
 from cluster_portal.base.uploads.light_copies import LOGO_SUFFIX
 from cluster_portal.base.uploads.photos import img_tag_attributes
 
@@ -22,7 +22,7 @@ def photo(file_name: str, alt: str, sizes: str = "100vw", is_lazy: bool = True, 
     not give the photograph `width: auto`.
     """
     loading = "lazy" if is_lazy else "eager"
-    source = img_tag_attributes(cached_reverse("media", file_name), f"{ON_PHONES}, {sizes}")
+    source = img_tag_attributes(reverse("media", args=[file_name]), f"{ON_PHONES}, {sizes}")
     return format_html('<img {} alt="{}" loading="{}" class="{}">', source, alt, loading, classes)
 
 
