@@ -63,11 +63,6 @@ def test_every_case_is_read_by_a_test():
     assert set(CASES.iterdir()) - named - by_pattern - {CASES / "README.md"} == set()
 
 
-@pytest.fixture
-def desk(coordinator) -> Client:
-    return logged_in(coordinator)
-
-
 def logged_in(person: User) -> Client:
     client = Client()
     client.force_login(person, backend="django.contrib.auth.backends.ModelBackend")

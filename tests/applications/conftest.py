@@ -64,13 +64,6 @@ def applicant(request, people):
     return people.applicant if people else request.getfixturevalue("applicant")
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    """Return a client that is logged in as the coordinator."""
-    client.force_login(coordinator)
-    return client
-
-
 @pytest.fixture(scope="module")
 def opened(cast, module_rows):
     """Create an application with an open ballot, once per module."""

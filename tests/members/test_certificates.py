@@ -19,12 +19,6 @@ from tests.support import factories
 pytestmark = pytest.mark.django_db
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
 def test_a_certificate_is_issued_and_read_and_its_code_says_whether_it_is_valid(desk, client):
     member = factories.member("Žalgiris", legal_name="UAB „Žalgiris“", company_code="121215434")
     page = reverse("admin:members_certificate_issue", args=[member.pk])

@@ -1,5 +1,4 @@
 import pytest
-from django.test import Client
 
 from tests.support.news.moments import NOW
 
@@ -18,13 +17,6 @@ def clock(monkeypatch):
 
     set_to(NOW)
     return set_to
-
-
-@pytest.fixture
-def desk(coordinator):
-    client = Client()
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    return client
 
 
 @pytest.fixture

@@ -29,12 +29,6 @@ pytestmark = pytest.mark.django_db
 UPLOAD = "/admin/news/post/picture/"
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
 def send(desk, button="_continue", **fields):
     described = {"picture": upload(), "picture_alt_lt": "Nariai prie stendo"}
     return desk.post(ADD, {"title_lt": "Parodoje", "body_lt": "Tekstas", button: "1", **described, **fields})

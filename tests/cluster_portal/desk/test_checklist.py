@@ -27,11 +27,10 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
-def desk(client, coordinator):
+def desk(desk):
     """Return the coordinator's client, on a portal with one founder that has only a name."""
     factories.member("Alfa", is_founder=True, is_coordinator=True)
-    client.force_login(coordinator)
-    return client
+    return desk
 
 
 def undone(desk) -> list[str]:

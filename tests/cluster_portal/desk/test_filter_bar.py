@@ -14,11 +14,10 @@ APPLICATIONS = "/admin/applications/application/"
 
 
 @pytest.fixture
-def desk(client, coordinator):
+def desk(desk, coordinator):
     coordinator.language = "en"
     coordinator.save()
-    client.force_login(coordinator)
-    return client
+    return desk
 
 
 @pytest.fixture

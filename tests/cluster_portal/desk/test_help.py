@@ -11,12 +11,6 @@ from tests.support.markup import markup
 pytestmark = pytest.mark.django_db
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
 def test_the_help_has_a_part_for_each_section_to_which_its_pages_lead(desk):
     page = markup(desk.get(reverse("admin:help")))
     assert re.findall('<section id="([a-z]+)">', page) == [*SECTIONS]

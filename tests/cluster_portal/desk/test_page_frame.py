@@ -14,12 +14,6 @@ from tests.support import factories
 MEMBERS = "/admin/members/member/"
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
 def links_back(response) -> list[str]:
     return html.fromstring(response.text).xpath("//a[@class='link back']/@href")
 

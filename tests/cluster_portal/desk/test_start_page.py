@@ -28,12 +28,6 @@ pytestmark = pytest.mark.django_db
 UNFOLD = "?show=housekeeping#housekeeping"
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
 def items(desk) -> dict[str, list[ToDo]]:
     """Return the items of the to-do list, by section."""
     return {section.urgency: section.items for section in desk.get("/admin/?show=housekeeping").context["sections"]}

@@ -8,17 +8,11 @@ from django.test import Client
 
 from cluster_portal.identity.models import Identity
 from tests.support.figures.factories import YEAR, answer
-from tests.support.identity.desk import BACKEND, faults, filled_in, page, png, save, stored, upload
+from tests.support.identity.desk import faults, filled_in, page, png, save, stored, upload
 from tests.support.markup import markup
 from tests.support.news.pages.factories import page as own_page
 
 pytestmark = pytest.mark.django_db
-
-
-@pytest.fixture
-def desk(client, coordinator) -> Client:
-    client.force_login(coordinator, backend=BACKEND)
-    return client
 
 
 @pytest.mark.slow

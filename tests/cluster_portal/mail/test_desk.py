@@ -18,12 +18,6 @@ EDIT = "/admin/mail/wording/edit/lt/applications/emails/please_vote/"
 PREVIEW = EDIT.replace("/edit/", "/preview/")
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
 def mail(status="failed", **fields):
     number = OutgoingMail.objects.count()
     return OutgoingMail.objects.create(

@@ -22,12 +22,6 @@ from tests.support.reports import numbers
 pytestmark = pytest.mark.django_db
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
 def counted(year: int) -> dict[str, list]:
     """Return the values of the year's figures that are not zero, by label."""
     return {row.label: list(row.values) for row in summary_figure_rows(year) if any(row.values)}

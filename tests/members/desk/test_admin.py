@@ -40,13 +40,6 @@ NO_ROLES = {"representations-TOTAL_FORMS": 0, "representations-INITIAL_FORMS": 0
 
 
 @pytest.fixture
-def desk(client, coordinator):
-    """Return a client that is logged in as the coordinator."""
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
-@pytest.fixture
 def superuser(db):
     return factories.person("root@example.org", is_staff=True, is_superuser=True)
 

@@ -15,12 +15,6 @@ ADD = "/admin/members/area/add/"
 NEW = {"name_lt": "Žaliasis vandenilis", "name_en": "Green hydrogen", "description_lt": "", "description_en": ""}
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
 def change(area: Area) -> str:
     return reverse("admin:members_area_change", args=[area.pk])
 

@@ -12,12 +12,6 @@ pytestmark = pytest.mark.django_db
 WORDS = "Išsaugojus niekas negalės balsuoti"
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
 def voters() -> int:
     return Representative.objects.filter(role="voter", user__is_active=True).count()
 

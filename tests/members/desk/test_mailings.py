@@ -24,12 +24,6 @@ TYPED = {
 }
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
 def owner(address: str, *members: Member, **fields) -> User:
     person = factories.person(address, **fields)
     for member in members:

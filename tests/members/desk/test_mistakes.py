@@ -4,7 +4,6 @@ import re
 from datetime import date
 
 import pytest
-from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
@@ -36,13 +35,6 @@ from tests.support.members.register import remove, step_of
 pytestmark = pytest.mark.django_db
 CODE = "301844044"
 NAME = "Svetima firma"
-
-
-@pytest.fixture
-def desk(coordinator):
-    client = Client()
-    client.force_login(coordinator)
-    return client
 
 
 @pytest.fixture

@@ -14,16 +14,10 @@ from members.models import Member, Tag
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.markup import markup
-from tests.support.members.access import browser_of
 
 pytestmark = pytest.mark.django_db
 PAGE = "/admin/members/member/translate/"
 ENGLISH = {"Gydykla.": "A spa.", "Klinika.": "A clinic.", "masažai": "massages", "pirtys": "saunas", "gidai": "guides"}
-
-
-@pytest.fixture
-def desk(coordinator):
-    return browser_of(coordinator)
 
 
 @pytest.fixture

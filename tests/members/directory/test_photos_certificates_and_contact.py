@@ -26,13 +26,6 @@ SIZES = {"L": "1440x960", "P": "960x1440", "S": "900x900", "W": "1440x400"}
 ONA = "Ona Smilgytė"
 
 
-@pytest.fixture
-def desk(coordinator):
-    client = Client()
-    client.force_login(coordinator)
-    return client
-
-
 def add_photos(member: Member, count: int, **fields) -> list[MemberPhoto]:
     """Give the member landscape photographs. Their files exist, but are no pictures."""
     photos = []

@@ -4,13 +4,12 @@ import pytest
 
 
 @pytest.fixture
-def desk(client, coordinator):
+def desk(desk):
     # pytest can load this file before Django is set up.
     from tests.support.fees.factories import fee_settings
 
     fee_settings()
-    client.force_login(coordinator)
-    return client
+    return desk
 
 
 @pytest.fixture

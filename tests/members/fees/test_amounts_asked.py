@@ -44,10 +44,9 @@ JULY = date(2024, 7, 1)
 
 
 @pytest.fixture
-def desk(client, coordinator):
+def desk(desk):
     fees.fee_settings(entry_fee=Decimal(77))
-    client.force_login(coordinator)
-    return client
+    return desk
 
 
 @pytest.fixture

@@ -29,12 +29,6 @@ def client_of(person) -> Client:
 
 
 @pytest.fixture
-def desk(coordinator):
-    fees.fee_settings()
-    return client_of(coordinator)
-
-
-@pytest.fixture
 def colleague(desk):
     return client_of(factories.person(is_staff=True, desk_areas=["members"]))
 

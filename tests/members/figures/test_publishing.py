@@ -19,16 +19,10 @@ from members.figures.reports import chapter
 from members.models import Member, YearlyFigures
 from tests.support import factories
 from tests.support.figures.factories import PUBLISH, TABLE, WITHDRAW, YEAR, answer, inputs, member
-from tests.support.identity.desk import BACKEND, faults, filled_in, page, save
+from tests.support.identity.desk import faults, filled_in, page, save
 from tests.support.markup import markup
 
 pytestmark = pytest.mark.django_db
-
-
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator, backend=BACKEND)
-    return client
 
 
 @pytest.fixture

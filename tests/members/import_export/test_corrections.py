@@ -23,10 +23,9 @@ LIST = (
 
 
 @pytest.fixture
-def desk(client, coordinator):
+def desk(desk):
     Identity.objects.update(formed_on=date(2018, 3, 15))
-    client.force_login(coordinator)
-    return client
+    return desk
 
 
 def test_the_proposals_import_the_whole_list_and_never_undo_a_correction(desk):

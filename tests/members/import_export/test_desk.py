@@ -29,13 +29,6 @@ from tests.support.members.import_export import PAGE, cells_to_check, choose, do
 pytestmark = pytest.mark.django_db
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    """Return a client that is logged in as the coordinator."""
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
 def workbook(*rows, before: str = "") -> bytes:
     """Return an XLSX file with these rows. With `before`, the first sheet has that text and the second the rows."""
     book = Workbook()

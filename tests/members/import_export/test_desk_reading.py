@@ -18,12 +18,6 @@ CLASSES = "name;Mokesčio grupė\nUAB Alfa;mokslo  įstaiga\nUAB Beta;Įmonė\nU
 
 
 @pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
-@pytest.fixture
 def exempt():
     FeeClass.objects.create(name_lt="Įmonė", amount=300, from_employees=0)
     return FeeClass.objects.create(name_lt="Mokslo įstaiga", amount=0)

@@ -92,11 +92,10 @@ def test_an_areas_words_find_its_members_while_they_are_in_it():
 
 
 @pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
+def desk(desk):
     factories.member("A", offers=["lempos"])
     factories.member("B", offers=["šviestuvai"])
-    return client
+    return desk
 
 
 def test_the_coordinator_renames(desk):

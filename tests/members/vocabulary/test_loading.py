@@ -253,12 +253,6 @@ def test_a_file_with_a_fault_is_refused_as_a_whole(tmp_path, capsys, old, new, f
 BOATS = {"name_lt": "Laivai ir jų įranga", "name_en": "Boats"}
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
 def move(desk, names: list[str], **typed):
     chosen = {"action": "move", "_selected_action": [tag(name).pk for name in names]}
     return desk.post(reverse("admin:members_tag_changelist"), {**chosen, "asked": "1", **typed})

@@ -20,12 +20,6 @@ pytestmark = pytest.mark.django_db
 ADD = "/admin/news/post/add/"
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
 def data(**changes) -> dict:
     return {"title_lt": "Ąžuolų šventė", "body_lt": "Tekstas", **changes}
 

@@ -14,12 +14,6 @@ pytestmark = pytest.mark.django_db
 LIST = "/admin/members/member/"
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
 def ago(days: int) -> datetime:
     return timezone.now() - timedelta(days=days)
 

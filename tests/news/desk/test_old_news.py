@@ -12,12 +12,6 @@ from news.models import Post
 from tests.support import factories
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
 def draft(**fields) -> Post:
     return Post.objects.create(slug="sena", title_lt="Sena naujiena", body_lt="Tekstas", **fields)
 

@@ -23,12 +23,6 @@ BACKEND = "django.contrib.auth.backends.ModelBackend"
 
 
 @pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator, backend=BACKEND)
-    return client
-
-
-@pytest.fixture
 def readers(db) -> list[str]:
     """Create two news subscribers and one who has unsubscribed. Return the subscribers' email addresses."""
     for name, wanted in (("ona", True), ("jonas", True), ("petras", False)):

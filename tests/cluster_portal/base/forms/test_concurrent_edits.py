@@ -18,12 +18,6 @@ pytestmark = pytest.mark.django_db
 WARNED = "Kol rašėte, šį puslapį pakeitė"
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
 def save(desk: Any, address: str, typed: dict[str, str]) -> Any:
     """Submit the form, confirm if the page asks for confirmation, and return the final response."""
     answer = desk.post(address, typed)

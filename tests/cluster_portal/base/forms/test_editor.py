@@ -15,12 +15,6 @@ CHANGED = "<p>Tai <strong>svarbu</strong></p>"
 
 
 @pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
-@pytest.fixture
 def post():
     return Post.objects.create(title_lt="Planas", slug="planas", body_lt=STORED)
 

@@ -24,12 +24,6 @@ from tests.support.markup import markup
 pytestmark = pytest.mark.django_db
 
 
-@pytest.fixture
-def desk(client, coordinator) -> Client:
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
 def step(member: Member, name: str) -> str:
     return reverse("admin:members_member_step", args=[member.pk, name])
 

@@ -16,12 +16,6 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator, backend="django.contrib.auth.backends.ModelBackend")
-    return client
-
-
-@pytest.fixture
 def alfa():
     """Return a member that joined in 2021 and has one representative, whose language is English."""
     member = factories.member("Alfa", joined_on=date(2021, 3, 1))

@@ -28,12 +28,6 @@ from tests.support.markup import markup
 pytestmark = pytest.mark.django_db
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
 def save(desk, page, of, **typed):
     """Submit the table as `page` shows it, with `typed` in the member's row."""
     cells = {f"{of.pk}-{name}": text for name, text in typed.items()}

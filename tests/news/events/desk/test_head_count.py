@@ -13,12 +13,6 @@ from tests.support import factories
 
 
 @pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
-@pytest.fixture
 def event(db):
     return factories.event(starts_at=timezone.now() - timedelta(days=200))
 

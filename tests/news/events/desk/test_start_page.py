@@ -14,12 +14,6 @@ from tests.support.news.registrations import register
 pytestmark = pytest.mark.django_db
 
 
-@pytest.fixture
-def desk(client, coordinator):
-    client.force_login(coordinator)
-    return client
-
-
 def places_of_the_event(desk) -> list[str]:
     """Return the parts of the start page that show an event."""
     context = desk.get("/admin/").context
