@@ -11,7 +11,7 @@ import pytest
 import requests
 
 from tests.support.paths import SECOND_CLUSTER
-from tests.support.processes import free_port
+from tests.support.processes import eventually, free_port
 from tests.support.supervisor import TIMEOUT, children_of, environment, left_after, read_until_ready, supervisor
 
 pytestmark = pytest.mark.slow
@@ -64,6 +64,7 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
         assert ":root" in read(port, re.search(r'href="(/static/css/site/site[^"]+)"', pages["/"])[1]).text
         mails = re.findall(r"\?mail=(\d+)", pages["/demo/mail/"])
         assert any(read(port, f"/demo/mail/?mail={mail}&part=pdf").content.startswith(b"%PDF") for mail in mails)
+        eventually(lambda: "beat: Starting" in (data / "logs" / "worker.log").read_text())
     finally:
         portal.kill()
         portal.communicate()
@@ -79,8 +80,8 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
         portal.send_signal(signal.SIGINT)
         portal.communicate(timeout=TIMEOUT)
     assert portal.returncode == 0
-    # The database, the broker, the web server, the worker and beat have all ended before their supervisor.
-    assert [Path(f"/proc/{pid}").exists() for pid in children] == [False] * 5
+    # The database, the broker, the web server and the worker have all ended before their supervisor.
+    assert [Path(f"/proc/{pid}").exists() for pid in children] == [False] * 4
     assert left_after(data) == []
 
 

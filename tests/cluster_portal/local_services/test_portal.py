@@ -153,7 +153,7 @@ def test_manage_py_takes_what_is_missing_from_the_portal_that_runs(
 
 
 def test_where_a_part_dies_the_others_are_stopped(data_dir: Path) -> None:
-    """Quick stand-in programs replace the web server, the beat and the worker."""
+    """Quick stand-in programs replace the web server and the worker."""
     code = """
 from cluster_portal.local_services import portal
 from cluster_portal.local_services.__main__ import main
