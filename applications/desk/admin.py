@@ -8,7 +8,7 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
-from django.urls import URLPattern, path, reverse
+from django.urls import URLPattern, reverse
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
@@ -106,15 +106,13 @@ class ApplicationAdmin(AdminWithOverview[Application]):
 
     def get_urls(self) -> list[URLPattern]:
         """Add the URLs of the open applications, of each step, and of the current vote count."""
-        admin_view = self.admin_site.admin_view
         urls = [
-            path("open/", admin_view(self.open_list_view), name="applications_application_open"),
-            path("enter/", admin_view(self.enter_view), name="applications_application_enter"),
+            self.page("open/", self.open_list_view, "open"),
+            self.page("enter/", self.enter_view, "enter"),
         ]
         for verb_name, step in STEPS.items():
-            view = admin_view(partial(self.step_view, step=step))
-            urls.append(path(f"<int:pk>/{verb_name}/", view, name=f"applications_application_{verb_name}"))
-        urls.append(path("<int:pk>/tally/", admin_view(self.tally_view), name="applications_application_tally"))
+            urls.append(self.page(f"<int:pk>/{verb_name}/", partial(self.step_view, step=step), verb_name))
+        urls.append(self.page("<int:pk>/tally/", self.tally_view, "tally"))
         return urls + super().get_urls()
 
     def open_list_view(self, request: HttpRequest) -> HttpResponse:
@@ -133,9 +131,7 @@ class ApplicationAdmin(AdminWithOverview[Application]):
 
     def get_editable_or_404(self, request: HttpRequest, pk: str | int) -> Application:
         """Return the submitted application, or raise Http404. Steps may change it, although no form may."""
-        application = self.get_object(request, str(pk))
-        if application is None:
-            raise Http404
+        application = self.get_or_404(request, pk)
         return application
 
     def overview(self, request: HttpRequest, record: Application) -> HttpResponse:

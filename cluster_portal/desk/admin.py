@@ -15,9 +15,11 @@ from django.core.exceptions import PermissionDenied, ValidationError
 from django.db import models
 from django.db.models.fields.related import RelatedField
 from django.http import Http404, HttpRequest, HttpResponse, QueryDict
+from django.http.response import HttpResponseBase
 from django.shortcuts import redirect
 from django.template.loader import render_to_string
 from django.template.response import TemplateResponse
+from django.urls import URLPattern, path
 from django.utils import translation
 from django.utils.functional import Promise
 from django.utils.safestring import SafeString
@@ -498,14 +500,24 @@ class DeskAdmin(StaffOnly, admin.ModelAdmin):
         """Render a custom page of this admin in the desk's layout. The keyword `status` sets the HTTP status."""
         return self.admin_site.show(request, template, title, **{"opts": self.opts, **context})
 
+    def page(self, route: str, view: Callable[..., HttpResponseBase], name: str) -> URLPattern:
+        """Return the URL pattern "<app>_<model>_<name>" for `get_urls`. Only this admin's staff may open the view."""
+        full_name = f"{self.opts.app_label}_{self.opts.model_name}_{name}"
+        return path(route, self.admin_site.admin_view(view, part_of=self), name=full_name)
+
+    def get_or_404(self, request: HttpRequest, pk: int | str) -> Any:
+        """Return the record with this primary key if the user may see it. Its type is the admin's model."""
+        record = self.get_object(request, str(pk))
+        if record is None:
+            raise Http404
+        return record
+
     def get_editable_or_404(self, request: HttpRequest, pk: int | str) -> Any:
         """Return the record with this primary key, or raise Http404.
 
         Raises PermissionDenied if the user may not change it.
         """
-        record = self.get_object(request, str(pk))
-        if record is None:
-            raise Http404
+        record = self.get_or_404(request, pk)
         if not self.has_change_permission(request, record):
             raise PermissionDenied
         return record

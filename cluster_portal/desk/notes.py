@@ -13,7 +13,7 @@ from django.core.exceptions import ValidationError
 from django.db import models
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
-from django.urls import URLPattern, path, reverse
+from django.urls import URLPattern, reverse
 from django.utils import timezone
 from django.utils.decorators import method_decorator
 from django.utils.translation import gettext, gettext_noop, pgettext_lazy
@@ -265,8 +265,7 @@ class TaskAdmin(AboutAdmin):
 
     def get_urls(self) -> list[URLPattern]:
         """Add the URL that marks a task as done."""
-        done = path("<int:pk>/done/", self.admin_site.admin_view(self.done_view), name="desk_task_done")
-        return [done, *super().get_urls()]
+        return [self.page("<int:pk>/done/", self.done_view, "done"), *super().get_urls()]
 
     @method_decorator(require_POST)
     def done_view(self, request: HttpRequest, pk: int) -> HttpResponse:

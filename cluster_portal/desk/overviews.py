@@ -4,8 +4,8 @@ from typing import Generic, TypeVar
 
 from django.contrib.admin.views.main import ChangeList
 from django.db.models import Model
-from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect
-from django.urls import URLPattern, path
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
+from django.urls import URLPattern
 
 from cluster_portal.desk.admin import DeskAdmin
 from cluster_portal.desk.navigation import Subject
@@ -36,15 +36,11 @@ class AdminWithOverview(DeskAdmin, Generic[RecordT]):
 
     def overview_view(self, request: HttpRequest, pk: int) -> HttpResponse:
         """Show the overview of the record with this primary key, or raise Http404."""
-        record = self.get_object(request, str(pk))
-        if record is None:
-            raise Http404
-        return self.overview(request, record)
+        return self.overview(request, self.get_or_404(request, pk))
 
     def get_urls(self) -> list[URLPattern]:
         """Add the overview's URL, which Django would redirect to the change form."""
-        name = f"{self.opts.app_label}_{self.opts.model_name}_overview"
-        return [path("<int:pk>/", self.admin_site.admin_view(self.overview_view), name=name), *super().get_urls()]
+        return [self.page("<int:pk>/", self.overview_view, "overview"), *super().get_urls()]
 
     def get_changelist(self, request: HttpRequest, **kwargs: object) -> type[ChangeList]:
         """Link the rows of the list to their overviews."""

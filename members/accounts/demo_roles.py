@@ -4,7 +4,7 @@ from django.conf import settings
 from django.contrib.auth import logout
 from django.contrib.auth.decorators import login_not_required
 from django.http import Http404, HttpRequest, HttpResponse
-from django.shortcuts import render
+from django.shortcuts import get_object_or_404, render
 from django.urls import reverse
 from django.views.decorators.cache import never_cache
 
@@ -35,9 +35,7 @@ def try_as_view(request: HttpRequest) -> HttpResponse:
     accounts = User.objects.filter(is_demo=True, is_active=True)
     form = None
     if request.method == "POST":
-        account = accounts.filter(email=request.POST.get("login", "")).first()
-        if account is None:
-            raise Http404
+        account = get_object_or_404(accounts, email=request.POST.get("login", ""))
         form = LoginForm({"login": account.email, "password": PASSWORD}, request=request)
         if form.is_valid():
             logout(request)

@@ -15,8 +15,8 @@ from django.contrib import messages
 from django.contrib.auth.decorators import login_not_required
 from django.core.cache import cache
 from django.db import transaction
-from django.http import Http404, HttpRequest, HttpResponse, QueryDict
-from django.shortcuts import redirect, render
+from django.http import HttpRequest, HttpResponse, QueryDict
+from django.shortcuts import get_object_or_404, redirect, render
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -152,9 +152,7 @@ def write_message_view(request: HttpRequest, slug: str = "") -> HttpResponse:
     """
     member = None
     if slug:
-        member = Member.objects.filter(addresses=slug).first()
-        if member is None:
-            raise Http404
+        member = get_object_or_404(Member.objects, addresses=slug)
     # The hidden field `person` shows that the form was opened by a logged-in user, whose session has since ended.
     if request.POST.get("person") and not request.user.is_authenticated:
         return LogInMiddleware(cast(Callable[..., HttpResponse], write_message_view)).handle_no_permission(
