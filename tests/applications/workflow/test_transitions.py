@@ -206,6 +206,21 @@ def test_clarification_goes_to_the_applicant_and_back(standing, applicant):
     assert (application.status, application.answer) == (Status.SUBMITTED, "Dvidešimt.")
 
 
+@pytest.mark.parametrize(("reason", "is_told"), [("mistake", True), ("spam", False)])
+def test_the_applicant_is_told_of_a_closing_unless_it_is_for_spam(reason, is_told, standing, coordinator):
+    application = closing.close(standing["submitted"], coordinator, reason)
+    assert OutgoingMail.objects.filter(topic=application.topic, kind="application_closed").exists() == is_told
+
+
+def test_a_closed_application_can_be_reopened_until_the_thirtieth_day_ends(clock):
+    clock.set(2024, 5, 1, 12)
+    application = Application(status=Status.CLOSED, closed_at=timezone.now())
+    clock.set(2024, 5, 31, 23, 59, 59)
+    assert closing.reopen.refusal(application) is None
+    clock.move(seconds=1)
+    assert "prieš 30 dienų" in str(closing.reopen.refusal(application))
+
+
 def test_without_founders_no_voting_opens(standing, coordinator):
     Member.objects.update(status=Member.Status.SUSPENDED)
     with pytest.raises(Refused, match="Nėra aktyvaus steigėjo"):
@@ -248,6 +263,20 @@ def test_admission_makes_the_member_its_owner_and_the_post_at_once(applicant, co
     assert member.representatives.get().role == Representative.Role.OWNER
     assert member.posts.get().status == "published"
     assert member.joined_on == timezone.localdate()
+
+
+def test_a_former_founder_returns_as_an_ordinary_member_without_its_earlier_people(
+    standing, applicant, coordinator, monkeypatch
+):
+    monkeypatch.setattr(admission, "reissue_with_admission", lambda _application: None)  # The PDFs are slow to make.
+    application = standing["approved"]
+    former = factories.founder(company_code=application.company_code)
+    Member.objects.filter(pk=former.pk).update(status=Member.Status.FORMER)
+    Representative.objects.create(member=former, user=factories.person(), role=Representative.Role.EDITOR)
+    admission.admit(application, coordinator)
+    former.refresh_from_db()
+    assert (former.status, former.is_founder) == (Member.Status.ACTIVE, False)
+    assert [role.user for role in former.representatives.all()] == [applicant]
 
 
 def test_a_failure_in_the_middle_of_an_admission_leaves_nothing(standing, coordinator, monkeypatch):
@@ -311,6 +340,12 @@ def test_more_time_is_one_to_ninety_days_and_has_a_reason(status, verb, days, st
     application = Application.objects.get(pk=application.pk)
     assert (application.status, application.ballot.closes_at) == (status, closes)
     assert application.ballot.votes.count() == (3 if status == "rejected" else 0)  # No vote was set aside.
+
+
+def test_more_time_after_a_lapse_counts_from_the_day_it_is_given(clock, standing, coordinator):
+    clock.move(days=10)
+    ballot = balloting.extend_voting(standing["lapsed"], coordinator, 3, "Ne visi spėjo.").ballot
+    assert ballot.last_day == timezone.localdate() + timedelta(days=3)
 
 
 def test_what_was_queued_about_the_reversed_decision_is_discarded(standing, coordinator, founders):
