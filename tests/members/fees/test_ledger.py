@@ -1,6 +1,6 @@
 """Tests of how payments cover fees, and of what the ledger and the database refuse."""
 
-from datetime import date
+from datetime import UTC, date, datetime
 from decimal import Decimal
 
 import pytest
@@ -33,6 +33,23 @@ def test_a_payment_covers_its_own_fee_before_older_ones():
     assert ledger.balance(member) == Decimal("149.50")
 
 
+def test_the_rest_of_a_payment_covers_the_oldest_year_first_whenever_it_was_entered():
+    member = factories.member()
+    fee(member, "200", year=2023)
+    fee(member, "100", year=2022)
+    payment(fee(member, "300", year=2024), "450")
+    assert paid(member) == [100, 50, 300]
+
+
+@pytest.mark.parametrize(("paid_on", "covered"), [(DAY, [0, 600, 100]), (date(2024, 2, 29), [100, 600, 0])])
+def test_the_rest_of_a_payment_covers_a_notice_sent_by_its_day_before_a_debt(paid_on, covered):
+    member = factories.member()
+    fee(member, year=2022, kind=Fee.Reason.DEBT)
+    notice(fee(member, year=2024), issued_at=datetime(2024, 3, 1, 9, tzinfo=UTC))
+    payment(fee(member, "600", year=2023), "700", day=paid_on)
+    assert paid(member) == covered
+
+
 def test_an_overpayment_waits_for_the_next_fee_and_its_reversal_reopens_that_fee():
     member = factories.member()
     too_much = payment(fee(member, "600", year=2023), "700")
@@ -41,6 +58,16 @@ def test_an_overpayment_waits_for_the_next_fee_and_its_reversal_reopens_that_fee
 
     reverse(too_much, Payment.Cause.RETURNED, amount=Decimal(100))
     assert paid(member) == [600, 0]
+
+
+def test_an_overpayment_moves_on_when_the_fee_that_it_covered_is_paid_in_full():
+    member = factories.member()
+    payment(fee(member, "600", year=2022), "700")
+    partly_covered = fee(member, "600", year=2023)
+    fee(member, "600", year=2024)
+    assert paid(member) == [600, 100, 0]
+    payment(partly_covered, "600")
+    assert paid(member) == [600, 600, 100]
 
 
 def test_an_overpayment_never_covers_another_members_fee():
@@ -89,6 +116,22 @@ def test_no_more_is_reversed_than_was_paid():
     with pytest.raises(StepRefused):
         reverse(original, amount=Decimal("200.01"))
     assert original.remaining == 200
+
+
+def test_a_reversal_without_an_amount_takes_what_remains_of_the_payment():
+    original = payment(fee())
+    reverse(original, amount=Decimal(400))
+    reverse(original)
+    assert original.remaining == 0
+
+
+def test_no_more_is_returned_under_a_debit_than_the_bank_took():
+    debit = BankEntry.objects.create(key="k", day=DAY, amount=-100)
+    original = payment(fee())
+    reverse(original, Payment.Cause.RETURNED, amount=Decimal(100), bank_entry=debit)
+    with pytest.raises(StepRefused):
+        reverse(original, Payment.Cause.RETURNED, amount=Decimal("0.01"), bank_entry=debit)
+    assert original.remaining == 500
 
 
 def test_a_credit_is_assigned_again_after_a_mistake_but_not_after_its_return():
