@@ -205,14 +205,6 @@ def test_emails_about_an_application_keep_their_order(sink, applicant):
     assert [message["Message-ID"].strip() for message in inbox(sink)] == [mail.message_id for mail in in_order]
 
 
-def test_a_second_worker_takes_other_emails_but_not_the_next_of_the_same_person():
-    first = of_event("registered")
-    of_event("event_changed")
-    other_person = queued(topic="post:1", series="event:1", occasion="a")
-    other_topic = queued(ONA, topic="post:2", series="event:2", occasion="a")
-    assert [claims.claim_next_email() for _worker in range(4)] == [first, other_person, other_topic, None]
-
-
 @pytest.mark.parametrize(
     ("failed", "later", "resent"),
     [

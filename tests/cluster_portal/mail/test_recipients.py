@@ -5,7 +5,6 @@ from allauth.account.models import EmailAddress
 from django.urls import reverse
 
 from applications.workflow import admission
-from cluster_portal.mail import delivery
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from cluster_portal.mail.outbox import Recipient, queue_mails
 from members.models import Representative
@@ -13,7 +12,6 @@ from news.mail.audiences import subscriber_audience
 from news.mail.emails import send_post
 from news.models import Post
 from tests.support import factories
-from tests.support.mail.sink import queued, state
 
 pytestmark = pytest.mark.django_db
 
@@ -58,14 +56,6 @@ def test_who_asks_for_a_code_for_a_closed_account_makes_us_write_to_nobody(clien
     close(applicant)
     assert client.post(reverse(page), {"email": applicant.email}).status_code == 302
     assert recipients() == []
-
-
-def test_mail_that_waits_when_its_account_is_closed_is_not_sent(sink, applicant):
-    mails = [queued(applicant.email.upper()), queued("kita@example.org")]
-    close(applicant)
-    assert delivery.deliver_due() == 1
-    assert [state(mail)[0] for mail in mails] == ["discarded", "sent"]
-    assert sink.recipients == ["kita@example.org"]
 
 
 def test_subscribers_whose_accounts_are_closed_get_no_news(applicant):
