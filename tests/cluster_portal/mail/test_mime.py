@@ -115,6 +115,14 @@ def test_an_address_that_smtp_cannot_carry_fails_its_email(inbox, address):
     assert OutgoingMail.objects.get().error.startswith("553 Invalid address")
 
 
+def test_a_line_break_cannot_end_the_headers():
+    ask("Kiek?")
+    mail = OutgoingMail.objects.get()
+    mail.content.reply_to = "a\n\nb@example.org"
+    with pytest.raises(ValueError, match="line break"):
+        message_bytes(mail)
+
+
 def test_a_line_without_an_end_arrives_whole(inbox):
     ask(ENDLESS, name=ENDLESS)
     text, html, subject = delivered(inbox)
