@@ -131,8 +131,7 @@ class ApplicationAdmin(AdminWithOverview[Application]):
 
     def get_editable_or_404(self, request: HttpRequest, pk: str | int) -> Application:
         """Return the submitted application, or raise Http404. Steps may change it, although no form may."""
-        application = self.get_or_404(request, pk)
-        return application
+        return self.get_or_404(request, pk)
 
     def overview(self, request: HttpRequest, record: Application) -> HttpResponse:
         """Show everything about the application, with buttons for its next steps."""

@@ -9,32 +9,20 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.page_cache.parts import cached_part
 from members.contacts.listing import ContactEntry, may_be_listed, preview_own_entry
 from members.models import User
-from members.people.forms import DetailsForm
+from members.people.forms import DetailsForm, NameForm
 
 
-class ListMeForm(Prompts, forms.ModelForm):
+class ListMeForm(NameForm):
     """The answer “yes” to the question on the start page. It has a field for each detail that the account lacks."""
-
-    prompts = DetailsForm.prompts
 
     class Meta:
         model = User
         fields = ("first_name", "last_name", "job_title", "phone")
         labels = DetailsForm.Meta.labels
         widgets = DetailsForm.Meta.widgets
-
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Require a name, because nobody can be found without one, and leave out the details that are known."""
-        super().__init__(*args, **kwargs)
-        self.fields["first_name"].required = True
-        self.fields["last_name"].required = True
-        for name in self.Meta.fields:
-            if getattr(self.instance, name):
-                del self.fields[name]
 
     @cached_property
     def entry_preview(self) -> ContactEntry:

@@ -62,10 +62,10 @@ class NameForm(Prompts, forms.ModelForm):
         widgets = DetailsForm.Meta.widgets
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
-        """Require the first and last name, but leave out the field for a name that the account already has."""
+        """Require the first and last name, but leave out the field for a detail that the account already has."""
         super().__init__(*args, **kwargs)
         for name in self.Meta.fields:
-            self.fields[name].required = True
+            self.fields[name].required = name in NameForm.Meta.fields
             if getattr(self.instance, name):
                 del self.fields[name]
 

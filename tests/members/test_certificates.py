@@ -32,7 +32,6 @@ def test_a_certificate_is_issued_and_read_and_its_code_says_whether_it_is_valid(
     text = " ".join(PdfReader(BytesIO(content)).pages[0].extract_text().split())
     for words in ("Narystės pažymėjimas", "Membership certificate", "UAB „Žalgiris“", "121215434", certificate.token):
         assert words in text
-    client.logout()
     assert "Pažymėjimas galioja" in client.get(certificate.get_absolute_url()).content.decode()
     Member.objects.update(status="suspended")
     assert "Pažymėjimas negalioja" in client.get(certificate.get_absolute_url()).content.decode()

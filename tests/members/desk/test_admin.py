@@ -69,7 +69,6 @@ def test_a_new_person_gets_an_email_and_logs_in_by_a_code(desk, client, founders
         "An account in the cluster’s portal has been created for you",
     )
     assert "/en/account/login/code/" in mail.text
-    client.logout()
     client.post("/en/account/login/code/", {"email": user.email})
     code = OutgoingMail.objects.get(subject="Your log-in code").text.split("\n\n")[2].strip()
     assert client.post("/en/account/login/code/confirm/", {"code": code}).url == "/en/for-members/"

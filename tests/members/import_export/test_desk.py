@@ -246,7 +246,7 @@ def test_unknown_columns_are_matched_by_hand_or_left_out(desk):
     assert 'href="?columns"' in text(choose(desk, "Klientas;Pastabos;Kodas\nBeta;;1\n"))
 
 
-def test_the_contacts_in_an_offices_list_are_the_contact_persons_and_not_public(desk, client):
+def test_the_contacts_in_an_offices_list_are_the_contact_persons_and_not_public(desk):
     page = choose(
         desk,
         "Pavadinimas;Kontaktinis asmuo;El. paštas;Telefonas\nAlfa;Ona Onaitė;ona@alfa.example;8 612 34567\n",

@@ -70,7 +70,6 @@ def test_a_voter_gets_one_email_and_the_old_page_and_link_lead_on(desk, client, 
     assert set(recipients(question, "voting_cancelled")) & set(recipients(new, "please_vote")) == set()
     assert recipients(question, "please_vote") == []
 
-    client.logout()
     new_ballot = reverse("ballots:question-vote", args=[new.pk, members[0].pk])
     assert f'"{new_ballot}"' in client.get(old_link.path, follow=True).text
     client.force_login(members[0].owner)
