@@ -4,7 +4,7 @@ import json
 import os
 import subprocess
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from statistics import median
@@ -20,7 +20,7 @@ from tests.support.supervisor import TIMEOUT, children_of, environment, read_unt
 
 MEMBERS = ("small", "usual")
 BASELINE = "631a68a9"
-ROUNDS_MAX = 3
+DEMO_ROUNDS_MAX = 3
 VISITS = 300
 MEMORY = "the demo's memory"
 # These figures may be at most this share of the baseline's.
@@ -34,16 +34,23 @@ GOALS = {
 
 
 def measure(bench: Bench) -> Iterator[Figure]:
-    """Yield the medians of the rounds, in which the two versions take turns."""
     effort = bench.effort
     checkout = install_baseline(bench.folder / "baseline")
-    ours = []
-    theirs = []
     with Bench(effort, root=checkout, python=str(checkout / ".venv/bin/python")) as baseline:
         baseline.prepare([effort.small, effort.usual])
-        for _round in range(min(effort.rounds, ROUNDS_MAX)):
-            theirs.append(measure_demo(baseline) | measure_actions(baseline))
-            ours.append(measure_demo(bench) | measure_actions(bench))
+        yield from compare(measure_demo, bench, baseline, min(effort.rounds, DEMO_ROUNDS_MAX))
+        yield from compare(measure_actions, bench, baseline, effort.rounds)
+
+
+def compare(
+    measure_once: Callable[[Bench], dict[str, float]], bench: Bench, baseline: Bench, rounds: int
+) -> Iterator[Figure]:
+    """Yield the medians of the rounds, in which the two versions take turns."""
+    ours = []
+    theirs = []
+    for _round in range(rounds):
+        theirs.append(measure_once(baseline))
+        ours.append(measure_once(bench))
     for name in theirs[0]:
         value = median(one[name] for one in ours)
         reference = median(one[name] for one in theirs)
