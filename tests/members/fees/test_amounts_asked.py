@@ -27,6 +27,7 @@ from members.models import (
     Departure,
     Fee,
     FeeClass,
+    FeeSettings,
     Member,
     Payment,
     PaymentNotice,
@@ -45,7 +46,7 @@ JULY = date(2024, 7, 1)
 
 @pytest.fixture
 def desk(desk):
-    fees.fee_settings(entry_fee=Decimal(77))
+    FeeSettings.objects.update(entry_fee=Decimal(77))
     return desk
 
 
