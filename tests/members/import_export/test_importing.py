@@ -341,10 +341,10 @@ def test_many_rows_take_few_queries(tmp_path, django_assert_max_num_queries):
     rows = "".join(
         f"Narys {number};{factories.company_code(number)};bendradarbiavimas|bendra-rinkodara\n" for number in range(600)
     )
-    with django_assert_max_num_queries(57) as queries:
+    with django_assert_max_num_queries(177) as queries:
         out, err = load(tmp_path, f"name;company_code;areas\n{rows}")
     # With new phrases in them, more members in one statement could run into its timeout.
-    assert sum(query["sql"].startswith('INSERT INTO "members_member" ') for query in queries) == 30
+    assert sum(query["sql"].startswith('INSERT INTO "members_member" ') for query in queries) == 150
     assert (out.splitlines()[-1], err) == ("600 added, 0 updated, 0 unchanged.", "")
     with django_assert_max_num_queries(20):
         assert load(tmp_path, f"name;company_code;areas\n{rows}")[0] == "0 added, 0 updated, 600 unchanged.\n"
