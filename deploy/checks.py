@@ -251,9 +251,14 @@ def check_smtp_login(
             "the provider to allow this mailbox to log in by SMTP with a password."
         ) from None
     except (OSError, smtplib.SMTPException) as error:
-        raise Refusal(
-            f"The mail server {host}:{port} cannot be used ({error}): correct HOST and PORT in {file}."
-        ) from None
+        message = f"The mail server {host}:{port} cannot be used ({error}): check HOST and PORT in {file}."
+        # A blocked port can time out, refuse or be unreachable, so only what clearly has another cause is left out.
+        if not isinstance(error, socket.gaierror | ssl.SSLError | smtplib.SMTPResponseException):
+            message += (
+                " Hosting companies often block the ports 25, 465 and 587. Ask yours to open the port, or try"
+                " PORT=2525, which many email services offer."
+            )
+        raise Refusal(message) from None
     return scheme
 
 

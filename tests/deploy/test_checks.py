@@ -6,6 +6,7 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 from aiosmtpd.smtp import AuthResult
@@ -112,7 +113,7 @@ def test_the_mail_server_is_logged_in_to_before_anything_is_installed(tmp_path):
         assert "Letters such as" in refusal(log_in, server.port, "ąžuolas")
     finally:
         server.stop(no_assert=True)
-    assert "cannot be used" in refusal(log_in, server.port, "r@ght")
+    assert "often block the ports" in refusal(log_in, server.port, "r@ght")
     assert "PORT= (a number)" in refusal(log_in, 0, "\nPORT=smtp")
     assert "cannot be read" in refusal(checks.read_and_test_mail_settings, tmp_path / "none.env")
 
@@ -124,3 +125,10 @@ def test_a_second_run_does_not_ignore_another_admitting_body(tmp_path, monkeypat
     checks.check_admitting_body(None)
     checks.check_admitting_body("council")
     assert "set ADMITTING_BODY=board" in refusal(checks.check_admitting_body, "board")
+
+
+@pytest.mark.parametrize(("error", "may_be_blocked"), [(TimeoutError(), True), (socket.gaierror(), False)])
+def test_a_silent_mail_server_may_be_blocked_but_an_unknown_one_is_mistyped(error, may_be_blocked, monkeypatch):
+    monkeypatch.setattr(socket, "create_connection", Mock(side_effect=error))
+    said = refusal(checks.check_smtp_login, "localhost", 587, "", "", Path("smtp.env"))
+    assert ("often block the ports" in said) == may_be_blocked
