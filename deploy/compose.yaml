@@ -13,14 +13,27 @@
 # 5. Print a one-time log-in link for the coordinator. Replace EMAIL with their email address:
 #      docker compose run --rm web python manage.py create_coordinator EMAIL
 # 6. Keep .env and the nightly backups on another machine. See “Run in containers” in ../docs/operations.md.
+# 7. Run the health checks, and do what they say:
+#      docker compose run --rm web python manage.py doctor
 #
-# To upgrade:
+# To upgrade the portal and get the images' security updates, do this every month:
 # 1. docker compose run --rm migrate python manage.py backup
 # 2. git pull
-# 3. docker compose up --build --detach
+# 3. docker compose pull postgresql valkey caddy
+# 4. docker compose build --pull --no-cache
+# 5. docker compose up --detach
+# 6. docker image prune --force && docker builder prune --force
 name: cluster-portal
 
+# By default, Docker keeps a container's whole log until the disk is full.
+x-service: &service
+  restart: unless-stopped
+  logging:
+    driver: json-file
+    options: {max-size: 20m, max-file: "5"}
+
 x-portal: &portal
+  <<: *service
   image: cluster-portal
   # The service `migrate` builds this image. One of the same name in a registry would be a stranger's.
   pull_policy: never
@@ -39,7 +52,6 @@ x-portal: &portal
   tmpfs: /tmp
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  restart: unless-stopped
   depends_on:
     migrate: {condition: service_completed_successfully}
     valkey: {condition: service_started}
@@ -90,6 +102,7 @@ services:
     init: true
 
   postgresql:
+    <<: *service
     image: docker.io/library/postgres:17
     environment:
       POSTGRES_PASSWORD: ${OWNER_PASSWORD}
@@ -102,14 +115,14 @@ services:
       test: pg_isready --host localhost --dbname portal
       interval: 5s
       start_period: 60s
-    restart: unless-stopped
   valkey:
+    <<: *service
     image: docker.io/valkey/valkey:9
     # Nothing is saved to disk, because the portal can recover from losing the task queue.
     command: valkey-server --save ""
     read_only: true
-    restart: unless-stopped
   caddy:
+    <<: *service
     image: docker.io/library/caddy:2
     environment:
       PORTAL_HOST: ${PORTAL_HOST}
@@ -119,7 +132,6 @@ services:
     volumes:
       - "certificates:/data"
       - "./Caddyfile:/etc/caddy/Caddyfile:ro"
-    restart: unless-stopped
 
 volumes:
   files:

@@ -64,7 +64,7 @@ def test_the_installed_portal_runs_anywhere_and_the_checkout_goes_on_with_its_da
         assert ":root" in read(port, re.search(r'href="(/static/css/site/site[^"]+)"', pages["/"])[1]).text
         mails = re.findall(r"\?mail=(\d+)", pages["/demo/mail/"])
         assert any(read(port, f"/demo/mail/?mail={mail}&part=pdf").content.startswith(b"%PDF") for mail in mails)
-        eventually(lambda: "beat: Starting" in (data / "logs" / "worker.log").read_text())
+        eventually(lambda: any(data.glob("beat-schedule*")))
     finally:
         portal.kill()
         portal.communicate()

@@ -54,6 +54,16 @@ def test_one_service_builds_the_image_with_the_client_of_the_database_servers_ve
     assert f" postgresql-client-{version} " in (DEPLOY / "Containerfile").read_text()
 
 
+def test_every_container_rotates_its_log():
+    for service in SERVICES.values():
+        assert service["logging"]["options"].keys() == {"max-size", "max-file"}
+
+
+def test_the_upgrade_pulls_every_image_that_is_not_built():
+    others = " ".join(name for name in SERVICES if name not in PORTAL)
+    assert f"docker compose pull {others}\n" in (DEPLOY / "compose.yaml").read_text()
+
+
 def test_the_image_has_all_code():
     copied = set(re.findall(r"^COPY (\w+) \1$", (DEPLOY / "Containerfile").read_text(), re.M))
     apps = {name.partition(".")[0] for name in settings.INSTALLED_APPS}
@@ -76,16 +86,19 @@ def test_the_portal_runs_as_a_user_without_a_name_who_can_write_its_data_alone(t
         "PORT": str(port := free_port()),
         "DEMO": "0",
     }
-    signs = {"web": "Listening at", "worker": " ready.", "beat": "beat: Starting"}
+    signs = {"web": "Listening at", "worker": " ready."}
     fewer = {"web": ["--workers", "1"]}
     children = [
         Child(
             name, [*IN_A_CONTAINER, *in_procfile(name, *fewer.get(name, ()))], tmp_path, env={**os.environ, **variables}
         )
-        for name in signs
+        for name in ("web", "worker", "beat")
     ]
     try:
-        wait_until(lambda: all(signs[it.name] in it.log.read_text() for it in children), children, 120, "the portal")
+        wait_until(
+            lambda: all(signs[it.name] in it.log.read_text() for it in children[:2]), children, 120, "the portal"
+        )
+        wait_until(lambda: any(tmp_path.glob("beat-schedule*")), children, 120, "beat")
         assert requests.get(f"http://127.0.0.1:{port}/healthz", timeout=60).status_code == 200
     finally:
         stop(children, 1)

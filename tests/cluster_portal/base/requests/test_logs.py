@@ -41,12 +41,16 @@ def test_an_object_has_no_letter_that_a_terminal_or_a_reader_of_lines_obeys():
 
 @pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
-def test_what_a_worker_logs_has_the_id_of_the_request_that_has_caused_it(tmp_path):
+def test_a_worker_logs_only_a_failed_task_and_names_the_request_that_has_caused_it(tmp_path):
     log = tmp_path / "worker.log"
     worker = Worker(log, "smtp://127.0.0.1:1", beat=False)
     try:
-        copy_context().run(lambda: (set_request_id("of-the-visitor"), deliver.delay()))
-        eventually(lambda: re.search(r"INFO celery\.app\.trace of-the-visitor Task \S+ succeeded", log.read_text()))
+        succeeding = deliver.delay()
+        visit = copy_context()
+        visit.run(set_request_id, "of-the-visitor")
+        visit.run(deliver.app.send_task, deliver.name, kwargs={"unknown": 1})
+        eventually(lambda: "ERROR celery.app.trace of-the-visitor Task" in log.read_text())
+        assert succeeding.id not in log.read_text()
     finally:
         worker.stop()
 
