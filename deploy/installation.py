@@ -16,7 +16,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from cluster_portal.base.admitting_body import BODIES, FOUNDERS
-from deploy import checks, releases
+from deploy import checks, debian, releases
 from deploy.processes import install_units, manual_start_commands
 from deploy.server import (
     BACKUPS,
@@ -41,6 +41,10 @@ CERTIFICATE = Path("/etc/ssl/cluster-portal")
 COMMAND = Path("/usr/local/bin/portal")
 # This file exists on a server that was installed with --new. No later run loads the default cluster there.
 STARTS_EMPTY = HOME / "starts-empty"
+WHICH_CLUSTER = """Which cluster is this portal for? This cannot be changed later.
+  1. Your own cluster, which its coordinator enters in a browser (the same as --new)
+  2. Gamybos inovacijų slėnio klasteris, with its five founders
+Type 1 or 2: """
 EPILOG = """
 the file for --smtp-file says how the portal sends mail:
   HOST=mail.example.org
@@ -100,9 +104,10 @@ def install(options: Namespace) -> None:
         checks.check_cluster_file(options.cluster)
     mail = checks.read_and_test_mail_settings(options.smtp_file, options.host)
     with installation_lock():
-        if options.new:
+        if options.new or (not options.cluster and ask_whether_cluster_is_new()):
             remember_empty_start()
         install_packages(with_certbot=not options.self_signed)
+        debian.turn_on_security_updates()
         _create_system_users()
         make_database()
         write_environment(options.host, mail, options.admitting_body or FOUNDERS)
@@ -124,9 +129,21 @@ def install(options: Namespace) -> None:
     _create_coordinator_and_exit(options)
 
 
+def ask_whether_cluster_is_new() -> bool:
+    """Ask which cluster is meant. Return False without asking if there is no terminal, or if that is settled."""
+    is_at_terminal = sys.stdin is not None and sys.stdin.isatty() and sys.stdout.isatty()
+    if not is_at_terminal or STARTS_EMPTY.exists() or _has_cluster():
+        return False
+    print(WHICH_CLUSTER, end="", flush=True)
+    answer = sys.stdin.readline().strip()
+    if answer not in ("1", "2"):
+        raise Refusal("Nothing was installed. Run the command again, and answer 1 or 2.")
+    return answer == "1"
+
+
 def remember_empty_start() -> None:
     """Record that this server gets no default cluster. Raise Refusal if an earlier installation has loaded one."""
-    if not STARTS_EMPTY.exists() and CURRENT.exists() and _has_cluster():
+    if not STARTS_EMPTY.exists() and _has_cluster():
         raise Refusal(
             "This server already holds a cluster, so nothing was changed. To keep it, run the same command without"
             " --new. For another cluster, run it on a new server."
@@ -136,7 +153,7 @@ def remember_empty_start() -> None:
 
 def _has_cluster() -> bool:
     """Return whether the portal's database has been migrated and holds a cluster."""
-    if not run_sql("SELECT to_regclass('identity_identity')", database="portal").strip():
+    if not CURRENT.exists() or not run_sql("SELECT to_regclass('identity_identity')", database="portal").strip():
         return False
     return run_sql("SELECT count(*) FROM identity_identity", database="portal") != "0\n"
 
@@ -146,14 +163,7 @@ def install_packages(*, with_certbot: bool) -> None:
     names = list(PACKAGES)
     if with_certbot:
         names.append("certbot")
-    states = subprocess.run(
-        ["dpkg-query", "--show", "--showformat=${db:Status-Status}\n", *names], capture_output=True, text=True
-    )
-    if states.stdout.split().count("installed") < len(names):
-        say("Installing Debian’s packages …")
-        quietly = {"env": {**os.environ, "DEBIAN_FRONTEND": "noninteractive"}, "stdin": subprocess.DEVNULL}
-        run("apt-get", "update", "--quiet", **quietly)
-        run("apt-get", "install", "--quiet", "--yes", "--no-install-recommends", *names, **quietly)
+    debian.install_missing_packages(*names)
     for service in ("postgresql", "redis-server", "nginx"):
         run("service", service, "start")
 

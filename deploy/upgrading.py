@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
-from deploy import processes, releases
+from deploy import debian, processes, releases
 from deploy.server import CURRENT, HOME, PORT, Refusal, installation_lock, must_be_root, run, say
 
 RELEASE = Path(__file__).resolve().parents[1]
@@ -88,6 +88,7 @@ def upgrade(version: str, anyway: bool, yes: bool) -> None:
         if yes:
             arguments.append("--yes")
         os.execv(new / "deploy/portal", [*arguments, commit])
+    debian.turn_on_security_updates()
     # The new static files are added next to those of the old release, which is still serving.
     run(new / "deploy/portal", "collectstatic", "--no-input", "--verbosity", "0")
     if not is_repeated:

@@ -59,6 +59,7 @@ mkdir -p "$folder"
 echo 'import os; os.system("touch /var/backups/cluster-portal/trapped")' > "$folder/trap.pth"
 """
 SMTP = "HOST=127.0.0.1\nPORT=2525\nFROM=Klasteris <portal@example.org>\n"
+AUTOMATIC_UPDATES = "/etc/apt/apt.conf.d/20auto-upgrades"
 VISITOR = "python3", "/opt/versions/tests/deploy/visitor.py"
 MAIL = (
     "export PYTHONPATH=$(echo /opt/tests/lib/python3*/site-packages); exec python3 -m aiosmtpd -n -l 127.0.0.1:2525 -c"
@@ -123,6 +124,7 @@ def new_server(versions: Path, branch: str) -> Iterator[Machine]:
     """Boot a machine with Debian's packages, a mail server and a clone of `branch`, ready for installation."""
     with machine({versions: "/opt/versions", Path(sys.prefix): "/opt/tests"}) as server:
         server.run("sh", "-c", 'pg_createcluster "$(ls /usr/lib/postgresql | tail -1)" main')
+        server.run("rm", "--force", AUTOMATIC_UPDATES)
         server.run("systemd-run", "--quiet", "--unit=mail", "sh", "-c", MAIL)
         server.run("bash", "-c", "until (: </dev/tcp/127.0.0.1/2525) 2>/dev/null; do sleep 0.1; done")
         server.run("git", "clone", "--quiet", f"--branch={branch}", "/opt/versions", "/root/portal")
@@ -164,6 +166,7 @@ def test_earlier_releases_are_upgraded_with_a_pause_and_the_next_release_without
         # Version 1.0.0 does not know the desk area of fees, so it cannot serve on the migrated database.
         said = server.run("portal", "upgrade", "present")
         assert "the portal pauses" in said
+        assert 'Unattended-Upgrade "1"' in server.run("cat", AUTOMATIC_UPDATES)
         assert said.endswith(" serves.\n")
         assert "portal rollback --yes" in server.run("portal", "rollback", status=2)
         # After a Debian upgrade, the earlier release has no virtualenv that works.
@@ -189,7 +192,9 @@ def test_earlier_releases_are_upgraded_with_a_pause_and_the_next_release_without
 
 def test_this_code_is_installed_empty_set_up_and_restored_where_an_upgrade_fails(versions):
     with new_server(versions, "main") as server:
-        install(server, "--new", "--admitting-body", "board")
+        # The package may have been on this machine for months, without ever running.
+        server.run("touch", "/var/lib/apt/periodic/upgrade-stamp")
+        assert "Debian installs them automatically" in install(server, "--new", "--admitting-body", "board")
         # A second run, without the option, completes the installation and loads no cluster either.
         said = install(server, "--no-systemd")
         assert "  portal run web\n" in said
@@ -218,3 +223,4 @@ def test_this_code_is_installed_empty_set_up_and_restored_where_an_upgrade_fails
         logs = server.run("sh", "-c", "journalctl; cat /var/log/nginx/*.log")
         assert "GET /paskyra/nuoroda/" in logs
         assert urlsplit(link).path not in logs
+        assert "Sending due task" not in logs

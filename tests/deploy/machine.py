@@ -30,7 +30,7 @@ def lacking() -> str:
     """Return the reason why no container can be started on this machine, or "" if one can."""
     if os.geteuid():
         return "only root can start a server in a container"
-    programs = ("systemd-nspawn", "nsenter", "nginx", "redis-server", "pg_createcluster")
+    programs = ("systemd-nspawn", "nsenter", "nginx", "redis-server", "pg_createcluster", "unattended-upgrade")
     missing = [name for name in programs if not shutil.which(name, path=PATH)]
     if missing:
         return f"not installed: {', '.join(missing)} (CI=1 make packages)"

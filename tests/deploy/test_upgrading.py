@@ -14,7 +14,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from deploy import processes, releases, upgrading
+from deploy import debian, processes, releases, upgrading
 from deploy.server import Refusal, symlink_atomically
 
 OLD = "1.0-aaaaaaaaaa"
@@ -150,6 +150,7 @@ def new_server(tmp_path, monkeypatch):
         monkeypatch.setattr(processes, "PAUSED", home / "paused")
         monkeypatch.setattr(processes, "UNITS", home / "units")
         monkeypatch.setattr(processes, "has_systemd", lambda: True)
+        monkeypatch.setattr(debian, "turn_on_security_updates", lambda: None)
         monkeypatch.setattr(subprocess, "run", server.run)
         monkeypatch.setattr(http.client, "HTTPConnection", server.connect)
         for release in (OLD, NEW):

@@ -13,6 +13,7 @@ from cluster_portal.operations.checks import (
     background_work,
     configuration,
     database,
+    debian,
     disk_space,
     history,
     keys,
@@ -31,6 +32,7 @@ CHECKS: list[Check] = [
     services.mail_server,
     services.bucket,
     services.certificate,
+    debian.security_updates,
 ]
 # These checks query the database. They are skipped if it is unreachable, so that they do not each wait for a timeout.
 OF_DATABASE: list[Check] = [
