@@ -18,6 +18,7 @@ from cluster_portal.identity.current import identity
 from cluster_portal.page_cache.pages import public_page
 from cluster_portal.page_cache.parts import cached_part
 from cluster_portal.pages.key_figures import active_members_to_count, key_figures
+from members.directory.facets import groups_fit_members
 from members.directory.offers_and_needs import tags_by_frequency
 from members.directory.tags import ShownTag, deduplicate_by_name, translate_tags, without_redundant_tags
 from members.models import Member
@@ -31,8 +32,6 @@ BENEFITS_SHOWN = 3
 GROUPS_SHOWN = 8
 MEMBERS_SHOWN = 12
 GROUPS_IN_A_ROW = 4
-# Together, the groups must count at least this share of the members that have offers.
-SHARE_IN_GROUPS = 0.75
 LOGOS_IN_A_ROW = 6
 POSTS_IN_A_ROW = 3
 # A member's tile is headed by two offers if there are at most this many tiles, and otherwise by one.
@@ -149,10 +148,7 @@ def _tag_groups_with_members(offered: list[list[str]]) -> list[TagGroup]:
     if len(offered) < MEMBERS_SHOWN:
         return []
     groups = list(TagGroup.objects.with_members())
-    if len(groups) < GROUPS_IN_A_ROW:
-        return []
-    # In another trade the groups match by chance, and would present a dental laboratory as metalworking.
-    if sum(group.member_count for group in groups) < SHARE_IN_GROUPS * sum(map(bool, offered)):
+    if len(groups) < GROUPS_IN_A_ROW or not groups_fit_members([group.member_count for group in groups], offered):
         return []
     return groups
 

@@ -1,5 +1,6 @@
 """What the directory's filters know of all members and groups. No search changes it, so it is cached."""
 
+from collections.abc import Iterable
 from typing import NamedTuple
 
 from django.contrib.postgres.aggregates import ArrayAgg
@@ -15,6 +16,8 @@ IN_DATABASE: dict[str, tuple[type[Area] | type[County] | type[Municipality], str
     "county": (County, "code"),
     "municipality": (Municipality, "code"),
 }
+# Together, the groups must count at least this share of the members that have offers.
+SHARE_IN_GROUPS = 0.75
 
 
 class Facets(NamedTuple):
@@ -41,6 +44,14 @@ def facets_of_members() -> dict[int, Facets]:
 def groups_by_slug() -> dict[str, TagGroup]:
     """Return all the groups of the vocabulary in their order, each with the offers in it."""
     return {group.slug: group for group in TagGroup.objects.with_offers()}
+
+
+def groups_fit_members(member_counts: Iterable[int], offered: list[list[str]]) -> bool:
+    """Return whether groups of these sizes can stand for the cluster. `offered` has each member's offers.
+
+    In another trade the groups match by chance, and would present a dental laboratory as metalworking.
+    """
+    return sum(member_counts) >= SHARE_IN_GROUPS * sum(map(bool, offered))
 
 
 @cached_part

@@ -100,6 +100,7 @@ def test_groups_that_fit_few_members_do_not_stand_for_the_cluster(client, vocabu
     page = client.get("/").text
     assert "?group=" not in page
     assert "Masažai" in page
+    assert "?group=" not in client.get("/nariai/").text
 
 
 def test_events_with_a_call_and_news_have_a_row_each_and_no_post_is_shown_twice(client):
