@@ -498,3 +498,11 @@ def test_the_people_of_the_listed_members_have_a_row_each(desk):
         ("Alfa", None, "Ona", "=Onaitė", "ona@example.org", "redaktorius, pagrindinis atstovas", "Lietuvių kalba")
     ]
     assert Transfer.objects.values_list("what", "rows").get() == ("people", 1)
+
+
+def test_the_preview_names_the_members_whose_english_summary_stays_behind(desk):
+    factories.member("Alfa", summary_lt="Viriname.", summary_en="We weld.")
+    factories.member("Beta", summary_lt="Viriname.", summary_en="We weld.")
+    factories.member("Gama", summary_lt="Viriname.", summary_en="")
+    page = choose(desk, "name,summary_lt,summary_en\nAlfa,Dažome.,We weld.\nBeta,Dažome.,We paint.\nGama,Dažome.,\n")
+    assert "patikrinkite ir anglišką: Alfa </p>" in " ".join(page.text.split())
