@@ -13,6 +13,7 @@ from playwright.sync_api import Browser, Page, sync_playwright
 
 from cluster_portal.base.folders import ROOT
 from tests.journeys.hand import Hand
+from tests.screenshots import main_job
 from tests.screenshots.demo import running_demo, running_trial
 from tests.screenshots.scenes import Coordinator, scenes
 from tests.support.chromium import CHROMIUM, OPTIONS
@@ -44,7 +45,7 @@ def has_inter() -> bool:
 
 
 def take_pictures(url: str) -> None:
-    """Take the README's two pictures, and the guide's in both languages, from the demo at `url`."""
+    """Take the README's pictures, and the guide's in both languages, from the demo at `url`."""
     with sync_playwright() as playwright:
         browser = playwright.chromium.launch(executable_path=CHROMIUM, args=OPTIONS, env=WITH_INTER)
 
@@ -58,6 +59,11 @@ def take_pictures(url: str) -> None:
             page = new_page(browser, url, GUIDE_WIDTH)
             for name, height in scenes(page, language):
                 save(page, f"static/guide/{language}/{name}.webp", height)
+
+        # This comes last, because it adds a member to the demo.
+        page = new_page(browser, url, README_WIDTH)
+        main_job.show_main_job(page)
+        save(page, "docs/joining.png", main_job.HEIGHT)
 
 
 def take_first_day_pictures(link: str) -> None:
