@@ -137,7 +137,24 @@ PAGES_1_4_0 = {
         "/admin/members/fee/12/": ["kovo\u00a01"],
     },
 }
-PAGES = {"1.0.0": PAGES_1_0_0, "1.1.0": PAGES_1_1_0, "1.2.0": PAGES_1_2_0, "1.3.0": PAGES_1_3_0, "1.4.0": PAGES_1_4_0}
+PAGES_1_5_0 = {
+    "nobody": {
+        "/asmens-duomenys/": ["Gamyklos g. 1, Vilnius"],
+        "/nariai/": ["Kuršių lynai (pavyzdys)", "Marių laivai (pavyzdys)"],
+    },
+    "coordinator": {
+        "/admin/applications/application/11/": ["raštas.pdf"],
+        "/admin/applications/application/12/": ["Kitą korpusą statysime kartu.", "Jonas Irklys, direktorius"],
+    },
+}
+PAGES = {
+    "1.0.0": PAGES_1_0_0,
+    "1.1.0": PAGES_1_1_0,
+    "1.2.0": PAGES_1_2_0,
+    "1.3.0": PAGES_1_3_0,
+    "1.4.0": PAGES_1_4_0,
+    "1.5.0": PAGES_1_5_0,
+}
 # These releases had no fees.
 BEFORE_FEES = {"1.0.0", "1.1.0"}
 # These releases had no written votes.
