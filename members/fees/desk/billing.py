@@ -3,9 +3,11 @@
 from typing import Any, cast
 
 from django import forms
+from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404
 from django.urls import reverse
+from django.utils import timezone
 from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -19,6 +21,7 @@ from members.fees.classes import classes_with_employee_ranges
 from members.fees.desk.base import YEARS
 from members.fees.ledger import lock_ledger
 from members.fees.mail.missed_notices import return_missed_notices_to_desk
+from members.fees.yearly_amounts import suggest_yearly_fees
 from members.models import Billing, Fee, FeeSettings, Member, User
 from members.people.corrected_addresses import AddressCorrection
 
@@ -92,7 +95,24 @@ class ChangeBilling(Step[Member]):
         self.billing.save()
         correction = AddressCorrection(self.record, old_email, self.billing.email.lower(), was_mistyped=False)
         return_missed_notices_to_desk(correction)
-        return _("The billing details are saved: %(member)s.") % {"member": self.record}
+        sentences = [_("The billing details are saved: %(member)s.") % {"member": self.record}]
+        if "fee_class" in self.changed_data and (differences := self._describe_fees_unlike_class()):
+            self.message_level = messages.WARNING
+            sentences += differences
+        return " ".join(sentences)
+
+    def _describe_fees_unlike_class(self) -> list[str]:
+        """Return a sentence on each unpaid fee of this year or later whose amount is not that of the member's class."""
+        message = _("%(fee)s stays at %(amount)s until you change its amount. In the new class it would be %(new)s.")
+        yearly = Fee.objects.unpaid().filter(member=self.record, kind=Fee.Reason.YEARLY)
+        sentences = []
+        for fee in yearly.filter(year__gte=timezone.localdate().year):
+            [suggested] = suggest_yearly_fees([self.record], fee.year)
+            if suggested.amount != fee.amount:
+                sentences.append(
+                    message % {"fee": fee.title, "amount": euros(fee.amount), "new": euros(suggested.amount)}
+                )
+        return sentences
 
     def back_url(self) -> str:
         """Return the URL of the page that the coordinator came from."""

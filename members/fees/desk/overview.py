@@ -16,7 +16,8 @@ from members.fees.desk.log import fee_timeline_entries
 from members.fees.desk.rows import load_fee_rows
 from members.fees.mail.recipients import payer_of
 from members.fees.statements.questions import open_question_warnings
-from members.models import Fee, Payment, ReplacedPayment
+from members.fees.yearly_amounts import suggest_yearly_fees
+from members.models import Fee, FeeClass, Payment, ReplacedPayment
 
 
 def fee_overview(request: HttpRequest, fee_admin: DeskAdmin, fee: Fee) -> HttpResponse:
@@ -39,6 +40,8 @@ def fee_overview(request: HttpRequest, fee_admin: DeskAdmin, fee: Fee) -> HttpRe
         "timeline": Timeline(request, fee, fee_timeline_entries(fee)),
         "back_link": Link(_("Fees for %(year)s") % {"year": fee.year}, row_url(fee)),
     }
+    if fee.kind == Fee.Reason.YEARLY and FeeClass.objects.count() > 1:
+        context["suggested"] = suggest_yearly_fees([row.fee.member], fee.year)[0]
     if received > fee.amount:
         context |= {
             "surplus": received - fee.amount,

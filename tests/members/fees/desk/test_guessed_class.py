@@ -1,0 +1,33 @@
+"""Tests that the coordinator notices a fee that has the first class's amount only because no class was chosen."""
+
+import pytest
+from django.urls import reverse
+
+from members.models import FeeClass
+from tests.support import factories
+from tests.support.fees import factories as fees
+from tests.support.forms import filled_in
+
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("in_english")]
+
+
+@pytest.fixture
+def fee(desk):
+    FeeClass.objects.create(name_lt="Asmenys", name_en="Persons", amount=60)
+    return fees.fee(factories.member("Alfa", joined_on=None))
+
+
+def test_both_ways_of_sending_name_a_guessed_amount_but_not_a_corrected_one(desk, fee):
+    fees.fee(factories.member("Beta", joined_on=None), amount="60")
+    for url in (reverse("admin:fees-notices", args=[fee.year]), reverse("admin:fee-notice", args=[fee.pk])):
+        assert "whose size or class is not known: Alfa." in desk.get(url).text
+
+
+def test_the_fee_shows_the_class_and_says_what_another_one_would_cost(desk, fee):
+    assert "No class has been chosen" in desk.get(reverse("admin:members_fee_overview", args=[fee.pk])).text
+    url = reverse("admin:fees-billing", args=[fee.member_id], query={"fee": fee.pk})
+    typed = filled_in(desk.get(url), "seen") | {"fee_class": FeeClass.objects.get(amount=60).pk}
+    page = desk.post(url, typed, follow=True)
+    assert "stays at €600 until you change its amount. In the new class it would be €60." in page.text
+    assert "Persons" in page.text
+    assert "No class has been chosen" not in page.text
