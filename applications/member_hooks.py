@@ -32,7 +32,8 @@ def describe_admission_decision(member: Member) -> str | SafeString:
     date = date_format(timezone.localtime(decided_at), "DATE_FORMAT")
     if year is None:
         return _("Founders’ vote of %(date)s") % {"date": date}
-    return _("Founders’ vote of %(date)s, minutes no. %(number)s") % {"date": date, "number": f"{year}-{number:02}"}
+    # The date is that of the minutes, because a meeting may have voted weeks earlier.
+    return _("Founders’ vote, minutes no. %(number)s of %(date)s") % {"date": date, "number": f"{year}-{number:02}"}
 
 
 def why_cannot_merge(kept: Member, other: Member) -> str:

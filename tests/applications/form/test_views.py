@@ -18,6 +18,7 @@ from applications.workflow import admission, balloting, closing, joining, voting
 from applications.workflow.joining import PROMPTS
 from cluster_portal.base.models import UnsentForm
 from cluster_portal.base.required import require_not_none
+from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Member, Municipality, Representative, User
 from tests.support import factories
@@ -181,6 +182,13 @@ def test_the_review_has_a_way_to_change_each_section_and_no_empty_answers(signed
     answers = {answer.label: answer.text for answer in found}
     assert (answers["Pavadinimas"], answers["Savivaldybė"]) == ("Juodraštis", str(draft.municipality))
     assert "" not in answers.values()
+
+
+def test_the_review_shows_the_obligations_and_the_statutes(signed_in, draft):
+    Identity.objects.update(duties_lt="Laikytis etikos kodekso", statutes_url="https://example.org/istatai")
+    page = signed_in.get(address(draft, "review")).text
+    assert "<li>Laikytis etikos kodekso</li>" in page
+    assert 'href="https://example.org/istatai"' in page
 
 
 def test_who_applies_in_english_writes_the_summary_in_english_alone(signed_in, applicant, founders, coordinator):

@@ -63,7 +63,7 @@ def test_the_decision_of_admission_is_named(client, founders, coordinator, appli
     member = Member.objects.get(name="Naujas")
     minutes = require_not_none(approved.minutes.first())
     page = client.get(member.get_absolute_url()).content.decode()
-    assert f"protokolas Nr.\xa0{minutes.number}" in page
+    assert f"d. protokolas Nr.\xa0{minutes.number}" in page
 
 
 @pytest.mark.slow
