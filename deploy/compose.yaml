@@ -13,16 +13,18 @@
 # 5. Print a one-time log-in link for the coordinator. Replace EMAIL with their email address:
 #      docker compose run --rm web python manage.py create_coordinator EMAIL
 # 6. Keep .env and the nightly backups on another machine. See “Run in containers” in ../docs/operations.md.
-# 7. Run the health checks, and do what they say:
+# 7. After two minutes, run the health checks. “Run in containers” translates the commands that they advise.
 #      docker compose run --rm web python manage.py doctor
 #
 # To upgrade the portal and get the images' security updates, do this every month:
 # 1. docker compose run --rm migrate python manage.py backup
 # 2. git pull
+#    Then read “Upgrading” in ../CHANGELOG.md for each new version.
 # 3. docker compose pull postgresql valkey caddy
 # 4. docker compose build --pull --no-cache
 # 5. docker compose up --detach
 # 6. docker image prune --force && docker builder prune --force
+# 7. Run the health checks, as above.
 name: cluster-portal
 
 # By default, Docker keeps a container's whole log until the disk is full.

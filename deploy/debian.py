@@ -4,7 +4,7 @@ import os
 import subprocess
 from pathlib import Path
 
-from cluster_portal.base.apt import automatic_updates_interval
+from cluster_portal.base.apt import periodic_setting
 from deploy.server import HOME, Refusal, run, say
 
 APT_FILE = Path("/etc/apt/apt.conf.d/20auto-upgrades")
@@ -21,7 +21,9 @@ def install_missing_packages(*names: str) -> None:
         say("Installing Debian’s packages …")
         quietly = {"env": {**os.environ, "DEBIAN_FRONTEND": "noninteractive"}, "stdin": subprocess.DEVNULL}
         run("apt-get", "update", "--quiet", **quietly)
-        run("apt-get", "install", "--quiet", "--yes", "--no-install-recommends", *names, **quietly)
+        # An automatic update may be holding the lock.
+        options = ["--quiet", "--yes", "--no-install-recommends", "-o", "DPkg::Lock::Timeout=300"]
+        run("apt-get", "install", *options, *names, **quietly)
 
 
 def turn_on_security_updates() -> None:
@@ -29,7 +31,7 @@ def turn_on_security_updates() -> None:
 
     A failure is only reported, because it must not hold back an upgrade of the portal.
     """
-    if not UPDATES_DECIDED.exists() and not automatic_updates_interval():
+    if not UPDATES_DECIDED.exists() and not periodic_setting("Unattended-Upgrade"):
         say("Turning on Debian’s automatic security updates …")
         try:
             install_missing_packages("unattended-upgrades")
@@ -37,7 +39,7 @@ def turn_on_security_updates() -> None:
             say(f"{failure}\nThe automatic updates are still off. “portal doctor” says how to turn them on.")
             return
         # The package turns itself on, unless the host's image has answered its question with “no”.
-        if not automatic_updates_interval():
+        if not periodic_setting("Unattended-Upgrade"):
             with APT_FILE.open("a") as file:
                 file.write(DAILY_UPDATES)
     UPDATES_DECIDED.touch()

@@ -17,6 +17,7 @@ from pathlib import Path
 
 from cluster_portal.base.admitting_body import BODIES, FOUNDERS
 from deploy import checks, debian, releases
+from deploy.commands import STDIN
 from deploy.processes import install_units, manual_start_commands
 from deploy.server import (
     BACKUPS,
@@ -130,15 +131,23 @@ def install(options: Namespace) -> None:
 
 
 def ask_whether_cluster_is_new() -> bool:
-    """Ask which cluster is meant. Return False without asking if there is no terminal, or if that is settled."""
-    is_at_terminal = sys.stdin is not None and sys.stdin.isatty() and sys.stdout.isatty()
-    if not is_at_terminal or STARTS_EMPTY.exists() or _has_cluster():
+    """Ask which cluster is meant. Return False without asking in a script, or if that is settled."""
+    if not _was_typed_at_terminal() or STARTS_EMPTY.exists() or _has_cluster():
         return False
-    print(WHICH_CLUSTER, end="", flush=True)
+    # The output may be going into a file.
+    Path("/dev/tty").write_text(WHICH_CLUSTER, encoding="utf-8")
     answer = sys.stdin.readline().strip()
     if answer not in ("1", "2"):
         raise Refusal("Nothing was installed. Run the command again, and answer 1 or 2.")
     return answer == "1"
+
+
+def _was_typed_at_terminal() -> bool:
+    """Return whether this process leads the terminal's foreground job. In a script's job, the script does."""
+    try:
+        return os.tcgetpgrp(STDIN) == os.getpid()
+    except OSError:
+        return False
 
 
 def remember_empty_start() -> None:

@@ -3,7 +3,7 @@
 import subprocess
 
 
-def automatic_updates_interval() -> str:
-    """Return APT's setting for the days between automatic updates. It is "0" for never, and "" if nobody has set it."""
-    command = ["apt-config", "dump", "--format", "%v", "APT::Periodic::Unattended-Upgrade"]
+def periodic_setting(name: str) -> str:
+    """Return a setting of APT's daily job. It is "0" for never, and "" if nobody has set it."""
+    command = ["apt-config", "dump", "--format", "%v", f"APT::Periodic::{name}"]
     return subprocess.run(command, capture_output=True, text=True).stdout

@@ -124,7 +124,8 @@ def new_server(versions: Path, branch: str) -> Iterator[Machine]:
     """Boot a machine with Debian's packages, a mail server and a clone of `branch`, ready for installation."""
     with machine({versions: "/opt/versions", Path(sys.prefix): "/opt/tests"}) as server:
         server.run("sh", "-c", 'pg_createcluster "$(ls /usr/lib/postgresql | tail -1)" main')
-        server.run("rm", "--force", AUTOMATIC_UPDATES)
+        # This machine's own choice about automatic updates must not count as the administrator's.
+        server.run("sh", "-c", "sed --in-place /APT::Periodic::/d /etc/apt/apt.conf.d/*")
         server.run("systemd-run", "--quiet", "--unit=mail", "sh", "-c", MAIL)
         server.run("bash", "-c", "until (: </dev/tcp/127.0.0.1/2525) 2>/dev/null; do sleep 0.1; done")
         server.run("git", "clone", "--quiet", f"--branch={branch}", "/opt/versions", "/root/portal")

@@ -27,6 +27,7 @@ def server(tmp_path, monkeypatch):
     for name in ("INSTALLERS_FILE", "UPDATER", "LAST_SUCCESS", "RESTART_DUE"):
         monkeypatch.setattr(doctor, name, tmp_path / name)
     doctor.INSTALLERS_FILE.touch()
+    monkeypatch.setattr(doctor, "time", Mock(time=lambda: tmp_path.stat().st_ctime))
 
 
 def warning() -> str:
@@ -52,6 +53,13 @@ def test_updates_that_the_administrator_has_turned_off_stay_off():
     debian.turn_on_security_updates()
     assert not doctor.UPDATER.exists()
     doctor.UPDATER.touch()
+    assert "are off" in warning()
+
+
+@pytest.mark.parametrize("name", ["Enable", "Update-Package-Lists"])
+def test_the_doctor_knows_the_other_settings_that_stop_the_updates(name):
+    debian.turn_on_security_updates()
+    debian.APT_FILE.with_name("99local").write_text(f'APT::Periodic::{name} "0";')
     assert "are off" in warning()
 
 

@@ -1,13 +1,19 @@
 """Tests of which cluster the installer loads. The drill runs the whole installer."""
 
-import io
 import os
+import subprocess
 import sys
 
 import pytest
 
 from deploy import installation
-from deploy.server import Refusal
+
+ASKING = """
+from pathlib import Path
+from deploy import installation, server
+installation.CURRENT = installation.STARTS_EMPTY = Path("/nonexistent")
+server.run_and_exit_on_refusal(lambda: print("New:", installation.ask_whether_cluster_is_new()))
+"""
 
 
 @pytest.mark.parametrize(
@@ -26,46 +32,45 @@ def test_the_default_cluster_goes_only_into_an_empty_server_that_never_had_the_o
     assert (("portal", "seed-cluster") in commands) == seeds
 
 
-@pytest.fixture
-def answer(monkeypatch, tmp_path):
-    """Return a function that lets the installer ask on a real terminal, into which the given keys have been typed."""
-    monkeypatch.setattr(installation, "CURRENT", tmp_path / "current")
+@pytest.mark.slow
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux has the program setsid")
+@pytest.mark.parametrize(
+    ("line", "keys", "said"),
+    [
+        ("{}", b"1\n", "New: True"),
+        ("{}", b"2\n", "New: False"),
+        ("{}", b"\n", "answer 1 or 2"),
+        ("{} 2>&1 | cat", b"1\n", "New: True"),
+        ("{} </dev/null", b"1\n", "New: False"),
+        ("sh -c '{}; true'", b"1\n", "New: False"),
+    ],
+)
+def test_a_person_at_a_terminal_must_choose_the_cluster_and_a_script_is_not_asked(line, keys, said):
+    command = line.format('"$PYTHON" -c "$ASKING"')
+    keyboard, terminal = os.openpty()
+    try:
+        os.write(keyboard, keys)
+        # With -m, the shell runs each line as a job, as it does for a person.
+        shell = subprocess.run(
+            ["setsid", "--ctty", "bash", "-mc", f"{command} 2>&1; true"],
+            cwd=installation.CLONE,
+            env={**os.environ, "PYTHON": sys.executable, "ASKING": ASKING},
+            stdin=terminal,
+            stderr=terminal,
+            stdout=subprocess.PIPE,
+            text=True,
+        )
+    finally:
+        os.close(terminal)
+        os.close(keyboard)
+    assert said in shell.stdout
+
+
+@pytest.mark.parametrize("was_new", [True, False])
+def test_a_server_whose_cluster_is_settled_is_not_asked_again(was_new, monkeypatch, tmp_path):
+    monkeypatch.setattr(installation, "_was_typed_at_terminal", lambda: True)
+    monkeypatch.setattr(installation, "_has_cluster", lambda: not was_new)
     monkeypatch.setattr(installation, "STARTS_EMPTY", tmp_path / "starts-empty")
-
-    def ask(keys, redirected=""):
-        keyboard, terminal = os.openpty()
-        with (
-            open(keyboard, "wb", buffering=0) as typed,
-            open(terminal) as stdin,
-            open(terminal, "w", closefd=False) as stdout,
-            monkeypatch.context() as patch,
-        ):
-            typed.write(keys)
-            patch.setattr(sys, "stdin", stdin)
-            patch.setattr(sys, "stdout", stdout)
-            if redirected:
-                patch.setattr(sys, redirected, io.StringIO())
-            return installation.ask_whether_cluster_is_new()
-
-    return ask
-
-
-def test_a_person_at_a_terminal_must_choose_the_cluster(answer):
-    assert answer(b"1\n")
-    assert not answer(b"2\n")
-    for keys in (b"\n", b"yes\n", b"\x04"):
-        with pytest.raises(Refusal, match="answer 1 or 2"):
-            answer(keys)
-
-
-@pytest.mark.parametrize("redirected", ["stdin", "stdout"])
-def test_a_script_is_not_asked(answer, redirected):
-    assert not answer(b"1\n", redirected)
-
-
-def test_a_server_whose_cluster_is_settled_is_not_asked_again(answer, monkeypatch):
-    installation.remember_empty_start()
-    assert not answer(b"1\n")
-    installation.STARTS_EMPTY.unlink()
-    monkeypatch.setattr(installation, "_has_cluster", lambda: True)
-    assert not answer(b"1\n")
+    if was_new:
+        installation.remember_empty_start()
+    assert not installation.ask_whether_cluster_is_new()
