@@ -58,7 +58,7 @@ def _describe_guessed_amounts(fees: list[Fee], year: int) -> list[str]:
     if not members:
         return []
     message = _("Check the amounts of these members, whose size or class is not known: %(members)s.")
-    return [message % {"members": notices.format_short_member_list(members)}]
+    return [message % {"members": ", ".join(map(str, members))}]
 
 
 class SendNotices(YearStep):

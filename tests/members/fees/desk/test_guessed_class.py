@@ -3,7 +3,7 @@
 import pytest
 from django.urls import reverse
 
-from members.models import FeeClass
+from members.models import Billing, FeeClass
 from tests.support import factories
 from tests.support.fees import factories as fees
 from tests.support.forms import filled_in
@@ -31,3 +31,11 @@ def test_the_fee_shows_the_class_and_says_what_another_one_would_cost(desk, fee)
     assert "stays at €600 until you change its amount. In the new class it would be €60." in page.text
     assert "Persons" in page.text
     assert "No class has been chosen" not in page.text
+
+
+def test_a_guess_is_not_presented_as_the_new_class(desk, fee):
+    member = fees.fee(factories.member("Beta", joined_on=None), amount="60").member
+    Billing.objects.create(member=member, fee_class=FeeClass.objects.get(amount=60))
+    url = reverse("admin:fees-billing", args=[member.pk])
+    page = desk.post(url, filled_in(desk.get(url), "seen") | {"fee_class": ""}, follow=True)
+    assert [str(message) for message in page.context["messages"]] == ["The billing details are saved: Beta."]
