@@ -143,11 +143,8 @@ def ask_whether_cluster_is_new() -> bool:
 
 
 def _was_typed_at_terminal() -> bool:
-    """Return whether this process leads the terminal's foreground job. In a script's job, the script does."""
-    try:
-        return os.tcgetpgrp(STDIN) == os.getpid()
-    except OSError:
-        return False
+    # A typed command gets its own process group, while a script's commands stay in the script's.
+    return os.isatty(STDIN) and os.getpgrp() == os.getpid()
 
 
 def remember_empty_start() -> None:
