@@ -42,9 +42,10 @@ CERTIFICATE = Path("/etc/ssl/cluster-portal")
 COMMAND = Path("/usr/local/bin/portal")
 # This file exists on a server that was installed with --new. No later run loads the default cluster there.
 STARTS_EMPTY = HOME / "starts-empty"
+DEFAULT_CLUSTER = CLONE / "cluster_portal/identity/data/gamybos-inovaciju-slenis.toml"
 WHICH_CLUSTER = """Which cluster is this portal for? This cannot be changed later.
   1. Your own cluster, which its coordinator enters in a browser (the same as --new)
-  2. Gamybos inovacijų slėnio klasteris, with its five founders
+  2. {default}, with its founders
 Type 1 or 2: """
 EPILOG = """
 the file for --smtp-file says how the portal sends mail:
@@ -134,8 +135,9 @@ def ask_whether_cluster_is_new() -> bool:
     """Ask which cluster is meant. Return False without asking in a script, or if that is settled."""
     if not _was_typed_at_terminal() or STARTS_EMPTY.exists() or _has_cluster():
         return False
+    default = tomllib.loads(DEFAULT_CLUSTER.read_text(encoding="utf-8"))["identity"]["name_lt"]
     # The output may be going into a file.
-    Path("/dev/tty").write_text(WHICH_CLUSTER, encoding="utf-8")
+    Path("/dev/tty").write_text(WHICH_CLUSTER.format(default=default), encoding="utf-8")
     answer = sys.stdin.readline().strip()
     if answer not in ("1", "2"):
         raise Refusal("Nothing was installed. Run the command again, and answer 1 or 2.")
