@@ -81,7 +81,7 @@ def hosts(transactional_db, tmp_path, inbox) -> Iterator[list[Host]]:
     with as_the_portal(), s3_bucket() as storage_url, smtp_server(inbox) as email_url:
         environment = {
             **os.environ,
-            "DJANGO_SETTINGS_MODULE": "tests.benchmarks.settings",
+            "DJANGO_SETTINGS_MODULE": "tests.support.task_log_settings",
             "DATABASE_URL": database_url(),
             "STORAGE_URL": storage_url,
             "EMAIL_URL": email_url,

@@ -146,6 +146,7 @@ def test_a_restored_portal_is_quiet_until_it_resumes(portal, tmp_path, monkeypat
     OutgoingMail.objects.update(urgent=False)  # Urgent emails would be sent over another connection in the meantime.
     backup = portal.back_up()
     monkeypatch.setenv("EMAIL_TIMEOUT", "300")
+    monkeypatch.setenv("DJANGO_SETTINGS_MODULE", "tests.support.task_log_settings")
     inbox = SlowServer()
     with smtp_server(inbox) as email_url:
         worker = Worker(tmp_path / "worker.log", email_url, beat=False)
