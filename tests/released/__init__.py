@@ -1,9 +1,9 @@
 """Tests that everything from earlier releases keeps working.
 
 `surface.txt` lists everything that users and programs rely on in any release. Each archive is a backup made by a
-release. Version 1.0.0 is commit 6d153ee, 1.1.0 is cc07788b, 1.2.0 is 755527aa, 1.3.0 is 4994e8cd, and 1.4.0 is
-c384f7b6. Commit cc07788b still called itself 1.0.0, and so does the manifest of its archive. `member_lists/` has untidy
-files that a release has imported.
+release. Version 1.0.0 is commit 6d153ee, 1.1.0 is cc07788b, 1.2.0 is 755527aa, 1.3.0 is 4994e8cd, 1.4.0 is c384f7b6,
+and 1.5.0 is 97029e29. Commit cc07788b still called itself 1.0.0, and so does the manifest of its archive.
+`member_lists/` has untidy files that a release has imported.
 
 At a release, run `python -m tests.released` to add the new entries to the surface, and then `make snapshot`. If there
 are new tables or columns, make another archive:
