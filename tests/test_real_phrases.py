@@ -10,8 +10,6 @@ from django.core.management import CommandError, call_command
 
 from cluster_portal.base.text.typed_lists import join_phrases
 from cluster_portal.operations.backup import restoring
-from cluster_portal.operations.backup.archive import verify_archive
-from cluster_portal.operations.backup.database import postgres_major
 from members.models import Member, Tag
 from members.models.organisation import TAG_LENGTH
 from members.organisation.forms import TAGS_MAX
@@ -92,9 +90,6 @@ def test_a_portal_of_1_2_0_with_all_the_phrases_is_upgraded(django_db_setup, dja
             add_member_in_any_release(name, offers)
 
     monkeypatch.setattr(restoring, "load_database_dump", load_and_add_phrases)
-    with django_db_blocker.unblock(), archive.open("rb") as file:
-        if verify_archive(file).postgres > postgres_major():
-            pytest.skip("the backup is of a newer PostgreSQL")
-        with restorable(tmp_path, archive):
-            assert phrases_that_find_no_supplier(phrases) == []
-            assert names_that_find_no_member() == []
+    with django_db_blocker.unblock(), restorable(tmp_path, archive):
+        assert phrases_that_find_no_supplier(phrases) == []
+        assert names_that_find_no_member() == []

@@ -5,9 +5,12 @@ configuration are in the user's home directory.
 """
 
 import fcntl
+import os
 import shlex
 import sys
 from pathlib import Path
+
+from cluster_portal.base.environment import UNDER_TEST
 
 # The directory from which the packages are imported.
 ROOT = Path(__file__).resolve().parents[2]
@@ -22,6 +25,8 @@ else:
     BASE_DIR = ROOT
     DATA_DIR = ROOT / ".local"
     ENV_FILE = ROOT / ".env"
+if UNDER_TEST in os.environ:
+    ENV_FILE = Path(os.devnull)
 # The program that the user calls with `run` and `reset`.
 COMMAND = "cluster-portal" if IS_INSTALLED else "make"
 

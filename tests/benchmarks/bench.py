@@ -27,19 +27,6 @@ PORTAL, REFERENCE, HELLO = "cluster_portal.wsgi", "tests.benchmarks.reference", 
 CONNECTIONS = (1, 16)
 WARM_UP_SECONDS = 1
 PAGE_SIZE = 24  # This must match the directory's page size. The reference project uses it.
-# These override any values from .env or the shell, because a benchmark must not contact other machines.
-NO_OTHER_MACHINES = dict.fromkeys(
-    (
-        "DATABASE_OWNER_URL",
-        "EMAIL_URL",
-        *(f"EMAIL_OAUTH_{name}" for name in ("TENANT", "CLIENT_ID", "CLIENT_SECRET", "TOKEN_URL")),
-        "SENTRY_DSN",
-        "STORAGE_URL",
-        "CSRF_TRUSTED_ORIGINS",
-        "GUNICORN_CMD_ARGS",
-    ),
-    "",
-)
 
 
 @dataclass(frozen=True)
@@ -169,7 +156,6 @@ class Bench:
         """Return the environment of a production portal on this database. `keeping` enables the page cache."""
         return {
             **os.environ,
-            **NO_OTHER_MACHINES,
             "DJANGO_SETTINGS_MODULE": "tests.benchmarks.settings" if self.effort.quick else "cluster_portal.settings",
             "PAGE_CACHE": "1" if keeping else "0",
             "DEBUG": "0",

@@ -13,7 +13,7 @@ from uuid import uuid4
 from cluster_portal.local_services.folder import ROOT
 from tests.benchmarks import load
 from tests.benchmarks.actions import Stopwatch
-from tests.benchmarks.bench import NO_OTHER_MACHINES, Bench
+from tests.benchmarks.bench import Bench
 from tests.benchmarks.figures import Figure
 from tests.support.processes import eventually, free_port
 from tests.support.supervisor import TIMEOUT, children_of, environment, read_until_ready
@@ -98,11 +98,8 @@ def measure_demo(bench: Bench) -> dict[str, float]:
 def starting_demo(bench: Bench, data_dir: Path, port: int) -> Iterator[subprocess.Popen[str]]:
     """Run what `make run` does after installing the packages, until the block ends."""
     command = [bench.python, "-m", "cluster_portal.local_services", "run"]
-    # The empty URLs keep the demo away from a database that .env names.
-    variables = environment(data_dir, PORT=str(port), DEBUG="0", DEMO="1", DATABASE_URL="", REDIS_URL="")
-    demo = subprocess.Popen(
-        command, cwd=bench.root, env=variables | NO_OTHER_MACHINES, stdout=subprocess.PIPE, text=True
-    )
+    variables = environment(data_dir, PORT=str(port))
+    demo = subprocess.Popen(command, cwd=bench.root, env=variables, stdout=subprocess.PIPE, text=True)
     try:
         yield demo
     finally:

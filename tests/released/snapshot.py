@@ -6,7 +6,6 @@ The migrations run on a temporary PostgreSQL server, so the data of no portal ca
 import gzip
 import os
 import re
-import shutil
 import subprocess
 import tempfile
 from pathlib import Path
@@ -57,9 +56,7 @@ def released_migrations() -> set[tuple[str, str]]:
 
 def dump(database_url: str, *options: str) -> str:
     """Return the database as an SQL script that the owner of an empty database can run in one transaction."""
-    # The server of a given DATABASE_URL may be older than ours, and is then read by its own pg_dump.
-    program = shutil.which(f"/usr/lib/postgresql/{connection.pg_version // 10_000}/bin/pg_dump")
-    command = [program or find_server_binary("pg_dump"), "--no-owner", "--no-acl", "--inserts", *options, database_url]
+    command = [find_server_binary("pg_dump"), "--no-owner", "--no-acl", "--inserts", *options, database_url]
     script = subprocess.check_output(command, encoding="utf-8", env={**os.environ, "PGTZ": "UTC"})
     return PREAMBLE + UNWANTED_LINES.sub("", script)
 
@@ -74,7 +71,6 @@ def main() -> None:
             SECRET_KEY="of-nothing",
             DEBUG="1",
             DATABASE_URL=services.database_url,
-            DATABASE_OWNER_URL="",
             REDIS_URL=services.redis_url,
         )
         django.setup()

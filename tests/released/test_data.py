@@ -24,7 +24,6 @@ from cluster_portal.mail.models import Content, OutgoingMail
 from cluster_portal.mail.roles import check_unsent_emails
 from cluster_portal.operations.backup import restoring
 from cluster_portal.operations.backup.archive import DUMP, verify_archive
-from cluster_portal.operations.backup.database import postgres_major
 from cluster_portal.operations.backup.files import upload_storages
 from cluster_portal.operations.checks import CHECKS, OF_DATABASE, background_work, run_health_checks
 from cluster_portal.operations.checks.finding import State
@@ -361,8 +360,6 @@ def test_its_data_are_all_there(released, django_db_setup, django_db_blocker, tm
     # The desk offers only the reports of recent years, and the archives' years stay the same.
     monkeypatch.setattr("cluster_portal.reports.permissions.YEARS", 100)
     with django_db_blocker.unblock():
-        if manifest.postgres > postgres_major():
-            pytest.skip(f"the backup is of PostgreSQL {manifest.postgres}")
         new_schema = schema()
         with restorable(tmp_path, archive) as _portal:
             assert schema() == new_schema

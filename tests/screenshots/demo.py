@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from cluster_portal.base.folders import ENV_FILE, ROOT
+from cluster_portal.base.folders import ROOT
 from tests.support.processes import free_port
 from tests.support.supervisor import TIMEOUT, environment, read_until_ready, supervisor
 
@@ -24,8 +24,6 @@ Registration.objects.filter(pk__in=first_six).update(attended=True)
 @contextmanager
 def running_portal(data_dir: Path, *options: str) -> Iterator[tuple[str, str]]:
     """Run a portal on a free port during the block, and yield its URL and what its start printed."""
-    if ENV_FILE.exists():
-        sys.exit(f"Move {ENV_FILE} away first. The demo would use its settings, such as another database.")
     port = free_port()
     portal = supervisor("-m", "cluster_portal.local_services", "run", *options, **environment(data_dir, PORT=str(port)))
     try:

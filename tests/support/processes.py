@@ -116,13 +116,11 @@ def smtp_server(inbox: Inbox):
 def as_the_portal():
     """Make connections opened in the block use the portal's unprivileged database role, as in production.
 
-    The test's own connection keeps the owner role while it stays open. If the database requires a password, the role is
-    not switched, because the portal's role has no password there.
+    The test's own connection keeps the owner role while it stays open.
     """
     connection.ensure_connection()
     owner = connection.settings_dict["USER"]
-    if not connection.settings_dict["PASSWORD"]:
-        connection.settings_dict["USER"] = RUNTIME_ROLE
+    connection.settings_dict["USER"] = RUNTIME_ROLE
     try:
         yield
     finally:

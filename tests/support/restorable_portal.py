@@ -102,8 +102,6 @@ def restorable(folder: Path, archive: Path | None = None) -> Iterator[Portal]:
     The database owner has restored it once, from `archive` if given and otherwise from the portal's own backup.
     """
     usual = connection.settings_dict
-    if usual["PASSWORD"]:
-        pytest.skip("this server asks for passwords")
     name = f"{usual['NAME']}_copy"
     owner = f"{name}_owner"
     copy = Portal(name, folder, storages_in(folder))

@@ -7,25 +7,14 @@ import time
 from pathlib import Path
 
 from cluster_portal.local_services.folder import ROOT
+from tests import is_configuration
 
-CONFIGURATION = (
-    "DATABASE_URL",
-    "REDIS_URL",
-    "SECRET_KEY",
-    "DEBUG",
-    "DEMO",
-    "TRIAL",
-    "ADMITTING_BODY",
-    "ALLOWED_HOSTS",
-    "SITE_URL",
-    "PORT",
-)
 TIMEOUT = 120  # This is the time-out in seconds for anything without a limit of its own. It allows for a busy machine.
 
 
 def environment(data_dir: Path, **more: str) -> dict[str, str]:
     """Return an environment as on a fresh machine, with only the data folder and `more` configured."""
-    kept = {name: value for name, value in os.environ.items() if name not in CONFIGURATION}
+    kept = {name: value for name, value in os.environ.items() if not is_configuration(name)}
     return {**kept, "DATA_DIR": str(data_dir), **more}
 
 

@@ -108,7 +108,8 @@ def test_manage_py_says_what_to_do_when_nothing_runs(data_dir: Path) -> None:
 def test_check_and_reset_need_no_package(data_dir: Path) -> None:
     # The Makefile runs these on a fresh machine. The -S flag hides the installed packages.
     for command, said in (("check", ""), ("reset", f"The local data in {data_dir} is gone.\n")):
-        process = supervisor("-S", "-m", "cluster_portal.local_services", command, **environment(data_dir))
+        variables = environment(data_dir, PORT=str(free_port()))
+        process = supervisor("-S", "-m", "cluster_portal.local_services", command, **variables)
         assert (process.communicate(timeout=TIMEOUT)[0], process.returncode) == (said, 0)
 
 

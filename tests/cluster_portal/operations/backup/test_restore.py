@@ -243,8 +243,6 @@ def test_people_are_told_of_a_restored_portal(client, coordinator):
 
 def test_a_restored_database_knows_the_letters_that_the_present_one_knows(portal):
     """The locale provider must be kept, because the C locale knows only ASCII letters."""
-    if on_server("SHOW server_version_num")[0] < "17":
-        pytest.skip("this server provides no rules itself")
     present = f"{portal.database}_letters"
     options = "LOCALE_PROVIDER builtin BUILTIN_LOCALE 'C.UTF-8' LC_COLLATE 'C' LC_CTYPE 'C'"
     on_server(f'CREATE DATABASE "{present}" TEMPLATE template0 {options}')
