@@ -10,6 +10,7 @@ from django.conf import settings
 from django.core.wsgi import get_wsgi_application
 from psycopg2.extensions import set_wait_callback
 
+from cluster_portal.base.checks import require_catalogues
 from cluster_portal.base.requests.logs import set_request_id
 from cluster_portal.base.requests.timeouts import Timeouts
 
@@ -17,6 +18,7 @@ os.environ.setdefault("DJANGO_SETTINGS_MODULE", "cluster_portal.settings")
 
 CHARSET = re.compile(r";\s*charset[^;]*", re.I)
 django_application = get_wsgi_application()
+require_catalogues()
 # Load the URLconf at start-up, once for all gunicorn processes, so that the first visitors do not wait for it.
 import_module(settings.ROOT_URLCONF)
 

@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import polib
 import pytest
 
-from cluster_portal.base import admitting_body
+from cluster_portal.base import admitting_body, catalogues
 from deploy import releases, server
 from deploy.server import Refusal
 from tests.deploy.drill import git
@@ -22,6 +22,7 @@ CODE = {
     "cluster_portal/locale/lt/LC_MESSAGES/django.po": 'msgid ""\nmsgstr ""\n',
     "deploy/catalogues.py": CATALOGUES.read_text(),
     "cluster_portal/base/admitting_body.py": Path(admitting_body.__file__).read_text(),
+    "cluster_portal/base/catalogues.py": Path(catalogues.__file__).read_text(),
     "deploy/requirements.lock": "",
     "deploy/environment": f"""#!/bin/sh
 mkdir -p "$1/bin"

@@ -7,10 +7,10 @@ import polib
 import pytest
 
 from cluster_portal.base.admitting_body import name_body
+from cluster_portal.base.catalogues import usual_forms
 from cluster_portal.base.environment import invalid_variables
 from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.words import default_wording, wording_errors
-from deploy.catalogues import usual_forms
 from tests import messages
 from tests.catalogue import PLACEHOLDER
 

@@ -1,0 +1,31 @@
+"""The system check for catalogues that the settings could not compile."""
+
+import logging
+import sys
+from pathlib import Path
+
+from django.conf import settings
+from django.core import checks
+
+from cluster_portal.base import catalogues, folders
+
+logger = logging.getLogger(__name__)
+
+
+def check_catalogues(**_options: object) -> list[checks.CheckMessage]:
+    hint = f"Run “python deploy/catalogues.py” as a user who may write to {catalogues.LOCALE}."
+    if folders.IS_INSTALLED:
+        hint = "Install the package again."
+    if not all(Path(folder, "lt/LC_MESSAGES/django.mo").exists() for folder in settings.LOCALE_PATHS):
+        return [checks.Error("The Lithuanian translations are not compiled.", hint=hint, id="portal.E001")]
+    if catalogues.stale_sources():
+        return [checks.Warning("The compiled translations are out of date.", hint=hint, id="portal.W001")]
+    return []
+
+
+def require_catalogues() -> None:
+    """Exit if the Lithuanian is missing. gunicorn runs no system checks, and Celery ignores their results."""
+    for message in check_catalogues():
+        if message.is_serious():
+            sys.exit(f"{message.msg} {message.hint}")
+        logger.warning("%s %s", message.msg, message.hint)
