@@ -95,7 +95,7 @@ WANTED = {
 UNREAD = {"POSTAL_ADDRESS": "write the address into the cluster’s data at the desk, and take the variable out"}
 # The tests set this variable, so that neither they nor the processes that they start read `.env`.
 UNDER_TEST = "CLUSTER_PORTAL_UNDER_TEST"
-# Placeholders for required variables that are missing or invalid, so that `doctor` can still run its other checks.
+# Placeholders for required variables that are missing or invalid, so that `doctor`, `help` and `test` still run.
 # Nothing listens on these ports.
 NOWHERE = {
     "SECRET_KEY": "missing",

@@ -50,7 +50,7 @@ def main(arguments: list[str]) -> None:
     A failure exits with a short message and status 1.
     """
     use_utf8()
-    parser = ArgumentParser(epilog="“%(prog)s help” lists all other commands while the portal runs.")
+    parser = ArgumentParser(epilog="“%(prog)s help” lists all other commands.")
     commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
     checking = commands.add_parser("check")  # Only the Makefile uses `check`, so it has no help text.
     variables = (

@@ -5,9 +5,11 @@ import shutil
 import subprocess
 import sys
 
+import django
 import pytest
+from django.core.management import CommandError, call_command
 
-from cluster_portal.local_services import processes
+from cluster_portal.local_services import processes, pytest_runner
 from cluster_portal.local_services.folder import ROOT
 from manage import PACKAGES
 from members.models import Member
@@ -83,3 +85,30 @@ runpy.run_module("cluster_portal", run_name="__main__")
     result = subprocess.run([sys.executable, "-c", program, "run", "--help"], cwd=ROOT, capture_output=True, text=True)
     (sentence,) = result.stderr.splitlines()
     assert (result.returncode, "WSL" in sentence) == (1, True)
+
+
+@pytest.mark.parametrize(
+    ("arguments", "expected"),
+    [
+        ("manage.py --version", [django.__version__]),
+        ("manage.py migrate --help", ["--no-snapshot"]),
+        ("-m cluster_portal help", ["seed_cluster", "start the whole portal"]),
+    ],
+)
+def test_help_needs_no_database_and_no_valid_configuration(data_dir, arguments, expected):
+    variables = environment(data_dir, MAIL_RATE="many")
+    output = subprocess.check_output([sys.executable, *arguments.split()], cwd=ROOT, env=variables, text=True)
+    assert [words for words in expected if words not in output] == []
+
+
+def test_djangos_test_command_runs_pytest_on_a_packages_tests(data_dir):
+    command = [sys.executable, "manage.py", "test", "--noinput", "cluster_portal.local_services", "-k", "on_windows"]
+    variables = environment(data_dir, PYTEST_XDIST_AUTO_NUM_WORKERS="1")
+    assert " 1 passed" in subprocess.check_output(command, cwd=ROOT, env=variables, text=True)
+
+
+def test_djangos_test_command_says_what_to_install(monkeypatch):
+    monkeypatch.setattr(pytest_runner, "find_spec", lambda name: None)
+    monkeypatch.delattr(os, "execv")
+    with pytest.raises(CommandError, match=r"pip install -r requirements-dev\.txt"):
+        call_command("test")
