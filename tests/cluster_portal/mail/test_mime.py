@@ -181,8 +181,10 @@ def announce(body, to):
 @pytest.mark.parametrize("address", [LONGEST_ADDRESS, MANY_LETTERS], ids=["ASCII", "Lithuanian"])
 def test_the_longest_link_to_leave_makes_no_line_too_long(inbox, address):
     link = announce(f"From ąžuolas {'x' * 600} https://leave.invalid/ \nFrom https://leave.invalid/", address)
-    texts = message_bytes(OutgoingMail.objects.get()).partition(b"\r\n\r\n")[2]
+    headers, _blank, texts = message_bytes(OutgoingMail.objects.get()).partition(b"\r\n\r\n")
+    assert f"List-Unsubscribe: <{link}>".encode() in headers.splitlines()
+    assert [line for line in headers.splitlines() if line.rstrip().endswith(b":") or len(line) > 998] == []
     assert (texts.isascii(), max(map(len, texts.split(b"\r\n"))) <= 76, b"\nFrom " in texts) == (True, True, False)
     text, html, _subject = delivered(inbox)
     [(_recipient, message)] = inbox.mails
-    assert (link in text, link in html, message["List-Unsubscribe"].strip()) == (True, True, f"<{link}>")
+    assert (link in text, link in html, message["List-Unsubscribe"]) == (True, True, f"<{link}>")

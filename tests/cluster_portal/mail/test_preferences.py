@@ -43,7 +43,7 @@ def link(mail):
 def test_an_announcement_is_left_in_one_click_without_cookie_or_log_in(announce, client):
     first, second = announce(("A@example.org", "lt"), ("b@example.org", "en"))
     message = message_from_bytes(message_bytes(first), policy=policy.default)
-    assert message["List-Unsubscribe"].strip() == f"<{first.leave_url}>"
+    assert message["List-Unsubscribe"] == f"<{first.leave_url}>"
     assert message["List-Unsubscribe-Post"] == "List-Unsubscribe=One-Click"
     assert link(first) != link(second)
     assert first.leave_url in require_not_none(message.get_body(["html"])).get_content()
@@ -146,7 +146,7 @@ def test_one_letter_for_all_is_each_ones_own_however_long_its_lines(announce, le
         mail.refresh_from_db()
         message = message_from_bytes(message_bytes(mail), policy=policy.default)
         assert (message["To"], message["Message-ID"]) == (mail.to, mail.message_id)
-        assert message["List-Unsubscribe"].strip() == f"<{mail.leave_url}>"
+        assert message["List-Unsubscribe"] == f"<{mail.leave_url}>"
         for kind, words in (("plain", mail.text), ("html", mail.html)):
             assert mail.leave_url in words
             assert require_not_none(message.get_body([kind])).get_content().split() == words.split()
