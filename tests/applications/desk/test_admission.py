@@ -13,6 +13,7 @@ from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.models import Identity
 from cluster_portal.mail.models import OutgoingMail, Subscription
 from members.models import Member
+from members.organisation.logo import resize_to_png
 from news.models import Post
 from news.tasks import mail_new_posts
 from tests.support import factories
@@ -257,3 +258,17 @@ def test_a_mistake_admits_nobody_and_keeps_the_uploaded_logo(desk, application, 
     post = admit(desk, application, page, name="Alfa", speaker_lt="Ona")
     assert post.member.logo.width <= 480
     assert "Augsime." in post.body_lt
+
+
+def test_an_uploaded_logo_wins_over_the_attached_picture(desk, application):
+    attached = Attachment(application=application)
+    attached.keep("logo.png", "image/png", ContentFile(logo(1).read()))
+    desk.post(url(application, "admit"), {"attached_logo": attached.pk, "logo": logo(2)})
+    with Post.objects.get().member.logo.open() as published:
+        assert published.read() == resize_to_png(logo(2)).read()
+
+
+def test_the_post_does_not_count_former_members(desk, application):
+    factories.member("Buvęs", status=Member.Status.FORMER)
+    desk.post(url(application, "admit"))
+    assert "now has 6 members" in Post.objects.get().body_en
