@@ -472,9 +472,9 @@ def test_a_question_goes_to_the_coordinator_and_the_answer_to_who_asks(signed_in
 
 def test_a_draft_that_was_left_is_remembered_once(draft, applicant, monkeypatch):
     monkeypatch.setattr("applications.form.reminders.REMINDERS_AT", time(0))
-    Application.objects.filter(pk=draft.pk).update(updated_at=timezone.now() - timedelta(days=13))
+    Application.objects.filter(pk=draft.pk).update(updated_at=timezone.localtime() - timedelta(days=13))
     assert tasks.remind_of_drafts() == 0
-    Application.objects.filter(pk=draft.pk).update(updated_at=timezone.now() - timedelta(days=14))
+    Application.objects.filter(pk=draft.pk).update(updated_at=timezone.localtime() - timedelta(days=14))
     assert (tasks.remind_of_drafts(), tasks.remind_of_drafts()) == (1, 0)
     assert OutgoingMail.objects.get(to=applicant.email).subject == "Jūsų prašymas dar nepateiktas"
 
