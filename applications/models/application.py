@@ -57,8 +57,6 @@ def is_reminder_due(last_day: date, days_before: Iterable[int], since: datetime,
 
 
 class Status(models.TextChoices):
-    """The statuses of an application. The labels follow the glossary."""
-
     DRAFT = "draft", pgettext_lazy("application", "draft")
     SUBMITTED = "submitted", pgettext_lazy("application", "submitted")
     INFORMATION_REQUESTED = "information_requested", pgettext_lazy("application", "information requested")

@@ -35,7 +35,7 @@ def bare_portal() -> None:
 
 
 def company_code(number: int) -> str:
-    """Return a nine-digit company code with a valid check digit (the rule is in the glossary)."""
+    """Return a nine-digit company code with a valid check digit."""
     digits = [int(digit) for digit in f"{30000000 + number:08}"]
     check = sum(i * d for i, d in enumerate(digits, 1)) % 11
     if check == 10:

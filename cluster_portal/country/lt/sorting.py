@@ -10,7 +10,7 @@ from cluster_portal.base.text.cleaning import fold_case_and_accents
 
 # Quotation marks are ignored when names are sorted.
 QUOTATION_MARKS = "„“”\"'‘’«»"
-# According to the glossary, ą, ę, ė, į, y, ų and ū sort like a, e, e, i, i, u and u. The letters č, š and ž are
+# In Lithuanian dictionaries, ą, ę, ė, į, y, ų and ū sort like a, e, e, i, i, u and u. The letters č, š and ž are
 # separate, and follow c, s and z.
 SAME_LETTER = ("ąęėįyųū", "aeeiiuu")
 OWN_LETTER = {"č": "c~", "š": "s~", "ž": "z~"}
