@@ -4,7 +4,6 @@ from typing import Any, ClassVar, cast
 
 from django import forms
 from django.conf import settings
-from django.forms.widgets import Script
 from django.template.defaultfilters import filesizeformat
 from django.urls import reverse
 from django.utils.html import format_html
@@ -60,9 +59,6 @@ class MailingForm(EditForm):
             ),
         }
 
-    class Media:
-        js = [Script("js/upload_size.js", defer=True)]
-
     def __init__(self, *args: Any, files_of: Mailing | None, **kwargs: Any) -> None:
         """Build the form with the fields that fit those whom the mailing is for.
 
@@ -84,10 +80,9 @@ class MailingForm(EditForm):
         limit = {"size": format_size_limit()}
         new_files = self.fields["new_files"]
         new_files.help_text = gettext("PDF, documents, workbooks, slides or pictures, up to %(size)s in all.") % limit
-        new_files.widget.attrs |= {
-            "data-bytes-max": settings.PICTURE_MAX_BYTES,
-            "data-too-much": gettext("An email can carry %(size)s in all. Choose fewer or smaller files.") % limit,
-        }
+        new_files.widget.attrs["data-too-much"] = (
+            gettext("An email can carry %(size)s in all. Choose fewer or smaller files.") % limit
+        )
 
     def clean(self) -> dict[str, Any]:
         """Require a subject and a text together, in at least one language, and refuse placeholders such as {name}."""

@@ -122,11 +122,10 @@ class GalleryForm(Prompts, forms.Form):
             new_photos.help_text %= megabytes
         else:
             new_photos.help_text = gettext("The page is full. To add a photograph, mark another for removal below.")
-        # `upload_size.js` reads these attributes to refuse an upload that is too large before it is sent.
-        new_photos.widget.attrs |= {
-            "data-bytes-max": settings.PICTURE_MAX_BYTES,
-            "data-too-much": gettext("You can send up to %(max)d MB at a time. Choose fewer photographs.") % megabytes,
-        }
+        # `sending.js` shows this message instead of sending too much.
+        new_photos.widget.attrs["data-too-much"] = (
+            gettext("You can send up to %(max)d MB at a time. Choose fewer photographs.") % megabytes
+        )
 
     def _build_photo_form(self, photo: MemberPhoto) -> PhotoForm:
         """Return the photograph's form. It is unbound if the photograph was added after the page was opened."""

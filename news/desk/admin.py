@@ -60,7 +60,6 @@ class PostAdmin(AdminWithOverview[Post]):
     class Media:
         js = [
             Script("js/post.js", defer=True),
-            Script("js/upload_size.js", defer=True),
             Script("js/forms.js", defer=True),
         ]
 

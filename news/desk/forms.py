@@ -136,14 +136,11 @@ class PostForm(EditForm):
         self.fields["new_files"].help_text = gettext(
             "PDF, documents, workbooks or slides, up to %(size)s each. Whoever sees the post can open them."
         ) % {"size": format_size_limit()}
-        # `upload_size.js` reads these attributes to refuse an upload that is too large before it is sent.
+        # `sending.js` shows this message instead of sending too much.
         too_large = gettext(
             "At most %(max)d MB can be sent at a time. Choose fewer files, and add the rest after saving."
-        )
-        self.fields["new_files"].widget.attrs |= {
-            "data-bytes-max": settings.PICTURE_MAX_BYTES,
-            "data-too-much": too_large % {"max": settings.PICTURE_MAX_BYTES // 1024**2},
-        }
+        ) % {"max": settings.PICTURE_MAX_BYTES // 1024**2}
+        self.fields["new_files"].widget.attrs["data-too-much"] = too_large
         self.documents = self.instance.files()
         if self.documents:
             removed_files = cast(RemovedFilesField, self.fields["removed_files"])

@@ -197,12 +197,6 @@ class ProposalForm(EditForm):
             self.initial["seen"] = json.dumps(hash_field_values(self.stored))
         megabytes = {"max": settings.PICTURE_MAX_BYTES // 1024**2}
         self.fields["picture_file"].help_text = gettext("JPEG, PNG or WebP, up to %(max)d MB.") % megabytes
-        # `upload_size.js` reads these attributes to refuse an upload that is too large before it is sent.
-        too_large = gettext("The file is larger than %(max)d MB.") % megabytes
-        self.fields["picture_file"].widget.attrs |= {
-            "data-bytes-max": settings.PICTURE_MAX_BYTES,
-            "data-too-much": too_large,
-        }
 
     def _limit_member_choices(self) -> None:
         """Limit the choice to the author's members, and hide it if there is only one.

@@ -1,4 +1,31 @@
-// Guard forms against double submission and unsaved changes, on the public pages and at the desk.
+// Guard forms against large uploads, double submission and unsaved changes, on the public pages and at the desk.
+
+// The web server would reject too large a request, and what was typed would be lost. An input may have a limit and a
+// message of its own.
+{
+  const defaults = document.currentScript.dataset;
+  const bytesIn = (input) => [...input.files].reduce((sum, file) => sum + file.size, 0);
+  const fileInputsOf = (form) => [...form.querySelectorAll("input[type=file][name]")];
+  const stopLargeUpload = (event) => {
+    const inputs = fileInputsOf(event.target);
+    const total = inputs.reduce((sum, input) => sum + bytesIn(input), 0);
+    if (!total) return;
+    const [largest] = inputs.sort((one, other) => bytesIn(other) - bytesIn(one));
+    const { bytesMax, tooMuch } = { ...defaults, ...largest.dataset };
+    if (total <= Number(bytesMax)) return;
+    event.preventDefault();
+    event.stopImmediatePropagation();
+    largest.closest("details")?.setAttribute("open", "");
+    largest.setCustomValidity(tooMuch);
+    largest.reportValidity();
+  };
+  // This runs in the capturing phase, so that no other script treats the form as submitted.
+  document.addEventListener("submit", stopLargeUpload, true);
+  document.addEventListener("change", ({ target }) => {
+    if (target.type !== "file" || !target.form) return;
+    for (const input of fileInputsOf(target.form)) input.setCustomValidity("");
+  });
+}
 
 // Ignore a second submission of a form until the page is shown again.
 document.addEventListener("submit", (event) => {

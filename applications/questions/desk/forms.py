@@ -95,14 +95,6 @@ class QuestionForm(Prompts, forms.Form):
         self.fields["files"].help_text = gettext(
             "PDF, documents, workbooks or slides: at most %(count)d, up to %(size)s each."
         ) % {"count": settings.ATTACHMENTS_MAX, "size": format_size_limit()}
-        # `upload_size.js` reads these attributes to refuse an upload that is too large before it is sent.
-        too_large = gettext(
-            "At most %(max)d MB can be sent at a time. Choose fewer files, and add the rest after the preview."
-        )
-        self.fields["files"].widget.attrs |= {
-            "data-bytes-max": settings.PICTURE_MAX_BYTES,
-            "data-too-much": too_large % {"max": settings.PICTURE_MAX_BYTES // 1024**2},
-        }
 
     def clean_title(self) -> str:
         """Return the title as it will be stored, so that the preview is exact."""

@@ -49,6 +49,9 @@ class KeepsFiles(forms.FileInput):
         if accepted not in self._accepted:
             self._accepted += (accepted,)
 
+    def use_required_attribute(self, initial: object) -> bool:
+        return super().use_required_attribute(initial) and not self._accepted
+
     def preview(self, content: bytes) -> str:
         """Return "" for no thumbnail. A subclass may return the URL of one to show beside the file's name."""
         return ""

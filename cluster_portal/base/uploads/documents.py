@@ -3,8 +3,11 @@
 from typing import TYPE_CHECKING
 
 from django import forms
+from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.uploadedfile import UploadedFile
+from django.utils.functional import lazy
+from django.utils.translation import gettext
 
 from cluster_portal.base.text.cleaning import clean_line
 from cluster_portal.base.uploads import inspection
@@ -29,6 +32,10 @@ class DocumentsField(forms.FileField):
         attrs={"accept": ",".join([ACCEPT["accept"], *(f".{ending}" for ending in inspection.OFFICE_KINDS)])}
     )
 
+    def widget_attrs(self, widget: forms.Widget) -> dict[str, "StrOrPromise"]:
+        """Add the message that `sending.js` shows instead of sending too much. A form without a preview replaces it."""
+        return {"data-too-much": lazy(_describe_too_much, str)()}
+
     def clean(self, data: list[UploadedFile] | None, initial: object = None) -> list[CheckedFile]:
         """Check each uploaded file and return them all, or raise ValidationError naming every refused file.
 
@@ -50,6 +57,11 @@ class DocumentsField(forms.FileField):
     def has_changed(self, initial: object, data: object) -> bool:
         """Return whether any file was uploaded."""
         return bool(data)
+
+
+def _describe_too_much() -> str:
+    text = gettext("At most %(max)d MB can be sent at a time. Choose fewer files, and add the rest after the preview.")
+    return text % {"max": settings.PICTURE_MAX_BYTES // 1024**2}
 
 
 def errors_with_file_name(error: ValidationError, file_name: str) -> list[str]:
