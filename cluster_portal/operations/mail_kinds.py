@@ -7,6 +7,12 @@ from django.utils.translation import gettext_lazy as _
 from cluster_portal.mail.kinds import Context, EmailKind, Placeholder
 from cluster_portal.mail.topics import Topics
 
+RESTART_WARNING = _("The portal’s server needs a restart to finish an update. Forward this email to whoever runs it.")
+UPDATES_WARNING = _(
+    "The portal’s server is not getting security updates. Forward this email to whoever runs it: the command"
+    " “portal doctor” tells them what to do."
+)
+
 
 def _format_monthly_figures(context: Context) -> str:
     """Return the month's figures as text, with one "label: count" per line."""
@@ -32,6 +38,12 @@ KINDS = [
                 _("the month"),
                 _("May 2027"),
                 lambda context: date_format(context["month"], "YEAR_MONTH_FORMAT"),
+            ),
+            Placeholder(
+                "server",
+                _("a warning about the server, if there is one"),
+                RESTART_WARNING,
+                lambda context: context.get("server", ""),
             ),
             Placeholder("counts", _("the month in numbers"), _("Applications received: 3"), _format_monthly_figures),
             Placeholder(

@@ -13,6 +13,9 @@ from django.utils.functional import Promise
 from cluster_portal.desk.permissions import staff_with_access
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.mail.outbox import Recipient, queue_mails
+from cluster_portal.operations.checks import debian, run_check
+from cluster_portal.operations.checks.finding import State
+from cluster_portal.operations.mail_kinds import RESTART_WARNING, UPDATES_WARNING
 from cluster_portal.operations.models import Seal
 
 # The email is sent only in this many days at the start of a month. Later it would be old news.
@@ -56,6 +59,16 @@ def queue_monthly_email() -> None:
             "month": first_day,
             "counts": [(figure.words, figure.count(first_day, last_day)) for figure in COUNTED],
             "seal": seal,
+            "server": _server_warning(),
         },
         topic="month",
     )
+
+
+def _server_warning() -> str | Promise:
+    finding = run_check(debian.security_updates)
+    if finding.state == State.OK:
+        return ""
+    if finding == debian.NEEDS_RESTART:
+        return RESTART_WARNING
+    return UPDATES_WARNING

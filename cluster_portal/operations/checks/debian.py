@@ -12,6 +12,7 @@ UPDATER = Path("/usr/bin/unattended-upgrade")
 LAST_SUCCESS = Path("/var/lib/apt/periodic/upgrade-stamp")
 RESTART_DUE = Path("/run/reboot-required")
 LONGEST_GAP = timedelta(days=14)
+NEEDS_RESTART = warning_finding("an update takes effect only after a restart", "run “reboot” in a quiet hour")
 
 
 def security_updates() -> Finding:
@@ -31,5 +32,5 @@ def security_updates() -> Finding:
         remedy = "look for the cause with “unattended-upgrade --verbose” and “systemctl status apt-daily-upgrade.timer”"
         return warning_finding(f"Debian’s automatic updates have not succeeded for {gap.days} days", remedy)
     if RESTART_DUE.exists():
-        return warning_finding("an update takes effect only after a restart", "run “reboot” in a quiet hour")
+        return NEEDS_RESTART
     return ok_finding("Debian installs them automatically")

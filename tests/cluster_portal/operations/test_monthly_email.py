@@ -1,12 +1,13 @@
 """Tests of the monthly email to the coordinator's staff."""
 
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
 from django.utils import timezone
 
 from cluster_portal.mail.models import OutgoingMail
 from cluster_portal.operations import seals, tasks
+from cluster_portal.operations.checks import debian
 from cluster_portal.operations.models import Seal
 from members.models import Member
 from tests.support import factories
@@ -57,3 +58,30 @@ def test_a_month_that_nobody_was_told_of_in_time_is_left_out(today):
     today(date(2027, 4, 2))
     tasks.mail_month()
     assert OutgoingMail.objects.get().key.startswith("month:2027-03:")
+
+
+@pytest.mark.parametrize(
+    ("files", "expected"),
+    [
+        ([], []),
+        (["INSTALLERS_FILE", "UPDATER"], []),
+        (["INSTALLERS_FILE", "UPDATER", "RESTART_DUE"], ["needs a restart", "paleisti iš naujo"]),
+        (["INSTALLERS_FILE"], ["is not getting", "nediegiami"]),
+    ],
+)
+def test_a_due_restart_and_stopped_updates_are_told_in_both_languages(today, tmp_path, monkeypatch, files, expected):
+    for name in ("INSTALLERS_FILE", "UPDATER", "LAST_SUCCESS", "RESTART_DUE"):
+        monkeypatch.setattr(debian, name, tmp_path / name)
+    for name in files:
+        (tmp_path / name).touch()
+    monkeypatch.setattr(debian, "periodic_setting", lambda name: "1")
+    monkeypatch.setattr(debian, "LONGEST_GAP", timedelta.max)
+    factories.person(is_staff=True)
+    factories.person(is_staff=True, language="en")
+    seals.make_seal()
+    today(date(2027, 3, 3))
+    tasks.mail_month()
+    first, second = OutgoingMail.objects.all()
+    texts = " ".join(f"{first.text} {second.text}".split())
+    warnings = ["needs a restart", "paleisti iš naujo", "is not getting", "nediegiami"]
+    assert [words for words in warnings if words in texts] == expected
