@@ -17,7 +17,7 @@ def restart_in_virtualenv() -> None:
     if not (VENV / "run.stamp").exists():
         sys.exit(
             "The portal's packages are not installed yet: run `pip install -r requirements.txt` in a virtualenv, "
-            "or start it with `make run` and repeat this command in another terminal."
+            "or start the portal with `make run` and repeat this command in another terminal."
         )
     is_usable = python.exists() and (VENV / "pyvenv.cfg").exists()
     if not is_usable or Path(sys.prefix).resolve() == VENV.resolve():

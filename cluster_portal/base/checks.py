@@ -13,7 +13,7 @@ logger = logging.getLogger(__name__)
 
 
 def check_catalogues(**_options: object) -> list[checks.CheckMessage]:
-    hint = f"Run “python deploy/catalogues.py” as a user who may write to {catalogues.LOCALE}."
+    hint = "Run “python deploy/catalogues.py”, which compiles them or says why it cannot."
     if folders.IS_INSTALLED:
         hint = "Install the package again."
     if not all(Path(folder, "lt/LC_MESSAGES/django.mo").exists() for folder in settings.LOCALE_PATHS):

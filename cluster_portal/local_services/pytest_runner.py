@@ -29,8 +29,9 @@ class PytestRunner(DiscoverRunner):
 
 
 def _path_of_label(label: str) -> str:
-    """Return the folder with the tests of a package such as `members.fees`. Any other label is a path already."""
-    folder = f"tests/{label.replace('.', '/')}"
-    if (BASE_DIR / folder).is_dir():
-        return folder
+    """Return the path of the tests that a dotted label names, such as `members.fees` or `tests.test_layers`."""
+    stem = "tests/" + label.removeprefix("tests.").replace(".", "/")
+    for path in (stem, f"{stem}.py"):
+        if (BASE_DIR / path).exists():
+            return path
     return label

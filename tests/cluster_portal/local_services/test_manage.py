@@ -102,8 +102,9 @@ def test_help_needs_no_database_and_no_valid_configuration(data_dir, arguments, 
 
 
 def test_djangos_test_command_runs_pytest_on_a_packages_tests(data_dir):
-    command = [sys.executable, "manage.py", "test", "--noinput", "cluster_portal.local_services", "-k", "on_windows"]
-    variables = environment(data_dir, PYTEST_XDIST_AUTO_NUM_WORKERS="1")
+    labels = ["cluster_portal.local_services", "tests.test_packages"]
+    command = [sys.executable, "manage.py", "test", "--noinput", *labels, "-k", "on_windows"]
+    variables = environment(data_dir, PYTEST_XDIST_AUTO_NUM_WORKERS="0")
     assert " 1 passed" in subprocess.check_output(command, cwd=ROOT, env=variables, text=True)
 
 

@@ -21,7 +21,9 @@ class Command(ServerCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         """Add the optional argument for the folder to write the backup to."""
-        parser.add_argument("folder", nargs="?", type=Path, default=settings.BACKUP_DIR, help="default: %(default)s")
+        parser.add_argument(
+            "folder", nargs="?", type=Path, default=settings.BACKUP_DIR, help="default: BACKUP_DIR, or DATA_DIR/backups"
+        )
 
     def handle(self, *args: Any, folder: Path, **options: Any) -> None:
         """Back up the database and the uploads into `folder`, and print the archive's path and any missing files.
