@@ -18,6 +18,7 @@
     largest.closest("details")?.setAttribute("open", "");
     largest.setCustomValidity(tooMuch);
     largest.reportValidity();
+    largest.scrollIntoView({ block: "center" });
   };
   // This runs in the capturing phase, so that no other script treats the form as submitted.
   document.addEventListener("submit", stopLargeUpload, true);
