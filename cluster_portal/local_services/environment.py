@@ -90,7 +90,8 @@ def use_local_environment() -> None:
         raise LocalServiceError(
             f"The local {SERVICES[missing[0]]} is not running: "
             f"start it with “{COMMAND} run” in another terminal, or set {missing[0]}. "
-            "If you started it with DATA_DIR, set the same DATA_DIR here."
+            "If you started it with DATA_DIR, set the same DATA_DIR here. "
+            "For servers of your own, see “Without make” in CONTRIBUTING.md."
         )
     if "DATABASE_URL" in missing:
         missing.append("DATABASE_OWNER_URL")
