@@ -112,7 +112,7 @@ def test_all_votes_are_recorded_or_none(application, coordinator, founders):
 @pytest.mark.parametrize(
     ("name", "content", "words"),
     [
-        ("didelis.png", png_bomb, "per didelis"),
+        ("didelis.png", png_bomb, "Paveikslėlis per didelis"),
         ("rakintas.pdf", lambda: locked_pdf("a"), "slaptažodžiu"),
     ],
 )

@@ -236,7 +236,8 @@ def test_all_that_is_snoozed_can_be_shown_again(desk):
 def test_a_day_that_cannot_be_snoozed_until_is_refused_in_words(desk, until):
     row = {"source": "members-without-owner", "record": factories.member("Alfa").pk, "until": until}
     page = desk.post(reverse("admin:snooze"), row, follow=True).content.decode()
-    assert ("Pasirinkite" in page) == (until != "")  # An empty date marks the item as seen.
+    is_refused = "Pasirinkite dieną" in page or "Pasirinkite, iki kurios dienos" in page
+    assert is_refused == (until != "")  # An empty date marks the item as seen.
     assert Snooze.objects.exists() == (until == "")
 
 
