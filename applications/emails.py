@@ -14,7 +14,7 @@ from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 
 from applications import welcome
-from applications.models import Application, Colleague, DecisionRule
+from applications.models import Application, Colleague, DecisionRule, Meeting
 from applications.vote_links import VoteLink
 from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.desk.permissions import staff_with_access as people_of_the_desk
@@ -142,6 +142,17 @@ def notify_of_rule_change(rule: DecisionRule, by: User) -> None:
         template="applications/emails/rule_changed",
         context={"rule": rule, "by": by},
         topic="rule",
+    )
+
+
+def notify_of_meeting(meeting: Meeting, mail: str, by: User, **about: object) -> None:
+    """Queue the email named `mail` to all founders' voters. `by` has changed the record of the meeting."""
+    queue_notification(
+        f"applications/emails/{mail}",
+        voter_recipients(Member.objects.founders()),
+        {"meeting": meeting, "by": by, **about},
+        topic=meeting.topic,
+        series=meeting.topic,
     )
 
 

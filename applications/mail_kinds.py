@@ -11,7 +11,7 @@ from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
 from applications import welcome
-from applications.models import Application, ClosingReason, Section, Status, Vote
+from applications.models import Application, ClosingReason, Meeting, Section, Status, Vote
 from applications.models.answers import Readers
 from applications.models.application import FOR_APPLICANT, end_of_day
 from applications.models.rule import describe_voting_period
@@ -118,6 +118,32 @@ def _organisation_name(context: Context) -> str:
     return str(context.get("member") or context["application"])
 
 
+def _describe_voting_time(context: Context) -> str:
+    """Promise no number of days if a meeting may decide. Receipts that were reworded earlier still use this."""
+    rule = context["rule"]
+    if rule.has_meetings:
+        return rule.who_decides
+    return describe_voting_period(rule.voting_days)
+
+
+def _describe_procedure(context: Context) -> str:
+    rule = context["rule"]
+    if rule.has_meetings:
+        return rule.who_decides
+    return f"{rule.who_decides} {describe_voting_period(rule.voting_days)}"
+
+
+def _cite_meeting(context: Context) -> str:
+    meeting = context["application"].meeting
+    if meeting is None:
+        return ""
+    return gettext("Decision: %(meeting)s") % {"meeting": meeting}
+
+
+def _list_decisions(context: Context) -> str:
+    return "\n".join(f"{application} – {application.get_status_display()}" for application in context["decided"])
+
+
 ORGANISATION = Placeholder("organisation", _("the organisation that applies"), _("Example"), _organisation_name)
 REFERENCE = text_placeholder(
     "application_number", _("the application’s number; a draft has none"), "P-2027-14", "application.reference"
@@ -177,11 +203,15 @@ WITHDRAWAL = Placeholder(
     lambda context: localize_stored_date(context["application"].withdrawal_request),
 )
 VOTING_TIME = Placeholder(
-    "voting_time",
-    _("how long the founders vote"),
-    lazy(describe_voting_period, str)(14),
-    lambda context: describe_voting_period(context["rule"].voting_days),
+    "voting_time", _("how long the founders vote"), lazy(describe_voting_period, str)(14), _describe_voting_time
 )
+PROCEDURE = Placeholder(
+    "procedure", _("who decides, and how"), _("The founders vote on each application by email."), _describe_procedure
+)
+EXAMPLE_MEETING = _("Council, 14 May 2027, minutes no. 4")
+MEETING = text_placeholder("meeting", _("the meeting’s body, day and minutes"), EXAMPLE_MEETING, "meeting")
+DECISION = Placeholder("decision", _("the meeting that decided; may be empty"), "", _cite_meeting)
+RECORDED_BY = text_placeholder("person", _("who did it"), _("The coordinator"), "by", required=True)
 NUMBER = text_placeholder("number", _("the member’s number"), "12", "member.number")
 TITLE = text_placeholder("title", _("the news post’s title"), _("Example joins the cluster"), "post.title")
 SUMMARY = text_placeholder(
@@ -251,7 +281,7 @@ RULE = Placeholder(
     "rule",
     _("the rule in words"),
     lazy(describe_voting_period, str)(14),
-    lambda context: "\n".join(context["rule"].in_words(Member.objects.founders().count())),
+    lambda context: "\n".join(context["rule"].describe_procedure(Member.objects.founders().count())),
     required=True,
 )
 CHANGED_BY = text_placeholder("person", _("who did it"), _("The coordinator"), "by")
@@ -310,6 +340,7 @@ KINDS = [
     _define_mail_kind(
         "application_submitted",
         _("To the applicant: the application has been received"),
+        PROCEDURE,
         VOTING_TIME,
         APPLICATION,
         comes_first=True,
@@ -320,6 +351,7 @@ KINDS = [
         Placeholder(
             "public", _("what admission will publish"), _("Name: Example"), _list_public_answers, required=True
         ),
+        PROCEDURE,
         VOTING_TIME,
         APPLICATION,
         link_placeholder(
@@ -369,6 +401,7 @@ KINDS = [
         "application_rejected",
         _("To the applicant: the application was not approved"),
         REASON,
+        DECISION,
         APPLICATION,
         comes_first=True,
     ),
@@ -387,6 +420,7 @@ KINDS = [
         MY_ORGANISATION,
         MEMBER,
         POST,
+        DECISION,
         *WHAT_NEXT,
         comes_first=True,
     ),
@@ -413,6 +447,21 @@ KINDS = [
         _("To an applicant and its colleagues: who works on the application has changed"),
         PEOPLE_CHANGED,
     ),
+    EmailKind(
+        "applications/emails/meeting_recorded",
+        _("To founders: a meeting’s decisions are recorded"),
+        (
+            MEETING,
+            RECORDED_BY,
+            Placeholder("decisions", _("what was decided"), _("Example – approved"), _list_decisions, required=True),
+            link_placeholder("ballots", _("link: the voter’s ballots"), view_path_getter("ballots:list")),
+        ),
+    ),
+    _define_mail_kind("record_taken_back", _("To founders: a recorded decision is cancelled"), MEETING, RECORDED_BY),
     EmailKind("applications/emails/rule_changed", _("To founders: the decision rule has changed"), (RULE, CHANGED_BY)),
 ]
-TOPICS: Topics = {"application": (_("Application"), Application), "rule": (_("Decision rule"), None)}
+TOPICS: Topics = {
+    "application": (_("Application"), Application),
+    "meeting": (_("Meeting"), Meeting),
+    "rule": (_("Decision rule"), None),
+}

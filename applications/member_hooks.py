@@ -1,6 +1,5 @@
 """What applications add to members: the admission, obstacles to merging or removing one, and corrected addresses."""
 
-from django.db.models import F
 from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.html import format_html
@@ -8,7 +7,7 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
 from applications import emails
-from applications.models import Application, Ballot, Status
+from applications.models import Application, Ballot, Meeting, Status
 from applications.workflow import joining
 from members.models import Member, User
 
@@ -16,17 +15,19 @@ from members.models import Member, User
 def describe_admission_decision(member: Member) -> str | SafeString:
     """Describe the decision that admitted the member, or return an empty string if there is none.
 
-    The text names either a decision taken outside the portal, or the founders' vote and its minutes.
+    The text names a meeting, a decision taken outside the portal, or the founders' vote and its minutes.
     """
     admitted = Application.objects.filter(member=member, status=Status.ADMITTED)
     decided = admitted.exclude(decided_at=None, outside_decision="").values_list(
-        "outside_decision", "decided_at", "minutes__year", "minutes__sequence"
+        "meeting", "outside_decision", "decided_at", "minutes__year", "minutes__sequence"
     )
-    # The newest edition of the minutes is the one issued for the admission.
-    found = decided.order_by(F("minutes__issued_at").desc(nulls_last=True), "-pk").first()
+    # Admission is an application's last change, and the newest edition of the minutes is the one issued for it.
+    found = decided.order_by("-updated_at", "-pk", "-minutes__issued_at").first()
     if found is None:
         return ""
-    outside, decided_at, year, number = found
+    meeting_pk, outside, decided_at, year, number = found
+    if meeting_pk:
+        return str(Meeting.objects.get(pk=meeting_pk))
     if outside:
         return format_html('<span lang="lt">{}</span>', outside)
     date = date_format(timezone.localtime(decided_at), "DATE_FORMAT")

@@ -1,8 +1,9 @@
 """Permission checks for applications and ballots. Access is denied by default, and views call these checks."""
 
 from django.contrib.auth.models import AnonymousUser
+from django.db.models import Q, QuerySet
 
-from applications.models import Application, Ballot, ClosingReason, Colleague, Scan, Status
+from applications.models import Application, Ballot, ClosingReason, Colleague, DecisionRule, Meeting, Scan, Status
 from applications.questions.permissions import active_members_of
 from applications.workflow import joining
 from cluster_portal.desk.permissions import DeskArea, works_on
@@ -41,7 +42,7 @@ def may_see_attachments(user: User | AnonymousUser, application: Application) ->
     """Return whether the user may open the application's attachments.
 
     The applicant and the colleagues may. The coordinator may after submission. Voters of the entitled founders
-    may unless the application was withdrawn.
+    may unless the application was withdrawn, and so may those who read it for a meeting.
     """
     # A letter that was entered by mistake may have been given to a stranger's email address.
     is_misdirected = application.received_on and application.closing_reason == ClosingReason.MISTAKE
@@ -49,7 +50,30 @@ def may_see_attachments(user: User | AnonymousUser, application: Application) ->
         return True
     if may_manage_applications(user) and application.submitted_at is not None:
         return True
-    return may_see_ballot(user, application) and application.status != Status.WITHDRAWN
+    if may_see_ballot(user, application) and application.status != Status.WITHDRAWN:
+        return True
+    return may_read_for_meetings(user) and readable_for_meetings().contains(application)
+
+
+def may_read_for_meetings(user: User | AnonymousUser) -> bool:
+    return may_manage_applications(user) or founder_user_votes_for(user) is not None
+
+
+def readable_for_meetings() -> QuerySet[Application]:
+    """Return what every voter may read without a ballot: the applications that a meeting has decided or may decide."""
+    is_readable = Q(meeting__isnull=False)
+    if DecisionRule.current().has_meetings:
+        is_readable |= Q(status__in=[Status.SUBMITTED, Status.INFORMATION_REQUESTED, Status.LAPSED])
+    return Application.objects.filter(is_readable).exclude(status__in=[Status.WITHDRAWN, Status.CLOSED])
+
+
+def may_see_meeting_scan(user: User | AnonymousUser, meeting: Meeting) -> bool:
+    """Return whether the user is of the staff, or a voter on whose own application the meeting did not decide."""
+    if may_manage_applications(user):
+        return True
+    if founder_user_votes_for(user) is None or not readable_for_meetings().filter(meeting=meeting).exists():
+        return False
+    return not Application.objects.shown_to(user).filter(history__meeting=meeting).exists()
 
 
 def is_entitled_to_vote(user: User | AnonymousUser, ballot: Ballot) -> bool:
@@ -73,7 +97,9 @@ def may_see_minutes(user: User | AnonymousUser, application: Application) -> boo
 
     The coordinator's staff may, and so may the voters of the founders on that ballot.
     """
-    return may_manage_applications(user) or is_entitled_to_vote(user, application.ballot)
+    if may_manage_applications(user):
+        return True
+    return hasattr(application, "ballot") and is_entitled_to_vote(user, application.ballot)
 
 
 def may_see_scan(user: User | AnonymousUser, scan: Scan) -> bool:

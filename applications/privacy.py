@@ -6,8 +6,18 @@ from django.db.models.functions import Cast
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.models import Application, Colleague, Question, RecusalHistory, Revision, Status, VoteHistory
+from applications.models import (
+    Application,
+    ApplicationHistory,
+    Colleague,
+    Question,
+    RecusalHistory,
+    Revision,
+    Status,
+    VoteHistory,
+)
 from applications.models.answers import ANSWERS, PERSONAL_FIELDS
+from applications.workflow.meetings import take_back_record
 from members.models import User
 from members.privacy.erasure import ErasureHook
 from members.privacy.table_types import (
@@ -65,20 +75,33 @@ def _minutes_naming_user_filter(user: User) -> Q:
     return on_application | Q(question__ballot__in=votes.values("ballot")) | in_course
 
 
+def _questions_and_answers_filter(user: User) -> Q:
+    """Leave out the return to "submitted" after a meeting, which would give away a rejection that was taken back."""
+    taken_back = ApplicationHistory.objects.filter(pgh_context__metadata__verb=take_back_record.name)
+    theirs = Q(pgh_obj__applicant=user, status__in=["information_requested", "submitted"])
+    return theirs & ~Q(pk__in=taken_back.values("pk"))
+
+
 # Each of these takes a user and returns a filter for the rows whose contact email address is that user's.
 IS_CONTACT = make_user_email_filter("contact_email")
 WAS_CONTACT = make_user_email_filter("answers__contact_email")
 CONTACT_THEN = {"contact": Cast(KT("answers__contact_name"), TextField(_("contact person")))}
 NO_CONTACT = dict.fromkeys(PERSONAL_FIELDS, "")
 DECIDED = "It must be possible to prove a decision; the name is gone with the account, but not from the minutes."
-# Until the coordinator has notified the applicant of a rejection, the download shows the application as still in
-# voting.
+# Until a rejection is sent, the download shows the application's `status_before_decision`.
 UNTOLD = Q(status="rejected", applicant_told_at=None)
 AS_TOLD = {
     "public_status": Case(
-        When(UNTOLD, then=Value("voting")), default=F("status"), output_field=CharField(choices=Status.choices)
+        When(UNTOLD & Q(meeting=None), then=Value("voting")),
+        When(UNTOLD & Q(ballot=None), then=Value("submitted")),
+        When(UNTOLD, then=Value("lapsed")),
+        default=F("status"),
+        output_field=CharField(choices=Status.choices),
     ),
-    "told_on": Case(When(UNTOLD, then=None), default=F("decided_at"), output_field=DateTimeField()),
+    # An application may have been withdrawn after a rejection that was never sent.
+    "told_on": Case(
+        When(UNTOLD | Q(status="withdrawn"), then=None), default=F("decided_at"), output_field=DateTimeField()
+    ),
     "told_reason": Case(When(UNTOLD, then=Value("")), default=F("rejection_reason"), output_field=TextField()),
 }
 IMPERSONAL = " ".join(field.name for field in ANSWERS if field.name not in (*PERSONAL_FIELDS, "municipality", "areas"))
@@ -99,7 +122,7 @@ TABLES = [
         model="applications.ApplicationHistory",
         title=_("Questions about your applications, and your answers"),
         fields="pgh_created_at pgh_obj__name information_request answer",
-        of=lambda user: Q(pgh_obj__applicant=user, status__in=["information_requested", "submitted"]),
+        of=_questions_and_answers_filter,
         stays=DECIDED,
     ),
     PersonalDataTable(
@@ -216,9 +239,10 @@ TABLES = [
         stays=DECIDED,
     ),
 ]
-WITHOUT_PERSONAL_DATA = {
-    "applications.Scan": "Minutes of a meeting on paper: no one person’s, and part of the decision."
-}
+WITHOUT_PERSONAL_DATA = dict.fromkeys(
+    ("applications.Scan", "applications.MeetingScan"),
+    "Minutes of a meeting on paper: no one person’s, and part of the decision.",
+)
 OF_MEMBER = DownloadTable(
     key="applications",
     model="applications.Application",

@@ -3,6 +3,7 @@
 from django.urls import path
 from django.utils.translation import pgettext_lazy
 
+from applications.ballot import reading
 from applications.ballot import views as ballot_views
 from applications.ballot.listing import ballot_list
 from applications.form import attachments, colleagues, status_views, views
@@ -51,6 +52,8 @@ ballot_urls = [
     path("<int:pk>/", ballot_views.ballot_by_log_in, name="detail"),
     path(pgettext_lazy("url", "<int:pk>/minutes/<str:file_name>"), ballot_views.download_minutes, name="minutes"),
     path(pgettext_lazy("url", "scans/<int:scan_pk>/"), ballot_views.serve_vote_scan, name="scan"),
+    path(pgettext_lazy("url", "<int:pk>/application/"), reading.read_application, name="application"),
+    path(pgettext_lazy("url", "meetings/<int:meeting_pk>/minutes/"), reading.serve_meeting_scan, name="meeting-scan"),
     path(pgettext_lazy("url", "<int:pk>/recuse/"), ballot_views.recuse_by_log_in, name="recuse"),
     path(pgettext_lazy("url", "<int:pk>/object/"), ballot_views.object_by_log_in, name="object"),
     path(pgettext_lazy("url", "<int:pk>/take-back/"), ballot_views.take_back_by_log_in, name="take-back"),

@@ -13,6 +13,7 @@ QUICK = [
         "journeys/test_story.py",
         "applications/ballot",
         "applications/desk/test_admission.py",
+        "applications/desk/test_meetings.py",
         "applications/form/test_views.py",
         "applications/workflow/test_early_end.py",
         "applications/workflow/test_open_ballot.py",

@@ -28,7 +28,7 @@ LITHUANIAN = {
     r"\bKažkas, tikimės": "šis adresas nurodytas…",
     r"\bdviem veiksniais\b|[Dd]viejų veiksnių": "prisijungimas dviem žingsniais",
     r"[Nn]arystės mokes\w+": "nario mokestis",
-    r"[Ss]prendimo taisykl\w+": "balsavimo tvarka",
+    r"[Ss]prendimo taisykl\w+": "narių priėmimo tvarka",
     r"[Oo]rganizacijos rūš\w+": "organizacijos tipas",
     r"\bNušalinti mano": "nusišalinti",
     r"\bĮsigalioti": "patvirtinti (veiksmažodis yra negalininkinis)",

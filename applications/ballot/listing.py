@@ -6,6 +6,7 @@ from django.http import HttpRequest, HttpResponseBase
 from django.shortcuts import render
 
 from applications.models import Application, Minutes, Question, Status
+from applications.permissions import readable_for_meetings
 from applications.questions.own_votes import OPEN_FIRST, awaited_votes, own_stands
 from applications.questions.permissions import may_manage_questions, questions_of_representative
 from cluster_portal.desk.entry_checks import run_entry_checks
@@ -39,7 +40,7 @@ def ballot_list(request: HttpRequest) -> HttpResponseBase:
 
 
 def _applications_context(request: HttpRequest, founder: Member) -> dict[str, object]:
-    """Return the founder's ballots in three groups: waiting for its vote, voted on but still open, and finished."""
+    """Return the applications for meetings, and the founder's ballots: waiting, voted on but open, and finished."""
     has_minutes = Exists(Minutes.objects.filter(application=OuterRef("pk")))
     ours = Application.objects.filter(ballot__entitled=founder).with_ballot().annotate(has_minutes=has_minutes)
     applications = ours.order_by("-ballot__closed_at", "-updated_at", "-pk")
@@ -47,8 +48,11 @@ def _applications_context(request: HttpRequest, founder: Member) -> dict[str, ob
     under_way.sort(key=lambda application: (application.ballot.closes_at, application.pk))
     past = [application for application in applications if application.status != Status.VOTING]
     votes = [(application, application.ballot.stand_of(founder)) for application in under_way]
+    readable = readable_for_meetings().select_related("meeting").order_by("-decided_at", "submitted_at")
     return {
         "founder": founder,
+        "before_meeting": [application for application in readable if not application.meeting],
+        "after_meeting": [application for application in readable if application.meeting],
         "asks_second_factor": should_prompt_voter_to_set_up(request),
         "waits_until": voter_waiting_period_end(request.user),
         "waiting": [(application, mine) for application, mine in votes if not mine.has_voted_or_recused],

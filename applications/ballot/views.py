@@ -17,15 +17,13 @@ from applications.ballot.authentication import (
 )
 from applications.ballot.forms import BallotForm, ObjectionForm, RecusalForm
 from applications.ballot.paper import BallotPaper
+from applications.ballot.reading import reading_context
 from applications.exceptions import Refused
 from applications.minutes import LANGUAGES, stored_pdf_if_intact
 from applications.models import Application, Attachment, Ballot, Minutes, Question, Scan, Status, Vote
-from applications.models.answers import Readers
-from applications.models.revision import answered_questions
 from applications.permissions import may_see_minutes, may_see_scan
 from applications.questions.page import render_question_page
 from applications.questions.refusals import describe_repeated_press, refuse_ended_link
-from applications.shown_answers import present_answers
 from applications.workflow import voting
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.unsent import preserves_unsent_input
@@ -222,9 +220,7 @@ def _render_ballot_page(request: HttpRequest, paper: BallotPaper, status: int = 
     if context["has_voted"] or not paper.is_open:
         context["shown"] = stands
     if application.status != Status.WITHDRAWN:
-        context["clarifications"] = answered_questions(application, Readers.VOTERS)
-        in_heading = ("name", "summary_lt", "summary_en")
-        context["answers"] = present_answers(application, Readers.VOTERS, without=in_heading).values()
+        context |= reading_context(application)
     if not paper.link:
         context["minutes"] = application.minutes.listed()
     return render(request, "applications/ballot/detail.html", context, status=status)

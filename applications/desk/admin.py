@@ -16,7 +16,8 @@ from applications.desk.open_list import group_open_applications
 from applications.desk.overview import overview_context, status_badge, vote_count_figures
 from applications.desk.steps import STEPS
 from applications.desk.steps.entering import EnterApplication
-from applications.models import Application, Status
+from applications.desk.steps.meetings import AddMinutes, RecordMeeting
+from applications.models import Application, Meeting, Status
 from applications.models.application import ApplicationQuerySet
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.desk.admin import parse_pk, submitted_data
@@ -61,9 +62,9 @@ class ApplicationAdmin(AdminWithOverview[Application]):
     def lookups(self, request: HttpRequest) -> set[str]:
         """Return the names of the query parameters by which the admin list may be filtered.
 
-        This adds the year of the decision and the existence of minutes, because the reports link to those filters.
+        This adds the filters to which the reports link.
         """
-        return super().lookups(request) | {"decided_at__year", "minutes__isnull"}
+        return super().lookups(request) | {"decided_at__year", "minutes__isnull", "meeting__isnull", "meeting__exact"}
 
     def offered_filter_values(self) -> FilterValues:
         """Offer only the statuses that submitted applications have."""
@@ -109,6 +110,8 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         urls = [
             self.page("open/", self.open_list_view, "open"),
             self.page("enter/", self.enter_view, "enter"),
+            self.page("meeting/", self.meeting_view, "meeting"),
+            self.page("<int:pk>/minutes/", partial(self.step_view, step=AddMinutes), "minutes"),
         ]
         for verb_name, step in STEPS.items():
             urls.append(self.page(f"<int:pk>/{verb_name}/", partial(self.step_view, step=step), verb_name))
@@ -123,6 +126,10 @@ class ApplicationAdmin(AdminWithOverview[Application]):
         letter = Application(received_on=timezone.localdate())
         step = EnterApplication(submitted_data(request), request.FILES or None, record=letter, instance=letter)
         return self.run_step(request, step)
+
+    def meeting_view(self, request: HttpRequest) -> HttpResponse:
+        files = RecordMeeting.read(request.FILES) or None
+        return self.run_step(request, RecordMeeting(submitted_data(request), files, record=Meeting()))
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Application | None:
         """Return the submitted application with this primary key and its ballot prefetched, or None."""

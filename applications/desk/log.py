@@ -9,7 +9,7 @@ from datetime import datetime
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
-from django.db.models import Q, QuerySet
+from django.db.models import OuterRef, Q, QuerySet, Subquery
 from django.utils import formats, timezone
 from django.utils.text import capfirst
 from django.utils.translation import gettext as _
@@ -21,6 +21,7 @@ from applications.models import (
     BallotHistory,
     Colleague,
     DecisionRule,
+    Meeting,
     RecusalHistory,
     Status,
     Vote,
@@ -113,7 +114,7 @@ def describe_application_row(row: ApplicationHistory) -> Description | None:
         what = f"{what}: {choice_label}"
     text = ""
     if line.text:
-        text = localize_stored_date(getattr(row, line.text))
+        text = localize_stored_date(str(getattr(row, line.text)))
     return what, text
 
 
@@ -205,6 +206,7 @@ def _colleague_audit_trails() -> list[Trail]:
     return [replace(trail, only=trail.only & is_submitted) for trail in trails]
 
 
+DECIDED_AT_MEETING = ApplicationHistory.objects.filter(meeting=OuterRef("pgh_obj")).order_by("pk")
 # The tables of this app that appear in the desk's log.
 TRAILS = [
     Trail(
@@ -221,6 +223,12 @@ TRAILS = [
         only=Q(ballot__question=None),
     ),
     Trail(RecusalHistory, {Application: "ballot__application"}, adapt_for_audit_log(describe_recusal_row)),
+    # A meeting has no page of its own, so a new number of its minutes is listed under its first application.
+    replace(
+        history_table_trail(Meeting, only=Q(pgh_label="update")),
+        about={Application: "first_application"},
+        annotations={"first_application": Subquery(DECIDED_AT_MEETING.values("pgh_obj")[:1])},
+    ),
     history_table_trail(DecisionRule, of_versions=True, only=Q(is_for_question=False)),
     *_colleague_audit_trails(),
 ]

@@ -1,8 +1,10 @@
 """The contents of an application's overview at the desk."""
 
+from django.conf import settings
 from django.db.models import Count
 from django.http import HttpRequest
 from django.template.loader import render_to_string
+from django.urls import reverse
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
@@ -12,6 +14,7 @@ from applications.desk.steps import grouped_step_links
 from applications.desk.waiting_voters import describe_waiting_voters
 from applications.models import Application, Section, Status
 from applications.models.revision import answered_questions
+from applications.permissions import readable_for_meetings
 from applications.shown_answers import Answer, present_answers
 from applications.workflow import balloting
 from cluster_portal.desk.figures import Figure
@@ -40,6 +43,7 @@ def overview_context(request: HttpRequest, application: Application) -> dict[str
         "badge": status_badge(application),
         "steps": grouped_step_links(application),
         "why_open": _why_the_vote_is_open(application),
+        "agenda_url": _agenda_url(application),
         "contacts": _contacts(application),
         "figures": vote_count_figures(application),
         "alike": applicant_checks.find_similar_records(application),
@@ -48,6 +52,12 @@ def overview_context(request: HttpRequest, application: Application) -> dict[str
         "timeline": Timeline(request, application, timeline_entries(log.history_entries(application))),
         **emails_card_context(application.topic),
     }
+
+
+def _agenda_url(application: Application) -> str:
+    if application.meeting_id or not readable_for_meetings().contains(application):
+        return ""
+    return settings.SITE_URL + reverse("ballots:application", args=[application.pk])
 
 
 def _answer_cards(application: Application) -> dict[str, list[Answer]]:

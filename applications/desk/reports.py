@@ -4,17 +4,19 @@ from collections import Counter
 from datetime import date, timedelta
 from typing import TYPE_CHECKING, Any
 
-from django.db.models import QuerySet
+from django.db.models import Count, QuerySet
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from applications.models import Application, Ballot
+from applications.models import Application, Ballot, Meeting
+from cluster_portal.desk.permissions import Account
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.models import Announcement, Subscription
 from cluster_portal.operations.monthly_email import Counted
 from cluster_portal.reports.coverage import Coverage
+from cluster_portal.reports.parts import Chapter, Listing
 from cluster_portal.reports.tables import ReportRow, ReportTable, Value, count_with_list_url
 from members.models import Kind, Mailing, Member, User
 from members.models.mailings import TO_MEMBERS
@@ -65,6 +67,19 @@ def _founder_turnout_rows(year: int) -> list[ReportRow]:
     return rows
 
 
+def meetings_chapter(year: int, reader: Account) -> Chapter | None:
+    """Return the chapter that cites the year's meetings. It names no applicant."""
+    meetings = Meeting.objects.filter(day__year=year).annotate(decided=Count("applications")).exclude(decided=0)
+    rows = []
+    for meeting in meetings.order_by("day"):
+        url = reverse("admin:applications_application_changelist", query={"meeting__exact": meeting.pk})
+        rows.append(ReportRow(str(meeting), [meeting.decided], url))
+    if not rows:
+        return None
+    title = _("Meetings on applications")
+    return Chapter(title, [Listing(title, _("Meeting"), [_("Applications decided")], rows)])
+
+
 def _quality_label_evidence_rows(year: int) -> list[ReportRow]:
     """Return report rows with the facts that assessors ask for when they award the cluster a quality label.
 
@@ -82,7 +97,7 @@ def _quality_label_evidence_rows(year: int) -> list[ReportRow]:
             is_active__exact=1,
             is_staff__exact=1,
         ),
-        _linked_count_row(_("Founders’ decisions with minutes"), Application.objects.all(), minutes__isnull=False),
+        *_decision_count_rows(),
         _linked_count_row(
             _("News posts in the last year"),
             Post.objects.live().in_news(),
@@ -116,6 +131,16 @@ def _quality_label_evidence_rows(year: int) -> list[ReportRow]:
         evidence_row(_("Survey of the members’ satisfaction")),
         evidence_row(_("Qualifications of the cluster’s manager")),
     ]
+
+
+def _decision_count_rows() -> list[ReportRow]:
+    """Count the votes' decisions and the meetings'. A cluster that has only the latter is not asked for the former."""
+    applications = Application.objects.all()
+    votes = _linked_count_row(
+        _("Founders’ decisions with minutes"), applications, minutes__isnull=False, meeting__isnull=True
+    )
+    meetings = _linked_count_row(_("Applications decided at meetings"), applications, meeting__isnull=False)
+    return [row for row in (votes, meetings) if any(row.values)] or [votes]
 
 
 def _member_count_rows() -> list[ReportRow]:

@@ -26,6 +26,7 @@ from cluster_portal.desk.start_page import FigureSource, Item
 
 PAGE = "admin:applications_application_overview"
 BALLOT_ENDS_AT = Coalesce("ballot__closes_early_at", "ballot__closes_at")
+MEETING_BODY = BilingualF("meeting__body")
 
 
 def _applications_awaiting_staff(*conditions: Q | Combinable, **values: Any) -> QuerySet:
@@ -76,8 +77,16 @@ def _ready_to_close(person: Account) -> QuerySet[Application]:
 
 
 def _describe_approval(row: Row) -> str:
-    """Say how many founders approved the application, and when."""
+    """Say which meeting or how many founders approved the application, and when."""
+    if row.details["body"]:
+        return join_with_dots(Status.APPROVED.label.capitalize(), row.details["body"], day_in_words(row.day))
     return join_with_dots(gettext("Founders approved it, %(in_favour)d of %(entitled)d") % row.details, row.age)
+
+
+def _describe_rejection(row: Row) -> str:
+    if row.details["body"]:
+        return join_with_dots(Status.REJECTED.label.capitalize(), row.details["body"], day_in_words(row.day))
+    return gettext("Rejected by the founders")
 
 
 def describe_ballot(row: Row) -> str:
@@ -95,7 +104,7 @@ WAITING = [
         moment="decided_at",
         row_title=_("Admit %(name)s"),
         describe=_describe_approval,
-        details={"in_favour": IN_FAVOUR, "entitled": ENTITLED},
+        details={"in_favour": IN_FAVOUR, "entitled": ENTITLED, "body": MEETING_BODY},
         icon="user-check",
         urgency=Urgency.DECISION,
         button=_("Admit…"),
@@ -137,7 +146,7 @@ WAITING = [
         page=PAGE,
         moment="updated_at",
         row_title=_("Read the answer of %(name)s"),
-        hint=_("The vote can be opened"),
+        hint=_("The application can now be decided"),
         icon="message-square-reply",
         urgency=Urgency.DECISION,
         button=pgettext_lazy("to do", "Read"),
@@ -162,7 +171,7 @@ WAITING = [
         only_if=_applications_awaiting_staff,
         page=PAGE,
         moment="ballot__closed_at",
-        row_title=_("Extend the vote on %(name)s, or reject it"),
+        row_title=_("Choose what happens to the application of %(name)s"),
         hint=_("No quorum"),
         icon="vote",
         urgency=Urgency.DECISION,
@@ -189,7 +198,8 @@ WAITING = [
         page=PAGE,
         moment="decided_at",
         row_title=_("Tell %(name)s the decision"),
-        hint=_("Rejected by the founders"),
+        describe=_describe_rejection,
+        details={"body": MEETING_BODY},
         icon="user-x",
         urgency=Urgency.DECISION,
         button=_("Tell…"),
@@ -256,7 +266,7 @@ FIGURES = [FigureSource(_summarise_open_ballots, DeskArea.APPLICATIONS)]
 CHECKLIST = [
     Item(
         title=_("Adopt the decision rule"),
-        why=_("How many founders must vote, and how many must agree: keep the default or change it."),
+        why=_("Whether a meeting decides or the founders vote by email: keep the default or change it."),
         is_done=lambda: Exists(DecisionRule.objects.all()),
         page="admin:applications_decisionrule_changelist",
         area=DeskArea.SETTINGS,

@@ -133,7 +133,7 @@ class AnswerForm(Prompts, forms.Form):
 
     answer = forms.CharField(
         label=_("Your answer"),
-        help_text=_("The founders will read the question and your answer."),
+        help_text=_("Those who decide will read the question and your answer."),
         max_length=5000,
         widget=forms.Textarea(attrs={"rows": 5}),
     )
@@ -162,7 +162,7 @@ def application_status_view(request: HttpRequest, pk: int, answer: AnswerForm | 
     if application.status == Status.DRAFT:
         return _render_draft_overview(request, application)
     public_status = Status(application.public_status)
-    voting_days = DecisionRule.current().voting_days
+    rule = DecisionRule.current()
     # Restore an answer that the applicant had begun before leaving to edit a section.
     begun = unsent.recover_unsent_input(request, reverse("applications:answer", args=[application.pk]))
     initial = {}
@@ -171,10 +171,13 @@ def application_status_view(request: HttpRequest, pk: int, answer: AnswerForm | 
     missing = []
     if application.is_editable:
         missing = missing_answers_with_urls(application)
-    # The page cites the minutes only for a decision that the applicant may know about.
+    # The page cites only a decision that the applicant may know about.
     decision = None
+    meeting = None
     if public_status in (Status.APPROVED, Status.ADMITTED, Status.REJECTED):
         decision = application.minutes.listed().filter(edition=1).last()
+        meeting = application.meeting
+    has_vote = meeting is None and (hasattr(application, "ballot") or not rule.has_meetings)
     context = {
         "application": application,
         "public_status": public_status,
@@ -182,13 +185,15 @@ def application_status_view(request: HttpRequest, pk: int, answer: AnswerForm | 
         "answer_form": answer or AnswerForm(initial=initial),
         "missing": missing,
         "decision": decision,
+        "meeting": meeting,
+        "decision_rule": rule,
         "closing_reason": FOR_APPLICANT.get(application.closing_reason, ""),
         "is_applicant": is_applicant(request.user, application),
         "may_edit": may_edit(request.user, application),
         "may_withdraw": may_withdraw(request.user, application),
-        "steps": progress_steps(public_status),
-        "voting_time": describe_voting_period(voting_days),
-        "voted_by": timezone.localdate() + timedelta(days=voting_days),
+        "steps": progress_steps(public_status, has_vote=has_vote),
+        "voting_time": describe_voting_period(rule.voting_days),
+        "voted_by": timezone.localdate() + timedelta(days=rule.voting_days),
         "sections": Section.choices,
         "first_section": section_url(application, application.question_section or Section.ORGANISATION),
         "clarifications": answered_questions(application),
@@ -199,17 +204,18 @@ def application_status_view(request: HttpRequest, pk: int, answer: AnswerForm | 
     return render(request, "applications/detail.html", context, status=status)
 
 
-def progress_steps(public_status: Status) -> "list[tuple[StrOrPromise, str]]":
+def progress_steps(public_status: Status, *, has_vote: bool = True) -> "list[tuple[StrOrPromise, str]]":
     """Return (label, CSS class) for each stage of the progress indicator on the applicant's status page.
 
     The class is "is-done", "is-current" or empty. No stage is marked if the application was withdrawn or closed.
     """
+    stages = {status: label for status, label in PROGRESS_STAGES.items() if has_vote or status != Status.VOTING}
     current = SHOWN_AT_STAGE.get(public_status, public_status)
-    if current not in PROGRESS_STAGES:
-        return [(label, "") for label in PROGRESS_STAGES.values()]
-    current_index = list(PROGRESS_STAGES).index(current)
+    if current not in stages:
+        return [(label, "") for label in stages.values()]
+    current_index = list(stages).index(current)
     steps: list[tuple[StrOrPromise, str]] = []
-    for index, label in enumerate(PROGRESS_STAGES.values()):
+    for index, label in enumerate(stages.values()):
         if index < current_index:
             steps.append((label, "is-done"))
         elif index == current_index:

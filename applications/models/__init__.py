@@ -14,6 +14,7 @@ from applications.models.application import (
 )
 from applications.models.ballot import Ballot, Scan, Subject
 from applications.models.colleagues import ApplicationAccessRequest, Colleague, ColleagueRole, DraftEdit
+from applications.models.meeting import Meeting, MeetingScan
 from applications.models.minutes import Minutes
 from applications.models.question import Question, QuestionFile, RollEntry
 from applications.models.revision import Revision
@@ -41,6 +42,8 @@ __all__ = [
     "DecisionRule",
     "DraftEdit",
     "HistoryContext",
+    "Meeting",
+    "MeetingScan",
     "Minutes",
     "Question",
     "QuestionFile",

@@ -19,6 +19,7 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from applications.models.answers import Section
+from applications.models.meeting import Meeting
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.bilingual import text_language
@@ -83,7 +84,7 @@ class ClosingReason(models.TextChoices):
 # The explanation that the applicant sees for each closing reason.
 FOR_APPLICANT: "dict[str, StrOrPromise]" = {
     ClosingReason.SILENT: _("We have received no answer to our question."),
-    ClosingReason.DUPLICATE: _("We have another application of this organisation, and the founders decide on one."),
+    ClosingReason.DUPLICATE: _("We have another application of this organisation, and only one is considered."),
     ClosingReason.MEMBER: _("The organisation is already a member of the cluster."),
     ClosingReason.MISTAKE: _("It was submitted by mistake."),
     ClosingReason.ASKED: _("You asked us to."),
@@ -111,6 +112,13 @@ ONE_OPEN_APPLICATION = {"one_open_application_a_company": "company_code", "one_o
 def _applicant_or_colleague_filter(person: User | AnonymousUser) -> Q:
     """Return a query condition: the user is the applicant or a colleague. Its join can repeat an application."""
     return Q(applicant=person.pk) | Q(colleagues__accepted_by=person.pk, colleagues__revoked_at=None)
+
+
+def same_code_filter(organisation: Organisation) -> Q:
+    """Return a condition for the applications or members that have the organisation's company code or VAT code."""
+    same_company_code = Q(company_code=organisation.company_code) & ~Q(company_code="")
+    same_vat_code = Q(vat_code=organisation.vat_code) & ~Q(vat_code="")
+    return same_company_code | same_vat_code
 
 
 class ApplicationQuerySet(models.QuerySet["Application"]):
@@ -143,17 +151,15 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
 
     def with_code_of(self, organisation: Organisation) -> "ApplicationQuerySet":
         """Return the applications that have the organisation's company code or VAT code."""
-        same_company_code = Q(company_code=organisation.company_code) & ~Q(company_code="")
-        same_vat_code = Q(vat_code=organisation.vat_code) & ~Q(vat_code="")
-        return self.filter(same_company_code | same_vat_code)
+        return self.filter(same_code_filter(organisation))
 
     def of_same_organisation(self, application: "Application") -> "ApplicationQuerySet":
         """Return the other applications that have the same company code or VAT code as `application`."""
         return self.with_code_of(application).exclude(pk=application.pk)
 
     def with_founders(self) -> "ApplicationQuerySet":
-        """Return the open applications on which founders are voting or have voted."""
-        return self.open().filter(ballot__isnull=False)
+        """Return the open applications that have been put to the vote, or that a meeting has decided."""
+        return self.open().filter(Q(ballot__isnull=False) | Q(meeting__isnull=False))
 
     def awaiting_vote_of(self, founder: Member) -> "ApplicationQuerySet":
         """Return the applications in voting on which this founder has neither voted nor recused itself in the portal.
@@ -223,6 +229,7 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
         "closing_reason",
         "closing_words",
         "withdrawal_request",
+        "meeting",
     ],
     obj_field=pghistory.ObjForeignKey(related_name="history"),
     model_name="ApplicationHistory",
@@ -267,6 +274,15 @@ class Application(Organisation):
     withdrawal_request = LineField(_("the applicant’s request to withdraw"), max_length=220, blank=True)
     submitted_at = models.DateTimeField(_("submitted"), null=True, blank=True)
     decided_at = models.DateTimeField(_("decided"), null=True, blank=True)
+    # If this is set, the meeting decided, and any ballot of the application had lapsed before.
+    meeting = models.ForeignKey(
+        Meeting,
+        models.PROTECT,
+        null=True,
+        blank=True,
+        related_name="applications",
+        verbose_name=pgettext_lazy("that decides", "meeting"),
+    )
     # A member has several applications if it left and joined again.
     member = models.ForeignKey(
         Member, models.PROTECT, null=True, blank=True, related_name="applications", verbose_name=_("member")
@@ -412,13 +428,24 @@ class Application(Organisation):
         return is_reminder_due(self.answer_by, REMINDER_DAYS, self.reminded_at, now)
 
     @property
-    def public_status(self) -> str:
-        """Return the status to show to the applicant.
+    def is_put_to_decision(self) -> bool:
+        """Return whether a vote has been opened on the application, or a meeting has decided it."""
+        return self.meeting_id is not None or hasattr(self, "ballot")
 
-        A rejection appears as "voting" until the coordinator has sent the decision and its reason.
-        """
-        if self.status == Status.REJECTED and not self.applicant_told_at:
+    @property
+    def status_before_decision(self) -> Status:
+        """Return the status from which the application was approved or rejected. `privacy.py` repeats this in SQL."""
+        if self.meeting_id is None:
             return Status.VOTING
+        if hasattr(self, "ballot"):
+            return Status.LAPSED
+        return Status.SUBMITTED
+
+    @property
+    def public_status(self) -> str:
+        """Return the status to show to the applicant, which a rejection does not change until it has been sent."""
+        if self.status == Status.REJECTED and not self.applicant_told_at:
+            return self.status_before_decision
         return self.status
 
 

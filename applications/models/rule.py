@@ -1,4 +1,4 @@
-"""The versioned rule by which founders decide, and its description in plain sentences."""
+"""The versioned rule by which applications are decided, and its description in plain sentences."""
 
 from collections.abc import Mapping
 from datetime import timedelta
@@ -18,6 +18,8 @@ from django.utils.translation import gettext, ngettext, npgettext
 from django.utils.translation import gettext_lazy as _
 
 from applications.counting import Majority, fewest_votes_in_favour, votes_needed
+from cluster_portal.base.text.bilingual import Bilingual
+from cluster_portal.base.text.cleaning import LineField
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -49,13 +51,23 @@ class AdmissionRules(models.Manager["DecisionRule"]):
 
 @pghistory.track(pghistory.InsertEvent(), obj_field=pghistory.ObjForeignKey(related_name="events"))
 class DecisionRule(models.Model):
-    """The rule by which founders decide: quorum, majority, voting period and reminders.
+    """Who decides on applications and, for a vote by email, its quorum, majority, period and reminders.
 
     A rule is never edited. A change creates a new version, and each ballot keeps the version under which it was opened.
     """
 
     Threshold = Majority  # Version 1.0.0 released this name.
 
+    class Way(models.TextChoices):
+        EMAIL = "email", _("the founders vote by email")
+        MEETINGS = "meetings", _("at meetings")
+        BOTH = "both", _("either way")
+
+    way = models.CharField(
+        _("how applications are decided"), max_length=8, choices=Way, default=Way.EMAIL, db_default=Way.EMAIL
+    )
+    body_lt = LineField(_("body that meets (Lithuanian)"), max_length=80, blank=True, default="", db_default="")
+    body_en = LineField(_("body that meets (English)"), max_length=80, blank=True, default="", db_default="")
     quorum_numerator = models.PositiveSmallIntegerField(_("quorum, numerator"), default=1)
     quorum_denominator = models.PositiveSmallIntegerField(
         _("quorum, denominator"), default=2, validators=[MinValueValidator(1), MaxValueValidator(1000)]
@@ -94,6 +106,7 @@ class DecisionRule(models.Model):
     created_at = models.DateTimeField(_("in force since"), auto_now_add=True)
     is_for_question = models.BooleanField(default=False, db_default=False, editable=False)
 
+    body = Bilingual()
     objects = AdmissionRules()
 
     class Meta:
@@ -113,14 +126,44 @@ class DecisionRule(models.Model):
         triggers = [pgtrigger.Protect(name="never_edited", operation=pgtrigger.Update | pgtrigger.Delete)]
 
     def __str__(self) -> str:
-        """Return the quorum and the required majority in a few words."""
-        quorum = gettext("Quorum: %(quorum)s") % {"quorum": self.quorum_in_words}
-        return f"{quorum}; {self.majority}"
+        """Return the body that meets, and the quorum and majority of a vote, as far as they apply."""
+        parts = []
+        if self.has_meetings:
+            parts.append(self.body)
+        if self.has_email_votes:
+            parts += [gettext("Quorum: %(quorum)s") % {"quorum": self.quorum_in_words}, self.majority]
+        return "; ".join(parts)
 
     def clean(self) -> None:
         """Require each of the reminder days to be smaller than the number of voting days."""
         if self.voting_days and any(day >= self.voting_days for day in self.reminder_days or []):
             raise ValidationError({"reminder_days": _("Each number must be smaller than the number of voting days.")})
+
+    @property
+    def has_meetings(self) -> bool:
+        return self.way != self.Way.EMAIL
+
+    @property
+    def has_email_votes(self) -> bool:
+        return self.way != self.Way.MEETINGS
+
+    @property
+    def who_decides(self) -> str:
+        """Say who decides on an application. The body's name stands where Lithuanian does not decline it."""
+        if not self.has_meetings:
+            return gettext("The founders vote on each application by email.")
+        sentence = gettext("The %(body)s decides on applications.")
+        if self.has_email_votes:
+            sentence = gettext("Applications are decided at a meeting (%(body)s) or by the founders’ vote by email.")
+        return sentence % {"body": self.body}
+
+    @property
+    def who_reads(self) -> str:
+        """Say who reads the parts of an application that are not published."""
+        if not self.has_meetings:
+            return gettext("Seen by the coordinator and the founders only.")
+        sentence = gettext("Seen only by the coordinator, the founders and those at the meeting (%(body)s).")
+        return sentence % {"body": self.body}
 
     @property
     def majority(self) -> str:
@@ -215,6 +258,19 @@ class DecisionRule(models.Model):
     def in_words(self, entitled: int) -> list[str]:
         """Describe the rule in translated sentences, for a ballot with `entitled` founders."""
         return _describe_rule(self, entitled)
+
+    def describe_procedure(self, entitled: int) -> list[str]:
+        """Describe every way in which the rule lets an application be decided."""
+        sentences = []
+        # A rule keeps the body's name after a return to email, so the voters are told of that return too.
+        if self.body:
+            sentences.append(self.who_decides)
+        if self.has_meetings:
+            sentences.append(gettext("Voters find new applications in the portal under “Ballots”, without an email."))
+            sentences.append(gettext("The coordinator records what a meeting decided, and the voters are told."))
+        if self.has_email_votes:
+            sentences += self.in_words(entitled)
+        return sentences
 
 
 # The majorities offered for a new rule. The keys are values of `DecisionRule.approves_by`.

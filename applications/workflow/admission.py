@@ -26,8 +26,7 @@ from news.new_member_post import AnnouncementTexts, publish_new_member_post
     sources=(Status.APPROVED, Status.LAPSED),
     targets=(Status.ADMITTED,),
     history_line=HistoryLine(gettext_lazy("Admitted to the cluster"), text="outside_decision"),
-    # Either the founders approved, or all of them recused themselves and a decision outside the portal replaces their
-    # vote.
+    # Either it is approved, or all founders recused themselves and a decision outside the portal replaces their vote.
     holds=lambda application: application.status == Status.APPROVED or application.ballot.tally().all_recused,
 )
 def admit(
@@ -42,8 +41,8 @@ def admit(
     """Admit the applying organisation as a member of the cluster.
 
     In one transaction, this creates the member or restores a former one, replaces its representatives with the
-    applicant and the editing colleagues, proposes its first fees, issues a second edition of the minutes, publishes a
-    news post and queues the emails.
+    applicant and the editing colleagues, proposes its first fees, issues a second edition of a vote's minutes,
+    publishes a news post and queues the emails.
 
     `outside_decision` names the decision, taken outside the portal, that admits the organisation. It is required if all
     founders recused themselves, and ignored otherwise. `words` maps language codes to a custom subject and text for the
@@ -70,7 +69,8 @@ def admit(
     first_fees = FirstFees(member, application.employees)
     first_fees.charge()
     set_status(application, Status.ADMITTED, member=member, outside_decision=outside_decision)
-    reissue_with_admission(application)
+    if application.meeting_id is None:
+        reissue_with_admission(application)
     post = publish_new_member_post(member, texts or proposed_texts(application))
     emails.notify_of_admission(application, member, post, words, has_fee=first_fees.is_anything_owed)
     return application

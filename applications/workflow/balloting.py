@@ -109,14 +109,24 @@ def record_outcome(subject: Subject, ballot: Ballot) -> None:
 REMINDER_PAUSE = timedelta(minutes=10)
 
 
-def why_cannot_open_voting(application: Application) -> str:
-    """Return why the founders' vote on the application cannot be opened, or an empty string if it can.
-
-    It cannot if the founders already have another application from the organisation, or the organisation is a member.
-    """
+def why_cannot_decide(application: Application) -> str:
+    """Return why neither a vote nor a meeting may decide the application, or an empty string."""
     if Application.objects.with_founders().of_same_organisation(application).exists():
-        return _("The founders are already considering another application from this organisation.")
+        return _("Another application from this organisation is already being considered.")
     return already_member_message(application)
+
+
+def why_no_email_vote(application: Application) -> str:
+    """Return why a vote by email may neither start nor start again, or an empty string. An open one runs to its end."""
+    if application.meeting_id:
+        return _("A meeting has decided on this application.")
+    if application.status != Status.VOTING and not DecisionRule.current().has_email_votes:
+        return _("By the decision rule, only a meeting decides on applications.")
+    return ""
+
+
+def why_cannot_open_voting(application: Application) -> str:
+    return why_no_email_vote(application) or why_cannot_decide(application)
 
 
 @verb(
@@ -133,7 +143,7 @@ def open_voting(application: Application, by: User) -> Application:
         raise Refused(_("There is no active founder to vote."))
     # Two applications of one organisation may be put to the vote at the same moment, so check again under a lock.
     lock_table(Ballot)
-    if message := why_cannot_open_voting(application):
+    if message := why_cannot_decide(application):
         raise Refused(message)
     rule = DecisionRule.in_force()
     ballot = Ballot.objects.create(
@@ -217,6 +227,11 @@ def all_recused_message(application: Application) -> str:
     if application.ballot.voting:
         return ""
     return _("All founders have recused themselves: the decision must be taken outside the portal.")
+
+
+def why_cannot_vote_further(application: Application) -> str:
+    """Return why the application's ballot can be neither extended nor reopened, or an empty string."""
+    return why_no_email_vote(application) or all_recused_message(application)
 
 
 def why_cannot_extend(subject: Subject) -> str:
@@ -309,7 +324,7 @@ def _extend_and_email_voters(subject: Subject, days: int, reason: str) -> None:
         ),
     ),
     holds=has_no_sent_rejection,
-    obstacle=all_recused_message,
+    obstacle=why_cannot_vote_further,
 )
 def reopen_voting(application: Application, by: User, days: int, reason: str) -> Application:
     """Set the founders' decision aside, start a new round of voting, and email the `reason` to the voters.

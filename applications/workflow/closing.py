@@ -11,7 +11,7 @@ from applications import emails
 from applications.exceptions import AlreadyKnown, Refused
 from applications.models import Application, Ballot, ClosingReason, Status
 from applications.workflow.admission import already_member_message, refuse_duplicate
-from applications.workflow.balloting import why_cannot_open_voting
+from applications.workflow.balloting import why_cannot_decide
 from applications.workflow.joining import DAYS_TO_ANSWER, has_no_sent_rejection, set_status_unless_duplicate
 from applications.workflow.transitions import Actor, HistoryLine, require_non_blank_text, set_status, verb
 from cluster_portal.base.database import lock_table
@@ -39,12 +39,12 @@ def reject(application: Application, by: User, reason: str) -> Application:
 
 
 def why_cannot_close(application: Application) -> str:
-    """Return an error message if the application cannot be closed because it has a ballot, or an empty string.
+    """Return an error message if the application cannot be closed, or an empty string.
 
-    Closing must not replace the founders' decision, unless the organisation has become a member in another way.
+    Closing must not replace a vote or a meeting's decision, unless the organisation has become a member in another way.
     """
-    if hasattr(application, "ballot") and not already_member_message(application):
-        return _("The founders decide on this application: it cannot be closed in place of their decision.")
+    if application.is_put_to_decision and not already_member_message(application):
+        return _("This application has been put up for a decision, so it cannot be closed without one.")
     return ""
 
 
@@ -80,9 +80,9 @@ def close(application: Application, by: User, reason: str, words: str = "") -> A
 def reasons_to_close(application: Application) -> list[ClosingReason]:
     """Return the reasons for which the coordinator may close this application without a decision.
 
-    These are all reasons, or only "already a member" if the application has a ballot.
+    These are all reasons, or only "already a member" once the application has a ballot or a meeting.
     """
-    if hasattr(application, "ballot"):
+    if application.is_put_to_decision:
         return [ClosingReason.MEMBER]
     return list(ClosingReason)
 
@@ -134,8 +134,8 @@ def check_may_reopen(application: Application) -> None:
     if not application.applicant.is_active:
         raise Refused(_("The applicant’s account is closed, so nobody could answer for the organisation."))
     refuse_duplicate(application)
-    if hasattr(application, "ballot"):
-        message = why_cannot_open_voting(application)
+    if application.is_put_to_decision:
+        message = why_cannot_decide(application)
         if message:
             raise AlreadyKnown(message)
 

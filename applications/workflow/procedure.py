@@ -14,7 +14,7 @@ from applications.exceptions import NotEntitled, VotingClosed
 from applications.models import Application, Minutes, Status, Vote
 from applications.models.minutes import MinutesData
 from applications.procedures import Procedure
-from applications.workflow.balloting import all_recused_message
+from applications.workflow.balloting import why_cannot_vote_further
 from applications.workflow.minutes import complete_content, word_content
 from applications.workflow.transitions import save_fields, set_status
 from members.models import Member, User
@@ -72,8 +72,8 @@ class AdmissionProcedure(Procedure):
         """Accept any day, because the founders may have met before the ballot was opened."""
 
     def why_cannot_extend(self) -> str:
-        """Refuse if all founders have recused themselves."""
-        return all_recused_message(self.application)
+        """Refuse if all founders have recused themselves, or if a lapsed vote is now left to a meeting."""
+        return why_cannot_vote_further(self.application)
 
     def restart_voting(self, **values: object) -> None:
         """Also take back the application's outcome, if it had one."""

@@ -308,10 +308,7 @@ class ForMember(Access):
                 "You will be the main representative instead of the person who invites you: you will keep the"
                 " organisation’s page up to date and decide who else acts for it."
             ),
-            MemberRole.VOTER.value: _(
-                "You will vote on the organisation’s behalf when the founders decide on new members, and in written"
-                " votes."
-            ),
+            MemberRole.VOTER.value: _("You will read the applications to join, and vote on the organisation’s behalf."),
         }[self.role]
         if self.role in (MemberRole.OWNER, MemberRole.SUCCESSOR) and not self.organisation.is_founder:
             voting = _("You will also cast its vote in written votes.")

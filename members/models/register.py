@@ -51,7 +51,8 @@ class MembershipStep(models.Model):
 
     member = models.ForeignKey(Member, models.CASCADE, related_name="steps")
     kind = models.CharField(max_length=12, choices=Kind)
-    # This is empty if nobody said how the membership ended, and for all other steps. Other members never see it.
+    # This is empty if nobody said how the membership ended, and for all other steps. Of other members, only the voters
+    # see it, if the organisation applies again.
     ending = models.CharField(
         _("how the membership ended"), max_length=8, choices=Ending, blank=True, default="", db_default=""
     )

@@ -84,7 +84,8 @@ def test_an_overdue_answer_waits_for_a_new_date(desk, standing):
     assert "Kiek turite darbuotojų?" in html.fromstring(page.text).find_class("situation")[0].text_content()
 
 
-@pytest.mark.parametrize("verb", STEPS)
+# No meeting has decided on any of these applications. `test_meetings.py` takes a record back.
+@pytest.mark.parametrize("verb", [verb for verb in STEPS if verb != "take_back_record"])
 def test_a_step_says_what_it_does_and_only_its_post_does_it(verb, desk, standing, founders):
     status = STEPS[verb].verb.sources[0]
     application = standing[status]

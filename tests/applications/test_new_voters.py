@@ -160,7 +160,7 @@ def test_the_founders_are_told_who_votes_and_who_no_longer_does(founders, client
     assert "Changed by: " in english
     assert "Naujas balsuotojas: " in lithuanian
     assert "balsuoti gali nuo " in lithuanian
-    assert "vardu balsuoti dėl naujų narių" in letters[coordinator.email]
+    assert "vardu ir skaityti prašymus" in letters[coordinator.email]
     assert (notify_of_voter_changes(), len(mails())) == (0, len(letters))
 
 

@@ -1,4 +1,4 @@
-"""Tests that a rejection looks like an open ballot to the applicant until it is announced."""
+"""Tests that a rejection changes nothing for the applicant until it is announced."""
 
 import re
 from datetime import timedelta
@@ -8,9 +8,14 @@ from django.urls import reverse
 from django.utils import dateformat, timezone
 
 from applications.models import Application, Status
+from applications.privacy import TABLES
 from applications.workflow import balloting, joining, voting
+from applications.workflow.meetings import take_back_record
 from cluster_portal.mail.models import OutgoingMail
+from members.privacy.download import read_tables
 from tests.support import factories
+from tests.support.applications import meetings
+from tests.support.members.privacy import downloaded
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 
@@ -92,3 +97,27 @@ def test_withdrawing_is_the_same_and_the_decision_is_never_told(client, pair, co
 def test_a_refusal_names_no_status_that_the_applicant_may_not_know(pair):
     words = [str(joining.resubmit.refusal(application)) for application in pair]
     assert words[0] == words[1]
+
+
+@pytest.mark.parametrize("status", ["submitted", "lapsed"])
+def test_a_meetings_rejection_and_its_taking_back_show_nowhere(status, client, clock, applicant, coordinator, founders):
+    application = factories.in_status(status, applicant, coordinator, founders)
+    meetings.adopt()
+    clock.move(days=2)
+
+    def seen():
+        application.refresh_from_db()
+        pages = [page(client, application, name) for name in ("review", "detail", "list", "withdraw")]
+        emails = OutgoingMail.objects.filter(to__in=application.addresses).count()
+        return pages, emails, read_tables(TABLES, applicant), str(joining.resubmit.refusal(application))
+
+    before = seen()
+    meetings.decide(application, coordinator, "rejected")
+    assert seen() == before
+    take_back_record(application, coordinator)
+    assert seen() == before
+    assert application.status == status
+
+    joining.withdraw(meetings.decide(application, coordinator, "rejected"), applicant)
+    assert "Prezidiumas" not in str(seen())
+    assert downloaded(client)[0]["person"]["applications"][0]["told_on"] is None

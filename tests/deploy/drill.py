@@ -178,7 +178,8 @@ def test_earlier_releases_are_upgraded_with_a_pause_and_the_next_release_without
         # The restored portal has not been resumed, which its health check would report.
         assert server.run("portal", "upgrade", "--anyway", "1.5.0").splitlines()[-1].startswith("1.5.0-")
         said = server.run("portal", "upgrade", "--anyway", "present")
-        assert "the portal pauses" not in said
+        # Version 1.5.0 cannot work on an application that was decided without a ballot.
+        assert "the portal pauses" in said
         assert said.endswith(" serves.\n")
         before = home(server)
         assert before.startswith("(200,")

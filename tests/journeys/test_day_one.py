@@ -99,7 +99,7 @@ def take_first_steps(hand: CarefulHand) -> None:
     fill(page, postal_address="Sodų g. 1, Kaunas")
     hand.press("button", "Išsaugoti")
 
-    hand.take_next_step("balsavimo tvarką")
+    hand.take_next_step("priėmimo tvarką")
     hand.press("button", "Palikti šią tvarką")
 
     hand.take_next_step("Nustatykite nario mokestį")

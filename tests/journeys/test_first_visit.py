@@ -31,7 +31,7 @@ def test_the_first_coordinator_comes_from_the_link_to_the_checklist_without_an_e
     page.get_by_role("link", name="Atverti koordinatoriaus darbastalį").click()
 
     checklist = page.get_by_role("region", name="Pirmieji žingsniai")
-    rule = checklist.get_by_role("listitem").filter(has_text="balsavimo tvarką")
+    rule = checklist.get_by_role("listitem").filter(has_text="priėmimo tvarką")
     expect(rule).to_be_visible()
     found += faults(page, "the checklist")
     rule.get_by_role("link").click()

@@ -11,9 +11,11 @@ from applications.desk.steps.admitting import Admit
 from applications.desk.steps.ballot import CloseVoting, ExtendVoting, OpenVoting, RemindVoters, ReopenVoting
 from applications.desk.steps.base import ApplicationStep
 from applications.desk.steps.ending import Close, Reject, Reopen, WithdrawForApplicant
+from applications.desk.steps.meetings import RecordMeeting, TakeBackRecord
 from applications.desk.steps.questions import RecordAnswer, RequestInformation
 from applications.desk.steps.recording import RecordVotes
 from applications.models import Application
+from applications.workflow.meetings import record_decision
 
 __all__ = ["IN_ORDER", "STEPS", "ApplicationStep", "grouped_step_links", "next_steps"]
 
@@ -28,6 +30,7 @@ IN_ORDER: list[type[ApplicationStep]] = [
     ExtendVoting,
     Admit,
     ReopenVoting,
+    TakeBackRecord,
     Reopen,
     Close,
     Reject,
@@ -62,6 +65,9 @@ def next_steps(application: Application) -> list[type[ApplicationStep]]:
 def grouped_step_links(application: Application) -> OfferedSteps:
     """Return links to the next steps, grouped as the overview shows them. Of several usual steps, the first counts."""
     offered = OfferedSteps()
+    if record_decision.refusal(application) is None:
+        url = reverse("admin:applications_application_meeting")
+        offered.usual = StepLink(str(RecordMeeting.title), url, is_final=False)
     for step in next_steps(application):
         url = reverse(f"admin:applications_application_{step.verb.name}", args=[application.pk])
         link = StepLink(str(step.title_for(application)), url, step.is_final)

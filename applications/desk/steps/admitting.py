@@ -138,6 +138,8 @@ class Admit(ApplicationStep):
         member, _post = self.unsaved_member_and_post
         about = {"number": member.number, "url": member.get_absolute_url()}
         sentences = [gettext("The organisation will become member no. %(number)d; its page will be %(url)s.") % about]
+        if application.meeting:
+            sentences.append(gettext("Decision: %(meeting)s") % {"meeting": application.meeting})
         is_returning = bool(member.pk)
         if is_returning:
             sentences.append(gettext("It was a member before: its record, number and URL stay."))

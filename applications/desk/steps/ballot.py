@@ -16,12 +16,19 @@ from applications.desk.waiting_voters import describe_waiting_voters, vote_link_
 from applications.models import Ballot, DecisionRule, Status
 from applications.models.rule import describe_quorum_and_majority
 from applications.workflow import balloting
+from applications.workflow.meetings import why_no_meetings
 from applications.workflow.transitions import Verb
 from cluster_portal.base.locality import is_trial_without_email
 from cluster_portal.desk.permissions import Account, DeskArea, works_on
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import deduplicate_recipients
 from members.models import Member, User
+
+
+def describe_other_way() -> str:
+    """Return the line that keeps the coordinator from using a vote by email for what a meeting decides."""
+    other_way = why_no_meetings() or gettext("Where a meeting decides, use “Record a meeting” and open no vote.")
+    return gettext("Once a vote is open, only that vote decides the application.") + " " + other_way
 
 
 class StepForVoters(ApplicationStep):
@@ -72,6 +79,7 @@ class OpenVoting(StepForVoters):
                 _("Voting ends on %(day)s, or earlier if the result is clear.")
                 % {"day": formats.date_format(closes, "DATE_FORMAT")},
                 *self.describe_skipping_objections(rule),
+                describe_other_way(),
             ],
             vote_link_recipients(founders),
         )

@@ -38,9 +38,7 @@ class Reject(ApplicationStep):
     def preview(self) -> Preview:
         """Warn that the rejection is final, and list who will be emailed."""
         if self.record.status == Status.REJECTED:
-            effect = _(
-                "The founders have decided against the application. Once the applicant knows, it cannot be undone."
-            )
+            effect = _("The decision is against the application. Once the applicant knows, it cannot be undone.")
         else:
             effect = _("The application will be rejected. This cannot be undone.")
         sentences = [effect, _("The applicant is notified of the decision and your reason.")]

@@ -115,7 +115,7 @@ class EnterApplication(Step[Application], forms.ModelForm):
                 "Whoever reads this mailbox gets a receipt, can open the application, and becomes the main"
                 " representative on admission."
             ),
-            gettext("The minutes will give this name and day of submission: %(name)s, %(day)s")
+            gettext("The application will have this name and day of submission: %(name)s, %(day)s")
             % {"name": self.record, "day": day},
         ]
         if Application.objects.open().with_code_of(self.record).exists():
@@ -139,7 +139,7 @@ class EnterApplication(Step[Application], forms.ModelForm):
         for file in self.cleaned_data["document"]:
             Attachment(application=self.record).keep(*file)
         joining.enter(self.record, by)
-        return gettext("The application is entered, and its receipt is on its way. You can open the vote.")
+        return gettext("The application is entered, and its receipt is on its way.")
 
     def back_url(self) -> str:
         return reverse("admin:applications_application_open")

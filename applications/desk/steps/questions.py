@@ -69,7 +69,7 @@ class RequestInformation(ApplicationStep):
             effect = _(
                 "The status becomes “information requested”; the applicant can change the application and answer."
             )
-        sentences = [effect, _("Voting can be opened once the answer has arrived.")]
+        sentences = [effect, _("The application can be decided once the answer has arrived.")]
         return Preview(sentences, recipients=emails.applicant_recipients(self.record))
 
 
@@ -80,7 +80,7 @@ class RecordAnswer(ApplicationStep):
     usual_in = (Status.INFORMATION_REQUESTED,)
     title = _("Record the applicant’s answer")
     button = _("Record the answer")
-    done = _("The answer is recorded; you can open the vote.")
+    done = _("The answer is recorded.")
 
     prompts = {"answer": _("Write what the applicant answered.")}
 

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from django import forms
+from django.contrib import messages
 from django.core.files.uploadedfile import UploadedFile
 from django.utils import formats, timezone
 from django.utils.datastructures import MultiValueDict
@@ -11,8 +12,9 @@ from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
 from applications import emails
+from applications.desk.steps.ballot import describe_other_way
 from applications.desk.steps.base import ApplicationStep, date_picker_field
-from applications.models import Application, Vote
+from applications.models import Application, Ballot, Vote
 from applications.models.ballot import TIME_TO_OBJECT_TO_RECORDED, FoundersVote
 from applications.workflow import voting
 from cluster_portal.base.dates import day_until_now
@@ -20,7 +22,7 @@ from cluster_portal.base.locality import is_trial_without_email
 from cluster_portal.base.uploads.attachments import CheckedFileField, format_size_limit, validate_attachments
 from cluster_portal.desk.steps import Preview, RecordT, Step
 from cluster_portal.mail.models import BadAddress
-from members.models import Member
+from members.models import Member, User
 
 
 class StepFromPaper(Step[RecordT]):
@@ -143,18 +145,19 @@ class RecordVotes(StepFromPaper[Application], ApplicationStep):
         """Describe how votes entered from paper or a meeting count, and how long founders can object to them."""
         ballot = self.record.ballot
         closes = formats.date_format(timezone.localtime(ballot.ends_at), "DATETIME_FORMAT")
-        marked = gettext("The votes count and are marked everywhere as cast on paper or at a meeting.")
+        sentences = [gettext("The votes count and are marked everywhere as cast on paper or at a meeting.")]
+        if ballot.tally(settled=True).can_change:
+            sentences.append(gettext("Those who were not there can still vote, and may change the result."))
         if is_trial_without_email():
             no_wait = gettext("In this trial you can press “Close the vote” as soon as the result is clear.")
-            return Preview([marked, no_wait])
-        sentences = [
-            marked,
+            return Preview([*sentences, no_wait, describe_other_way()])
+        sentences.append(
             gettext(
                 "The voters of each founder get an email. They may confirm the vote, change it or object until"
                 " %(moment)s."
             )
-            % {"moment": closes},
-        ]
+            % {"moment": closes}
+        )
         if ballot.ends_at - timezone.now() < TIME_TO_OBJECT_TO_RECORDED:
             sentences.append(gettext("That is little time to object, so you may want to extend the vote first."))
         else:
@@ -168,7 +171,19 @@ class RecordVotes(StepFromPaper[Application], ApplicationStep):
                 )
                 % {"moment": until}
             )
-        return Preview(sentences)
+        return Preview([*sentences, describe_other_way()])
+
+    def take(self, by: User) -> str:
+        """Record the votes, and warn if they leave the result to the founders that have not voted."""
+        message = str(super().take(by))
+        ballot = Ballot.objects.get(application=self.record)
+        if not ballot.tally(settled=True).can_change:
+            return message
+        self.message_level = messages.WARNING
+        warning = gettext(
+            "Nothing is decided yet: those who have not voted (%(founders)s) can still change the result."
+        )
+        return message + " " + warning % {"founders": ", ".join(map(str, ballot.missing))}
 
 
 def vote_field_name(founder: Member) -> str:

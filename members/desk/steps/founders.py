@@ -47,10 +47,7 @@ class MakeFounder(FounderStatusStep):
     def effects(cls, member: Member) -> list[str]:
         """Return the sentences that tell the user, before confirming, what making the member a founder will do."""
         return [
-            _(
-                "The member has one vote on every application that is put to the vote from now on, and counts for the"
-                " quorum of each."
-            ),
+            _("The member takes part in every founders’ vote that opens from now on, and counts for its quorum."),
             _(
                 "Where a vote is under way nothing changes: who is entitled and how many must vote was fixed when it"
                 " opened."

@@ -166,7 +166,7 @@ class EndOfMembership(AsksAboutFeesOnLeaving, StatusStep):
         ],
         required=False,
         widget=forms.RadioSelect,
-        help_text=gettext_lazy("Only the desk and the member itself see this."),
+        help_text=gettext_lazy("The desk and the member itself see this, and the voters if it applies again."),
         error_messages={"invalid_choice": gettext_lazy("Choose how the membership ends.")},
     )
     field_order = ["ending"]

@@ -94,7 +94,7 @@ def test_the_list_asks_the_database_as_much_for_many_as_for_one(
     client, application, applicant, coordinator, founders, django_assert_max_num_queries
 ):
     client.force_login(founders[0].voter)
-    with django_assert_max_num_queries(13) as one:
+    with django_assert_max_num_queries(15) as one:
         client.get(reverse("ballots:list"))
     for _more in range(4):
         factories.voting(factories.person(), coordinator)

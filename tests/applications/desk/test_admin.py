@@ -164,7 +164,8 @@ def test_after_a_withdrawal_nobody_has_not_voted_yet(desk, applicant, coordinato
 
 def test_the_preview_of_a_vote_gives_its_quorum_majority_and_end(desk, applicant, founders):
     preview = desk.get(url(factories.submitted(applicant), "open_voting")).context["preview"]
-    _founders, quorum, majority, end = preview.lines
+    _founders, quorum, majority, end, other_way = preview.lines
+    assert other_way.endswith("Nustatymai → Narių priėmimo tvarka.")
     assert quorum == "Turi balsuoti bent 3 iš 5 steigėjų."
     assert majority.startswith("Prašymui pritariama")
     assert end.endswith("arba anksčiau, jei rezultatas bus aiškus.")

@@ -123,7 +123,7 @@ def test_what_is_in_the_way_of_reopening_is_said_before_it(change, words, desk, 
 
 def test_closing_never_replaces_a_vote(desk, applicant, coordinator, founders):
     application = factories.approved(applicant, coordinator, founders)
-    assert "baigti jį be jų sprendimo negalima" in desk.get(step(application, "close"), follow=True).content.decode()
+    assert "baigti jo be sprendimo negalima" in desk.get(step(application, "close"), follow=True).content.decode()
     # An import adds the same company, so the application cannot be admitted.
     member = factories.member(company_code=application.company_code)
     with pytest.raises(AlreadyKnown):

@@ -1,6 +1,7 @@
 """Tests of concurrent actions, each on a separate database connection."""
 
 import threading
+from contextlib import suppress
 
 import pytest
 from django.db import connection, transaction
@@ -8,12 +9,13 @@ from django.test import Client
 from django.urls import reverse
 
 from applications.exceptions import AlreadyKnown, Refused, WrongStatus
-from applications.models import Application, DecisionRule, Minutes, Status
+from applications.models import Application, DecisionRule, Meeting, Minutes, Status
 from applications.vote_links import VoteLink
 from applications.workflow import admission, balloting, joining, voting
 from members.models import Member
 from news.models import Post
 from tests.support import factories
+from tests.support.applications import meetings
 from tests.support.processes import after
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
@@ -31,6 +33,21 @@ def test_of_two_for_an_organisation_put_to_the_vote_at_once_one_is(applicant, co
         return False
 
     assert after(lambda: balloting.open_voting(first, coordinator), refused)
+
+
+@pytest.mark.parametrize("is_same_application", [True, False])
+def test_a_meeting_waits_for_a_vote_that_is_being_opened(is_same_application, applicant, coordinator, founders):
+    meetings.adopt("both")
+    first = second = factories.submitted(applicant)
+    if not is_same_application:
+        second = factories.submitted(factories.person(), company_code=first.company_code)
+
+    def record() -> None:
+        with suppress(Refused):
+            meetings.decide(second, coordinator, "rejected")
+
+    after(lambda: balloting.open_voting(first, coordinator), record)
+    assert not Meeting.objects.exists()
 
 
 def refused_by(application: Application, coordinator) -> type[Refused] | None:

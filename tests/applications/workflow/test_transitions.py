@@ -21,6 +21,7 @@ from applications.workflow.transitions import VERBS, Actor
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Member, Representative
 from tests.support import factories
+from tests.support.applications import meetings
 from tests.support.applications.verbs import LEADS_TO, arguments, record, steps
 from tests.support.savepoints import taken_back
 
@@ -48,6 +49,8 @@ def prepare(verb, application, by, coordinator, founders):
     if verb == "call_new_voters" and status == "voting":
         role = Representative(member=founders[1], user=factories.person(), role="voter", votes_from=timezone.now())
         role.save()
+    if verb == "record_decision":
+        meetings.adopt()
     # These can only be closed if the company is already a member.
     if verb == "close" and status in ("approved", "lapsed"):
         factories.member(company_code=application.company_code)
@@ -190,7 +193,7 @@ def test_the_database_itself_refuses_a_second_open_application(applicant, standi
 def test_founders_decide_on_one_of_two_applications_for_an_organisation(standing, coordinator, founders):
     first = standing["voting"]
     second = factories.submitted(factories.person(), company_code=first.company_code)
-    with pytest.raises(Refused, match="kito šios organizacijos prašymo"):
+    with pytest.raises(Refused, match="kitas šios organizacijos prašymas"):
         balloting.open_voting(second, coordinator)
     with pytest.raises(IntegrityError, match="one_ballot_a_company"), transaction.atomic():
         Application.objects.filter(pk=second.pk).update(status="voting")

@@ -35,8 +35,10 @@ def test_the_coordinator_can_bring_every_application_to_an_end_whatever_the_foun
 
 
 def test_every_verb_of_the_coordinator_has_its_step():
-    # Entering has no application yet, so its step is not among those of an overview.
-    assert {*STEPS, "enter"} == {name for name, declared in VERBS.items() if declared.actor == Actor.COORDINATOR}
+    # Entering has no application yet, and a meeting has several, so their steps are not among those of an overview.
+    assert {*STEPS, "enter", "record_decision"} == {
+        name for name, declared in VERBS.items() if declared.actor == Actor.COORDINATOR
+    }
 
 
 @pytest.mark.django_db

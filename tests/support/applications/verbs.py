@@ -3,6 +3,7 @@
 from django.utils import timezone
 
 from applications.desk.steps import next_steps
+from applications.models import Meeting
 from applications.workflow import voting
 
 # This is the design's state diagram: the resulting status for each allowed pair of verb and status.
@@ -27,6 +28,8 @@ LEADS_TO = {
     ("close_voting", "voting"): "lapsed",  # Nobody has voted.
     ("reopen_voting", "rejected"): "voting",
     ("reopen_voting", "approved"): "voting",
+    ("record_decision", "submitted"): "approved",
+    ("record_decision", "lapsed"): "approved",
     ("admit", "approved"): "admitted",
     ("reject", "lapsed"): "rejected",
     ("reject", "rejected"): "rejected",
@@ -48,6 +51,8 @@ def steps(application):
 
 def arguments(verb, by, founders):
     """Return the arguments that the verb needs after the application."""
+    if verb == "record_decision":
+        return by, Meeting.objects.get_or_create(day=timezone.localdate())[0], "approved"
     return {
         "request_information": (by, "Kiek turite darbuotojų?"),
         "resubmit": (by, "Dvidešimt."),

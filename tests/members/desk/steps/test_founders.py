@@ -43,7 +43,7 @@ def test_a_new_founder_votes_on_what_is_put_to_the_vote_later(desk, coordinator,
     address = step(member, "found")
     assert address in desk.get(record(member)).content.decode()
     question = desk.get(address).content.decode()
-    assert "pateiktas balsuoti nuo šiol" in question
+    assert "nuo šiol pradedamame" in question
     assert "Jau vykstantys balsavimai nesikeičia" in question
     assert Member.objects.get(pk=member.pk).is_founder is False  # A GET request changes nothing.
 
