@@ -10,6 +10,9 @@ from cluster_portal.desk.permissions import DeskArea, works_on
 from members.models import User
 from members.permissions import founder_user_votes_for
 
+# In these statuses an application can be on a meeting's agenda.
+BEFORE_MEETING = (Status.SUBMITTED, Status.INFORMATION_REQUESTED, Status.LAPSED)
+
 
 def may_edit(user: User | AnonymousUser, application: Application) -> bool:
     """Return whether the user may edit the application now.
@@ -63,7 +66,7 @@ def readable_for_meetings() -> QuerySet[Application]:
     """Return what every voter may read without a ballot: the applications that a meeting has decided or may decide."""
     is_readable = Q(meeting__isnull=False)
     if DecisionRule.current().has_meetings:
-        is_readable |= Q(status__in=[Status.SUBMITTED, Status.INFORMATION_REQUESTED, Status.LAPSED])
+        is_readable |= Q(status__in=BEFORE_MEETING)
     return Application.objects.filter(is_readable).exclude(status__in=[Status.WITHDRAWN, Status.CLOSED])
 
 

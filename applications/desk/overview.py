@@ -12,9 +12,9 @@ from applications.counting import Tally
 from applications.desk import applicant_checks, log
 from applications.desk.steps import grouped_step_links
 from applications.desk.waiting_voters import describe_waiting_voters
-from applications.models import Application, Section, Status
+from applications.models import Application, DecisionRule, Section, Status
 from applications.models.revision import answered_questions
-from applications.permissions import readable_for_meetings
+from applications.permissions import BEFORE_MEETING
 from applications.shown_answers import Answer, present_answers
 from applications.workflow import balloting
 from cluster_portal.desk.figures import Figure
@@ -55,7 +55,7 @@ def overview_context(request: HttpRequest, application: Application) -> dict[str
 
 
 def _agenda_url(application: Application) -> str:
-    if application.meeting_id or not readable_for_meetings().contains(application):
+    if application.meeting_id or application.status not in BEFORE_MEETING or not DecisionRule.current().has_meetings:
         return ""
     return settings.SITE_URL + reverse("ballots:application", args=[application.pk])
 
