@@ -119,7 +119,7 @@ def _organisation_name(context: Context) -> str:
 
 
 def _describe_voting_time(context: Context) -> str:
-    """Promise no number of days if a meeting may decide. Receipts that were reworded earlier still use this."""
+    """Return the voting period or, if a meeting may decide, who decides. Only customised receipts use this."""
     rule = context["rule"]
     if rule.has_meetings:
         return rule.who_decides

@@ -123,7 +123,11 @@ class RecordMeeting(_StepWithMinutes[Meeting]):
         return cleaned
 
     def fingerprint(self) -> str:
-        """Identify what a valid form would record. The history tells a form that is sent again after a taking back."""
+        """Return a text that identifies what a valid form would record.
+
+        It includes the length of the applications' history, so that resending an old form cannot restore a decision
+        that has been cancelled.
+        """
         outcomes = [f"{application.pk}:{outcome}" for application, outcome in self.outcomes.items()]
         history_length = ApplicationHistory.objects.filter(pgh_obj__in=list(self.outcomes)).count()
         return f"{self.cleaned_data['day']} {','.join(outcomes)} {history_length}"
