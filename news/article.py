@@ -9,6 +9,7 @@ from django.urls import reverse
 from django.utils.safestring import SafeString
 
 from cluster_portal.base.text.bilingual import text_language
+from cluster_portal.base.text.cleaning import unaccented_lower_words
 from cluster_portal.base.uploads.photos import dimensions_from_name
 from cluster_portal.page_cache.parts import cached_part
 from members.directory import schema_org, social_image
@@ -64,7 +65,7 @@ def article_context(post: Post, readable: PostQuerySet) -> dict[str, Any]:
 def cards_beside(post: Post, member: Member) -> list[Card]:
     """Return a list of the member's card from the directory. It does not repeat a summary that the post has."""
     (card,) = build_member_cards([member], words=[])
-    if member.summary == post.summary:
+    if " ".join(unaccented_lower_words(member.summary)) in " ".join(unaccented_lower_words(post.summary)):
         card.summary = SafeString()
     return [card]
 

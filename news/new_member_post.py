@@ -3,13 +3,15 @@
 import re
 from dataclasses import dataclass
 
-from django.utils import translation
+from django.db.models import Q
+from django.utils import timezone, translation
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.changes import get_forward_field
 from cluster_portal.base.text.bilingual import Bilingual, current_language, text_language
+from cluster_portal.base.text.rendering import ADDRESS
 from cluster_portal.base.text.shortening import shorten
 from cluster_portal.country.lt.names import (
     collapse_whitespace,
@@ -26,8 +28,11 @@ from news.models import Post
 # the coordinator sees the backslashes when editing the text.
 SIGN = re.compile(r"([\\`*_\[\]<@]|~(?=~)|(?<=~)~|:(?=//)|(?<=www)\.|&(?=#?\w+;))")
 FIRST_SIGN = re.compile(r"^(\d+(?=[.)])|(?=[#>+~=-]))")
-BETWEEN_QUOTES = re.compile(r'[„“"«].*[“”"»]\.?')
+# Direct speech that has its marks already. The speaker's name may come before it or after it.
+DIRECT_SPEECH = re.compile(r'(^|: )[„“"«].*[“”"»]')
 QUOTED = {"lt": "„{}“", "en": "“{}”"}
+# With this much of a name, the longest summary of a member still fits into that of a post.
+NAME_IN_LEAD_MAX = 70
 
 
 @dataclass(frozen=True)
@@ -67,12 +72,20 @@ def build_new_member_post(member: Member, texts: AnnouncementTexts) -> Post:
         slug=Post.free_slug(texts.title_lt or f"{member.slug}-tapo-{noun}"),
         title_lt=texts.title_lt or title_lt,
         title_en=texts.title_en or title_en,
-        summary_lt=member.summary_lt,
-        summary_en=member.summary_en,
+        summary_lt=_write_lead(member, "lt"),
+        summary_en=_write_lead(member, "en"),
         body_lt=body_lt,
         body_en=body_en,
         status=Post.Status.PUBLISHED,
         member=member,
+    )
+
+
+def translate_lead(member: Member) -> None:
+    """Give the member's announcement its new English summary, unless the coordinator has edited the lead."""
+    is_unedited = Q(summary_lt__endswith=f": {_quote(member.summary_lt, 'lt')}") | Q(summary_lt=member.summary_lt)
+    member.posts.filter(is_unedited, summary_en="").update(
+        summary_en=_write_lead(member, "en"), updated_at=timezone.now()
     )
 
 
@@ -100,12 +113,48 @@ def escape_markdown(text: str) -> str:
     return FIRST_SIGN.sub(r"\1\\", SIGN.sub(r"\\\1", collapse_whitespace(text)))
 
 
+def _write_lead(member: Member, language: str) -> str:
+    """Quote the member's summary under its name. Many say "we", which would otherwise seem to mean the cluster."""
+    summary = getattr(member, f"summary_{language}")
+    if not summary:
+        return ""
+    name = with_lithuanian_quotes(member.name)
+    if language == "lt":
+        name, _noun = lithuanian_name_and_noun(member)
+    with translation.override(language):
+        lead = _("%(name)s introduces itself: %(words)s")
+    return lead % {"name": shorten(name, NAME_IN_LEAD_MAX), "words": _quote(summary, language)}
+
+
+def _typeset(words: str, language: str) -> str:
+    """Replace straight quotation marks with those of the language, and a hyphen between spaces with a dash."""
+    words = words.replace(" - ", " – ")
+    if language == "lt":
+        return with_lithuanian_quotes(words)
+    return re.sub(r'"([^"]*)"', r"“\1”", words)
+
+
+def _quote(words: str, language: str) -> str:
+    words = _typeset(words, language)
+    if DIRECT_SPEECH.search(words):
+        return words
+    return QUOTED[language].format(words)
+
+
+def _write_own_words(line: str) -> str:
+    """Escape a line of the coordinator's, except its URLs and email addresses, which become links."""
+    parts = ADDRESS.split(_typeset(collapse_whitespace(line), current_language()))
+    # The pattern has one group, so the addresses are at the odd places.
+    parts[::2] = [SIGN.sub(r"\\\1", part) for part in parts[::2]]
+    return FIRST_SIGN.sub(r"\1\\", "".join(parts))
+
+
 def _write_body(member: Member, texts: AnnouncementTexts, closing: str) -> str:
     """Return the post's text as Markdown in the active language."""
     paragraphs = [_write_opening(member)]
     if texts.quotation:
         paragraphs.append(_write_quotation(texts))
-    paragraphs += [escape_markdown(line) for line in closing.splitlines() if line.strip()]
+    paragraphs += [_write_own_words(line) for line in closing.splitlines() if line.strip()]
     if member.is_example:
         paragraphs.append(_("This is an example that shows how the portal works; it describes no real organisation."))
     return "\n\n".join(paragraphs)
@@ -141,12 +190,7 @@ def _name_place(municipality: Municipality) -> str:
 def _write_quotation(texts: AnnouncementTexts) -> str:
     """Return a block quotation with its speaker. One that nobody has translated stays in its own language."""
     language = text_language(texts, "quotation")
-    words = texts.quotation
-    if language == "lt":
-        words = with_lithuanian_quotes(words)
-    if not BETWEEN_QUOTES.fullmatch(words):
-        words = QUOTED[language].format(words)
-    words = escape_markdown(words)
+    words = escape_markdown(_quote(texts.quotation, language))
     if language != current_language():
         words = f'<span lang="{language}">{words}</span>'
     if not texts.speaker:

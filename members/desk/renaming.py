@@ -32,6 +32,9 @@ class Rename(Step):
 
     name, legal_name = forms.fields_for_model(Member, ["name", "legal_name"]).values()
     follows = forms.BooleanField(label=_("The address in the directory follows the name"), required=False, initial=True)
+    was_mistake = forms.BooleanField(
+        label=_("The old name was a mistake: do not show it as a former name"), required=False
+    )
 
     def __init__(self, *args: Any, record: Member, **kwargs: Any) -> None:
         """Create the form for renaming the member `record`, prefilled with its current name and legal name."""
@@ -72,6 +75,8 @@ class Rename(Step):
         old_name = self.current_names["name"]
         member.name = self.cleaned_data["name"]
         member.legal_name = self.cleaned_data["legal_name"]
+        if self.cleaned_data["was_mistake"]:
+            member.mistaken_names += sorted(set(self.current_names.values()) - {member.name, member.legal_name})
         if self.cleaned_data["follows"] and member.name != old_name:
             set_slug_from_name(member)
         member.save()

@@ -14,6 +14,9 @@ from cluster_portal.base.uploads.pictures import KeepsPicture, reencode_in_sandb
 
 LOGO_SIDE = 480
 LOGO_KINDS = ("image/svg+xml", "image/png", "image/jpeg", "image/webp")
+LOGO_HINT = _(
+    "Use a logo for a white background, where white letters would vanish. SVG, PNG, JPEG or WebP, up to 5 MB."
+)
 
 
 class LogoInput(KeepsPicture, forms.ClearableFileInput):

@@ -161,3 +161,38 @@ def test_long_names_are_shortened_to_fit_the_titles(db):
     post = publish_new_member_post(member)
     assert post.title_lt.startswith(f"„{member.name}“ tapo ")
     assert post.title_en.startswith(f"{member.name} joins the ")
+
+
+def test_the_lead_says_whose_words_it_has():
+    member = factories.member("Laipta", summary_lt="Gaminame laiptus ir turėklus.", summary_en="We make stairs.")
+    post = publish_new_member_post(member)
+    assert post.summary_lt == "„Laipta“ prisistato: „Gaminame laiptus ir turėklus.“"
+    assert post.summary_en == "Laipta introduces itself: “We make stairs.”"
+
+
+def test_the_longest_summary_is_quoted_whole():
+    member = factories.member(**longest_values.texts(Random(1), Member, "name", "summary_lt", "summary_en"))
+    assert member.summary_en in publish_new_member_post(member).summary_en
+
+
+@pytest.mark.parametrize(
+    ("typed", "shown"),
+    [
+        ("„Norime augti kartu“, - sako vadovė.", "„Norime augti kartu“, – sako vadovė."),
+        ('Vadovė sako: "Augsime."', "Vadovė sako: „Augsime.“"),
+        ('Kuriame "Alfos" baldus.', "„Kuriame „Alfos“ baldus.“"),
+    ],
+)
+def test_direct_speech_gets_no_second_pair_of_marks(typed, shown):
+    post = publish_new_member_post(factories.member(), AnnouncementTexts(quotation_lt=typed))
+    assert read(post, "lt")[1] == shown
+
+
+def test_only_the_coordinators_own_words_have_links():
+    typed = '"Alfa": https://example.org/a_b, www.example.org, ona_o@example.org.'
+    texts = AnnouncementTexts(quotation_lt="www.example.com", closing_lt=typed, closing_en=typed)
+    post = publish_new_member_post(factories.member(), texts)
+    links = html.fromstring(post.html).xpath("//a/@href")
+    assert links[1:] == ["https://example.org/a_b", "https://www.example.org", "mailto:ona_o@example.org"]
+    assert read(post, "lt")[-1] == typed.replace('"Alfa"', "„Alfa“")
+    assert read(post, "en")[-1] == typed.replace('"Alfa"', "“Alfa”")

@@ -19,7 +19,7 @@ from cluster_portal.base.forms.groups import FieldGroup, fields_named
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.wrapped_line import WrappedLineField
 from cluster_portal.base.uploads.pictures import REFUSALS, KeepsPicture
-from members.organisation.logo import LogoField, resize_to_png
+from members.organisation.logo import LOGO_HINT, LogoField, resize_to_png
 from news.new_member_post import AnnouncementTexts, new_member_post_titles
 
 OF_MEMBER = ("name", "legal_name", "address", "summary_lt", "summary_en")
@@ -45,7 +45,7 @@ class AnnouncementForm(Prompts, forms.Form):
         empty_label=_("None of them"),
         widget=forms.RadioSelect,
     )
-    logo = LogoField(label=_("Upload a logo"), required=False, widget=KeepsPicture)
+    logo = LogoField(label=_("Upload a logo"), help_text=LOGO_HINT, required=False, widget=KeepsPicture)
     name = WrappedLineField(_("name"), 120, rows=1)
     legal_name = WrappedLineField(_("full legal name"), 200, rows=1)
     address = WrappedLineField(_("address"), 200, rows=1)

@@ -211,7 +211,8 @@ def test_a_corrected_name_reaches_the_post_and_the_emails_but_not_what_was_voted
     Application.objects.update(address="Liepų al. 7-12")
     page = preview(desk, application, desk.get(url(application, "admit")), name="Alfa ir Ko")
     post = admit(desk, application, page, name="Omega", address="", summary_en="Precise parts.")
-    assert (post.member.slug, post.member.address, post.summary_en) == ("omega", "", "Precise parts.")
+    assert (post.member.slug, post.member.address) == ("omega", "")
+    assert post.summary_en == "Omega introduces itself: “Precise parts.”"
     assert post.title_lt.startswith("„Omega“ tapo")
     welcome = OutgoingMail.objects.get(kind="member_welcome")
     assert "Omega" in welcome.subject

@@ -11,6 +11,8 @@ from members.desk.translating.texts import (
     write_portions,
 )
 from members.models import Member, Tag
+from news.models import Post
+from news.new_member_post import publish_new_member_post
 from tests.support import factories
 from tests.support.forms import filled_in
 from tests.support.markup import markup
@@ -168,3 +170,19 @@ def test_the_first_steps_lead_to_the_page_until_it_has_been_used(desk, lines):
     assert str(views.TITLE) in desk.get("/admin/").text
     save(desk, paste(desk, lines[0]))
     assert str(views.TITLE) not in desk.get("/admin/").text
+
+
+@pytest.mark.parametrize(
+    ("edited", "lead"),
+    [
+        ({}, "Alfa introduces itself: “A spa.”"),
+        ({"summary_lt": "Gydykla."}, "Alfa introduces itself: “A spa.”"),
+        ({"summary_lt": "Sena gydykla."}, ""),
+        ({"summary_en": "An old spa."}, "An old spa."),
+    ],
+)
+def test_an_announcements_lead_follows_the_translation_unless_it_was_edited(desk, lines, edited, lead):
+    publish_new_member_post(Member.objects.get(name="Alfa"))
+    Post.objects.update(**edited)
+    save(desk, paste(desk, *lines))
+    assert Post.objects.get().summary_en == lead
