@@ -36,7 +36,7 @@ from news.models import Post
 
 # Unsent emails of these kinds are cancelled when the ballot, question or result that they describe changes.
 CALLS_TO_VOTE = ("please_vote", "ballot_reminder", "voting_extended", "voting_reopened", "vote_recorded")
-QUESTIONS = ("information_requested", "answer_reminder")
+QUESTIONS = ("information_requested", "answer_reminder", "terms", "terms_reminder")
 RESULTS = ("voting_closed", "ballot_result")
 # These are the roles that justify an email to the staff, and one to the founders' voters.
 STAFF = ("desk:applications",)
@@ -87,7 +87,7 @@ def email_staff(application: Application, mail: str, **about: Any) -> None:
     queue_application_email(application, mail, staff_recipients(), about, roles=STAFF)
 
 
-def email_applicant(application: Application, mail: str) -> None:
+def email_applicant(application: Application, mail: str, put: Callable[..., None] = queue_mails) -> None:
     """Queue the email named `mail` to the applicant and the contact person.
 
     A contact person who cannot open the application's page gets a version without links to it.
@@ -99,7 +99,7 @@ def email_applicant(application: Application, mail: str) -> None:
         )
         outside = {"is_outside": True, "got_because": format_lazy(because, person=application.applicant)}
         contacts = [contact._replace(alone=outside) for contact in contacts]
-    queue_application_email(application, mail, [person, *contacts], roles=[])
+    queue_application_email(application, mail, [person, *contacts], roles=[], put=put)
 
 
 def _contact_may_see_application(application: Application) -> bool:

@@ -11,11 +11,12 @@ from django.utils.translation import gettext, pgettext
 from django.utils.translation import gettext_lazy as _
 
 from applications import welcome
-from applications.models import Application, ClosingReason, Meeting, Section, Status, Vote
+from applications.models import Application, ClosingReason, Meeting, Section, Stage, Status, Vote
 from applications.models.answers import Readers
 from applications.models.application import FOR_APPLICANT, end_of_day
 from applications.models.rule import describe_voting_period
 from applications.shown_answers import present_answers
+from applications.terms import describe_stages, transfer_details
 from cluster_portal.base.dates import localize_stored_date
 from cluster_portal.mail.kinds import GAVE_ADDRESS, Context, EmailKind, Placeholder
 from cluster_portal.mail.models import Announcement
@@ -144,6 +145,19 @@ def _list_decisions(context: Context) -> str:
     return "\n".join(f"{application} – {application.get_status_display()}" for application in context["decided"])
 
 
+def _ask_for_fee(context: Context) -> str:
+    lines = [f"{label}: {value}" for label, value in transfer_details(context["application"])]
+    if not lines:
+        return ""
+    return "\n".join([gettext("Pay by bank transfer, and tell us on the application’s page when you have."), *lines])
+
+
+def _ask_for_papers(context: Context) -> str:
+    if context["application"].papers_stage != Stage.AWAITED:
+        return ""
+    return gettext("Sign the papers, and upload them on the application’s page.")
+
+
 ORGANISATION = Placeholder("organisation", _("the organisation that applies"), _("Example"), _organisation_name)
 REFERENCE = text_placeholder(
     "application_number", _("the application’s number; a draft has none"), "P-2027-14", "application.reference"
@@ -180,6 +194,20 @@ REASON = text_placeholder(
     required=True,
 )
 WHY = text_placeholder("reason", GIVEN_REASON, _("A founder asked for more time."), "ballot.reason", required=True)
+TERMS = (
+    Placeholder("payment", _("how to pay the entry fee; may be empty"), "", _ask_for_fee, required=True),
+    Placeholder("papers", _("the request for signed papers; may be empty"), "", _ask_for_papers, required=True),
+    text_placeholder(
+        "explanation", _("the coordinator’s own words; may be empty"), "", "application.terms_words", required=True
+    ),
+    date_placeholder("deadline", _("the last day for the answer"), "application.answer_by"),
+)
+PROGRESS = Placeholder(
+    "progress",
+    _("what the applicant answered"),
+    _("The papers have arrived. Check that they are signed."),
+    lambda context: " ".join(describe_stages(context["application"])),
+)
 CLOSED_WHY = (
     Placeholder(
         "reason",
@@ -397,6 +425,18 @@ KINDS = [
     _define_mail_kind("founders_rejected", _("To the coordinator: the founders have not approved"), *OUTCOME, DESK),
     _define_mail_kind("voting_lapsed", _("To the coordinator: no quorum"), *OUTCOME, DESK),
     _define_mail_kind("all_recused", _("To the coordinator: all founders have recused themselves"), MINUTES, DESK),
+    _define_mail_kind("terms", _("To the applicant: approved, and what remains"), *TERMS, DECISION, APPLICATION),
+    _define_mail_kind(
+        "terms_reminder",
+        _("To the applicant: a reminder of what remains"),
+        text_placeholder("reason", GIVEN_REASON, "", "application.terms_reason", required=True),
+        *TERMS,
+        APPLICATION,
+        deadline=_end_of_time_to_answer,
+    ),
+    _define_mail_kind("terms_answered", _("To the coordinator: the applicant has paid or signed"), PROGRESS, DESK),
+    _define_mail_kind("terms_unmet", _("To founders: an approved applicant did not join"), RECORDED_BY),
+    _define_mail_kind("approval_cancelled", _("To the applicant: the approval is cancelled"), APPLICATION),
     _define_mail_kind(
         "application_rejected",
         _("To the applicant: the application was not approved"),
@@ -405,7 +445,7 @@ KINDS = [
         APPLICATION,
         comes_first=True,
     ),
-    _define_mail_kind("application_closed", _("To the applicant: closed without a decision"), *CLOSED_WHY, APPLICATION),
+    _define_mail_kind("application_closed", _("To the applicant: the application is closed"), *CLOSED_WHY, APPLICATION),
     _define_mail_kind("draft_expires", _("To the applicant: the draft will be erased"), APPLICATION),
     _define_mail_kind("application_reopened", _("To the applicant: the application is considered again"), APPLICATION),
     _define_mail_kind(

@@ -74,3 +74,5 @@ def follow_corrected_address(applicant: User, wrong_address: str) -> None:
         joining.send_receipt(application.revisions.earliest("number"), "application_entered")
         if application.status == Status.INFORMATION_REQUESTED:
             emails.email_applicant(application, "information_requested")
+        elif application.answer_by:
+            emails.email_applicant(application, "terms")

@@ -3,7 +3,17 @@
 from django.contrib.auth.models import AnonymousUser
 from django.db.models import Q, QuerySet
 
-from applications.models import Application, Ballot, ClosingReason, Colleague, DecisionRule, Meeting, Scan, Status
+from applications.models import (
+    Application,
+    Attachment,
+    Ballot,
+    ClosingReason,
+    Colleague,
+    DecisionRule,
+    Meeting,
+    Scan,
+    Status,
+)
 from applications.questions.permissions import active_members_of
 from applications.workflow import joining
 from cluster_portal.desk.permissions import DeskArea, works_on
@@ -41,11 +51,13 @@ def may_see_status(user: User | AnonymousUser, application: Application) -> bool
     return is_applicant(user, application) or Colleague.objects.of(user).filter(organisation=application).exists()
 
 
-def may_see_attachments(user: User | AnonymousUser, application: Application) -> bool:
-    """Return whether the user may open the application's attachments.
+def may_see_attachments(
+    user: User | AnonymousUser, application: Application, role: str = Attachment.Role.SUBMITTED
+) -> bool:
+    """Return whether the user may open the application's attachments that have this role.
 
     The applicant and the colleagues may. The coordinator may after submission. Voters of the entitled founders
-    may unless the application was withdrawn, and so may those who read it for a meeting.
+    may open what was submitted unless the application was withdrawn, and so may those who read it for a meeting.
     """
     # A letter that was entered by mistake may have been given to a stranger's email address.
     is_misdirected = application.received_on and application.closing_reason == ClosingReason.MISTAKE
@@ -53,6 +65,8 @@ def may_see_attachments(user: User | AnonymousUser, application: Application) ->
         return True
     if may_manage_applications(user) and application.submitted_at is not None:
         return True
+    if role != Attachment.Role.SUBMITTED:
+        return False
     if may_see_ballot(user, application) and application.status != Status.WITHDRAWN:
         return True
     return may_read_for_meetings(user) and readable_for_meetings().contains(application)

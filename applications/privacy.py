@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy as _
 from applications.models import (
     Application,
     ApplicationHistory,
+    Attachment,
     Colleague,
     Question,
     RecusalHistory,
@@ -112,7 +113,7 @@ TABLES = [
         key="applications",
         model="applications.Application",
         title=_("Your applications"),
-        fields=f"{ORGANISATION} {PERSONAL} information_request answer consented_at",
+        fields=f"{ORGANISATION} {PERSONAL} information_request answer consented_at terms_words terms_reason",
         of="applicant",
         worked_out=AS_TOLD,
         erase=_erase_user_from_applications,
@@ -130,7 +131,7 @@ TABLES = [
         model="applications.Attachment",
         title=_("Files that you attached"),
         fields="application__name name size uploaded_at",
-        of="application__applicant",
+        of=lambda user: Q(application__applicant=user) & ~Q(role=Attachment.Role.TO_SIGN),
         stays=(
             "They go with a draft; others are part of what was decided on, for as long as the rule for old files says."
         ),

@@ -47,8 +47,8 @@ def call_new_voters() -> int:
 
 @shared_task
 def remind_applicants() -> int:
-    """Remind applicants whose answer to the coordinator's question is due soon, and return how many there were."""
-    return run_verb_on_each(joining.remind_applicant, Application.objects.filter(status=Status.INFORMATION_REQUESTED))
+    """Remind applicants whose answer, entry fee or signed papers are due soon, and return how many there were."""
+    return run_verb_on_each(joining.remind_applicant, Application.objects.exclude(answer_by=None))
 
 
 def _subjects_in_voting() -> list[Subject]:

@@ -28,6 +28,7 @@ urlpatterns = [
         name="copy-pdf",
     ),
     path("<int:pk>/answer/", status_views.answer_coordinator_view, name="answer"),
+    path("<int:pk>/terms/", status_views.meet_terms_view, name="terms"),
     path("<int:pk>/withdraw/", status_views.withdraw_application_view, name="withdraw"),
     path("<int:pk>/attachments/", attachments.edit_attachments, name="attachments"),
     path("<int:pk>/attachments/<int:attachment_pk>/", attachments.serve_attachment, name="attachment"),

@@ -1,17 +1,25 @@
-"""The warnings on an application's overview: records that may be the same organisation, and doubtful codes."""
+"""The warnings on an application's overview and before its admission, such as of similar records."""
 
 from dataclasses import dataclass
 
 from django.db.models import Q, Value
+from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from applications.models import (
     Application,
 )
+from applications.terms import describe_stages
 from applications.workflow import closing
+from applications.workflow.admission import build_unsaved_member
+from cluster_portal.base.dates import short_date
+from cluster_portal.base.money import euros
 from cluster_portal.country.lt.codes import company_code_is_valid, vat_code_is_valid
 from cluster_portal.country.lt.search import normalised_text_expression
+from cluster_portal.mail.models import OutgoingMail
 from members.desk.duplicates import find_possible_duplicates
+from members.fees.account import load_member_account
+from members.fees.statements.questions import open_question_warnings
 from members.models import Member
 
 
@@ -91,3 +99,29 @@ def describe_check_digits(application: Application) -> dict[str, str]:
         else:
             found[name] = _("The check digit is wrong.")
     return found
+
+
+def cautions_before_admission(application: Application, member: Member) -> list[str]:
+    """Return what the coordinator should know before she admits the applicant as this unsaved member."""
+    sentences = describe_stages(application)
+    for similar in find_similar_records(application):
+        if similar.record.status == Member.Status.FORMER and similar.record != member:
+            message = _("A former member is similar: %(name)s. If it is the same organisation, merge the two later.")
+            sentences.append(message % {"name": similar.record})
+    questions = OutgoingMail.objects.filter(series__startswith=f"questions:{application.pk}:", topic=application.topic)
+    if question := questions.order_by("pk").last():
+        message = _("The applicant wrote to you on %(day)s. Read that email first.")
+        sentences.append(message % {"day": short_date(timezone.localdate(question.created_at))})
+    return sentences
+
+
+def describe_recorded_payments(application: Application) -> str:
+    """Say which money to enter. A bank statement may have booked that of a returning member already."""
+    sentences = [_("Enter only money that has arrived and is not yet recorded in the portal.")]
+    member = build_unsaved_member(application)
+    if member.pk:
+        for payment in load_member_account(member).movements[:3]:
+            facts = {"amount": euros(payment.amount), "when": short_date(payment.day)}
+            sentences.append(_("Already recorded: %(amount)s, received on %(when)s.") % facts)
+        sentences += open_question_warnings(member.pk)
+    return " ".join(sentences)

@@ -16,6 +16,7 @@ from applications.models import Application, DecisionRule, Section, Status
 from applications.models.revision import answered_questions
 from applications.permissions import BEFORE_MEETING
 from applications.shown_answers import Answer, present_answers
+from applications.terms import describe_stages, is_to_be_told
 from applications.workflow import balloting
 from cluster_portal.desk.figures import Figure
 from cluster_portal.desk.templatetags import components
@@ -44,6 +45,8 @@ def overview_context(request: HttpRequest, application: Application) -> dict[str
         "steps": grouped_step_links(application),
         "why_open": _why_the_vote_is_open(application),
         "agenda_url": _agenda_url(application),
+        "is_to_be_told": is_to_be_told(application),
+        "stages": describe_stages(application),
         "contacts": _contacts(application),
         "figures": vote_count_figures(application),
         "alike": applicant_checks.find_similar_records(application),
@@ -96,7 +99,7 @@ def status_badge(application: Application) -> SafeString:
         tone = "good"
     else:
         tone = "neutral"
-    context = components.status(application.get_status_display(), tone, STATUS_SHAPES.get(application.status, ""))
+    context = components.status(application.status_in_words, tone, STATUS_SHAPES.get(application.status, ""))
     return render_to_string("admin/components/status.html", context)
 
 

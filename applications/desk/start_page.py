@@ -1,5 +1,6 @@
 """What this app adds to the desk's start page and search: pending decisions, upcoming dates and open ballots."""
 
+from dataclasses import replace
 from typing import Any
 
 from django.db.models import Count, Exists, F, Min, OuterRef, Q, QuerySet, Subquery, Value
@@ -14,6 +15,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, ApplicationAccessRequest, Ballot, DecisionRule, Recusal, Status, Vote
 from applications.models.application import ApplicationQuerySet
+from applications.terms import TO_BE_TOLD
 from applications.workflow.balloting import why_cannot_close_voting
 from cluster_portal.base.database import count_subquery
 from cluster_portal.base.dates import day_in_words
@@ -77,7 +79,9 @@ def _ready_to_close(person: Account) -> QuerySet[Application]:
 
 
 def _describe_approval(row: Row) -> str:
-    """Say which meeting or how many founders approved the application, and when."""
+    """Say which meeting or how many founders approved the application and when, unless the applicant has answered."""
+    if row.details["asked_at"]:
+        return gettext("The applicant has answered: check what has arrived")
     if row.details["body"]:
         return join_with_dots(Status.APPROVED.label.capitalize(), row.details["body"], day_in_words(row.day))
     return join_with_dots(gettext("Founders approved it, %(in_favour)d of %(entitled)d") % row.details, row.age)
@@ -94,21 +98,31 @@ def describe_ballot(row: Row) -> str:
     return join_with_dots(row.label, gettext("%(voted)d of %(entitled)d voted") % row.details)
 
 
+TO_ADMIT = Source(
+    name="applications-approved",
+    title=_("Admit the approved applicants"),
+    records=lambda person: _applications_awaiting_staff(~TO_BE_TOLD, status=Status.APPROVED, answer_by=None),
+    only_if=_applications_awaiting_staff,
+    page=PAGE,
+    moment="decided_at",
+    row_title=_("Admit %(name)s"),
+    describe=_describe_approval,
+    details={"in_favour": IN_FAVOUR, "entitled": ENTITLED, "body": MEETING_BODY, "asked_at": "terms_sent_at"},
+    icon="user-check",
+    urgency=Urgency.DECISION,
+    button=_("Admit…"),
+    button_page="admin:applications_application_admit",
+)
 WAITING = [
-    Source(
-        name="applications-approved",
-        title=_("Admit the approved applicants"),
-        records=lambda person: _applications_awaiting_staff(status=Status.APPROVED),
-        only_if=_applications_awaiting_staff,
-        page=PAGE,
-        moment="decided_at",
-        row_title=_("Admit %(name)s"),
-        describe=_describe_approval,
-        details={"in_favour": IN_FAVOUR, "entitled": ENTITLED, "body": MEETING_BODY},
-        icon="user-check",
-        urgency=Urgency.DECISION,
-        button=_("Admit…"),
-        button_page="admin:applications_application_admit",
+    TO_ADMIT,
+    replace(
+        TO_ADMIT,
+        name="applications-to-tell",
+        title=_("Tell the approved applicants what remains"),
+        records=lambda person: Application.objects.filter(TO_BE_TOLD),
+        row_title=_("Tell %(name)s what remains"),
+        button=_("Tell…"),
+        button_page="admin:applications_application_send_terms",
     ),
     Source(
         name="applications-decided",
@@ -154,7 +168,7 @@ WAITING = [
     Source(
         name="applications-silent",
         title=_("Decide on the applicants who have not replied"),
-        records=lambda person: _applications_awaiting_staff(status=Status.INFORMATION_REQUESTED),
+        records=lambda person: _applications_awaiting_staff(answer_by__isnull=False),
         only_if=_applications_awaiting_staff,
         page=PAGE,
         moment="answer_by",
@@ -296,8 +310,8 @@ SEARCHED = [
         records=search_applications,
         page=PAGE,
         moment=Coalesce(F("submitted_at"), F("created_at")),
-        describe=lambda row: join_with_dots(Status(row.details["status"]).label, day_in_words(row.day)),
-        details={"status": "status"},
+        describe=lambda row: join_with_dots(Application(**row.details).status_in_words, day_in_words(row.day)),
+        details={"status": "status", "closing_reason": "closing_reason"},
         icon="file-text",
     )
 ]

@@ -90,14 +90,14 @@ def edit_attachments(request: HttpRequest, pk: int) -> HttpResponse:
             locked = lock_application(request, pk)
             if not locked.is_editable:
                 return action_not_allowed_response(request, locked)
-            if locked.attachments.count() < settings.ATTACHMENTS_MAX:
+            if locked.submitted_files.count() < settings.ATTACHMENTS_MAX:
                 Attachment(application=locked).keep(*file)
                 DraftEdit.note(locked, logged_in_user_or_403(request), {"attachments"})
                 messages.success(request, _("Attached: %(name)s") % {"name": file.name})
                 return redirect(next_url or section_url(application, "attachments"))
         form.add_error("file", too_many)
     context = {"form": form, "application": application, "full": ""}
-    if application.attachments.count() >= settings.ATTACHMENTS_MAX:
+    if application.submitted_files.count() >= settings.ATTACHMENTS_MAX:
         context["full"] = too_many
     return render(request, "applications/attachments.html", context, status=422 if form.errors else 200)
 
@@ -113,7 +113,7 @@ def remove_attachment(request: HttpRequest, pk: int, attachment_pk: int) -> Http
             locked = lock_application(request, pk)
             if not may_edit(request.user, locked):
                 return action_not_allowed_response(request, locked)
-            attachment = locked.attachments.filter(pk=attachment_pk).first()
+            attachment = locked.submitted_files.filter(pk=attachment_pk).first()
             if attachment:  # After a double click, the attachment is already gone.
                 attachment.delete()
                 DraftEdit.note(locked, logged_in_user_or_403(request), {"attachments"})
@@ -125,6 +125,6 @@ def remove_attachment(request: HttpRequest, pk: int, attachment_pk: int) -> Http
 def serve_attachment(request: HttpRequest, pk: int, attachment_pk: int) -> HttpResponseBase:
     """Serve an attachment to a user who may see it, or raise Http404."""
     file = get_object_or_404(Attachment.objects.select_related("application"), pk=attachment_pk, application=pk)
-    if not may_see_attachments(request.user, file.application):
+    if not may_see_attachments(request.user, file.application, file.role):
         raise Http404
     return attachment_response(request, file)

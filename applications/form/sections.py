@@ -74,7 +74,7 @@ def section_checklist(application: Application) -> list[tuple[str, str, str, str
     """
     incomplete = {_section_of_field(name) for name in missing_field_errors(application)}
     states = {name: "to-do" if name in incomplete else "done" for name in SECTION_FORMS}
-    states["attachments"] = "done" if application.attachments.exists() else "optional"
+    states["attachments"] = "done" if application.submitted_files.exists() else "optional"
     labels = {"done": gettext("Completed"), "to-do": gettext("To be completed"), "optional": gettext("Optional")}
     return [
         (str(SECTION_TITLES[name]), section_url(application, name), state, labels[state])

@@ -25,6 +25,7 @@ from applications.form.sections import (
     section_checklist,
     section_url,
 )
+from applications.form.terms import TermsForm
 from applications.form.views import action_not_allowed_response, get_own_application_or_404
 from applications.models import Application, DecisionRule, Section, Status
 from applications.models.application import FOR_APPLICANT
@@ -32,8 +33,10 @@ from applications.models.revision import answered_questions
 from applications.models.rule import describe_voting_period
 from applications.permissions import is_applicant, may_edit, may_withdraw
 from applications.shown_answers import present_answers
+from applications.terms import is_to_be_told, transfer_details
 from applications.workflow import joining
 from applications.workflow.admission import already_member_message, build_unsaved_member
+from applications.workflow.terms import meet_terms
 from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import preserves_unsent_input
@@ -153,10 +156,12 @@ def application_list(request: HttpRequest) -> HttpResponse:
     return render(request, "applications/list.html", context)
 
 
-def application_status_view(request: HttpRequest, pk: int, answer: AnswerForm | None = None) -> HttpResponse:
+def application_status_view(
+    request: HttpRequest, pk: int, answer: AnswerForm | TermsForm | None = None
+) -> HttpResponse:
     """Show the status page: where the application is, what happens next and by when.
 
-    `answer` is a bound form to display again, passed by the `answer` view.
+    `answer` is a bound form to display again, passed by the view that takes it.
     """
     application = get_own_application_or_404(request, pk)
     if application.status == Status.DRAFT:
@@ -168,6 +173,7 @@ def application_status_view(request: HttpRequest, pk: int, answer: AnswerForm | 
     initial = {}
     if begun:
         initial["answer"] = begun.get("answer", "")
+    empty_form = TermsForm(application) if application.terms_sent_at else AnswerForm(initial=initial)
     missing = []
     if application.is_editable:
         missing = missing_answers_with_urls(application)
@@ -182,7 +188,9 @@ def application_status_view(request: HttpRequest, pk: int, answer: AnswerForm | 
         "application": application,
         "public_status": public_status,
         "ballot": getattr(application, "ballot", None),
-        "answer_form": answer or AnswerForm(initial=initial),
+        "answer_form": answer or empty_form,
+        "transfer": transfer_details(application),
+        "is_to_be_told": is_to_be_told(application),
         "missing": missing,
         "decision": decision,
         "meeting": meeting,
@@ -321,6 +329,25 @@ def answer_coordinator_view(request: HttpRequest, pk: int) -> HttpResponse:
         # After a double click, the first request has already saved this answer.
         return redirect(application)
     return action_not_allowed_response(request, application, typed=[(str(form.fields["answer"].label), text)])
+
+
+def meet_terms_view(request: HttpRequest, pk: int) -> HttpResponse:
+    """Take the signed papers or the word that the fee is paid. A GET, which may follow a log-in, only redirects."""
+    application = get_own_application_or_404(request, pk)
+    if request.method != "POST":
+        return redirect(application)
+    if not is_applicant(request.user, application) or not meet_terms.is_legal(application):
+        return action_not_allowed_response(request, application)
+    form = TermsForm(application, request.POST, request.FILES)
+    if form.is_valid():
+        try:
+            meet_terms(application, logged_in_user_or_403(request), **form.cleaned_data)
+        except Refused as refusal:
+            form.add_error(None, refusal.message)
+        else:
+            messages.success(request, gettext("Thank you. We have told the coordinator."))
+            return redirect(application)
+    return application_status_view(request, pk, form)
 
 
 def withdraw_application_view(request: HttpRequest, pk: int) -> HttpResponse:

@@ -19,6 +19,7 @@ from applications.models.minutes import Minutes
 from applications.models.question import Question, QuestionFile, RollEntry
 from applications.models.revision import Revision
 from applications.models.rule import DecisionRule
+from applications.models.terms import AdmissionTerms, Stage, TermsFile
 from applications.models.vote import HistoryContext, Recusal, Vote
 
 if TYPE_CHECKING:
@@ -32,6 +33,7 @@ if TYPE_CHECKING:
 __all__ = [
     "ONE_OPEN_APPLICATION",
     "OPEN_STATUSES",
+    "AdmissionTerms",
     "Application",
     "ApplicationAccessRequest",
     "Attachment",
@@ -52,8 +54,10 @@ __all__ = [
     "RollEntry",
     "Scan",
     "Section",
+    "Stage",
     "Status",
     "Subject",
+    "TermsFile",
     "Vote",
     "private_storage",
 ]

@@ -20,6 +20,7 @@ from django.utils.translation import pgettext_lazy
 
 from applications.models.answers import Section
 from applications.models.meeting import Meeting
+from applications.models.terms import WORDS_LENGTH_MAX, Stage
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.bilingual import text_language
@@ -71,7 +72,7 @@ class Status(models.TextChoices):
 
 
 class ClosingReason(models.TextChoices):
-    """The reasons for closing an application without a decision, labelled for the coordinator."""
+    """The reasons for closing an application, labelled for the coordinator."""
 
     SILENT = "silent", _("no answer to the question")
     DUPLICATE = "duplicate", _("duplicate of another application")
@@ -79,6 +80,7 @@ class ClosingReason(models.TextChoices):
     MISTAKE = "mistake", _("entered by mistake")
     ASKED = "asked", _("asked for by the applicant")
     SPAM = "spam", _("spam")
+    UNMET = "unmet", _("approved, but did not join")
 
 
 # The explanation that the applicant sees for each closing reason.
@@ -89,6 +91,9 @@ FOR_APPLICANT: "dict[str, StrOrPromise]" = {
     ClosingReason.MISTAKE: _("It was submitted by mistake."),
     ClosingReason.ASKED: _("You asked us to."),
     ClosingReason.SPAM: _("We took it for advertising or a test."),
+    ClosingReason.UNMET: _(
+        "It was approved, but we did not receive what we asked for in time. If you have sent it, please write to us."
+    ),
 }
 
 
@@ -205,10 +210,11 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
         """Return the applications on which the coordinator must act next.
 
         These are the submitted and approved ones, those whose ballot ended without a decision, rejections that have not
-        been sent yet, and those whose applicant has missed the deadline for an answer.
+        been sent yet, and those whose applicant has missed the deadline for an answer. An approved one is left out
+        while its applicant has time to meet the terms of admission.
         """
         return self.filter(
-            Q(status__in=[Status.SUBMITTED, Status.APPROVED, Status.LAPSED])
+            Q(status__in=[Status.SUBMITTED, Status.APPROVED, Status.LAPSED], answer_by=None)
             | Q(status=Status.REJECTED, applicant_told_at=None)
             | Q(answer_by__lt=timezone.localdate())
         )
@@ -217,7 +223,16 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
 @pghistory.track(
     pghistory.InsertEvent("created"),
     pghistory.UpdateEvent(
-        "status", condition=pghistory.AnyChange("status", "applicant_told_at", "information_request", "answer_by")
+        "status",
+        condition=pghistory.AnyChange(
+            "status",
+            "applicant_told_at",
+            "information_request",
+            "answer_by",
+            "terms_sent_at",
+            "fee_stage",
+            "papers_stage",
+        ),
     ),
     fields=[
         "status",
@@ -230,6 +245,7 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
         "closing_words",
         "withdrawal_request",
         "meeting",
+        "terms_reason",
     ],
     obj_field=pghistory.ObjForeignKey(related_name="history"),
     model_name="ApplicationHistory",
@@ -283,6 +299,12 @@ class Application(Organisation):
         related_name="applications",
         verbose_name=pgettext_lazy("that decides", "meeting"),
     )
+    # The terms of admission as this applicant got them. Their last day is `answer_by`, until all of them are met.
+    terms_sent_at = models.DateTimeField(null=True, blank=True)
+    terms_words = LongTextField(_("Text"), max_length=WORDS_LENGTH_MAX, blank=True, default="", db_default="")
+    terms_reason = LongTextField(_("Reason"), max_length=WORDS_LENGTH_MAX, blank=True, default="", db_default="")
+    fee_stage = models.CharField(max_length=10, choices=Stage, blank=True, default="", db_default="")
+    papers_stage = models.CharField(max_length=10, choices=Stage, blank=True, default="", db_default="")
     # A member has several applications if it left and joined again.
     member = models.ForeignKey(
         Member, models.PROTECT, null=True, blank=True, related_name="applications", verbose_name=_("member")
@@ -318,6 +340,7 @@ class Application(Organisation):
             ),
             models.CheckConstraint(
                 condition=Q(status=Status.INFORMATION_REQUESTED, answer_by__isnull=False, reminded_at__isnull=False)
+                | Q(status=Status.APPROVED, terms_sent_at__isnull=False, reminded_at__isnull=False)
                 | ~Q(status=Status.INFORMATION_REQUESTED) & Q(answer_by__isnull=True),
                 name="question_has_its_day",
             ),
@@ -367,6 +390,26 @@ class Application(Organisation):
         return reverse("applications:detail", args=[self.pk])
 
     @property
+    def status_in_words(self) -> str:
+        """The status's label, unless "closed without a decision" would be untrue."""
+        if self.closing_reason == ClosingReason.UNMET:
+            return self.get_closing_reason_display()
+        return self.get_status_display()
+
+    @property
+    def submitted_files(self) -> "models.QuerySet[Attachment]":
+        """The attachments that are part of the application itself. Voters see no others."""
+        return self.attachments.filter(role=Attachment.Role.SUBMITTED)
+
+    @property
+    def papers_to_sign(self) -> "models.QuerySet[Attachment]":
+        return self.attachments.filter(role=Attachment.Role.TO_SIGN)
+
+    @property
+    def signed_papers(self) -> "models.QuerySet[Attachment]":
+        return self.attachments.filter(role=Attachment.Role.SIGNED)
+
+    @property
     def reference(self) -> str:
         """Return the reference number, such as "P-2026-14", or an empty string before submission."""
         if not self.submitted_at:
@@ -407,10 +450,14 @@ class Application(Organisation):
         return self.status in OPEN_STATUSES or (self.status == Status.REJECTED and self.applicant_told_at is None)
 
     @property
+    def is_overdue(self) -> bool:
+        return self.answer_by is not None and self.answer_by < timezone.localdate()
+
+    @property
     def waits_for_coordinator(self) -> bool:
         """Return whether the coordinator must act next. `waiting_for_coordinator` selects the same applications."""
         if self.answer_by:
-            return self.answer_by < timezone.localdate()
+            return self.is_overdue
         return self.is_open and self.status != Status.VOTING
 
     @property
@@ -419,7 +466,7 @@ class Application(Organisation):
         return timezone.localdate(require_not_none(self.closed_at) + TIME_TO_REOPEN)
 
     def reminder_due(self, now: datetime) -> bool:
-        """Return whether the applicant should now be reminded to answer the coordinator's question.
+        """Return whether the applicant should now be reminded of a question or of the terms of admission.
 
         No reminder is due after the answer's deadline.
         """
@@ -450,8 +497,14 @@ class Application(Organisation):
 
 
 class Attachment(KeptFile):
-    """A file uploaded with an application."""
+    """A file uploaded with an application, or exchanged after its approval."""
 
+    class Role(models.TextChoices):
+        SUBMITTED = "submitted", _("attachment")
+        TO_SIGN = "to_sign", _("sent for signing")
+        SIGNED = "signed", _("returned as signed")
+
+    role = models.CharField(max_length=10, choices=Role, default=Role.SUBMITTED, db_default=Role.SUBMITTED.value)
     application = models.ForeignKey(
         Application, models.CASCADE, related_name="attachments", verbose_name=_("application")
     )
@@ -460,3 +513,6 @@ class Attachment(KeptFile):
         verbose_name = _("attachment")
         verbose_name_plural = _("attachments")
         ordering = ["pk"]
+
+    def get_absolute_url(self) -> str:
+        return reverse("applications:attachment", args=[self.application_id, self.pk])

@@ -125,7 +125,7 @@ class Revision(models.Model):
             answers=snapshot_field_values(application, names),
             files=[
                 f"{file.name} ({timezone.localtime(file.uploaded_at):%Y-%m-%d %H:%M})"
-                for file in application.attachments.all()
+                for file in application.submitted_files
             ],
             **clarification,
         )

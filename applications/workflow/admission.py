@@ -1,23 +1,31 @@
 """Admission: the verb that turns an approved applicant into a member."""
 
 from collections.abc import Mapping
+from datetime import date
+from decimal import Decimal
 
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from applications import emails
-from applications.exceptions import AlreadyKnown
+from applications.exceptions import AlreadyKnown, Refused
 from applications.minutes import reissue_with_admission
-from applications.models import Application, Colleague, Status
+from applications.models import Application, Colleague, Stage, Status
 from applications.workflow.transitions import Actor, HistoryLine, require_non_blank_text, set_status, verb
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.dates import short_date
+from cluster_portal.base.money import ZERO
 from cluster_portal.base.numbering import peek_next_number
+from cluster_portal.desk.permissions import DeskArea
 from cluster_portal.mail.words import Words
+from members.fees import ledger
 from members.fees.joining import FirstFees
-from members.models import Member, MembershipStep, Representative, User
+from members.fees.permissions import sees_fees
+from members.models import Member, MembershipStep, Payment, Representative, User
 from members.people.access import access_loss_for_person, stop_future_emails
 from members.people.own_access import alerting_on_self_granted_access
+from members.staff_tasks import add_task
 from news.new_member_post import AnnouncementTexts, publish_new_member_post
 
 
@@ -37,6 +45,9 @@ def admit(
     *,
     corrections: Mapping[str, object] | None = None,
     texts: AnnouncementTexts | None = None,
+    joined_on: date | None = None,
+    paid: Decimal = ZERO,
+    paid_on: date | None = None,
 ) -> Application:
     """Admit the applying organisation as a member of the cluster.
 
@@ -48,6 +59,8 @@ def admit(
     founders recused themselves, and ignored otherwise. `words` maps language codes to a custom subject and text for the
     announcement email. `corrections` has values for the member's fields, such as its name and logo, and leaves the
     application as it was voted on. `texts` is for the post, which by default has the applicant's quotation.
+    `joined_on` is the first day of membership, and `paid` is money that arrived on `paid_on`. Both days default to
+    today.
     """
     lock_table(Member)  # The lock prevents two members from getting the same number or slug.
     refuse_duplicate(application)
@@ -58,31 +71,71 @@ def admit(
         )
     else:
         outside_decision = ""
+    joined_on = joined_on or timezone.localdate()
+    if message := why_cannot_join_on(application, joined_on):
+        raise Refused(message)
     member = build_unsaved_member(application, corrections)
+    member.joined_on = joined_on
     if member.pk:
-        _record_readmission(member.pk, by)
+        _record_readmission(member.pk, joined_on, by)
     with alerting_on_self_granted_access(by):
         member.save()
         _replace_representatives(member, application)
     if application.areas.exists() or not application.received_on:
         member.areas.set(application.areas.all())
-    first_fees = FirstFees(member, application.employees)
+    first_fees = first_fees_of(application, member)
+    has_fee = will_get_notice(application, first_fees, paid)
     first_fees.charge()
-    set_status(application, Status.ADMITTED, member=member, outside_decision=outside_decision)
+    if paid:
+        _record_payment(first_fees, paid, paid_on or timezone.localdate(), by)
+    elif application.fee_stage and first_fees.entry_fee and first_fees.entry_fee.left:
+        task = gettext_lazy("Before you send a payment notice, check whether %(name)s has paid the entry fee.")
+        add_task(member, task, {"name": member}, DeskArea.FEES, DeskArea.MEMBERS)
+    emails.cancel_unsent_emails(application, *emails.QUESTIONS)
+    set_status(application, Status.ADMITTED, member=member, outside_decision=outside_decision, answer_by=None)
     if application.meeting_id is None:
         reissue_with_admission(application)
     post = publish_new_member_post(member, texts or proposed_texts(application))
-    emails.notify_of_admission(application, member, post, words, has_fee=first_fees.is_anything_owed)
+    emails.notify_of_admission(application, member, post, words, has_fee=has_fee)
     return application
 
 
-def _record_readmission(member_pk: int, by: User) -> None:
+def why_cannot_join_on(application: Application, day: date) -> str:
+    """Refuse a day before the decision, before the end of an earlier membership, or after today."""
+    earliest = timezone.localdate(application.decided_at or application.submitted_at)
+    member = build_unsaved_member(application)
+    if member.pk and (last_step := member.steps.filter(kind__in=MembershipStep.OF_STATUS).first()):
+        earliest = max(earliest, last_step.day)
+    if earliest <= day <= timezone.localdate():
+        return ""
+    return _("Choose a day from %(day)s until today.") % {"day": short_date(earliest)}
+
+
+def first_fees_of(application: Application, member: Member) -> FirstFees:
+    """Return the new member's fees, however long ago its membership began."""
+    return FirstFees(member, application.employees, entered_on=member.joined_on)
+
+
+def will_get_notice(application: Application, first_fees: FirstFees, paid: Decimal) -> bool:
+    """Return whether the welcome should promise a payment notice. Without an amount, the applicant's word counts."""
+    if not paid and application.fee_stage == Stage.DONE and first_fees.entry_fee:
+        paid = first_fees.entry_fee.amount
+    return first_fees.is_anything_owed(paid)
+
+
+def _record_payment(first_fees: FirstFees, amount: Decimal, day: date, by: User) -> None:
+    if first_fees.first_to_pay is None or not sees_fees(by):
+        raise Refused(_("No payment can be recorded here. Leave the amount empty."))
+    ledger.record_payments([Payment(fee=first_fees.first_to_pay, amount=amount, day=day, recorded_by=by)])
+
+
+def _record_readmission(member_pk: int, day: date, by: User) -> None:
     """Record a former member's return as the desk's step does, so that it is counted and undone in the same way.
 
     Call this before saving the member, because the step keeps the earlier joining date.
     """
     former = Member.objects.get(pk=member_pk)
-    former.steps.create(kind=MembershipStep.Kind.READMIT, day=timezone.localdate(), joined_on=former.joined_on, by=by)
+    former.steps.create(kind=MembershipStep.Kind.READMIT, day=day, joined_on=former.joined_on, by=by)
 
 
 def _replace_representatives(member: Member, application: Application) -> None:

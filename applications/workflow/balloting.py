@@ -18,6 +18,7 @@ from applications.models.application import end_of_day
 from applications.procedures import procedure_of
 from applications.workflow.admission import already_member_message
 from applications.workflow.joining import has_no_sent_rejection
+from applications.workflow.terms import cancel_terms
 from applications.workflow.transitions import (
     BALLOT_SUBJECTS,
     Actor,
@@ -333,6 +334,7 @@ def reopen_voting(application: Application, by: User, days: int, reason: str) ->
     rejection until the applicant is notified. The earlier votes are deleted, but remain in the history and in the
     minutes of their round. Recusals stay in force.
     """
+    save_fields(application, **cancel_terms(application))
     ballot = application.ballot
     ballot.votes.all().delete()
     reopen_ballot(application, timezone.localdate(), days, reason, round=ballot.round + 1)

@@ -15,7 +15,7 @@ from applications.workflow.balloting import why_cannot_decide
 from applications.workflow.joining import DAYS_TO_ANSWER, has_no_sent_rejection, set_status_unless_duplicate
 from applications.workflow.transitions import Actor, HistoryLine, require_non_blank_text, set_status, verb
 from cluster_portal.base.database import lock_table
-from members.models import User
+from members.models import Member, User
 
 
 @verb(
@@ -63,10 +63,16 @@ def close(application: Application, by: User, reason: str, words: str = "") -> A
     """
     if reason not in reasons_to_close(application):
         raise Refused(_("Choose why the application is closed."))
+    _close_and_email_applicant(application, reason, words)
+    return application
+
+
+def _close_and_email_applicant(application: Application, reason: str, words: str) -> None:
     set_status(
         application,
         Status.CLOSED,
         answer_by=None,
+        terms_sent_at=None,
         closing_reason=reason,
         closing_words=words.strip(),
         closed_at=timezone.now(),
@@ -74,17 +80,38 @@ def close(application: Application, by: User, reason: str, words: str = "") -> A
     emails.cancel_unsent_emails(application, *emails.QUESTIONS, "application_entered")
     if reason != ClosingReason.SPAM:
         emails.email_applicant(application, "application_closed")
+
+
+def why_not_overdue(application: Application) -> str:
+    if application.is_overdue:
+        return ""
+    return _("The applicant is not overdue, so the application cannot be closed.")
+
+
+@verb(
+    Actor.COORDINATOR,
+    sources=(Status.APPROVED,),
+    targets=(Status.CLOSED,),
+    history_line=HistoryLine(gettext_lazy("Closed because the applicant was overdue"), text="closing_words"),
+    holds=lambda application: application.terms_sent_at is not None,
+    obstacle=why_not_overdue,
+)
+def close_overdue(application: Application, by: User, words: str = "") -> Application:
+    """Close an approved application whose terms were not met in time. That undoes a decision, so voters are told."""
+    _close_and_email_applicant(application, ClosingReason.UNMET, words)
+    voters = emails.voter_recipients(Member.objects.founders())
+    emails.queue_application_email(application, "terms_unmet", voters, {"by": by}, roles=emails.VOTERS)
     return application
 
 
 def reasons_to_close(application: Application) -> list[ClosingReason]:
     """Return the reasons for which the coordinator may close this application without a decision.
 
-    These are all reasons, or only "already a member" once the application has a ballot or a meeting.
+    The only one is "already a member" once the application has a ballot or a meeting.
     """
     if application.is_put_to_decision:
         return [ClosingReason.MEMBER]
-    return list(ClosingReason)
+    return [reason for reason in ClosingReason if reason != ClosingReason.UNMET]
 
 
 def why_cannot_reopen(application: Application) -> str:
@@ -117,7 +144,7 @@ def reopen(application: Application, by: User) -> Application:
         values["answer_by"] = timezone.localdate() + timedelta(days=DAYS_TO_ANSWER)
         values["reminded_at"] = timezone.now()
     set_status_unless_duplicate(application, status, **values)
-    emails.cancel_unsent_emails(application, "application_closed")
+    emails.cancel_unsent_emails(application, "application_closed", "terms_unmet")
     if status == Status.INFORMATION_REQUESTED:
         emails.email_applicant(application, "information_requested")
     elif not was_spam:  # Closing as spam sends no email, so reopening sends none either.

@@ -178,9 +178,14 @@ def request_information(
     return application
 
 
-@verb(Actor.CLOCK, sources=(Status.INFORMATION_REQUESTED,), targets=(Status.INFORMATION_REQUESTED,))
+@verb(
+    Actor.CLOCK,
+    sources=(Status.INFORMATION_REQUESTED, Status.APPROVED),
+    targets=(Status.INFORMATION_REQUESTED, Status.APPROVED),
+    holds=lambda application: application.answer_by is not None,
+)
 def remind_applicant(application: Application, by: None) -> Application:
-    """Email the coordinator's question again if a reminder is due, and otherwise raise Refused.
+    """Email the question or the terms of admission again if a reminder is due, and otherwise raise Refused.
 
     Reminders are due seven days before the deadline and again one day before it.
     """
@@ -188,7 +193,7 @@ def remind_applicant(application: Application, by: None) -> Application:
     if not application.reminder_due(now):
         raise Refused(gettext("No reminder is due."))
     save_fields(application, reminded_at=now)
-    emails.email_applicant(application, "answer_reminder")
+    emails.email_applicant(application, "terms_reminder" if application.terms_sent_at else "answer_reminder")
     return application
 
 

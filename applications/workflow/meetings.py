@@ -14,6 +14,7 @@ from applications.exceptions import Refused
 from applications.models import Application, Ballot, DecisionRule, Meeting, MeetingScan, Status
 from applications.workflow.balloting import why_cannot_decide
 from applications.workflow.joining import has_no_sent_rejection
+from applications.workflow.terms import cancel_terms
 from applications.workflow.transitions import Actor, HistoryLine, save_fields, validate_or_refuse, verb
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import day_until_now
@@ -107,5 +108,6 @@ def record_decision(application: Application, by: User, meeting: Meeting, outcom
 def take_back_record(application: Application, by: User) -> Application:
     """Return the application to where it stood before the meeting, and email the voters."""
     emails.notify_of_meeting(require_not_none(application.meeting), "record_taken_back", by, application=application)
-    save_fields(application, status=application.status_before_decision, meeting=None, decided_at=None)
+    without_terms = cancel_terms(application)
+    save_fields(application, status=application.status_before_decision, meeting=None, decided_at=None, **without_terms)
     return application

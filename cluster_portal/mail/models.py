@@ -48,9 +48,6 @@ class Announcement(models.TextChoices):
 class MailFile(KeptFile):
     """A file that staff have attached to an email. It is stored once, however many people get it."""
 
-    # The media types of office documents need this length.
-    content_type = models.CharField(_("kind"), max_length=100)
-
     class Meta:
         verbose_name = _("file")
         verbose_name_plural = _("files")

@@ -10,7 +10,7 @@ from django.shortcuts import render
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
-from applications.models import DecisionRule
+from applications.models import AdmissionTerms, DecisionRule
 from cluster_portal.base.text.cleaning import punycode_email_address
 from cluster_portal.identity.current import identity
 from cluster_portal.operations.retention import RULES, retention_days_by_rule
@@ -40,7 +40,9 @@ def about(request: HttpRequest) -> HttpResponse:
 @public_page()
 def how_to_join(request: HttpRequest) -> HttpResponse:
     """Show the page that explains who may join, how to apply and how the founders decide."""
-    return render(request, "pages/how_to_join.html", decision_rule_context(Member.objects.founders().count()))
+    context = decision_rule_context(Member.objects.founders().count())
+    context["terms"] = AdmissionTerms.current()
+    return render(request, "pages/how_to_join.html", context)
 
 
 def decision_rule_context(entitled: int) -> dict:

@@ -1,11 +1,13 @@
 """The fees that are proposed when an organisation becomes a member: the entry fee and the months left of the year."""
 
 from datetime import date, timedelta
+from decimal import Decimal
 
 from django.utils import timezone
+from django.utils.functional import cached_property
 from django.utils.translation import gettext as _
 
-from cluster_portal.base.money import euros
+from cluster_portal.base.money import ZERO, euros
 from members.fees import ledger
 from members.fees.yearly_amounts import SuggestedFee, suggest_yearly_fees
 from members.models import Fee, FeeSettings, Member, MembershipStep
@@ -52,18 +54,24 @@ class FirstFees:
             else:
                 self.suggested_fees += suggest_yearly_fees([member], year, stated_size)
 
-    @property
+    @cached_property
     def fees(self) -> list[Fee]:
-        """Return the unsaved fees."""
+        """The new fees, with the entry fee first. `charge` saves them."""
         yearly = [proposal.as_fee(proposal.amount) for proposal in self.suggested_fees]
         if self.entry_fee:
             return [self.entry_fee, *yearly]
         return yearly
 
     @property
-    def is_anything_owed(self) -> bool:
-        """Return whether any of the fees is above zero."""
-        return any(fee.amount for fee in self.fees)
+    def first_to_pay(self) -> Fee | None:
+        """The fee for which money that has come before the admission is recorded."""
+        return next((fee for fee in [*self.fees, *self.existing] if fee.amount), None)
+
+    def is_anything_owed(self, paid: Decimal) -> bool:
+        """Return whether the fees exceed `paid` and any overpayment of a returning member. Ask before `charge`."""
+        if self.member.pk:
+            paid -= min(ledger.balance(self.member), ZERO)
+        return sum(fee.amount for fee in self.fees) > paid
 
     def describe_fees(self) -> list[str]:
         """Describe the fees and the reasons for their amounts. Show this only to staff who see fees."""

@@ -37,8 +37,6 @@ class Document(KeptFile):
     """A file attached to a post. Everybody who may read the post may download it."""
 
     post = models.ForeignKey("news.Post", models.CASCADE, related_name="documents", verbose_name=_("news post"))
-    # The media types of office documents need this length.
-    content_type = models.CharField(_("kind"), max_length=100)
 
     objects = DocumentQuerySet.as_manager()
 

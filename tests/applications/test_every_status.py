@@ -84,8 +84,11 @@ def test_an_overdue_answer_waits_for_a_new_date(desk, standing):
     assert "Kiek turite darbuotojų?" in html.fromstring(page.text).find_class("situation")[0].text_content()
 
 
-# No meeting has decided on any of these applications. `test_meetings.py` takes a record back.
-@pytest.mark.parametrize("verb", [verb for verb in STEPS if verb != "take_back_record"])
+# These need a meeting or terms of admission, which `test_meetings.py` and `test_terms.py` have.
+TESTED_ELSEWHERE = ("take_back_record", "send_terms", "attach_papers", "close_overdue")
+
+
+@pytest.mark.parametrize("verb", [verb for verb in STEPS if verb not in TESTED_ELSEWHERE])
 def test_a_step_says_what_it_does_and_only_its_post_does_it(verb, desk, standing, founders):
     status = STEPS[verb].verb.sources[0]
     application = standing[status]

@@ -179,6 +179,7 @@ TABLE = {
     "applications:attachments": FILLED_IN,
     "applications:withdraw": {**DONE_BY_A_BUTTON, "applicant": 200},
     "applications:answer": DONE_BY_A_BUTTON,
+    "applications:terms": DONE_BY_A_BUTTON,
     "applications:attachment-remove": DONE_BY_A_BUTTON,
     "applications:colleagues": OWN,
     "applications:ask": OWN,

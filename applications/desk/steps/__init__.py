@@ -10,10 +10,11 @@ from django.urls import reverse
 from applications.desk.steps.admitting import Admit
 from applications.desk.steps.ballot import CloseVoting, ExtendVoting, OpenVoting, RemindVoters, ReopenVoting
 from applications.desk.steps.base import ApplicationStep
-from applications.desk.steps.ending import Close, Reject, Reopen, WithdrawForApplicant
+from applications.desk.steps.ending import Close, CloseOverdue, Reject, Reopen, WithdrawForApplicant
 from applications.desk.steps.meetings import RecordMeeting, TakeBackRecord
 from applications.desk.steps.questions import RecordAnswer, RequestInformation
 from applications.desk.steps.recording import RecordVotes
+from applications.desk.steps.terms import AttachPapers, SendTerms
 from applications.models import Application
 from applications.workflow.meetings import record_decision
 
@@ -28,11 +29,14 @@ IN_ORDER: list[type[ApplicationStep]] = [
     RemindVoters,
     RecordVotes,
     ExtendVoting,
+    SendTerms,
     Admit,
+    AttachPapers,
     ReopenVoting,
     TakeBackRecord,
     Reopen,
     Close,
+    CloseOverdue,
     Reject,
     WithdrawForApplicant,
 ]

@@ -1,20 +1,25 @@
 """The step that admits an applicant as a member."""
 
+from datetime import date
 from typing import Any
 
 import nh3
 from django import forms
 from django.conf import settings
+from django.utils import timezone
 from django.utils.functional import cached_property
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications import emails
+from applications.desk import applicant_checks
 from applications.desk.steps.announcement import AnnouncementForm
-from applications.desk.steps.base import ApplicationStep
+from applications.desk.steps.base import ApplicationStep, date_picker_field
 from applications.models import Colleague, Status
 from applications.workflow import admission
+from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.money import ZERO, AmountField
 from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview
@@ -23,7 +28,6 @@ from cluster_portal.mail.kinds import KINDS
 from cluster_portal.mail.models import Announcement
 from cluster_portal.mail.outbox import Letter, MailPreview
 from cluster_portal.mail.words import Words, current_wording, wording_errors
-from members.fees.joining import FirstFees
 from members.fees.permissions import sees_fees
 from members.mail.mail_kinds import name_and_email
 from members.mail.mailing_recipients import MailingRecipients, find_recipients_and_left_out
@@ -52,6 +56,8 @@ class Admit(ApplicationStep):
     shows_fees = False
 
     prompts = {"outside_decision": _("Name the decision that admits the organisation.")}
+
+    joined_on = date_picker_field(label=_("Member since"), required=False, initial=timezone.localdate)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Add fields for editing the email that announces the new member, in both languages.
@@ -83,8 +89,17 @@ class Admit(ApplicationStep):
         return self.post_form.is_multipart()
 
     def adapt_to(self, user: Account) -> None:
-        """Note whether the user may see the fees that the admission proposes."""
+        """Show the first fees to staff who may see fees, and let them enter a payment."""
         self.shows_fees = sees_fees(user)
+        if self.shows_fees:
+            self.fields["paid"] = AmountField(
+                label=gettext("Amount received, €"),
+                help_text=applicant_checks.describe_recorded_payments(self.record),
+                required=False,
+            )
+            self.fields["paid_on"] = date_picker_field(
+                label=gettext("Received on"), required=False, validators=[day_until_now]
+            )
 
     def add_announcement_fields(self, language: str, label_suffix: str) -> None:
         """Add the subject and text fields of the announcement email in one language, prefilled with the usual text."""
@@ -106,7 +121,21 @@ class Admit(ApplicationStep):
     @property
     def announcement_fields(self) -> list[forms.BoundField]:
         """Return the bound fields for the subject and text of the announcement email."""
-        return [field for field in self.visible_fields() if field.name != "outside_decision"]
+        return [field for field in self.visible_fields() if field.name.startswith(("subject_", "text_"))]
+
+    def clean_joined_on(self) -> date:
+        day = self.cleaned_data["joined_on"] or timezone.localdate()
+        if message := admission.why_cannot_join_on(self.record, day):
+            raise forms.ValidationError(message)
+        return day
+
+    def clean_paid_on(self) -> date | None:
+        day = self.cleaned_data["paid_on"]
+        if self.cleaned_data.get("paid") and not day:
+            raise forms.ValidationError(gettext("Enter the day on which the money was received."))
+        if day and not self.data.get("paid"):
+            self.add_error("paid", gettext("Enter the amount that was received."))
+        return day
 
     def clean(self) -> dict[str, Any]:
         """Validate the email that announces the new member, and return the keyword arguments for `admission.admit`.
@@ -130,6 +159,9 @@ class Admit(ApplicationStep):
             "outside_decision": self.cleaned_data.get("outside_decision", ""),
             "corrections": self.post_form.corrections(),
             "texts": self.post_form.texts(),
+            "joined_on": self.cleaned_data.get("joined_on"),
+            "paid": self.cleaned_data.get("paid") or ZERO,
+            "paid_on": self.cleaned_data.get("paid_on"),
         }
 
     def preview(self) -> Preview:
@@ -151,7 +183,7 @@ class Admit(ApplicationStep):
         if member.address:
             sentences.append(gettext("Its page will show this address: %(address)s") % {"address": member.address})
         if self.shows_fees:
-            sentences += FirstFees(member, application.employees).describe_fees()
+            sentences += admission.first_fees_of(application, member).describe_fees()
         return Preview(sentences, letters=self.letters())
 
     def reaches(self) -> list[tuple[str, MailingRecipients]]:
@@ -167,6 +199,7 @@ class Admit(ApplicationStep):
     def unsaved_member_and_post(self) -> tuple[Member, Post]:
         """Return the member and the news post that the admission would create, without saving them."""
         member = admission.build_unsaved_member(self.record, self.post_form.corrections())
+        member.joined_on = self.shown_value("joined_on") or member.joined_on
         return member, build_new_member_post(member, self.post_form.texts())
 
     def post_html(self) -> SafeString:
@@ -177,7 +210,12 @@ class Admit(ApplicationStep):
     def extra_context(self) -> dict[str, object]:
         member, post = self.unsaved_member_and_post
         other_language = "en" if current_language() == "lt" else "lt"
-        return {"other_language": other_language, "post": post, "cards": cards_beside(post, member)}
+        return {
+            "other_language": other_language,
+            "post": post,
+            "cards": cards_beside(post, member),
+            "cautions": applicant_checks.cautions_before_admission(self.record, member),
+        }
 
     def letters(self) -> list[Letter]:
         """Return a preview of every email that the admission would send.
@@ -191,7 +229,8 @@ class Admit(ApplicationStep):
         words = None
         if self.is_bound and not any(field.errors for field in self.announcement_fields):
             words = self.cleaned_data.get("words")
-        has_fee = FirstFees(member, self.record.employees).is_anything_owed
+        first_fees = admission.first_fees_of(self.record, member)
+        has_fee = admission.will_get_notice(self.record, first_fees, self.shown_value("paid") or ZERO)
         emails.notify_of_admission(self.record, member, post, words, put=preview, has_fee=has_fee)
         send_post(post, subscriber_audience(post), put=preview)
         return preview.letters

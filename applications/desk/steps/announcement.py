@@ -6,7 +6,6 @@ from typing import cast
 
 from django import forms
 from django.core.files.uploadedfile import UploadedFile
-from django.urls import reverse
 from django.utils.datastructures import MultiValueDict
 from django.utils.html import format_html
 from django.utils.translation import gettext
@@ -30,7 +29,7 @@ CLOSING_HINT = _("They end the post in this language as you type them, so say wh
 
 class _PictureChoice(forms.ModelChoiceField):
     def label_from_instance(self, picture: Attachment) -> str:
-        url = reverse("applications:attachment", args=[picture.application_id, picture.pk])
+        url = picture.get_absolute_url()
         return format_html('{} <img class="attached-picture" src="{}" alt="" loading="lazy">', picture.name, url)
 
 
@@ -69,7 +68,7 @@ class AnnouncementForm(Prompts, forms.Form):
         self.values = {name: getattr(member, name) for name in OF_MEMBER} | asdict(
             admission.proposed_texts(application)
         )
-        pictures = application.attachments.filter(content_type__startswith="image/")
+        pictures = application.submitted_files.filter(content_type__startswith="image/")
         if data is not None:
             self.values.update(data.items())
         elif named_logo := pictures.filter(name__iregex=r"(^|[^a-z])logo").last():

@@ -188,7 +188,9 @@ class ReopenVoting(ExtendVoting):
 
     def preview(self) -> Preview:
         """Describe what reopening the vote does to the earlier decision and votes, and list who will be emailed."""
-        if self.record.status == Status.APPROVED:
+        if self.record.terms_sent_at:
+            effect = _("The applicant is emailed that the decision is being reviewed, and asked not to pay or sign.")
+        elif self.record.status == Status.APPROVED:
             effect = _(
                 "The approval is no longer valid; the applicant’s page will say again that the founders are deciding."
             )

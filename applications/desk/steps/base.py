@@ -84,6 +84,12 @@ class ApplicationStep(Step[Application]):
         )
         return message % {"what": "; ".join(descriptions)}
 
+    def shown_value(self, name: str) -> Any:
+        """Return a field's typed or initial value for the preview, or None if the field is absent or has an error."""
+        if name not in self.fields or name in self.errors:
+            return None
+        return self.fields[name].to_python(self[name].value())
+
     def take(self, by: User) -> "StrOrPromise":
         """Run this step's workflow action as the user `by` with the cleaned data, and return the success message."""
         self.verb(self.record, by, **self.cleaned_data)

@@ -11,10 +11,12 @@ from applications import emails
 from applications.desk.steps.base import ApplicationStep, date_picker_field, textarea_field
 from applications.models import Application, ClosingReason, Status
 from applications.models.application import TIME_TO_REOPEN
+from applications.terms import describe_stages
 from applications.workflow import closing, joining
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import deduplicate_recipients
+from members.models import Member
 
 if TYPE_CHECKING:
     from django_stubs_ext import StrOrPromise
@@ -82,9 +84,29 @@ class Close(ApplicationStep):
                     "applicant learns that there is another application."
                 )
             )
-        day = formats.date_format(timezone.localdate() + TIME_TO_REOPEN, "DATE_FORMAT")
-        sentences.append(_("You can reopen it until %(day)s.") % {"day": day})
-        return Preview(sentences)
+        return Preview([*sentences, _describe_time_to_reopen()])
+
+
+def _describe_time_to_reopen() -> str:
+    day = formats.date_format(timezone.localdate() + TIME_TO_REOPEN, "DATE_FORMAT")
+    return _("You can reopen it until %(day)s.") % {"day": day}
+
+
+class CloseOverdue(ApplicationStep):
+    verb = closing.close_overdue
+    title = Close.button
+    done = Close.done
+
+    words = textarea_field(_("Explanation (optional)"), _("The applicant reads exactly these words."), required=False)
+
+    def preview(self) -> Preview:
+        sentences: list[StrOrPromise] = [*describe_stages(self.record)]
+        if self.record.fee_stage:
+            sentences.append(_("Check the bank first: the portal does not see an applicant’s payment, or return it."))
+        sentences.append(_("The organisation does not become a member, and may apply again."))
+        sentences.append(_describe_time_to_reopen())
+        told = [*emails.applicant_recipients(self.record), *emails.voter_recipients(Member.objects.founders())]
+        return Preview(sentences, deduplicate_recipients(told))
 
 
 class WithdrawForApplicant(ApplicationStep):
@@ -124,7 +146,7 @@ class WithdrawForApplicant(ApplicationStep):
 
 
 class Reopen(ApplicationStep):
-    """Return an application that was closed without a decision to its previous status."""
+    """Return an application that was closed to its previous status."""
 
     verb = closing.reopen
     title = _("Reopen the application")

@@ -16,22 +16,14 @@ from applications.workflow import admission, joining
 from applications.workflow.transitions import save_fields
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.changes import get_forward_field
-from cluster_portal.base.uploads.attachments import ACCEPT, CheckedFile
-from cluster_portal.base.uploads.documents import DocumentsField, DocumentsInput
+from cluster_portal.base.uploads.attachments import CheckedFile
+from cluster_portal.base.uploads.documents import SignedDocumentsField
 from cluster_portal.country.lt.names import short_and_legal_names
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step
 from members.models import User
 from members.organisation.forms import ADDRESS_HINT
 from members.people.entered import EnteredPerson
-
-
-class _LetterField(DocumentsField):
-    """The pages and enclosures of a letter. What is voted on must not be editable."""
-
-    takes_office = False
-    # Django adds `multiple` to the dictionary, which other inputs share.
-    widget = DocumentsInput(attrs=ACCEPT.copy())
 
 
 class EnterApplication(Step[Application], forms.ModelForm):
@@ -42,7 +34,7 @@ class EnterApplication(Step[Application], forms.ModelForm):
     prompts = {**joining.PROMPTS, "received_on": _("Enter the day on which the application came.")}
 
     received_on = date_picker_field(label=_("Day received"))
-    document = _LetterField(
+    document = SignedDocumentsField(
         label=_("The letter"),
         help_text=_("PDFs, photos or signed documents. Save an email as PDF. The founders will read them."),
     )

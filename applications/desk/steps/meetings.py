@@ -209,6 +209,10 @@ class TakeBackRecord(ApplicationStep):
             gettext("This application waits for a decision again. The meeting’s other decisions stay."),
             gettext("The history keeps both the record and its cancellation."),
         ]
-        if self.record.status == Status.APPROVED:
+        if self.record.terms_sent_at:
+            sentences.append(
+                gettext("The applicant is emailed that the decision is being reviewed, and asked not to pay or sign.")
+            )
+        elif self.record.status == Status.APPROVED:
             sentences.append(gettext("The applicant gets no email, but may have seen the approval on its page."))
         return Preview(sentences, emails.voter_recipients(Member.objects.founders()))

@@ -59,6 +59,14 @@ class DocumentsField(forms.FileField):
         return bool(data)
 
 
+class SignedDocumentsField(DocumentsField):
+    """A field for scans and signed containers. What is signed or voted on must not be editable."""
+
+    takes_office = False
+    # Django adds `multiple` to the dictionary, which other inputs share.
+    widget = DocumentsInput(attrs=ACCEPT.copy())
+
+
 def _describe_too_much() -> str:
     text = gettext("At most %(max)d MB can be sent at a time. Choose fewer files, and add the rest after the preview.")
     return text % {"max": settings.PICTURE_MAX_BYTES // 1024**2}

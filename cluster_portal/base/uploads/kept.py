@@ -37,7 +37,8 @@ class KeptFile(models.Model):
 
     file = RowFileField(_("file"), upload_to="attachments/%Y/%m/", storage=private_storage)
     name = LineField(_("file name"), max_length=200)
-    content_type = models.CharField(_("kind"), max_length=40)
+    # The media types of office documents need this length.
+    content_type = models.CharField(_("kind"), max_length=100)
     size = models.PositiveIntegerField(_("size in bytes"))
     # The names of the documents in a signed container.
     inner_files = ArrayField(

@@ -8,6 +8,7 @@ from applications.models import Question
 from cluster_portal.mail.models import OutgoingMail
 from tests.support import factories
 from tests.support.applications.questions import closed, in_days, member_with_owner
+from tests.support.applications.terms import WORD
 from tests.support.desk_pages import waits
 from tests.support.forms import filled_in
 
@@ -74,6 +75,11 @@ def test_a_refusal_keeps_the_text_and_the_file(desk, changes):
     assert "errorlist" in page.text
     assert filled_in(page)["text"].strip() == TEXT
     assert filled_in(page)["files-kept"].endswith("/planas.pdf")
+
+
+def test_a_word_document_can_be_attached(desk):
+    desk.post(NEW, filled_in(preview(desk, files=SimpleUploadedFile("planas.docx", WORD))))
+    assert Question.objects.get().files.get().name == "planas.docx"
 
 
 def test_too_many_files_are_refused(desk, settings):

@@ -1,0 +1,139 @@
+"""Steps between approval and admission: telling the applicant what remains, and what follows from its answer."""
+
+from copy import copy
+from datetime import timedelta
+from typing import TYPE_CHECKING, Any
+
+from django import forms
+from django.core.files.base import ContentFile
+from django.utils import timezone, translation
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from applications import emails
+from applications.desk.steps.base import ApplicationStep, date_picker_field, textarea_field
+from applications.desk.terms import PapersForm
+from applications.form.terms import signed_papers_field
+from applications.models import AdmissionTerms, Application, Stage, TermsFile
+from applications.models.terms import WORDS_LENGTH_MAX, settings_with_entry_fee
+from applications.terms import is_to_be_told, needs_fee, needs_papers
+from applications.workflow import joining, terms
+from cluster_portal.base.uploads.attachments import CheckedFile
+from cluster_portal.desk.steps import Preview
+from cluster_portal.mail.outbox import MailPreview
+from members.models import User
+
+if TYPE_CHECKING:
+    from django_stubs_ext import StrOrPromise
+
+READ_AS_TYPED = _("The applicant reads exactly these words.")
+
+
+class SendTerms(ApplicationStep, PapersForm):
+    verb = terms.send_terms
+    title = _("Tell the applicant what remains")
+    button = _("Send to the applicant")
+    done = _("The applicant is being told what remains.")
+    field_order = ("reason", "asks_fee", "asks_papers", "answer_by", "words")
+    prompts = {
+        "reason": _("Write the reason; the applicant will read it."),
+        "answer_by": _("Enter the last day for the answer."),
+    }
+
+    reason = textarea_field(_("Why do you ask again?"), READ_AS_TYPED, WORDS_LENGTH_MAX, rows=3)
+    asks_fee, asks_papers = forms.fields_for_model(AdmissionTerms, ["asks_fee", "asks_papers"]).values()
+    answer_by = date_picker_field(label=_("The last day"), validators=[joining.validate_answer_deadline])
+    words = textarea_field(_("Explanation (optional)"), READ_AS_TYPED, WORDS_LENGTH_MAX, required=False)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        application = self.record
+        if application.terms_sent_at:
+            self.initial["words"] = application.terms_words
+            self.initial["asks_fee"] = application.fee_stage == Stage.AWAITED
+            # Where no fee was asked for, only the papers can be the reason.
+            self.initial["asks_papers"] = application.papers_stage == Stage.AWAITED or not application.fee_stage
+        else:
+            del self.fields["reason"]
+            with translation.override(application.applicant.language):
+                self.initial["words"] = AdmissionTerms.current().words
+            self.initial["asks_fee"] = application.fee_stage != Stage.DONE
+            self.initial["asks_papers"] = application.papers_stage != Stage.DONE
+        days = joining.DAYS_TO_ANSWER
+        if needs_fee(application):
+            days = settings_with_entry_fee().get().days_to_pay
+        else:
+            del self.fields["asks_fee"]
+        self.initial["answer_by"] = timezone.localdate() + timedelta(days=days)
+        if needs_papers(application):
+            self.offer_papers(application.papers_to_sign or TermsFile.objects.all())
+        else:
+            del self.fields["asks_papers"]
+
+    @classmethod
+    def title_for(cls, application: Application) -> "StrOrPromise":
+        return _("Ask again or set a new date") if application.terms_sent_at else cls.title
+
+    @classmethod
+    def is_usual_for(cls, application: Application) -> bool:
+        return application.is_overdue or is_to_be_told(application)
+
+    def clean_papers(self) -> list[CheckedFile]:
+        """Return copies of the ticked files."""
+        copies = []
+        for paper in self.cleaned_data["papers"]:
+            try:
+                with paper.file.open() as stored:
+                    content = ContentFile(stored.read())
+            except FileNotFoundError:
+                message = gettext("The file that you chose earlier is no longer kept. Choose it again.")
+                raise forms.ValidationError(f"{paper}: {message}") from None
+            copies.append(CheckedFile(paper.name, paper.content_type, content, paper.inner_files))
+        return copies
+
+    def clean(self) -> dict[str, Any]:
+        cleaned = super().clean()
+        if not cleaned.get("asks_fee") and not cleaned.get("asks_papers"):
+            raise forms.ValidationError(gettext("Tick what the applicant must do."))
+        return cleaned
+
+    def request(self) -> terms.Request:
+        return terms.Request(
+            answer_by=self.shown_value("answer_by") or self.initial["answer_by"],
+            asks_fee=bool(self.shown_value("asks_fee")),
+            asks_papers=bool(self.shown_value("asks_papers")),
+            words=self.shown_value("words") or "",
+            reason=self.shown_value("reason") or "",
+        )
+
+    def preview(self) -> Preview:
+        unsaved = copy(self.record)
+        mail = self.request().apply_to(unsaved)
+        outbox = MailPreview()
+        emails.email_applicant(unsaved, mail, put=outbox)
+        sentences = [
+            _("The applicant is asked to do what you tick, and is reminded before the last day."),
+            _("The application returns to your to-do list when that is done or overdue. You can admit at any time."),
+        ]
+        return Preview(sentences, letters=outbox.letters)
+
+    def take(self, by: User) -> "StrOrPromise":
+        files = [*self.cleaned_data.get("papers", []), *self.cleaned_data.get("new_papers", [])]
+        self.verb(self.record, by, self.request(), files)
+        return self.done
+
+
+class AttachPapers(ApplicationStep):
+    verb = terms.attach_papers
+    title = _("Attach the signed papers")
+    done = _("The signed papers are attached.")
+
+    signed = signed_papers_field()
+
+    def clean_signed(self) -> list[CheckedFile]:
+        if not self.cleaned_data["signed"]:
+            raise forms.ValidationError(gettext("Choose a file."))
+        return self.cleaned_data["signed"]
+
+    def preview(self) -> Preview:
+        return Preview([_("The applicant is no longer asked for the papers. It can open them, but the voters cannot.")])

@@ -1,0 +1,43 @@
+"""The form in which an approved applicant returns the signed papers, or says that it has paid."""
+
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from applications.models import Application, Stage
+from cluster_portal.base.forms.prompts import Prompts
+from cluster_portal.base.uploads.documents import SignedDocumentsField
+
+
+def signed_papers_field() -> SignedDocumentsField:
+    field = SignedDocumentsField(
+        label=_("Signed papers"),
+        help_text=_("A scan (PDF), photographs or a signed document (ASiC-E, ADOC), up to 10 MB each."),
+        required=False,
+    )
+    field.widget.attrs["data-too-much"] = _("These files are too large together. Send some now, and then the rest.")
+    return field
+
+
+class TermsForm(Prompts, forms.Form):
+    signed = signed_papers_field()
+    has_paid = forms.BooleanField(label=_("We have paid the entry fee"), required=False)
+
+    def __init__(self, application: Application, *args: Any) -> None:
+        super().__init__(*args)
+        # After the first papers, the applicant can still add a page or the right file.
+        if not application.papers_stage:
+            del self.fields["signed"]
+        if application.fee_stage != Stage.AWAITED:
+            del self.fields["has_paid"]
+
+    def clean(self) -> None:
+        # After a double click, the tick is posted although its field is gone.
+        if self.errors or self.cleaned_data.get("signed") or self.data.get("has_paid"):
+            return
+        if "has_paid" in self.fields:
+            self.add_error("has_paid", gettext("Tick this when you have paid."))
+        if "signed" in self.fields:
+            self.add_error("signed", gettext("Choose a file."))

@@ -1,0 +1,217 @@
+"""Tests of the time between approval and admission."""
+
+from datetime import timedelta
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.urls import reverse
+from django.utils import timezone
+
+from applications.desk.open_list import group_open_applications
+from applications.desk.steps import grouped_step_links
+from applications.member_hooks import follow_corrected_address
+from applications.models import AdmissionTerms, Application, TermsFile
+from applications.models.application import end_of_day
+from applications.tasks import remind_applicants
+from applications.vote_links import VoteLink
+from applications.workflow import terms
+from cluster_portal.mail.models import OutgoingMail
+from tests.support import factories
+from tests.support.applications import meetings
+from tests.support.applications.desk import url
+from tests.support.applications.terms import SETTINGS, WORD, answer, logged_in, pdf, set_terms, take
+from tests.support.applications.verbs import steps
+from tests.support.forms import filled_in
+from tests.support.markup import markup
+
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
+IBAN = "LT12 1000 0111 0100 1000"
+
+
+@pytest.fixture
+def approved(applicant, coordinator):
+    meetings.adopt("both")
+    return meetings.decide(factories.submitted(applicant, name="Alfa"), coordinator)
+
+
+@pytest.fixture
+def asked(approved, desk):
+    set_terms()
+    take(desk, approved, "send_terms")
+    return approved
+
+
+def emailed(application, kind):
+    return OutgoingMail.objects.filter(kind=kind, to=application.applicant.email).latest("pk")
+
+
+def own_page(application):
+    return markup(logged_in(application.applicant).get(application.get_absolute_url()))
+
+
+def listed_as(coordinator):
+    [(_heading, [row])] = group_open_applications(coordinator)
+    return row.source.name.removeprefix("applications-")
+
+
+def make_overdue():
+    Application.objects.update(answer_by=timezone.localdate() - timedelta(days=1))
+
+
+def test_the_next_step_is_to_tell_only_if_terms_are_set(approved, coordinator):
+    assert steps(approved) == ["admit", "take_back_record", "withdraw_for_applicant"]
+    assert listed_as(coordinator) == "approved"
+    set_terms()
+    assert grouped_step_links(approved).usual.url == url(approved, "send_terms")
+    assert listed_as(coordinator) == "to-tell"
+    assert "ką dar reikia atlikti" in own_page(approved)
+
+
+def test_the_settings_take_a_word_document_once_and_reach_how_to_join(desk):
+    assert "After the approval" not in desk.get("/en/how-to-join/").text
+    typed = {"asks_papers": "on", "words_en": "The <head> signs.", "new_papers": SimpleUploadedFile("a.docx", WORD)}
+    refused = desk.post(SETTINGS, filled_in(desk.get(SETTINGS)) | typed | {"asks_fee": "on"})
+    assert list(refused.context["step"].errors) == ["asks_fee"]
+    for _press in range(2):
+        desk.post(SETTINGS, filled_in(refused) | {"asks_fee": ""})
+    assert desk.get(TermsFile.objects.get().get_absolute_url()).getvalue() == WORD
+    page = desk.get("/en/how-to-join/").text
+    assert "After the approval, you return the signed papers." in page
+    assert "The &lt;head&gt; signs." in page
+    assert "Pakeistos priėmimo sąlygos" in desk.get("/admin/log/").text
+    desk.post(SETTINGS, filled_in(desk.get(SETTINGS)))
+    assert TermsFile.objects.exists()
+    desk.post(SETTINGS, filled_in(desk.get(SETTINGS)) | {"papers": []})
+    assert not TermsFile.objects.exists()
+
+
+def test_the_email_and_the_page_say_how_to_pay(asked, coordinator):
+    for text in (emailed(asked, "terms").text, own_page(asked)):
+        for words in ("pritarta", "300", "Asociacija „Slėnis“", IBAN, f"{asked.company_code}, Alfa", "Laukiame!"):
+            assert words in text
+    assert asked.answer_by == timezone.localdate() + timedelta(days=30)
+    assert listed_as(coordinator) == "answers"
+    assert not Application.objects.waiting_for_coordinator().exists()
+
+
+def test_the_text_and_the_files_are_changed_for_one_applicant_alone(approved, desk):
+    set_terms()
+    take(desk, approved, "send_terms", words="Tik Jums.", papers=[], new_papers=SimpleUploadedFile("a.docx", WORD))
+    assert "Tik Jums." in emailed(approved, "terms").text
+    assert logged_in(approved.applicant).get(approved.papers_to_sign.get().get_absolute_url()).getvalue() == WORD
+    assert (AdmissionTerms.current().words_lt, TermsFile.objects.get().name) == ("Laukiame!", "sutartis.pdf")
+
+
+def test_it_returns_to_the_coordinator_when_both_are_done_and_a_double_click_adds_nothing(asked, coordinator):
+    for _press in range(2):
+        assert answer(asked, has_paid="on").status_code == 302
+    assert listed_as(coordinator) == "answers"
+    assert IBAN not in own_page(asked)
+    for _press in range(2):
+        answer(asked, signed=pdf())
+    assert (listed_as(coordinator), asked.signed_papers.count()) == ("approved", 1)
+    assert OutgoingMail.objects.filter(kind="terms_answered", to=coordinator.email).count() == 2
+
+
+def test_a_refused_answer_keeps_the_good_files_and_saves_nothing(asked, monkeypatch):
+    assert answer(asked).status_code == 422
+    page = answer(asked, has_paid="on", signed=[pdf(), SimpleUploadedFile("a.docx", WORD)])
+    assert (page.status_code, page.text.count('name="signed-kept"')) == (422, 1)
+    monkeypatch.setattr(terms, "SIGNED_FILES_MAX", 0)
+    assert "Failų per daug" in answer(asked, signed=pdf()).text
+    assert (asked.fee_stage, asked.signed_papers.count()) == ("awaited", 0)
+
+
+def test_a_reminder_asks_only_for_what_is_missing_and_nothing_closes_by_itself(asked, clock, coordinator):
+    answer(asked, has_paid="on")
+    counts = []
+    for days_left in (8, 7, 6, 1, -60):
+        clock.moment = end_of_day(asked.answer_by - timedelta(days=days_left))
+        counts.append(remind_applicants())
+    assert counts == [0, 1, 0, 1, 0]
+    assert "Pasirašykite" in emailed(asked, "terms_reminder").text
+    assert IBAN not in emailed(asked, "terms_reminder").text
+    assert listed_as(coordinator) == "silent"
+
+
+def test_asking_again_needs_a_reason_and_leaves_out_what_is_paid(asked, desk):
+    answer(asked, has_paid="on", signed=pdf())
+    assert set(take(desk, asked, "send_terms").context["step"].errors) == {"reason", "__all__"}
+    take(desk, asked, "send_terms", reason="Trūksta parašo.", asks_papers="on")
+    for text in (emailed(asked, "terms_reminder").text, own_page(asked), desk.get(url(asked)).text):
+        assert "Trūksta parašo." in text
+        assert IBAN not in text
+    assert (asked.fee_stage, asked.papers_to_sign.get().name) == ("done", "sutartis.pdf")
+
+
+@pytest.mark.parametrize("is_asked", [True, False])
+def test_papers_that_came_by_post_count(approved, desk, coordinator, is_asked):
+    set_terms(fee=False)
+    if is_asked:
+        take(desk, approved, "send_terms")
+    take(desk, approved, "attach_papers", signed=pdf())
+    assert listed_as(coordinator) == "approved"
+    assert approved.signed_papers.get().get_absolute_url() in desk.get(url(approved, "admit")).text
+
+
+def test_only_an_overdue_applicant_is_closed_and_nobody_reads_that_nothing_was_decided(asked, desk, founders):
+    assert desk.post(url(asked, "close_overdue")).context["obstacles"]
+    make_overdue()
+    assert "patikrinkite banko sąskaitą" in desk.get(url(asked, "close_overdue")).text
+    take(desk, asked, "close_overdue")
+    told = OutgoingMail.objects.filter(kind="terms_unmet").values_list("to", flat=True)
+    assert sorted(told) == sorted(founder.voter.email for founder in founders)
+    overview = desk.get(url(asked)).text.split("<main")[1].split("</main")[0]
+    for text in (own_page(asked), emailed(asked, "application_closed").text, overview):
+        assert "pritarta" in text
+        assert "be sprendimo" not in text
+    take(desk, asked, "reopen")
+    assert (asked.status, asked.terms_sent_at) == ("approved", None)
+
+
+def test_a_late_answer_stops_the_closing(asked, desk):
+    make_overdue()
+    answer(asked, has_paid="on", signed=pdf())
+    assert "nevėluoja" in desk.post(url(asked, "close_overdue")).text
+
+
+def test_a_cancelled_record_is_told_and_a_new_approval_does_not_ask_for_what_is_paid(asked, desk, coordinator):
+    answer(asked, has_paid="on")
+    take(desk, asked, "take_back_record")
+    assert "nieko nemokėkite" in emailed(asked, "approval_cancelled").text
+    answer(asked, signed=pdf())
+    assert not asked.signed_papers.exists()
+    take(desk, meetings.decide(asked, coordinator), "send_terms")
+    assert IBAN not in emailed(asked, "terms").text
+
+
+def test_voters_see_no_papers_even_when_they_vote_again(desk, applicant, coordinator, founders):
+    set_terms()
+    application = factories.approved(applicant, coordinator, founders)
+    take(desk, application, "send_terms")
+    answer(application, signed=pdf())
+    take(desk, application, "reopen_voting", reason="Klaida.")
+    assert (application.status, application.answer_by) == ("voting", None)
+    assert emailed(application, "approval_cancelled")
+    voter = logged_in(founders[0].voter)
+    page = voter.get(VoteLink.make(application.ballot, founders[0], founders[0].voter).path, follow=True)
+    for file in (application.papers_to_sign.get(), application.signed_papers.get()):
+        by_link = reverse("ballots:link-attachment", args=[page.context["paper"].link_reference, file.pk])
+        assert [voter.get(path).status_code for path in (file.get_absolute_url(), by_link)] == [404, 404]
+        assert file.name not in page.text
+
+
+def test_a_corrected_address_gets_the_terms(asked):
+    Application.objects.update(received_on=timezone.localdate())
+    first = emailed(asked, "terms")
+    follow_corrected_address(asked.applicant, "klaida@example.org")
+    assert emailed(asked, "terms") != first
+
+
+def test_the_admission_page_names_a_similar_former_member_and_a_question(asked, desk):
+    assert len(desk.get(url(asked, "admit")).context["cautions"]) == 2
+    factories.member("UAB Alfa", status="former")
+    logged_in(asked.applicant).post(reverse("applications:ask", args=[asked.pk]), {"question": "Ar galime vėliau?"})
+    page = desk.get(url(asked, "admit")).text
+    assert "buvęs narys: UAB Alfa" in page
+    assert "Jums parašė" in page
