@@ -149,13 +149,16 @@ def _ask_for_fee(context: Context) -> str:
     lines = [f"{label}: {value}" for label, value in transfer_details(context["application"])]
     if not lines:
         return ""
-    return "\n".join([gettext("Pay by bank transfer, and tell us on the application’s page when you have."), *lines])
+    request = gettext("Pay by bank transfer, and tell us on the application’s page when you have.")
+    if context["application"].terms_reason:
+        request += " " + gettext("If you have paid part of it, pay only the rest.")
+    return "\n".join([request, "", *lines])
 
 
 def _ask_for_papers(context: Context) -> str:
     if context["application"].papers_stage != Stage.AWAITED:
         return ""
-    return gettext("Sign the papers, and upload them on the application’s page.")
+    return gettext("Sign the papers, and upload them on the application’s page. Any files to sign are there too.")
 
 
 ORGANISATION = Placeholder("organisation", _("the organisation that applies"), _("Example"), _organisation_name)
@@ -456,6 +459,7 @@ KINDS = [
     _define_mail_kind(
         "member_welcome",
         _("To the applicant: welcome to the cluster"),
+        date_placeholder("since", _("the first day of membership"), "member.joined_on"),
         NUMBER,
         MY_ORGANISATION,
         MEMBER,

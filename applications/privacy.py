@@ -244,6 +244,7 @@ WITHOUT_PERSONAL_DATA = dict.fromkeys(
     ("applications.Scan", "applications.MeetingScan"),
     "Minutes of a meeting on paper: no one person’s, and part of the decision.",
 )
+WITHOUT_PERSONAL_DATA["applications.TermsFile"] = "Blank papers, which every approved applicant gets."
 OF_MEMBER = DownloadTable(
     key="applications",
     model="applications.Application",

@@ -27,6 +27,11 @@ def needs_fee(application: Application) -> bool:
     return Application.objects.filter(_NEEDS_FEE).contains(application)
 
 
+def may_have_paid(application: Application) -> bool:
+    """Return whether an entry fee may be in the bank. Many applicants pay without saying so."""
+    return application.terms_fee is not None or needs_fee(application)
+
+
 def needs_papers(application: Application) -> bool:
     return bool(application.papers_stage) or AdmissionTerms.current().asks_papers
 
@@ -40,12 +45,12 @@ def transfer_details(application: Application) -> list[tuple[str, str]]:
     if application.fee_stage != Stage.AWAITED:
         return []
     account = settings_with_entry_fee().first()
-    if account is None:
+    if account is None or application.terms_fee is None:
         return []
     # The matching of bank statements finds a member by its code or its name.
     purpose = ", ".join(filter(None, [_("Entry fee"), application.company_code, application.name]))
     return [
-        (_("Entry fee"), euros(account.entry_fee)),
+        (_("Entry fee"), euros(application.terms_fee)),
         (_("Payee"), account.payee),
         (capfirst(_("account (IBAN)")), account.iban_in_groups),
         (capfirst(_("payment reference")), purpose[:PURPOSE_LENGTH_MAX]),

@@ -29,7 +29,7 @@ from news.models import Post
 SIGN = re.compile(r"([\\`*_\[\]<@]|~(?=~)|(?<=~)~|:(?=//)|(?<=www)\.|&(?=#?\w+;))")
 FIRST_SIGN = re.compile(r"^(\d+(?=[.)])|(?=[#>+~=-]))")
 # Direct speech that has its marks already. The speaker's name may come before it or after it.
-DIRECT_SPEECH = re.compile(r'(^|: )[„“"«].*[“”"»]')
+DIRECT_SPEECH = re.compile(r'(^|[:,] )[„“"«].*[“”"»]')
 QUOTED = {"lt": "„{}“", "en": "“{}”"}
 # With this much of a name, the longest summary of a member still fits into that of a post.
 NAME_IN_LEAD_MAX = 70
@@ -114,10 +114,11 @@ def escape_markdown(text: str) -> str:
 
 
 def _write_lead(member: Member, language: str) -> str:
-    """Quote the member's summary under its name. Many say "we", which would otherwise seem to mean the cluster."""
+    """Quote the member's summary under its name, unless it has the name. A "we" would seem to mean the cluster."""
     summary = getattr(member, f"summary_{language}")
-    if not summary:
-        return ""
+    _form, bare_name = split_legal_form(member.name)
+    if not summary or bare_name in summary:
+        return summary
     name = with_lithuanian_quotes(member.name)
     if language == "lt":
         name, _noun = lithuanian_name_and_noun(member)

@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 from applications.models import (
     Application,
 )
-from applications.terms import describe_stages
+from applications.terms import describe_stages, is_to_be_told
 from applications.workflow import closing
 from applications.workflow.admission import build_unsaved_member
 from cluster_portal.base.dates import short_date
@@ -101,27 +101,35 @@ def describe_check_digits(application: Application) -> dict[str, str]:
     return found
 
 
+def describe_answers(application: Application) -> list[str]:
+    """Say what an approved applicant has done, and when it last wrote to the coordinator."""
+    sentences = describe_stages(application)
+    questions = OutgoingMail.objects.filter(series__startswith=f"questions:{application.pk}:", topic=application.topic)
+    if question := questions.order_by("pk").last():
+        message = _("The applicant wrote to you on %(day)s. The message is in your mailbox.")
+        sentences.append(message % {"day": short_date(timezone.localdate(question.created_at))})
+    return sentences
+
+
 def cautions_before_admission(application: Application, member: Member) -> list[str]:
     """Return what the coordinator should know before she admits the applicant as this unsaved member."""
-    sentences = describe_stages(application)
+    sentences = describe_answers(application)
+    if is_to_be_told(application):
+        sentences.append(_("The applicant has not been told what remains."))
     for similar in find_similar_records(application):
         if similar.record.status == Member.Status.FORMER and similar.record != member:
             message = _("A former member is similar: %(name)s. If it is the same organisation, merge the two later.")
             sentences.append(message % {"name": similar.record})
-    questions = OutgoingMail.objects.filter(series__startswith=f"questions:{application.pk}:", topic=application.topic)
-    if question := questions.order_by("pk").last():
-        message = _("The applicant wrote to you on %(day)s. Read that email first.")
-        sentences.append(message % {"day": short_date(timezone.localdate(question.created_at))})
     return sentences
 
 
 def describe_recorded_payments(application: Application) -> str:
     """Say which money to enter. A bank statement may have booked that of a returning member already."""
-    sentences = [_("Enter only money that has arrived and is not yet recorded in the portal.")]
     member = build_unsaved_member(application)
-    if member.pk:
-        for payment in load_member_account(member).movements[:3]:
-            facts = {"amount": euros(payment.amount), "when": short_date(payment.day)}
-            sentences.append(_("Already recorded: %(amount)s, received on %(when)s.") % facts)
-        sentences += open_question_warnings(member.pk)
-    return " ".join(sentences)
+    if not member.pk:
+        return _("Enter what has arrived, even if it was in a bank statement: the portal has not recorded it.")
+    sentences = [_("Enter only money that has arrived and is not yet recorded in the portal.")]
+    for payment in load_member_account(member).movements[:3]:
+        facts = {"amount": euros(payment.amount), "when": short_date(payment.day)}
+        sentences.append(_("Already recorded: %(amount)s, received on %(when)s.") % facts)
+    return " ".join([*sentences, *open_question_warnings(member.pk)])

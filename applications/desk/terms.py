@@ -104,6 +104,9 @@ class AdmissionTermsAdmin(DeskAdmin):
     list_title = change_title = EditTerms.title
     purpose = _("An entry fee or signed papers before membership")
 
+    def has_add_permission(self, request: HttpRequest, obj: AdmissionTerms | None = None) -> bool:
+        return False
+
     def get_urls(self) -> list[URLPattern]:
         return [
             self.page("", self.edit_view, "changelist"),

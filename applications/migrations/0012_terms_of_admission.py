@@ -76,6 +76,11 @@ class Migration(migrations.Migration):
         ),
         migrations.AddField(
             model_name='application',
+            name='terms_fee',
+            field=models.DecimalField(blank=True, decimal_places=2, max_digits=9, null=True),
+        ),
+        migrations.AddField(
+            model_name='application',
             name='terms_reason',
             field=models.TextField(blank=True, db_default='', default='', max_length=2000, verbose_name='Reason'),
         ),

@@ -22,6 +22,7 @@ from applications.models.answers import Section
 from applications.models.meeting import Meeting
 from applications.models.terms import WORDS_LENGTH_MAX, Stage
 from cluster_portal.base.dates import day_until_now
+from cluster_portal.base.money import EuroField
 from cluster_portal.base.required import require_not_none
 from cluster_portal.base.text.bilingual import text_language
 from cluster_portal.base.text.cleaning import LineField, LongTextField
@@ -303,6 +304,7 @@ class Application(Organisation):
     terms_sent_at = models.DateTimeField(null=True, blank=True)
     terms_words = LongTextField(_("Text"), max_length=WORDS_LENGTH_MAX, blank=True, default="", db_default="")
     terms_reason = LongTextField(_("Reason"), max_length=WORDS_LENGTH_MAX, blank=True, default="", db_default="")
+    terms_fee = EuroField(null=True, blank=True)
     fee_stage = models.CharField(max_length=10, choices=Stage, blank=True, default="", db_default="")
     papers_stage = models.CharField(max_length=10, choices=Stage, blank=True, default="", db_default="")
     # A member has several applications if it left and joined again.

@@ -11,6 +11,7 @@ from members.models import Member, User
 
 class ApplicationHistory(HistoryRow):
     _default_manager: ClassVar[models.Manager[Self]]
+    answer_by: date | None
     status: str
 
     def get_status_display(self) -> str: ...

@@ -12,6 +12,7 @@ from applications import emails
 from applications.exceptions import AlreadyKnown, Refused
 from applications.minutes import reissue_with_admission
 from applications.models import Application, Colleague, Stage, Status
+from applications.terms import may_have_paid
 from applications.workflow.transitions import Actor, HistoryLine, require_non_blank_text, set_status, verb
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.dates import short_date
@@ -46,7 +47,7 @@ def admit(
     corrections: Mapping[str, object] | None = None,
     texts: AnnouncementTexts | None = None,
     joined_on: date | None = None,
-    paid: Decimal = ZERO,
+    paid: Decimal | None = None,
     paid_on: date | None = None,
 ) -> Application:
     """Admit the applying organisation as a member of the cluster.
@@ -60,7 +61,7 @@ def admit(
     announcement email. `corrections` has values for the member's fields, such as its name and logo, and leaves the
     application as it was voted on. `texts` is for the post, which by default has the applicant's quotation.
     `joined_on` is the first day of membership, and `paid` is money that arrived on `paid_on`. Both days default to
-    today.
+    today. If an entry fee may have come and `paid` is None, the staff get a task to check the bank.
     """
     lock_table(Member)  # The lock prevents two members from getting the same number or slug.
     refuse_duplicate(application)
@@ -85,10 +86,11 @@ def admit(
         member.areas.set(application.areas.all())
     first_fees = first_fees_of(application, member)
     has_fee = will_get_notice(application, first_fees, paid)
+    is_money_expected = may_have_paid(application)
     first_fees.charge()
     if paid:
         _record_payment(first_fees, paid, paid_on or timezone.localdate(), by)
-    elif application.fee_stage and first_fees.entry_fee and first_fees.entry_fee.left:
+    elif paid is None and is_money_expected and first_fees.entry_fee and first_fees.entry_fee.left:
         task = gettext_lazy("Before you send a payment notice, check whether %(name)s has paid the entry fee.")
         add_task(member, task, {"name": member}, DeskArea.FEES, DeskArea.MEMBERS)
     emails.cancel_unsent_emails(application, *emails.QUESTIONS)
@@ -112,20 +114,23 @@ def why_cannot_join_on(application: Application, day: date) -> str:
 
 
 def first_fees_of(application: Application, member: Member) -> FirstFees:
-    """Return the new member's fees, however long ago its membership began."""
-    return FirstFees(member, application.employees, entered_on=member.joined_on)
+    """Return the new member's fees, however long ago its membership began. The entry fee is what was asked for."""
+    first_fees = FirstFees(member, application.employees, entered_on=member.joined_on)
+    if first_fees.entry_fee and application.terms_fee:
+        first_fees.entry_fee.amount = application.terms_fee
+    return first_fees
 
 
-def will_get_notice(application: Application, first_fees: FirstFees, paid: Decimal) -> bool:
+def will_get_notice(application: Application, first_fees: FirstFees, paid: Decimal | None) -> bool:
     """Return whether the welcome should promise a payment notice. Without an amount, the applicant's word counts."""
-    if not paid and application.fee_stage == Stage.DONE and first_fees.entry_fee:
+    if paid is None and application.fee_stage == Stage.DONE and first_fees.entry_fee:
         paid = first_fees.entry_fee.amount
-    return first_fees.is_anything_owed(paid)
+    return first_fees.is_anything_owed(paid or ZERO)
 
 
 def _record_payment(first_fees: FirstFees, amount: Decimal, day: date, by: User) -> None:
     if first_fees.first_to_pay is None or not sees_fees(by):
-        raise Refused(_("No payment can be recorded here. Leave the amount empty."))
+        raise Refused(_("No payment can be recorded here. Enter 0 as the amount."))
     ledger.record_payments([Payment(fee=first_fees.first_to_pay, amount=amount, day=day, recorded_by=by)])
 
 

@@ -72,7 +72,6 @@ def _close_and_email_applicant(application: Application, reason: str, words: str
         application,
         Status.CLOSED,
         answer_by=None,
-        terms_sent_at=None,
         closing_reason=reason,
         closing_words=words.strip(),
         closed_at=timezone.now(),
@@ -143,6 +142,9 @@ def reopen(application: Application, by: User) -> Application:
     if status == Status.INFORMATION_REQUESTED:
         values["answer_by"] = timezone.localdate() + timedelta(days=DAYS_TO_ANSWER)
         values["reminded_at"] = timezone.now()
+    elif application.terms_sent_at:
+        # The money may have come late, so the applicant stays overdue and is not asked again.
+        values["answer_by"] = application.history.exclude(status=Status.CLOSED).latest("pgh_id").answer_by
     set_status_unless_duplicate(application, status, **values)
     emails.cancel_unsent_emails(application, "application_closed", "terms_unmet")
     if status == Status.INFORMATION_REQUESTED:

@@ -26,7 +26,9 @@ from applications.workflow.transitions import (
 from cluster_portal.base.database import violated_constraint
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.required import require_not_none
+from cluster_portal.desk.permissions import DeskArea
 from members.models import Area, User
+from members.staff_tasks import add_task
 
 SUMMARY = _("Describe the organisation in one or two sentences.")
 # The message to show for each required field of `Application` that is empty, in the order of the form.
@@ -303,6 +305,9 @@ def mark_withdrawn(application: Application, request: str = "") -> None:
     """
     set_status(application, Status.WITHDRAWN, answer_by=None, withdrawal_request=request)
     emails.cancel_unsent_emails(application, *emails.CALLS_TO_VOTE, *emails.QUESTIONS)
+    if application.terms_fee:
+        task = _("%(name)s has withdrawn. Check whether it paid an entry fee that must be returned.")
+        add_task(application, task, {"name": application}, DeskArea.APPLICATIONS, DeskArea.FEES)
     if ballot := Ballot.objects.filter(application=application, closed_at=None).first():
         voters = emails.voter_recipients(ballot.entitled.all())
         emails.queue_application_email(application, "voting_cancelled", voters, roles=emails.VOTERS)

@@ -1,6 +1,6 @@
 """Verbs for the time between approval and admission, in which the applicant pays the entry fee or signs papers."""
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import date
 
@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy
 from applications import emails
 from applications.exceptions import Refused
 from applications.models import Application, Attachment, Stage, Status
+from applications.models.terms import settings_with_entry_fee
 from applications.terms import needs_fee, needs_papers
 from applications.workflow.admission import already_member_message
 from applications.workflow.joining import validate_answer_deadline
@@ -41,6 +42,8 @@ class Request:
         application.terms_reason = self.reason
         application.fee_stage = _next_stage(application.fee_stage, is_asked=self.asks_fee)
         application.papers_stage = _next_stage(application.papers_stage, is_asked=self.asks_papers)
+        if self.asks_fee:
+            application.terms_fee = settings_with_entry_fee().get().entry_fee
         return mail
 
 
@@ -95,8 +98,11 @@ def meet_terms(
     history_line=HistoryLine(gettext_lazy("The signed papers were attached")),
     holds=needs_papers,
 )
-def attach_papers(application: Application, by: User, signed: Sequence[CheckedFile]) -> Application:
-    """Take signed papers that came by post or by email."""
+def attach_papers(
+    application: Application, by: User, signed: Sequence[CheckedFile], removed: Collection[int] = ()
+) -> Application:
+    """Take signed papers that came by post or by email, and delete those whose primary keys are in `removed`."""
+    application.signed_papers.filter(pk__in=removed).delete()
     _save_progress(application, signed, has_paid=False)
     return application
 

@@ -170,6 +170,12 @@ def test_the_lead_says_whose_words_it_has():
     assert post.summary_en == "Laipta introduces itself: “We make stairs.”"
 
 
+@pytest.mark.parametrize("name", ["Laipta", "UAB „Laipta“"])
+def test_a_summary_that_names_the_member_needs_no_introduction(name):
+    member = factories.member(name, summary_lt="„Laipta“ gamina laiptus.")
+    assert publish_new_member_post(member).summary_lt == "„Laipta“ gamina laiptus."
+
+
 def test_the_longest_summary_is_quoted_whole():
     member = factories.member(**longest_values.texts(Random(1), Member, "name", "summary_lt", "summary_en"))
     assert member.summary_en in publish_new_member_post(member).summary_en
@@ -180,6 +186,7 @@ def test_the_longest_summary_is_quoted_whole():
     [
         ("„Norime augti kartu“, - sako vadovė.", "„Norime augti kartu“, – sako vadovė."),
         ('Vadovė sako: "Augsime."', "Vadovė sako: „Augsime.“"),
+        ("Pasak vadovės, „augsime“.", "Pasak vadovės, „augsime“."),
         ('Kuriame "Alfos" baldus.', "„Kuriame „Alfos“ baldus.“"),
     ],
 )

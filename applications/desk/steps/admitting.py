@@ -18,8 +18,8 @@ from applications.desk.steps.announcement import AnnouncementForm
 from applications.desk.steps.base import ApplicationStep, date_picker_field
 from applications.models import Colleague, Status
 from applications.workflow import admission
-from cluster_portal.base.dates import day_until_now
-from cluster_portal.base.money import ZERO, AmountField
+from cluster_portal.base.dates import day_until_now, short_date
+from cluster_portal.base.money import AmountField, euros
 from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.desk.permissions import Account
 from cluster_portal.desk.steps import Preview
@@ -32,7 +32,7 @@ from members.fees.permissions import sees_fees
 from members.mail.mail_kinds import name_and_email
 from members.mail.mailing_recipients import MailingRecipients, find_recipients_and_left_out
 from members.mail.mailings import recipients_by_member
-from members.models import Member
+from members.models import Member, User
 from news.article import cards_beside
 from news.mail.audiences import subscriber_audience
 from news.mail.emails import send_post
@@ -95,7 +95,9 @@ class Admit(ApplicationStep):
             self.fields["paid"] = AmountField(
                 label=gettext("Amount received, €"),
                 help_text=applicant_checks.describe_recorded_payments(self.record),
-                required=False,
+                # A field that is overlooked would lead to a notice for money that has been paid.
+                required=self.record.terms_fee is not None,
+                error_messages={"required": gettext("Enter the amount that has arrived, or 0.")},
             )
             self.fields["paid_on"] = date_picker_field(
                 label=gettext("Received on"), required=False, validators=[day_until_now]
@@ -133,7 +135,11 @@ class Admit(ApplicationStep):
         day = self.cleaned_data["paid_on"]
         if self.cleaned_data.get("paid") and not day:
             raise forms.ValidationError(gettext("Enter the day on which the money was received."))
-        if day and not self.data.get("paid"):
+        submitted_on = timezone.localdate(self.record.submitted_at)
+        if day and day < submitted_on:
+            message = gettext("Choose a day from %(day)s until today.")
+            raise forms.ValidationError(message % {"day": short_date(submitted_on)})
+        if day and self.cleaned_data.get("paid") is None and not self.has_error("paid"):
             self.add_error("paid", gettext("Enter the amount that was received."))
         return day
 
@@ -160,7 +166,7 @@ class Admit(ApplicationStep):
             "corrections": self.post_form.corrections(),
             "texts": self.post_form.texts(),
             "joined_on": self.cleaned_data.get("joined_on"),
-            "paid": self.cleaned_data.get("paid") or ZERO,
+            "paid": self.cleaned_data.get("paid"),
             "paid_on": self.cleaned_data.get("paid_on"),
         }
 
@@ -184,7 +190,19 @@ class Admit(ApplicationStep):
             sentences.append(gettext("Its page will show this address: %(address)s") % {"address": member.address})
         if self.shows_fees:
             sentences += admission.first_fees_of(application, member).describe_fees()
-        return Preview(sentences, letters=self.letters())
+        return Preview([*sentences, *self.describe_payment()], letters=self.letters())
+
+    def describe_payment(self) -> list[str]:
+        amount = self.shown_value("paid")
+        day = self.shown_value("paid_on")
+        if not amount or not day:
+            return []
+        return [
+            gettext("Payment: %(amount)s, received on %(when)s.") % {"amount": euros(amount), "when": short_date(day)}
+        ]
+
+    def take(self, by: User) -> str:
+        return " ".join([str(super().take(by)), *self.describe_payment()])
 
     def reaches(self) -> list[tuple[str, MailingRecipients]]:
         """Work out which members will get the email that announces the new member, for the confirmation page.
@@ -230,7 +248,7 @@ class Admit(ApplicationStep):
         if self.is_bound and not any(field.errors for field in self.announcement_fields):
             words = self.cleaned_data.get("words")
         first_fees = admission.first_fees_of(self.record, member)
-        has_fee = admission.will_get_notice(self.record, first_fees, self.shown_value("paid") or ZERO)
+        has_fee = admission.will_get_notice(self.record, first_fees, self.shown_value("paid"))
         emails.notify_of_admission(self.record, member, post, words, put=preview, has_fee=has_fee)
         send_post(post, subscriber_audience(post), put=preview)
         return preview.letters

@@ -8,10 +8,11 @@ from django.utils import formats, timezone
 from django.utils.translation import gettext_lazy as _
 
 from applications import emails
+from applications.desk.applicant_checks import describe_answers
 from applications.desk.steps.base import ApplicationStep, date_picker_field, textarea_field
 from applications.models import Application, ClosingReason, Status
 from applications.models.application import TIME_TO_REOPEN
-from applications.terms import describe_stages
+from applications.terms import may_have_paid
 from applications.workflow import closing, joining
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.desk.steps import Preview
@@ -100,8 +101,8 @@ class CloseOverdue(ApplicationStep):
     words = textarea_field(_("Explanation (optional)"), _("The applicant reads exactly these words."), required=False)
 
     def preview(self) -> Preview:
-        sentences: list[StrOrPromise] = [*describe_stages(self.record)]
-        if self.record.fee_stage:
+        sentences: list[StrOrPromise] = [*describe_answers(self.record)]
+        if may_have_paid(self.record):
             sentences.append(_("Check the bank first: the portal does not see an applicant’s payment, or return it."))
         sentences.append(_("The organisation does not become a member, and may apply again."))
         sentences.append(_describe_time_to_reopen())
@@ -158,7 +159,7 @@ class Reopen(ApplicationStep):
         application = self.record
         closing.check_may_reopen(application)
         status = closing.status_before_closing(application)
-        sentences = [_("The status becomes “%(status)s” again.") % {"status": status.label}]
+        sentences: list[StrOrPromise] = [_("The status becomes “%(status)s” again.") % {"status": status.label}]
         if status == Status.INFORMATION_REQUESTED:
             day = formats.date_format(timezone.localdate() + timedelta(days=joining.DAYS_TO_ANSWER), "DATE_FORMAT")
             sentences.append(
@@ -166,4 +167,6 @@ class Reopen(ApplicationStep):
             )
         elif application.closing_reason == ClosingReason.SPAM:
             return Preview([*sentences, _("The applicant was not told that it was closed, and gets no email now.")])
+        elif application.closing_reason == ClosingReason.UNMET:
+            sentences.append(_("The voters were told that it did not join, and get no email now."))
         return Preview(sentences, emails.applicant_recipients(application))

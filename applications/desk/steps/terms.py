@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from django import forms
 from django.core.files.base import ContentFile
 from django.utils import timezone, translation
-from django.utils.translation import gettext
+from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
 from applications import emails
@@ -19,6 +19,7 @@ from applications.models.terms import WORDS_LENGTH_MAX, settings_with_entry_fee
 from applications.terms import is_to_be_told, needs_fee, needs_papers
 from applications.workflow import joining, terms
 from cluster_portal.base.uploads.attachments import CheckedFile
+from cluster_portal.base.uploads.documents import RemovedFilesField
 from cluster_portal.desk.steps import Preview
 from cluster_portal.mail.outbox import MailPreview
 from members.models import User
@@ -65,7 +66,9 @@ class SendTerms(ApplicationStep, PapersForm):
         else:
             del self.fields["asks_fee"]
         self.initial["answer_by"] = timezone.localdate() + timedelta(days=days)
-        if needs_papers(application):
+        if application.terms_sent_at and application.papers_stage:
+            self.offer_papers(application.papers_to_sign)
+        elif needs_papers(application):
             self.offer_papers(application.papers_to_sign or TermsFile.objects.all())
         else:
             del self.fields["asks_papers"]
@@ -95,6 +98,8 @@ class SendTerms(ApplicationStep, PapersForm):
         cleaned = super().clean()
         if not cleaned.get("asks_fee") and not cleaned.get("asks_papers"):
             raise forms.ValidationError(gettext("Tick what the applicant must do."))
+        if cleaned.get("new_papers") and not cleaned.get("asks_papers"):
+            self.add_error("asks_papers", gettext("Tick this to send the files."))
         return cleaned
 
     def request(self) -> terms.Request:
@@ -126,14 +131,24 @@ class SendTerms(ApplicationStep, PapersForm):
 class AttachPapers(ApplicationStep):
     verb = terms.attach_papers
     title = _("Attach the signed papers")
-    done = _("The signed papers are attached.")
+    done = _("Saved.")
 
     signed = signed_papers_field()
 
-    def clean_signed(self) -> list[CheckedFile]:
-        if not self.cleaned_data["signed"]:
-            raise forms.ValidationError(gettext("Choose a file."))
-        return self.cleaned_data["signed"]
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if papers := self.record.signed_papers.values_list("pk", "name"):
+            removed = RemovedFilesField(label=_("Remove files"))
+            removed.choices = list(papers)
+            self.fields["removed"] = removed
+
+    def clean(self) -> dict[str, Any]:
+        cleaned = super().clean()
+        if cleaned.get("removed"):
+            self.log_message = gettext_noop("A signed paper was removed")
+        elif cleaned.get("signed") == []:
+            self.add_error("signed", gettext("Choose a file."))
+        return cleaned
 
     def preview(self) -> Preview:
         return Preview([_("The applicant is no longer asked for the papers. It can open them, but the voters cannot.")])

@@ -14,7 +14,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.fees import ledger
 from members.fees.notices import fees_awaiting_first_notice
 from members.fees.statements.example import ExampleEntry
-from members.models import Payment
+from members.models import FeeSettings, Payment
 from tests.support import factories
 from tests.support.applications import meetings
 from tests.support.applications.desk import url
@@ -85,10 +85,18 @@ def test_a_notice_is_promised_only_for_what_is_left(application, desk, paid, cov
 
 def test_the_new_years_fee_follows_if_the_others_have_theirs(application, desk):
     fees.fee(year=2026)
-    assert "2025" in "".join(take(desk, application, "admit", **ARRIVED, _preview="").context["preview"].lines[-3:])
+    preview = " ".join(take(desk, application, "admit", **ARRIVED, _preview="").context["preview"].lines)
+    assert "2025 m. nario mokestis" in " ".join(preview.split())
+    assert "gauta 2025-12-30" in preview
     take(desk, application, "admit", **ARRIVED)
     assert books(application) == [("entry", 2025, 300, 300), ("yearly", 2025, 50, 0), ("yearly", 2026, 600, 0)]
     assert (application.member.joined_on, Payment.objects.get().day) == (PAID_ON, PAID_ON)
+
+
+def test_the_entry_fee_stays_as_it_was_asked_for(application, desk, credit):
+    FeeSettings.objects.update(entry_fee=400)
+    take(desk, application, "admit", **ARRIVED)
+    assert books(application)[0] == ("entry", 2025, 300, 300)
 
 
 def test_an_old_day_has_its_fees_and_stands_in_the_minutes(desk, applicant, coordinator, founders):
@@ -107,6 +115,7 @@ def test_an_old_day_has_its_fees_and_stands_in_the_minutes(desk, applicant, coor
         ("joined_on", "2025-12-08"),
         ("joined_on", "2026-01-05"),
         ("paid_on", "2026-01-05"),
+        ("paid_on", "2025-01-02"),
         ("paid_on", ""),
         ("paid", ""),
     ],
@@ -130,7 +139,7 @@ def test_a_returning_members_booked_money_is_shown_and_covers_its_fees(applicati
     fees.payment(old_fee, day=date(2024, 2, 2))
     fees.payment(old_fee, "350", day=PAID_ON)
     assert "350" in desk.get(url(application, "admit")).context["step"]["paid"].help_text
-    take(desk, application, "admit", joined_on=PAID_ON)
+    take(desk, application, "admit", joined_on=PAID_ON, paid="0")
     assert books(application)[1:] == [("entry", 2025, 300, 300), ("yearly", 2025, 50, 50)]
     assert not promises_notice()
     assert not Task.objects.exists()

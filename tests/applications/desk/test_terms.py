@@ -14,7 +14,8 @@ from applications.models import AdmissionTerms, Application, TermsFile
 from applications.models.application import end_of_day
 from applications.tasks import remind_applicants
 from applications.vote_links import VoteLink
-from applications.workflow import terms
+from applications.workflow import joining, terms
+from cluster_portal.desk.models import Task
 from cluster_portal.mail.models import OutgoingMail
 from tests.support import factories
 from tests.support.applications import meetings
@@ -129,7 +130,7 @@ def test_a_reminder_asks_only_for_what_is_missing_and_nothing_closes_by_itself(a
         clock.moment = end_of_day(asked.answer_by - timedelta(days=days_left))
         counts.append(remind_applicants())
     assert counts == [0, 1, 0, 1, 0]
-    assert "Pasirašykite" in emailed(asked, "terms_reminder").text
+    assert "pasirašykite" in emailed(asked, "terms_reminder").text
     assert IBAN not in emailed(asked, "terms_reminder").text
     assert listed_as(coordinator) == "silent"
 
@@ -166,7 +167,7 @@ def test_only_an_overdue_applicant_is_closed_and_nobody_reads_that_nothing_was_d
         assert "pritarta" in text
         assert "be sprendimo" not in text
     take(desk, asked, "reopen")
-    assert (asked.status, asked.terms_sent_at) == ("approved", None)
+    assert (asked.status, asked.is_overdue) == ("approved", True)
 
 
 def test_a_late_answer_stops_the_closing(asked, desk):
@@ -210,8 +211,37 @@ def test_a_corrected_address_gets_the_terms(asked):
 
 def test_the_admission_page_names_a_similar_former_member_and_a_question(asked, desk):
     assert len(desk.get(url(asked, "admit")).context["cautions"]) == 2
-    factories.member("UAB Alfa", status="former")
+    factories.member("UAB Alfa", legal_name=asked.legal_name, status="former")
     logged_in(asked.applicant).post(reverse("applications:ask", args=[asked.pk]), {"question": "Ar galime vėliau?"})
     page = desk.get(url(asked, "admit")).text
     assert "buvęs narys: UAB Alfa" in page
     assert "Jums parašė" in page
+    make_overdue()
+    assert "Jums parašė" in desk.get(url(asked, "close_overdue")).text
+
+
+def test_a_new_file_is_not_dropped_silently_and_a_removed_one_does_not_return(asked, desk):
+    page = take(desk, asked, "send_terms", reason="Nauja sutartis.", asks_papers="", new_papers=pdf())
+    assert list(page.context["step"].errors) == ["asks_papers"]
+    take(desk, asked, "send_terms", reason="Sutartį išsiuntėme paštu.", papers=[])
+    take(desk, asked, "send_terms", reason="Gavome 100 eurų.")
+    assert not asked.papers_to_sign.exists()
+    assert "tik likusią" in emailed(asked, "terms_reminder").text
+
+
+def test_a_wrong_scan_can_be_removed(asked, desk):
+    take(desk, asked, "attach_papers", signed=[pdf("svetima.pdf"), pdf()])
+    take(desk, asked, "attach_papers", removed=asked.signed_papers.first().pk)
+    assert asked.signed_papers.get().name == "pasirašyta.pdf"
+
+
+def test_a_withdrawal_leaves_a_task_to_check_the_money(asked, applicant):
+    joining.withdraw(asked, applicant)
+    assert Task.objects.get().record == asked
+
+
+def test_a_fee_that_is_no_longer_asked_for_is_not_forgotten(asked, desk):
+    take(desk, asked, "send_terms", reason="Pinigus gavome.", asks_fee="")
+    assert list(take(desk, asked, "admit").context["step"].errors) == ["paid"]
+    take(desk, asked, "admit", paid="0")
+    assert (asked.status, Task.objects.count()) == ("admitted", 0)
