@@ -103,7 +103,7 @@ def admit(
 
 
 def why_cannot_join_on(application: Application, day: date) -> str:
-    """Refuse a day before the decision, before the end of an earlier membership, or after today."""
+    """Return an error message unless the day is from the decision, and from any earlier leaving, until today."""
     earliest = timezone.localdate(application.decided_at or application.submitted_at)
     member = build_unsaved_member(application)
     if member.pk and (last_step := member.steps.filter(kind__in=MembershipStep.OF_STATUS).first()):

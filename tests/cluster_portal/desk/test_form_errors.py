@@ -15,7 +15,7 @@ from django.forms import BaseForm, BaseFormSet
 from django.forms.formsets import ManagementForm
 from django.urls import reverse
 
-from applications.models import Question
+from applications.models import AdmissionTerms, Question
 from members.models import Fee, FeeSettings, Member, User
 from news.models import Post
 from tests.support.desk_pages import HOUSEKEEPING
@@ -55,10 +55,11 @@ def refused(monkeypatch) -> list[str]:
 def first_pages(person: User) -> Iterator[str]:
     """Yield the URLs to start from: the user's account, each model's forms, and pages that need a selection."""
     yield reverse("admin:members_user_change", args=[person.pk])
-    # Fees and questions have no forms of Django's, and the links of their own pages lead to all steps.
+    # These models have no forms of Django's, and the links of their own pages lead to all steps.
     yield reverse("admin:fees")
     yield reverse("admin:questions")
-    for model in [model for model in site._registry if model not in (Fee, FeeSettings, Question)]:
+    yield reverse("admin:applications_admissionterms_changelist")
+    for model in [model for model in site._registry if model not in (AdmissionTerms, Fee, FeeSettings, Question)]:
         page = f"admin:{model._meta.app_label}_{model._meta.model_name}"
         yield reverse(f"{page}_add")
         for record in model._base_manager.all()[:1]:
