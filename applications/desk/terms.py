@@ -56,9 +56,9 @@ class EditTerms(Step[AdmissionTerms], PapersForm, forms.ModelForm):
 
     class Meta:
         model = AdmissionTerms
-        fields = ["asks_fee", "asks_papers", "words_lt", "words_en"]
-        widgets = dict.fromkeys(["words_lt", "words_en"], forms.Textarea(attrs={"rows": 3}))
-        help_texts = {"words_lt": _("Optional. For example, say who signs, or when membership begins.")}
+        fields = ["asks_fee", "asks_papers", "instructions_lt", "instructions_en"]
+        widgets = dict.fromkeys(["instructions_lt", "instructions_en"], forms.Textarea(attrs={"rows": 3}))
+        help_texts = {"instructions_lt": _("Optional. For example, say who signs, or when membership begins.")}
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -25,8 +25,8 @@ class Migration(migrations.Migration):
                 ('id', models.BigAutoField(auto_created=True, primary_key=True, serialize=False, verbose_name='ID')),
                 ('asks_fee', models.BooleanField(default=False, verbose_name='Pay the entry fee')),
                 ('asks_papers', models.BooleanField(default=False, verbose_name='Return the signed papers')),
-                ('words_lt', models.TextField(blank=True, max_length=2000, verbose_name='Your own words (Lithuanian)')),
-                ('words_en', models.TextField(blank=True, max_length=2000, verbose_name='Your own words (English)')),
+                ('instructions_lt', models.TextField(blank=True, max_length=2000, verbose_name='Your own words (Lithuanian)')),
+                ('instructions_en', models.TextField(blank=True, max_length=2000, verbose_name='Your own words (English)')),
             ],
             options={
                 'verbose_name': 'After approval',

@@ -29,10 +29,10 @@ class AdmissionTerms(models.Model):
 
     asks_fee = models.BooleanField(_("Pay the entry fee"), default=False)
     asks_papers = models.BooleanField(_("Return the signed papers"), default=False)
-    words_lt = LongTextField(_("Your own words (Lithuanian)"), max_length=WORDS_LENGTH_MAX, blank=True)
-    words_en = LongTextField(_("Your own words (English)"), max_length=WORDS_LENGTH_MAX, blank=True)
+    instructions_lt = LongTextField(_("Your own words (Lithuanian)"), max_length=WORDS_LENGTH_MAX, blank=True)
+    instructions_en = LongTextField(_("Your own words (English)"), max_length=WORDS_LENGTH_MAX, blank=True)
 
-    words = Bilingual()
+    instructions = Bilingual()
 
     class Meta:
         verbose_name = _("After approval")

@@ -40,6 +40,7 @@ WORKED_OUT = {
     "sort_key",
     "search_name",
     "former_names",
+    "mistaken_names",
     "search_vector",
 }
 # These say how to reach the contact person, and no public page shows them.

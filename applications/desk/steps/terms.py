@@ -57,7 +57,7 @@ class SendTerms(ApplicationStep, PapersForm):
         else:
             del self.fields["reason"]
             with translation.override(application.applicant.language):
-                self.initial["words"] = AdmissionTerms.current().words
+                self.initial["words"] = AdmissionTerms.current().instructions
             self.initial["asks_fee"] = application.fee_stage != Stage.DONE
             self.initial["asks_papers"] = application.papers_stage != Stage.DONE
         days = joining.DAYS_TO_ANSWER

@@ -70,7 +70,11 @@ def test_the_next_step_is_to_tell_only_if_terms_are_set(approved, coordinator):
 
 def test_the_settings_take_a_word_document_once_and_reach_how_to_join(desk):
     assert "After the approval" not in desk.get("/en/how-to-join/").text
-    typed = {"asks_papers": "on", "words_en": "The <head> signs.", "new_papers": SimpleUploadedFile("a.docx", WORD)}
+    typed = {
+        "asks_papers": "on",
+        "instructions_en": "The <head> signs.",
+        "new_papers": SimpleUploadedFile("a.docx", WORD),
+    }
     refused = desk.post(SETTINGS, filled_in(desk.get(SETTINGS)) | typed | {"asks_fee": "on"})
     assert list(refused.context["step"].errors) == ["asks_fee"]
     for _press in range(2):
@@ -100,7 +104,7 @@ def test_the_text_and_the_files_are_changed_for_one_applicant_alone(approved, de
     take(desk, approved, "send_terms", words="Tik Jums.", papers=[], new_papers=SimpleUploadedFile("a.docx", WORD))
     assert "Tik Jums." in emailed(approved, "terms").text
     assert logged_in(approved.applicant).get(approved.papers_to_sign.get().get_absolute_url()).getvalue() == WORD
-    assert (AdmissionTerms.current().words_lt, TermsFile.objects.get().name) == ("Laukiame!", "sutartis.pdf")
+    assert (AdmissionTerms.current().instructions_lt, TermsFile.objects.get().name) == ("Laukiame!", "sutartis.pdf")
 
 
 def test_it_returns_to_the_coordinator_when_both_are_done_and_a_double_click_adds_nothing(asked, coordinator):

@@ -22,7 +22,9 @@ def pdf(name="pasirašyta.pdf"):
 
 def set_terms(*, fee=True, papers=True, yearly="600"):
     fee_settings(yearly, entry_fee=300)
-    AdmissionTerms.objects.create(pk=1, asks_fee=fee, asks_papers=papers, words_lt="Laukiame!", words_en="Do come!")
+    AdmissionTerms.objects.create(
+        pk=1, asks_fee=fee, asks_papers=papers, instructions_lt="Laukiame!", instructions_en="Do come!"
+    )
     TermsFile().keep(*validate_attachment(pdf("sutartis.pdf")))
 
 
