@@ -17,6 +17,7 @@ from django.utils.translation import gettext_lazy as _
 from applications.models import AdmissionTerms, Attachment, TermsFile
 from applications.models.terms import settings_with_entry_fee
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.uploads.documents import DocumentsField
 from cluster_portal.base.uploads.kept import attachment_response
 from cluster_portal.desk.admin import DeskAdmin, submitted_data
@@ -32,7 +33,7 @@ class _PapersChoice(forms.ModelMultipleChoiceField):
         return format_html('<a href="{}">{}</a>', paper.get_absolute_url(), paper.name)
 
 
-class PapersForm(forms.Form):
+class PapersForm(Prompts, forms.Form):
     """A form in which the papers to sign are chosen, for all applicants or for one."""
 
     def offer_papers(self, papers: QuerySet[TermsFile] | QuerySet[Attachment]) -> None:

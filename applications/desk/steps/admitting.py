@@ -57,7 +57,9 @@ class Admit(ApplicationStep):
 
     prompts = {"outside_decision": _("Name the decision that admits the organisation.")}
 
-    joined_on = date_picker_field(label=_("Member since"), required=False, initial=timezone.localdate)
+    joined_on = date_picker_field(
+        label=_("Member since"), required=False, initial=timezone.localdate, validators=[day_until_now]
+    )
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Add fields for editing the email that announces the new member, in both languages.
