@@ -43,7 +43,7 @@ def test_the_tour_takes_a_newcomers_own_firm_from_the_form_to_the_welcome(tmp_pa
         assert faults(page) == []
         newcomer.press(FIRM, within=".post-list > li:has-text('welcome to the cluster')")
         expect(page.locator(".facts")).to_contain_text("applicant@example.org")
-        expect(page.locator(".font-monospace")).to_contain_text("Congratulations!")
+        expect(page.locator(".font-monospace")).to_contain_text("Your member number")
         newcomer.press("Members", within=".site-nav")
         expect(page.locator("main")).to_contain_text(FIRM)
 
