@@ -232,7 +232,7 @@ def serve_attachment_by_link(request: HttpRequest, paper: BallotPaper, attachmen
     if isinstance(paper.subject, Question):
         return attachment_response(request, get_object_or_404(paper.subject.documents, pk=attachment_pk))
     file = get_object_or_404(Attachment, pk=attachment_pk, application=paper.subject, role=Attachment.Role.SUBMITTED)
-    return attachment_response(request, file)
+    return attachment_response(request, file, unpacks=True)
 
 
 @staff_entry_checks_required

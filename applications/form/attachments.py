@@ -127,4 +127,4 @@ def serve_attachment(request: HttpRequest, pk: int, attachment_pk: int) -> HttpR
     file = get_object_or_404(Attachment.objects.select_related("application"), pk=attachment_pk, application=pk)
     if not may_see_attachments(request.user, file.application, file.role):
         raise Http404
-    return attachment_response(request, file)
+    return attachment_response(request, file, unpacks=True)

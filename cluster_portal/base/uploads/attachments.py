@@ -8,7 +8,7 @@ from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.core.files.base import ContentFile
-from django.core.files.uploadedfile import UploadedFile
+from django.core.files.uploadedfile import SimpleUploadedFile, UploadedFile
 from django.template.defaultfilters import floatformat
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -28,7 +28,7 @@ PICTURES = {
 }
 SIGNED = "application/vnd.etsi.asic-e+zip"
 # The widget attribute that tells the browser's file dialog which files to offer.
-ACCEPT = {"accept": ".pdf,.png,.jpg,.jpeg,.webp,.asice,.sce,.adoc"}
+ACCEPT = {"accept": ".pdf,.png,.jpg,.jpeg,.webp,.asice,.sce,.adoc,.edoc"}
 # PDF readers look for the header within this many bytes, because some programs write other data before it.
 PDF_MARK_WITHIN = 1024
 
@@ -124,7 +124,7 @@ def _validate_signed_or_office_file(name: str, content: bytes, takes_office: boo
     if result.returncode == inspection.SIGNED:
         inner_files = [clean_line(inner)[:200] for inner in json.loads(result.stdout)]
         return CheckedFile(
-            clean_name_with_extension(name, ["asice", "sce", "adoc"]), SIGNED, ContentFile(content), inner_files
+            clean_name_with_extension(name, ["asice", "sce", "adoc", "edoc"]), SIGNED, ContentFile(content), inner_files
         )
     if result.returncode == inspection.OFFICE and takes_office:
         extensions = json.loads(result.stdout)
@@ -134,6 +134,17 @@ def _validate_signed_or_office_file(name: str, content: bytes, takes_office: boo
                 clean_name_with_extension(name, extensions), content_type, ContentFile(content), inner_files=[]
             )
     raise _rejected_file_error(name, result.returncode, takes_office)
+
+
+def extract_pdf(container: bytes, index: int) -> ContentFile | None:
+    """Return a document of a signed container, or None unless it is a PDF that would pass as an upload."""
+    try:
+        # The extra byte shows that the document is too large.
+        result = run_in_sandbox(inspection.__file__, container, index, settings.ATTACHMENT_MAX_BYTES + 1)
+        document = validate_attachment(SimpleUploadedFile("document", result.stdout))
+    except ValidationError:
+        return None
+    return document.content if document.content_type == "application/pdf" else None
 
 
 def _rejected_file_error(name: str, status: int, takes_office: bool) -> ValidationError:

@@ -1,7 +1,8 @@
 """A script that identifies an uploaded ZIP file, office document or PDF. `sandbox.py` runs it in a subprocess.
 
 `inspection.py < upload` exits with one of the statuses below and prints a JSON list. The list has the names of the
-documents in a signed container (ASiC-E, ADOC), or the extension of an acceptable office document.
+documents in a signed container (ASiC-E, ADOC, eDoc), or the extension of an acceptable office document.
+`inspection.py INDEX BYTES < container` prints at most that many bytes of one of those documents instead.
 
 Only the entries that identify a ZIP file are unpacked. They may be compressed and at any position, because programs
 that repack a document do not keep the order that the standards require.
@@ -12,7 +13,7 @@ import io
 import json
 import re
 import sys
-from zipfile import ZipFile
+from zipfile import ZipFile, ZipInfo
 
 SIGNED = 0
 OFFICE = 3  # No extension is printed for a kind that OFFICE_KINDS lacks.
@@ -190,8 +191,17 @@ def _inspect_signed_container(file: ZipFile, size: int) -> Finding:
     """
     if len(file.infolist()) > FILES_MAX or _unpacked_size(file) > min(UNPACKED_MAX, COMPRESSION_RATIO_MAX * size):
         return TOO_MUCH, []
-    names = [entry.filename for entry in file.infolist() if not entry.is_dir()]
-    return SIGNED, [name for name in names if name != "mimetype" and not name.startswith(SIGNATURE_FOLDERS)]
+    return SIGNED, [entry.filename for entry in _signed_documents(file)]
+
+
+def _signed_documents(file: ZipFile) -> list[ZipInfo]:
+    entries = [entry for entry in file.infolist() if not entry.is_dir() and entry.filename != "mimetype"]
+    return [entry for entry in entries if not entry.filename.startswith(SIGNATURE_FOLDERS)]
+
+
+def _read_signed_document(container: bytes, index: int, bytes_max: int) -> bytes:
+    with ZipFile(io.BytesIO(container)) as file, file.open(_signed_documents(file)[index]) as document:
+        return document.read(bytes_max)
 
 
 def _unpacked_size(file: ZipFile) -> int:
@@ -216,6 +226,9 @@ def _is_password_protected_pdf(content: bytes) -> bool:
 
 if __name__ == "__main__":
     upload = sys.stdin.buffer.read()
+    if sys.argv[1:]:
+        sys.stdout.buffer.write(_read_signed_document(upload, index=int(sys.argv[1]), bytes_max=int(sys.argv[2])))
+        sys.exit()
     if upload.startswith((*ZIP, OLD_OFFICE)):
         status, names = inspect_document(upload)
     else:

@@ -7,7 +7,7 @@ from uuid import uuid4
 from csp.constants import NONE, SELF, UNSAFE_INLINE
 from csp.decorators import csp
 from django.contrib.postgres.fields import ArrayField
-from django.core.files.base import ContentFile
+from django.core.files.base import ContentFile, File
 from django.core.files.storage import Storage, storages
 from django.db import models
 from django.http import FileResponse, Http404, HttpRequest
@@ -15,6 +15,7 @@ from django.http.response import HttpResponseBase
 from django.utils.translation import gettext_lazy as _
 
 from cluster_portal.base.text.cleaning import LineField
+from cluster_portal.base.uploads.attachments import extract_pdf
 from cluster_portal.base.uploads.files import RowFileField
 
 # The Content Security Policy for attachments. A browser's PDF viewer is an embedded object with inline styles.
@@ -65,20 +66,35 @@ class KeptFile(models.Model):
         # Storages differ in the names that they allow, so the file gets a random one. The row has the original name.
         self.file.save(f"{uuid4().hex}{PurePath(name).suffix}", content, save=True)
 
+    @property
+    def inner_pdfs(self) -> dict[str, str]:
+        """The names of the PDFs in a signed container, by their index in `inner_files` as a URL has it."""
+        return {str(index): name for index, name in enumerate(self.inner_files) if name.lower().endswith(".pdf")}
 
-def attachment_response(request: HttpRequest, attachment: KeptFile) -> HttpResponseBase:
+
+def attachment_response(request: HttpRequest, attachment: KeptFile, *, unpacks: bool = False) -> HttpResponseBase:
     """Serve an attachment: PDFs and pictures inline, other files as downloads. Raises Http404 if the file is missing.
 
-    The response may not run scripts or load anything from other sites, and browsers must not guess its content type.
+    With `unpacks`, `?pdf=<index>` gives a PDF from a signed container, or the container if that PDF is not acceptable.
+    This starts a subprocess, so no public page may allow it.
     """
     try:
         content = attachment.file.open()
     except FileNotFoundError:
         raise Http404 from None
-    can_be_displayed = attachment.content_type.startswith(("application/pdf", "image/"))
-    response = FileResponse(
-        content, as_attachment=not can_be_displayed, filename=attachment.name, content_type=attachment.content_type
-    )
+    index = request.GET.get("pdf", "")
+    if unpacks and index in attachment.inner_pdfs:
+        if pdf := extract_pdf(content.read(), int(index)):
+            content.close()
+            return _file_response(request, pdf, attachment.inner_pdfs[index], "application/pdf")
+        content.seek(0)
+    return _file_response(request, content, attachment.name, attachment.content_type)
+
+
+def _file_response(request: HttpRequest, content: File, name: str, content_type: str) -> HttpResponseBase:
+    """Return a response that may not run scripts or load anything from other sites, and whose type is not guessed."""
+    can_be_displayed = content_type.startswith(("application/pdf", "image/"))
+    response = FileResponse(content, as_attachment=not can_be_displayed, filename=name, content_type=content_type)
     response["Cache-Control"] = "private, no-store"
     response["X-Content-Type-Options"] = "nosniff"
     return csp(POLICY)(lambda _request: response)(request)

@@ -5,9 +5,12 @@ from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
+from lxml import html
 from PIL import Image
 
 from applications.models import Attachment
+from applications.vote_links import VoteLink
+from applications.workflow import balloting, joining
 from tests.support import factories
 from tests.support.markup import markup
 from tests.support.paths import CASES
@@ -90,6 +93,7 @@ def container(kind: bytes = b"application/vnd.etsi.asic-e+zip", name: str = "mim
     [
         ("Sutartis.asice", b"application/vnd.etsi.asic-e+zip", "Sutartis.asice"),
         ("Įgaliojimas.adoc", b"application/vnd.lt.archyvai.adoc-2008", "Įgaliojimas.adoc"),
+        ("Iesniegums.edoc", b"application/vnd.etsi.asic-e+zip", "Iesniegums.edoc"),
         ("pasirašyta.zip", b"application/vnd.etsi.asic-e+zip", "pasirašyta.asice"),
     ],
 )
@@ -100,7 +104,33 @@ def test_signed_documents_are_kept_as_they_are_and_only_downloaded(attach, clien
     assert (attachment.name, attachment.inner_files) == (kept_as, ["Sutartis.pdf", "Priedas.pdf"])
     answer = client.get(f"/prasymai/{draft.pk}/attachments/{attachment.pk}/")
     assert (b"".join(answer), answer["Content-Disposition"][:10]) == (content, "attachment")
-    assert "Sutartis.pdf; Priedas.pdf" in markup(client.get(f"/prasymai/{draft.pk}/attachments/"))
+    assert "Priedas.pdf" in markup(client.get(f"/prasymai/{draft.pk}/attachments/"))
+
+
+def test_a_voter_opens_a_signed_pdf_through_the_emailed_link(attach, client, draft, coordinator, founders):
+    attach("a.adoc", container(**{"priedai/Priedas": PDF + b"1", "Prašymas": PDF}))
+    ballot = balloting.open_voting(joining.submit(draft, draft.applicant), coordinator).ballot
+    client.logout()
+    page = client.get(VoteLink.make(ballot, founders[0], founders[0].voter).path, follow=True)
+    assert "parašo netikrino" in page.text
+    [link] = html.fromstring(page.text).xpath("//a[contains(., 'Prašymas.pdf')]/@href")
+    opened = client.get(link)
+    assert (b"".join(opened), opened["Content-Type"]) == (PDF, "application/pdf")
+    assert opened["Content-Disposition"].startswith("inline")
+    assert "default-src 'none'" in opened["Content-Security-Policy"]
+
+
+@pytest.mark.parametrize(
+    ("inner", "index"),
+    [(HTML, 0), (picture("PNG"), 0), (locked_pdf("x"), 0), (PDF + bytes(5000), 0), (PDF, 1), (PDF, "x")],
+    ids=["page", "picture", "locked", "too large", "missing", "no number"],
+)
+def test_a_container_without_an_acceptable_pdf_stays_a_download(attach, client, draft, settings, inner, index):
+    settings.ATTACHMENT_MAX_BYTES = 5000
+    content = container(a=inner)
+    attach("a.asice", content)
+    answer = client.get(draft.attachments.get().get_absolute_url(), {"pdf": index})
+    assert (b"".join(answer), answer["Content-Disposition"][:10]) == (content, "attachment")
 
 
 BAD = {
