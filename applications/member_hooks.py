@@ -71,7 +71,7 @@ def follow_corrected_address(applicant: User, wrong_address: str) -> None:
     entered.filter(contact_email__iexact=wrong_address).update(contact_email=applicant.email)
     for application in entered.open():
         emails.cancel_unsent_emails(application, "application_entered", *emails.QUESTIONS)
-        joining.send_receipt(application.revisions.earliest("number"), "application_entered")
+        joining.send_receipt(application.revisions.filter(question="").latest("number"), "application_entered")
         if application.status == Status.INFORMATION_REQUESTED:
             emails.email_applicant(application, "information_requested")
         elif application.answer_by:

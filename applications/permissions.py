@@ -65,7 +65,7 @@ def may_see_attachments(
         return True
     if may_manage_applications(user) and application.submitted_at is not None:
         return True
-    if role != Attachment.Role.SUBMITTED:
+    if role not in Attachment.FOR_VOTERS:
         return False
     if may_see_ballot(user, application) and application.status != Status.WITHDRAWN:
         return True

@@ -107,6 +107,7 @@ AS_TOLD = {
 }
 IMPERSONAL = " ".join(field.name for field in ANSWERS if field.name not in (*PERSONAL_FIELDS, "municipality", "areas"))
 ORGANISATION = f"{IMPERSONAL} municipality__name_lt created_at submitted_at public_status told_on told_reason"
+ORGANISATION += " own_answers undertaking_lt undertaking_en"
 PERSONAL = " ".join(PERSONAL_FIELDS)
 TABLES = [
     PersonalDataTable(
@@ -140,7 +141,7 @@ TABLES = [
         key="submitted_versions",
         model="applications.Revision",
         title=_("What you submitted, as it was each time"),
-        fields="application__name submitted_at answers files question answer",
+        fields="application__name submitted_at answers own_answers files question answer",
         of="application__applicant",
         erase=lambda user: Revision.objects.filter(application__applicant=user).forget_contact(),
     ),

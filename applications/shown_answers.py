@@ -3,8 +3,9 @@
 from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
-from applications.models import Application
+from applications.models import Application, Attachment, Section
 from applications.models.answers import ANSWERS, AnswerField, Readers
+from applications.models.own_questions import OwnAnswer, own_answers_of
 from cluster_portal.base.forms.changes import format_field_value, get_forward_field
 from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.base.text.cleaning import WebsiteField
@@ -20,6 +21,12 @@ class Answer(NamedTuple):
     tags: Sequence[str] = ()  # A page shows offers and needs under their names in its own language.
     change_url: str = ""
     warning: str = ""
+    file: Attachment | None = None
+
+    @property
+    def has_long_label(self) -> bool:
+        """Whether the label is too long for a narrow column, so that it stands above the answer."""
+        return len(self.label) > 60
 
 
 def format_answers(values: Mapping[str, object]) -> dict[AnswerField, Answer]:
@@ -39,6 +46,15 @@ def format_answers(values: Mapping[str, object]) -> dict[AnswerField, Answer]:
     return answers
 
 
+def format_own_answers(own_answers: Sequence[OwnAnswer]) -> dict[AnswerField, Answer]:
+    """Format the answers to the cluster's questions. An empty one gets a dash, because a reader may miss it."""
+    answers = {}
+    for answer in own_answers:
+        field = AnswerField(answer.question.field_name, answer.question.label, Section.QUESTIONS, Readers.VOTERS)
+        answers[field] = Answer(answer.question.label, answer.text or "–", file=answer.file)
+    return answers
+
+
 def present_answers(
     application: Application, readers: Readers = Readers.DESK, without: Collection[str] = ()
 ) -> dict[AnswerField, Answer]:
@@ -54,4 +70,6 @@ def present_answers(
     for field, answer in answers.items():
         if field.name in ("offers", "seeks"):
             answers[field] = answer._replace(tags=values[field.name])
+    if readers >= Readers.VOTERS:
+        answers |= format_own_answers(own_answers_of(application))
     return answers

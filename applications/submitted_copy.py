@@ -4,9 +4,11 @@ from django.utils import formats, timezone, translation
 from django.utils.translation import gettext as _
 
 from applications.models import Revision, Section
+from applications.models.own_questions import load_answers
 from applications.models.revision import load_related_objects
-from applications.shown_answers import Answer, format_answers
+from applications.shown_answers import Answer, format_answers, format_own_answers
 from cluster_portal.base.dates import localize_stored_date
+from cluster_portal.identity.current import identity
 from cluster_portal.mail.outbox import AttachedFile
 from cluster_portal.reports import documents
 
@@ -21,7 +23,7 @@ def answers_by_section(revision: Revision) -> list[tuple[str, list[Answer]]]:
     if revision.question:
         clarification = [Answer(_("What was asked"), revision.question), Answer(_("The answer"), revision.answer)]
         sections.append((_("Clarification"), clarification))
-    answers = format_answers(revision.answers)
+    answers = format_answers(revision.answers) | format_own_answers(load_answers(revision.own_answers))
     for section in Section:
         if of_section := [answer for field, answer in answers.items() if field.section == section]:
             sections.append((str(section.label), of_section))
@@ -37,7 +39,22 @@ def describe_submission(revision: Revision) -> str:
         day = formats.date_format(received_on, "DATE_FORMAT")
         return _("Received on %(day)s, and entered by the coordinator.") % {"day": day}
     moment = formats.date_format(timezone.localtime(revision.submitted_at), "DATETIME_FORMAT")
+    if received_on and not revision.question:
+        return _("Corrected by the coordinator on %(moment)s.") % {"moment": moment}
     return _("Submitted on %(moment)s.") % {"moment": moment}
+
+
+def _word_request(revision: Revision) -> dict[str, str | list[str]]:
+    """Return the parts that make the PDF a request to be signed."""
+    answers = revision.answers
+    cluster = {"cluster": identity().genitive}
+    return {
+        "author": answers["legal_name"] or answers["name"],
+        "addressee": _("To the coordinator of the %(cluster)s") % cluster,
+        "text": _("We ask that our organisation be admitted as a member of the %(cluster)s.") % cluster,
+        "undertaking": revision.application.undertaking,
+        "signature": [_("(job title)"), _("(signature)"), _("(name and surname)")],
+    }
 
 
 def render_revision_pdf(revision: Revision, language: str) -> AttachedFile:
@@ -52,10 +69,14 @@ def render_revision_pdf(revision: Revision, language: str) -> AttachedFile:
             }
             for title, rows in answers_by_section(revision)
         ]
-        content = documents.render_record_pdf(
-            _("Application to become a member"),
-            f"{application.reference} · {application}",
-            describe_submission(revision),
-            [{"title": "", "parts": parts}],
-        )
+        words: dict[str, object] = {
+            "title": _("Application to become a member"),
+            "about": f"{application.reference} · {revision.answers['name']}",
+            "hint": describe_submission(revision),
+            "sections": [{"title": "", "parts": parts}],
+        }
+        # A letter is itself the request, so its PDF only records what was entered.
+        if not application.received_on:
+            words["request"] = _word_request(revision)
+        content = documents.render_branded_pdf("record.typ", words)
     return AttachedFile(revision.file_name, content)

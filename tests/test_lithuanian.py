@@ -22,7 +22,7 @@ from django.urls import URLPattern, reverse
 from django.utils import timezone
 from django.utils.translation import trans_real
 
-from applications.form.forms import SECTION_FORMS
+from applications.form.sections import SECTION_FORMS
 from applications.models import Application
 from cluster_portal.base.required import require_not_none
 from cluster_portal.desk.models import Note, Task

@@ -15,6 +15,7 @@ QUICK = [
         "applications/desk/test_admission.py",
         "applications/desk/test_meetings.py",
         "applications/desk/test_terms.py",
+        "applications/form/test_own_questions.py",
         "applications/form/test_views.py",
         "applications/workflow/test_early_end.py",
         "applications/workflow/test_open_ballot.py",

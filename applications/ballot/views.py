@@ -231,7 +231,7 @@ def serve_attachment_by_link(request: HttpRequest, paper: BallotPaper, attachmen
     """Serve a file of the application or the question to a voter who came by an emailed link."""
     if isinstance(paper.subject, Question):
         return attachment_response(request, get_object_or_404(paper.subject.documents, pk=attachment_pk))
-    file = get_object_or_404(Attachment, pk=attachment_pk, application=paper.subject, role=Attachment.Role.SUBMITTED)
+    file = get_object_or_404(Attachment, pk=attachment_pk, application=paper.subject, role__in=Attachment.FOR_VOTERS)
     return attachment_response(request, file, unpacks=True)
 
 

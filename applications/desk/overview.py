@@ -77,6 +77,8 @@ def _answer_cards(application: Application) -> dict[str, list[Answer]]:
             details.append(answer._replace(warning=checks.get(field.name, "")))
         else:
             written.append(answer)
+    if application.undertaking:
+        written.append(Answer(_("Undertaking"), application.undertaking))
     return {"details": details, "written": written}
 
 

@@ -280,7 +280,9 @@ FIGURES = [FigureSource(_summarise_open_ballots, DeskArea.APPLICATIONS)]
 CHECKLIST = [
     Item(
         title=_("Adopt the decision rule"),
-        why=_("Whether a meeting decides or the founders vote by email: keep the default or change it."),
+        why=_(
+            "What applicants are asked, who decides, and what remains after approval: keep the default or change it."
+        ),
         is_done=lambda: Exists(DecisionRule.objects.all()),
         page="admin:applications_decisionrule_changelist",
         area=DeskArea.SETTINGS,

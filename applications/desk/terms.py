@@ -9,11 +9,12 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse, HttpResponseBase
 from django.shortcuts import get_object_or_404
-from django.urls import URLPattern, path, reverse
+from django.urls import URLPattern, path
 from django.utils.html import format_html
 from django.utils.translation import gettext, gettext_noop
 from django.utils.translation import gettext_lazy as _
 
+from applications.desk.rule import link_to_rules
 from applications.models import AdmissionTerms, Attachment, TermsFile
 from applications.models.terms import settings_with_entry_fee
 from cluster_portal.base.database import lock_table
@@ -90,7 +91,10 @@ class EditTerms(Step[AdmissionTerms], PapersForm, forms.ModelForm):
         return gettext("Saved.")
 
     def back_url(self) -> str:
-        return reverse("admin:settings")
+        return link_to_rules().url
+
+    def extra_context(self) -> dict[str, object]:
+        return {"back_link": link_to_rules()}
 
 
 def serve_terms_file(request: HttpRequest, pk: int) -> HttpResponseBase:
@@ -103,7 +107,6 @@ def serve_terms_file(request: HttpRequest, pk: int) -> HttpResponseBase:
 class AdmissionTermsAdmin(DeskAdmin):
     section = "settings"
     list_title = change_title = EditTerms.title
-    purpose = _("An entry fee or signed papers before membership")
 
     def has_add_permission(self, request: HttpRequest, obj: AdmissionTerms | None = None) -> bool:
         return False

@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from applications.form.sections import previous_page_url, section_url
+from applications.form.uploads import describe_accepted_files
 from applications.form.views import action_not_allowed_response, get_own_application_or_404, lock_application
 from applications.models import Attachment, DraftEdit
 from applications.permissions import may_edit, may_see_attachments
@@ -24,7 +25,6 @@ from cluster_portal.base.uploads.attachments import (
     ACCEPT,
     CheckedFile,
     CheckedFileField,
-    format_size_limit,
     validate_attachments,
 )
 from cluster_portal.base.uploads.kept import attachment_response
@@ -44,9 +44,7 @@ class AttachmentForm(Prompts, forms.Form):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """List the allowed file types and the size limit in the help text of the file field."""
         super().__init__(*args, **kwargs)
-        self.fields["file"].help_text = _(
-            "PDF, a picture (PNG, JPEG, WebP) or a signed document (ASiC-E, ADOC), at most %(size)s."
-        ) % {"size": format_size_limit()}
+        self.fields["file"].help_text = describe_accepted_files()
 
     def clean_file(self) -> CheckedFile:
         """Return the checked upload, or raise ValidationError if no file was chosen."""
@@ -90,14 +88,14 @@ def edit_attachments(request: HttpRequest, pk: int) -> HttpResponse:
             locked = lock_application(request, pk)
             if not locked.is_editable:
                 return action_not_allowed_response(request, locked)
-            if locked.submitted_files.count() < settings.ATTACHMENTS_MAX:
+            if locked.extra_files.count() < settings.ATTACHMENTS_MAX:
                 Attachment(application=locked).keep(*file)
                 DraftEdit.note(locked, logged_in_user_or_403(request), {"attachments"})
                 messages.success(request, _("Attached: %(name)s") % {"name": file.name})
                 return redirect(next_url or section_url(application, "attachments"))
         form.add_error("file", too_many)
     context = {"form": form, "application": application, "full": ""}
-    if application.submitted_files.count() >= settings.ATTACHMENTS_MAX:
+    if application.extra_files.count() >= settings.ATTACHMENTS_MAX:
         context["full"] = too_many
     return render(request, "applications/attachments.html", context, status=422 if form.errors else 200)
 
@@ -113,7 +111,7 @@ def remove_attachment(request: HttpRequest, pk: int, attachment_pk: int) -> Http
             locked = lock_application(request, pk)
             if not may_edit(request.user, locked):
                 return action_not_allowed_response(request, locked)
-            attachment = locked.submitted_files.filter(pk=attachment_pk).first()
+            attachment = locked.extra_files.filter(pk=attachment_pk).first()
             if attachment:  # After a double click, the attachment is already gone.
                 attachment.delete()
                 DraftEdit.note(locked, logged_in_user_or_403(request), {"attachments"})

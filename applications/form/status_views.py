@@ -202,7 +202,7 @@ def application_status_view(
         "steps": progress_steps(public_status, has_vote=has_vote),
         "voting_time": describe_voting_period(rule.voting_days),
         "voted_by": timezone.localdate() + timedelta(days=rule.voting_days),
-        "sections": Section.choices,
+        "sections": application.section_choices,
         "first_section": section_url(application, application.question_section or Section.ORGANISATION),
         "clarifications": answered_questions(application),
         "asked_at": _last_question_time(application, logged_in_user_or_403(request)),
@@ -278,6 +278,8 @@ def directory_preview_view(request: HttpRequest, pk: int) -> HttpResponse:
     if message := already_member_message(application):
         messages.error(request, message)
         return redirect(application)
+    logo = application.logo_file
+    logo_url = logo.get_absolute_url() if logo else ""
     with transaction.atomic():
         member = build_unsaved_member(application)
         member.name = str(application)
@@ -285,7 +287,7 @@ def directory_preview_view(request: HttpRequest, pk: int) -> HttpResponse:
         member.takes_messages = False
         member.save()
         member.areas.set(application.areas.all())
-        response = member_page.render_uncached_preview(request, member.slug, "applications/preview.html")
+        response = member_page.render_uncached_preview(request, member.slug, "applications/preview.html", logo_url)
         transaction.set_rollback(True)
     return response
 

@@ -15,29 +15,29 @@ from django.urls import reverse_lazy
 from django.utils import timezone
 from django.utils.formats import date_format
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
 from applications.exceptions import Incomplete, Refused, WrongStatus
-from applications.form.forms import SECTION_FORMS, SectionForm, display_value
+from applications.form.consent import ConsentForm
+from applications.form.forms import SectionForm, display_value
 from applications.form.sections import (
+    SECTION_FORMS,
     SECTION_TITLES,
-    STEPS,
     answers_for_review,
     missing_answers_with_urls,
     next_incomplete_section,
     previous_page_url,
     section_url,
+    step_numbers,
 )
+from applications.form.uploads import CheckedUploads, check_uploads
 from applications.models import ONE_OPEN_APPLICATION, Application, DraftEdit, Section, Status
 from applications.models.answers import ANSWERS
+from applications.models.own_questions import own_answers_of
 from applications.permissions import is_applicant, may_edit, may_see_status
 from applications.workflow import joining
 from applications.workflow.admission import build_unsaved_member
-from applications.workflow.joining import CONFIRM
 from cluster_portal.base.database import violated_constraint
 from cluster_portal.base.forms import unsent
-from cluster_portal.base.forms.changes import snapshot_field_values
-from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.desk.admin import parse_pk
 from cluster_portal.desk.permissions import keeps_rights
@@ -96,19 +96,6 @@ def action_not_allowed_response(
 NEW_DRAFTS_PER_DAY = 5
 
 
-class ConsentForm(Prompts, forms.Form):
-    """The confirmation that the applicant must tick before submitting."""
-
-    prompts = {"consent": CONFIRM}
-
-    consent = forms.BooleanField(
-        label=gettext_lazy(
-            "I confirm that I act for this organisation and that the data are correct; I have read how personal "
-            "data are processed"
-        )
-    )
-
-
 @preserves_unsent_input
 @login_required(login_url=reverse_lazy("account_request_login_code"))
 def start_application_view(request: HttpRequest) -> HttpResponse:
@@ -134,6 +121,7 @@ def start_application_view(request: HttpRequest) -> HttpResponse:
         earlier = application_to_copy(request, person)
         if earlier:
             initial = {answer.name: getattr(earlier, answer.name) for answer in ANSWERS if answer.name != "areas"}
+            initial["own_answers"] = earlier.own_answers
         else:
             initial = {"contact_email": person.email}
         return _render_or_save_section(
@@ -168,7 +156,12 @@ def edit_section_view(request: HttpRequest, pk: int, section: str) -> HttpRespon
         if typed := _posted_labels_and_values(section, request.POST):
             return render(request, "members/not_yours.html", {"typed": typed}, status=404)
         raise
+    if section == Section.QUESTIONS and request.method != "POST" and not own_answers_of(application):
+        return redirect(application)
     typed_before = unsent.recover_unsent_input(request)
+    files = None
+    if request.FILES and may_edit(request.user, application):
+        files = check_uploads(application, request.FILES)
     with transaction.atomic():
         if request.method == "POST":
             application = lock_application(request, pk)
@@ -178,7 +171,7 @@ def edit_section_view(request: HttpRequest, pk: int, section: str) -> HttpRespon
         # The company code is not autosaved. Checking it can reveal other applications, so it is rate-limited.
         if "keep" in request.POST and section != "code":
             return autosave(request, application, section)
-        return _render_or_save_section(request, application, section, typed_before)
+        return _render_or_save_section(request, application, section, typed_before, files=files)
 
 
 def autosave(request: HttpRequest, application: Application, section: str) -> JsonResponse:
@@ -193,7 +186,7 @@ def autosave(request: HttpRequest, application: Application, section: str) -> Js
     conflicts = form.drop_conflicting_values()
     if not save_valid_fields(request, form):
         return JsonResponse({}, status=409)
-    stored = snapshot_field_values(Application.objects.get(pk=application.pk), form.names)
+    stored = form.values_in(Application.objects.get(pk=application.pk))
     invalid_fields = [field for field in form.visible_fields() if field.errors]
     if conflicts:
         label, _stored_text = conflicts[0]
@@ -210,7 +203,7 @@ def autosave(request: HttpRequest, application: Application, section: str) -> Js
 def _posted_labels_and_values(section: str, data: QueryDict | None) -> list[tuple[str, str]]:
     """Return (label, text) for each filled-in field in a section's posted `data`, whether valid or not.
 
-    Error pages show these so that the user can copy text that could not be saved. Check boxes are left out.
+    Error pages show these so that the user can copy text that could not be saved. Check boxes and files are left out.
     """
     if not data:
         return []
@@ -218,7 +211,7 @@ def _posted_labels_and_values(section: str, data: QueryDict | None) -> list[tupl
     form.is_valid()
     typed = []
     for field in form.visible_fields():
-        if isinstance(field.field, forms.BooleanField):
+        if isinstance(field.field, forms.BooleanField | forms.FileField):
             continue
         text = display_value(field, form.cleaned_data.get(field.name, field.value()))
         if text:
@@ -232,6 +225,7 @@ def _render_or_save_section(
     section: str,
     typed_before: QueryDict | None,
     earlier: Application | None = None,
+    files: CheckedUploads | None = None,
 ) -> HttpResponse:
     """Render one section of the application form, or save it on POST and redirect to the next page.
 
@@ -242,12 +236,12 @@ def _render_or_save_section(
     # The buttons for going back and for continuing later make the required fields optional.
     leaving = "later" in request.POST or "back" in request.POST
     sent = request.POST if request.method == "POST" else typed_before
-    form = SECTION_FORMS[section](sent, instance=application, lenient=leaving)
+    form = SECTION_FORMS[section](sent, files, instance=application, lenient=leaving)
     context: dict[str, Any] = {
         "form": form,
         "section": section,
         "section_title": SECTION_TITLES[section] if application.pk else _("Who is applying"),
-        "step": STEPS.get(section),
+        **step_numbers(application, section),
     }
     status = 200
     if sent is not None:
@@ -255,6 +249,8 @@ def _render_or_save_section(
         conflicts = form.drop_conflicting_values()
         if request.method == "POST":
             form.before_save()
+            if form.save_files():
+                DraftEdit.note(application, logged_in_user_or_403(request), {"attachments"})
             is_saved = False
             # An invalid first page does not create a draft, unless the user wants to continue later.
             if is_valid or leaving or application.pk:
@@ -270,7 +266,7 @@ def _render_or_save_section(
         if application.pk:
             # Reload the application, because validation has put unsaved values into the form's instance.
             application = Application.objects.get(pk=application.pk)
-            form.show_as_seen(snapshot_field_values(application, form.names))
+            form.show_as_seen(form.values_in(application))
         # The page marks the fields that submission needs, even if this request did not require them.
         form.set_fields_required(required=True)
     action = request.get_full_path()
@@ -314,7 +310,7 @@ def save_valid_fields(request: HttpRequest, form: SectionForm, earlier: Applicat
         return False
     try:
         with transaction.atomic():
-            form.instance.save()
+            form.save_application()
     except IntegrityError as error:
         field = ONE_OPEN_APPLICATION.get(violated_constraint(error))
         if field is None:
@@ -322,21 +318,10 @@ def save_valid_fields(request: HttpRequest, form: SectionForm, earlier: Applicat
         # Another application with this code was submitted after the form was validated.
         form.add_error(field, _("This organisation already has an open application."))
         return False
-    if "areas" in form.cleaned_data:
-        form.instance.areas.set(form.cleaned_data["areas"])
     if is_new and earlier:
         form.instance.areas.set(earlier.areas.all())
-    DraftEdit.note(form.instance, logged_in_user_or_403(request), changed_fields(form))
+    DraftEdit.note(form.instance, logged_in_user_or_403(request), form.changed_fields())
     return True
-
-
-def changed_fields(form: SectionForm) -> set[str]:
-    """Return the names of the fields whose value in the database has changed since the form was created."""
-    saved = snapshot_field_values(Application.objects.get(pk=form.instance.pk), form.names)
-    if not form.stored:
-        # The application is new, so every field that is not empty counts as changed.
-        return {name for name in form.names if saved[name]}
-    return {name for name in form.names if saved[name] != form.stored.get(name)}
 
 
 @preserves_unsent_input
@@ -353,11 +338,9 @@ def review_and_submit_view(request: HttpRequest, pk: int) -> HttpResponse:
         return action_not_allowed_response(request, application)
     typed_before = unsent.recover_unsent_input(request)
     sent = request.POST if request.method == "POST" else typed_before
-    form = ConsentForm(sent, initial={"consent": bool(application.consented_at)})
+    form = ConsentForm(sent, application)
     if request.method == "POST" and form.is_valid():
-        if not application.consented_at:
-            application.consented_at = timezone.now()
-            application.save(update_fields=["consented_at", "updated_at"])
+        form.save()
         adopt_page_language(application.applicant)
         try:
             joining.submit(application, logged_in_user_or_403(request))
@@ -373,13 +356,15 @@ def review_and_submit_view(request: HttpRequest, pk: int) -> HttpResponse:
         else:
             messages.success(request, _("The application is submitted. We have sent you a confirmation by email."))
             return redirect(application)
-    context = {
+    context: dict[str, object] = {
         "application": application,
         "form": form,
         "is_applicant": is_applicant(request.user, application),
         "refused": request.method == "POST",
         "missing": missing_answers_with_urls(application),
         "answers": answers_for_review(application),
+        "logo": application.logo_file,
+        **step_numbers(application, "review"),
     }
     if application.name:
         context["cards"] = build_member_cards([build_unsaved_member(application)], words=[])

@@ -16,6 +16,7 @@ from applications.models.ballot import Ballot, Scan, Subject
 from applications.models.colleagues import ApplicationAccessRequest, Colleague, ColleagueRole, DraftEdit
 from applications.models.meeting import Meeting, MeetingScan
 from applications.models.minutes import Minutes
+from applications.models.own_questions import FormQuestion
 from applications.models.question import Question, QuestionFile, RollEntry
 from applications.models.revision import Revision
 from applications.models.rule import DecisionRule
@@ -43,6 +44,7 @@ __all__ = [
     "ColleagueRole",
     "DecisionRule",
     "DraftEdit",
+    "FormQuestion",
     "HistoryContext",
     "Meeting",
     "MeetingScan",

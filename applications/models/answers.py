@@ -15,6 +15,7 @@ class Section(models.TextChoices):
     ORGANISATION = "organisation", _("Organisation")
     ACTIVITY = "activity", _("Activity")
     MOTIVATION = "motivation", _("Why you want to join")
+    QUESTIONS = "questions", _("The cluster’s questions")
     CONTACT = "contact", _("Contact person")
     ATTACHMENTS = "attachments", _("Attachments")
 

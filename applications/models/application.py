@@ -20,11 +20,12 @@ from django.utils.translation import pgettext_lazy
 
 from applications.models.answers import Section
 from applications.models.meeting import Meeting
+from applications.models.own_questions import FormQuestion, OwnAnswersField
 from applications.models.terms import WORDS_LENGTH_MAX, Stage
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.money import EuroField
 from cluster_portal.base.required import require_not_none
-from cluster_portal.base.text.bilingual import text_language
+from cluster_portal.base.text.bilingual import Bilingual, text_language
 from cluster_portal.base.text.cleaning import LineField, LongTextField
 from cluster_portal.base.uploads.kept import KeptFile
 from cluster_portal.base.uploads.kept import private_storage as private_storage  # The first migration uses it.
@@ -233,6 +234,7 @@ class ApplicationQuerySet(models.QuerySet["Application"]):
             "terms_sent_at",
             "fee_stage",
             "papers_stage",
+            "corrected_at",
         ),
     ),
     fields=[
@@ -272,9 +274,14 @@ class Application(Organisation):
     motivation = LongTextField(_("why you want to join"), max_length=5000, blank=True)
     quotation = LineField(_("sentence for the announcement"), max_length=400, blank=True, default="", db_default="")
     quotation_speaker = LineField(_("who says it"), max_length=120, blank=True, default="", db_default="")
+    own_answers = OwnAnswersField(_("The cluster’s questions"), blank=True, default=list, db_default=[])
     # Only an application that the coordinator entered from a letter has this day.
     received_on = models.DateField(_("day received"), null=True, blank=True, validators=[day_until_now])
+    corrected_at = models.DateTimeField(null=True, blank=True)
     consented_at = models.DateTimeField(_("confirmed, or received as a letter"), null=True, blank=True)
+    # The words that the applicant ticked, with the rules that the page showed. Without an undertaking they are empty.
+    undertaking_lt = LongTextField(_("undertaking (Lithuanian)"), blank=True, default="", db_default="")
+    undertaking_en = LongTextField(_("undertaking (English)"), blank=True, default="", db_default="")
     information_request = LongTextField(_("what was asked"), max_length=5000, blank=True)
     question_section = models.CharField(
         _("section that the question is about"), max_length=12, choices=Section, blank=True, default="", db_default=""
@@ -314,6 +321,8 @@ class Application(Organisation):
     expiry_told_at = models.DateTimeField(_("told that the draft will be erased"), null=True, editable=False)
     created_at = models.DateTimeField(_("started"), auto_now_add=True)
     updated_at = models.DateTimeField(_("changed"), auto_now=True)
+
+    undertaking = Bilingual()
 
     objects = ApplicationQuerySet.as_manager()
     history: "ReverseManyToOneDescriptor[ApplicationHistory]"  # pghistory adds this relation.
@@ -401,7 +410,21 @@ class Application(Organisation):
     @property
     def submitted_files(self) -> "models.QuerySet[Attachment]":
         """The attachments that are part of the application itself. Voters see no others."""
+        return self.attachments.filter(role__in=Attachment.FOR_VOTERS)
+
+    @property
+    def extra_files(self) -> "models.QuerySet[Attachment]":
+        """The submitted files that have no field of their own in the form. Only their number is limited."""
         return self.attachments.filter(role=Attachment.Role.SUBMITTED)
+
+    @property
+    def logo_file(self) -> "Attachment | None":
+        return self.attachments.filter(role=Attachment.Role.LOGO).first()
+
+    @property
+    def section_choices(self) -> "list[tuple[str, StrOrPromise]]":
+        """The sections of a submitted application, which lacks the cluster's questions if it was asked none."""
+        return [(name, title) for name, title in Section.choices if name != Section.QUESTIONS or self.own_answers]
 
     @property
     def papers_to_sign(self) -> "models.QuerySet[Attachment]":
@@ -503,10 +526,15 @@ class Attachment(KeptFile):
 
     class Role(models.TextChoices):
         SUBMITTED = "submitted", _("attachment")
+        LOGO = "logo", _("logo")
+        ANSWER = "answer", _("requested document")
         TO_SIGN = "to_sign", _("sent for signing")
         SIGNED = "signed", _("returned as signed")
 
+    FOR_VOTERS = (Role.SUBMITTED, Role.LOGO, Role.ANSWER)
+
     role = models.CharField(max_length=10, choices=Role, default=Role.SUBMITTED, db_default=Role.SUBMITTED.value)
+    question = models.ForeignKey(FormQuestion, models.PROTECT, null=True, blank=True, related_name="+")
     application = models.ForeignKey(
         Application, models.CASCADE, related_name="attachments", verbose_name=_("application")
     )

@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.models.answers import ANSWERS, QUOTATION_FIELDS, SECTION_FIELDS, Readers, Section
 from applications.models.application import Application
+from applications.models.own_questions import OwnAnswersField, load_answers
 from cluster_portal.base.dates import localize_stored_date
 from cluster_portal.base.forms.changes import (
     Change,
@@ -21,14 +22,14 @@ from cluster_portal.base.forms.changes import (
     snapshot_field_values,
 )
 from cluster_portal.base.numbering import peek_next_number
-from cluster_portal.base.text.cleaning import LineField, LongTextField
+from cluster_portal.base.text.cleaning import LineField, LongTextField, PlainInMigrations
 from members.models import Area, Municipality
 
 # An SQL template that removes the contact person's keys from the JSON expression given for `%s`.
 WITHOUT_CONTACT = f"%s - '{{{','.join(SECTION_FIELDS[Section.CONTACT])}}}'::text[]"
 
 
-class AnswersField(models.JSONField):
+class AnswersField(PlainInMigrations, models.JSONField):
     """A JSON field with an application's field values, as `snapshot_field_values` returns them."""
 
     def in_words(self, value: dict[str, Any]) -> str:
@@ -40,11 +41,6 @@ class AnswersField(models.JSONField):
             if text:
                 lines.append(f"{capfirst(field.verbose_name)}: {text}")
         return "\n".join(lines)
-
-    def deconstruct(self) -> Any:
-        """Describe the field to migrations as a plain `JSONField`."""
-        name, _path, args, kwargs = super().deconstruct()
-        return name, "django.db.models.JSONField", args, kwargs
 
 
 class RevisionQuerySet(models.QuerySet["Revision"]):
@@ -60,6 +56,7 @@ class Revision(models.Model):
     number = models.PositiveSmallIntegerField(_("number"))
     submitted_at = models.DateTimeField(_("submitted"), default=timezone.now)
     answers = AnswersField(_("what was filled in"))
+    own_answers = OwnAnswersField(_("The cluster’s questions"), default=list, db_default=[])
     # Each entry has the file name and the upload time, because a replacement file often has the same name.
     files = ArrayField(LineField(max_length=220), verbose_name=_("attachments"), default=list)
     question = LongTextField(_("what was asked"), max_length=5000, blank=True)
@@ -105,14 +102,14 @@ class Revision(models.Model):
         return f"{self.application.reference}.pdf"
 
     @classmethod
-    def keep(cls, application: Application) -> "Revision":
+    def keep(cls, application: Application, *, is_correction: bool = False) -> "Revision":
         """Save and return a snapshot of the application that is being submitted.
 
-        If the application has an answer to the coordinator's question, the snapshot includes both. The caller must
-        hold the row lock on the application.
+        If the application has an answer to the coordinator's question, the snapshot includes both, unless it is a
+        correction. The caller must hold the row lock on the application.
         """
         clarification = {}
-        if application.answer:
+        if application.answer and not is_correction:
             clarification = {
                 "question": application.information_request,
                 "section": application.question_section,
@@ -123,6 +120,7 @@ class Revision(models.Model):
             application=application,
             number=peek_next_number(cls, application=application),
             answers=snapshot_field_values(application, names),
+            own_answers=application.own_answers,
             files=[
                 f"{file.name} ({timezone.localtime(file.uploaded_at):%Y-%m-%d %H:%M})"
                 for file in application.submitted_files
@@ -134,6 +132,9 @@ class Revision(models.Model):
         """Return the differences in answers and attachments between an earlier revision and this one."""
         answers_before = {name: value for name, value in earlier.answers.items() if name in self.answers}
         answer_changes = diff_field_values(Application, answers_before, self.answers)
+        for old, new in zip(load_answers(earlier.own_answers), load_answers(self.own_answers), strict=True):
+            if old.text != new.text:
+                answer_changes.append(Change(models.TextField(new.question.label, "own_answers"), old.text, new.text))
         files_before = [localize_stored_date(file) for file in earlier.files]
         files_now = [localize_stored_date(file) for file in self.files]
         return answer_changes + diff_field_values(Revision, {"files": files_before}, {"files": files_now})

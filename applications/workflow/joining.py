@@ -1,5 +1,6 @@
 """Verbs for submitting, clarifying and withdrawing an application, and the check that it is complete."""
 
+from collections.abc import Sequence
 from datetime import date, datetime, time, timedelta
 from functools import partial
 from typing import Any
@@ -12,7 +13,8 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import emails, submitted_copy
 from applications.exceptions import AlreadyKnown, Incomplete, Refused
-from applications.models import ONE_OPEN_APPLICATION, Application, Ballot, DecisionRule, Revision, Status
+from applications.models import ONE_OPEN_APPLICATION, Application, Attachment, Ballot, DecisionRule, Revision, Status
+from applications.models.own_questions import own_answers_of
 from applications.workflow.admission import refuse_duplicate
 from applications.workflow.transitions import (
     Actor,
@@ -26,6 +28,7 @@ from applications.workflow.transitions import (
 from cluster_portal.base.database import violated_constraint
 from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.required import require_not_none
+from cluster_portal.base.uploads.attachments import CheckedFile
 from cluster_portal.desk.permissions import DeskArea
 from members.models import Area, User
 from members.staff_tasks import add_task
@@ -81,6 +84,9 @@ def missing_field_errors(application: Application) -> dict[str, str]:
             missing[name] = str(prompt)
     if application.quotation and not application.quotation_speaker:
         missing["quotation_speaker"] = gettext("Enter who says the sentence for the announcement.")
+    for answer in own_answers_of(application):
+        if answer.question.is_required and not answer.value:
+            missing[answer.question.field_name] = gettext("Not answered: %(question)s") % {"question": answer.question}
     if not application.consented_at:
         missing["consent"] = str(CONFIRM)
     return missing
@@ -116,17 +122,61 @@ def enter(application: Application, by: User) -> Application:
 
     Attach the letter first, so that the snapshot names it. The letter stands in for the applicant's confirmation.
     """
-    received_at = timezone.make_aware(datetime.combine(require_not_none(application.received_on), time.min))
+    received_at = _start_of_day(require_not_none(application.received_on))
     save_fields(application, consented_at=received_at)
     _submit_and_send_receipt(application, received_at, "application_entered")
     return application
 
 
+@verb(
+    Actor.COORDINATOR,
+    sources=(Status.SUBMITTED, Status.INFORMATION_REQUESTED),
+    targets=(Status.SUBMITTED, Status.INFORMATION_REQUESTED),
+    history_line=HistoryLine(_("The entry was corrected")),
+    holds=lambda application: application.received_on is not None,
+)
+def correct(
+    application: Application,
+    by: User,
+    document: Sequence[CheckedFile] = (),
+    removed: Sequence[int] = (),
+    **values: object,
+) -> Application:
+    """Give a letter's entry these field `values`, attach and remove files, and store a snapshot. Nobody is emailed."""
+    for name, value in values.items():
+        setattr(application, name, value)
+    received_at = _start_of_day(require_not_none(application.received_on))
+    values |= {"submitted_at": received_at, "consented_at": received_at, "corrected_at": timezone.now()}
+    if application.company_code:
+        values["without_code"] = False
+    set_status_unless_duplicate(application, Status(application.status), **values)
+    application.extra_files.filter(pk__in=removed).delete()
+    for file in document:
+        Attachment(application=application).keep(*file)
+    Revision.keep(application, is_correction=True)
+    return application
+
+
+def _start_of_day(day: date) -> datetime:
+    return timezone.make_aware(datetime.combine(day, time.min))
+
+
 def _submit_and_send_receipt(application: Application, submitted_at: datetime, receipt: str) -> None:
+    _freeze_own_answers(application)
+    # From here on the frozen questions count, even if the coordinator changes one at this moment.
+    application.submitted_at = submitted_at
     if missing := missing_field_errors(application):
         raise Incomplete(missing)
     set_status_unless_duplicate(application, Status.SUBMITTED, submitted_at=submitted_at)
     send_receipt(Revision.keep(application), receipt)
+
+
+def _freeze_own_answers(application: Application) -> None:
+    """Store the answers with their questions, and delete the documents for questions that were retired before."""
+    answers = own_answers_of(application)
+    save_fields(application, own_answers=[answer.as_stored() for answer in answers])
+    documents = application.attachments.filter(role=Attachment.Role.ANSWER)
+    documents.exclude(question__in=[answer.question.pk for answer in answers]).delete()
 
 
 def send_receipt(revision: Revision, receipt: str) -> None:
@@ -238,6 +288,7 @@ def _save_answer_and_resubmit(application: Application, answer: str) -> None:
         raise Incomplete(missing)
     answer = require_non_blank_text(answer, gettext("Write your answer."))
     set_status_unless_duplicate(application, Status.SUBMITTED, answer=answer, answer_by=None)
+    _freeze_own_answers(application)
     Revision.keep(application)
     emails.cancel_unsent_emails(application, *emails.QUESTIONS)
 

@@ -26,7 +26,7 @@ from members.models import User
 def why_no_meetings() -> str:
     if DecisionRule.current().has_meetings:
         return ""
-    return _("If your statutes let a meeting decide, first choose that under Settings → Decision rules.")
+    return _("If your statutes let a meeting decide, first choose that under Settings → Joining rules.")
 
 
 def why_day_is_too_early(application: Application, day: date) -> str:

@@ -10,7 +10,7 @@ from django.shortcuts import render
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
-from applications.models import AdmissionTerms, DecisionRule
+from applications.models import AdmissionTerms, DecisionRule, FormQuestion
 from cluster_portal.base.text.cleaning import punycode_email_address
 from cluster_portal.identity.current import identity
 from cluster_portal.operations.retention import RULES, retention_days_by_rule
@@ -42,6 +42,7 @@ def how_to_join(request: HttpRequest) -> HttpResponse:
     """Show the page that explains who may join, how to apply and how the founders decide."""
     context = decision_rule_context(Member.objects.founders().count())
     context["terms"] = AdmissionTerms.current()
+    context["form_questions"] = FormQuestion.asked()
     return render(request, "pages/how_to_join.html", context)
 
 

@@ -16,13 +16,17 @@ for (const form of document.querySelectorAll("form[data-keeps]")) {
     changed = false;
     const body = new FormData(form);
     body.set("keep", "1");
+    // Only the buttons attach or remove a file.
+    const fileInputs = [...form.querySelectorAll("[type=file]")];
+    const hasFileChange = fileInputs.some((input) => input.files.length || body.has(`${input.name}-clear`));
+    for (const input of fileInputs) body.delete(input.name);
     try {
       const answer = await fetch(form.action, { method: "POST", body, keepalive: true });
       if (!answer.ok) throw new Error(answer.status);
       const { seen, words, isWhole } = await answer.json();
       form.elements.seen.value = seen;
-      showState(words);
-      hasUnsaved = !isWhole;
+      showState(isWhole && hasFileChange ? state.dataset.failed : words);
+      hasUnsaved = !isWhole || hasFileChange;
     } catch {
       changed = true;
       hasUnsaved = true;

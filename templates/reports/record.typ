@@ -23,27 +23,47 @@
   heading(level: level, title)
 }
 
-#grid(
-  columns: (auto, 1fr), column-gutter: 12pt, align: left + horizon,
-  image(bytes(data.mark), format: "svg", height: 30pt, width: 30pt * data.mark_ratio, fit: "contain", alt: data.cluster), text(size: 12pt, weight: 600, fill: primary, data.cluster),
-)
-#v(6pt)
-#{ show heading: it => text(size: 19pt, weight: 600, it.body); heading(level: 1, data.title) }
-#block(above: 8pt, text(fill: muted, data.about))
-#data.hint
+#if "request" in data {
+  align(center, text(size: 13pt, weight: 600, data.request.author))
+  block(above: 2.5em, below: 2.5em, text(size: 12pt, data.request.addressee))
+  align(center, {
+    show heading: it => text(size: 13pt, weight: 600, upper(it.body))
+    heading(level: 1, data.title)
+    block(above: 10pt, [#data.about \ #data.hint])
+  })
+  block(above: 2em, text(size: 12pt, data.request.text))
+  block(text(size: 12pt, data.request.undertaking))
+} else [
+  #grid(
+    columns: (auto, 1fr), column-gutter: 12pt, align: left + horizon,
+    image(bytes(data.mark), format: "svg", height: 30pt, width: 30pt * data.mark_ratio, fit: "contain", alt: data.cluster), text(size: 12pt, weight: 600, fill: primary, data.cluster),
+  )
+  #v(6pt)
+  #{ show heading: it => text(size: 19pt, weight: 600, it.body); heading(level: 1, data.title) }
+  #block(above: 8pt, text(fill: muted, data.about))
+  #data.hint
+]
 
-#let value(part) = [#text(fill: muted, part.label + ":") #part.text]
+#let with-colon(label) = if label.ends-with(regex("[?:]")) { label } else { label.trim(".", at: end) + ":" }
+#let value(part) = [#text(fill: muted, with-colon(part.label)) #part.text]
 
 #for section in data.sections {
   if section.title != "" { heading(level: 2, section.title) }
   for part in section.parts {
     part-title(if section.title == "" { 2 } else { 3 }, part.title)
     for row in part.rows {
-      block(width: 100%, stroke: (bottom: hairline), inset: (bottom: 5pt), spacing: 6pt, {
+      // A signature must not stand alone on a page.
+      let sticky = "request" in data and part == section.parts.last()
+      block(width: 100%, stroke: (bottom: hairline), inset: (bottom: 5pt), spacing: 6pt, sticky: sticky, {
         row.filter(part => not part.long).map(value).join(text(fill: muted, "  ·  "))
         for part in row.filter(part => part.long) { block(above: 5pt, below: 0pt, value(part)) }
       })
     }
     if part.left != "" { text(fill: muted, part.left) }
   }
+}
+
+#if "request" in data {
+  let blank(caption) = block(width: 100%, stroke: (top: 0.5pt), inset: (top: 4pt), align(center, caption))
+  block(breakable: false, inset: (top: 4em), grid(columns: (1fr, 1fr, 1fr), column-gutter: 2em, ..data.request.signature.map(blank)))
 }

@@ -85,7 +85,7 @@ def test_an_overdue_answer_waits_for_a_new_date(desk, standing):
 
 
 # These need a meeting or terms of admission, which `test_meetings.py` and `test_terms.py` have.
-TESTED_ELSEWHERE = ("take_back_record", "send_terms", "attach_papers", "close_overdue")
+TESTED_ELSEWHERE = ("correct", "take_back_record", "send_terms", "attach_papers", "close_overdue")
 
 
 @pytest.mark.parametrize("verb", [verb for verb in STEPS if verb not in TESTED_ELSEWHERE])

@@ -51,7 +51,6 @@ def test_from_application_to_announcement(person, inbox, founders, coordinator, 
     save.click()
     page.locator("[name=areas]").first.check()
     page.fill("[name=summary_lt]", "Laisvosios ekonominės zonos valdytoja.")
-    page.locator("main summary").first.click()
     page.fill("[name=offers]", "sklypai gamybai, infrastruktūra")
     save.click()
     page.fill("[name=motivation]", "Norime pažinti šalies gamintojus.")

@@ -79,7 +79,6 @@ def apply(page, mailbox) -> None:
     fill(page, name="Nauja kepykla", legal_name="UAB „Nauja kepykla“")
     page.select_option("[name=municipality]", "LT-25")
     save.click()
-    page.locator("main summary").first.press("Enter")
     fill(page, summary_lt="Kepame duoną.", motivation="Norime eksportuoti kartu.", offers="duona")
     save.click()
     page.check("[name=consent]")

@@ -18,8 +18,8 @@ from django.utils import translation
 from ninja import NinjaAPI
 
 from applications.ballot.forms import BallotForm
-from applications.form.forms import SECTION_FORMS
-from applications.form.views import ConsentForm
+from applications.form.consent import ConsentForm
+from applications.form.sections import SECTION_FORMS
 from cluster_portal.base.environment import WANTED
 from cluster_portal.identity.cluster_file import TABLES
 from cluster_portal.pages.api import api

@@ -68,12 +68,14 @@ class AnnouncementForm(Prompts, forms.Form):
         self.values = {name: getattr(member, name) for name in OF_MEMBER} | asdict(
             admission.proposed_texts(application)
         )
-        pictures = application.submitted_files.filter(content_type__startswith="image/")
+        pictures = application.submitted_files.filter(content_type__startswith="image/", question=None)
+        if logo := application.logo_file:
+            self.values["attached_logo"] = logo.pk
         if data is not None:
             self.values.update(data.items())
         elif named_logo := pictures.filter(name__iregex=r"(^|[^a-z])logo").last():
             # Any other picture could be a private one, such as a photograph of the signed letter.
-            self.values["attached_logo"] = named_logo.pk
+            self.values.setdefault("attached_logo", named_logo.pk)
         super().__init__(self.values, files)
         self.fields["name"].required = True
         if pictures:

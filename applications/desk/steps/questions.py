@@ -1,7 +1,7 @@
 """Steps for asking the applicant a question and recording the answer."""
 
 from datetime import timedelta
-from typing import Any
+from typing import Any, cast
 
 from django import forms
 from django.utils import timezone
@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from applications import emails
 from applications.desk.steps.base import ApplicationStep, date_picker_field, textarea_field
-from applications.models import Application, Section, Status
+from applications.models import Application, Status
 from applications.workflow import joining
 from cluster_portal.desk.steps import Preview
 
@@ -36,7 +36,6 @@ class RequestInformation(ApplicationStep):
     section = forms.ChoiceField(
         label=_("Which section is it about?"),
         help_text=_("The applicant sees the question there, above the fields."),
-        choices=[("", _("The whole application")), *Section.choices],
         required=False,
     )
     answer_by = date_picker_field(
@@ -52,6 +51,8 @@ class RequestInformation(ApplicationStep):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         """Prefill the coordinator's previous question and its section, if any, and the default deadline."""
         super().__init__(*args, **kwargs)
+        sections = [("", _("The whole application")), *self.record.section_choices]
+        cast(forms.ChoiceField, self.fields["section"]).choices = sections
         self.initial.setdefault("question", self.record.information_request)
         self.initial.setdefault("section", self.record.question_section)
         self.initial.setdefault("answer_by", timezone.localdate() + timedelta(days=joining.DAYS_TO_ANSWER))

@@ -5,6 +5,7 @@ from zipfile import ZIP_DEFLATED, ZIP_STORED, ZipFile
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.urls import reverse
 from lxml import html
 from PIL import Image
 
@@ -12,6 +13,9 @@ from applications.models import Attachment
 from applications.vote_links import VoteLink
 from applications.workflow import balloting, joining
 from tests.support import factories
+from tests.support.applications import meetings
+from tests.support.applications.own_questions import save_section
+from tests.support.applications.terms import logged_in, take
 from tests.support.markup import markup
 from tests.support.paths import CASES
 from tests.support.uploads import PDF, locked_pdf, png_bomb
@@ -293,3 +297,18 @@ def test_a_download_is_never_a_page_and_a_lost_file_is_not_found(attach, client,
     attachment.file.storage.delete(attachment.file.name)
     assert client.get(url).status_code == 404
     assert Attachment.objects.count() == 1
+
+
+def test_the_logo_shows_in_the_previews_and_is_published_on_admission(draft, desk, coordinator):
+    drawing = b'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 9 9"><rect width="9" height="9"/></svg>'
+    save_section(draft, "organisation", {"logo": SimpleUploadedFile("ženklas.svg", drawing)})
+    refused = save_section(draft, "organisation", {"logo": SimpleUploadedFile("a.pdf", PDF), "name": "Gama"})
+    assert list(refused.context["form"].errors) == ["logo"]
+    assert (draft.name, kept(draft)) == ("Gama", ["ženklas.png"])
+    for name in ("review", "preview"):
+        page = logged_in(draft.applicant).get(reverse(f"applications:{name}", args=[draft.pk]))
+        assert f'class="logo" src="{draft.logo_file.get_absolute_url()}"' in page.text
+    meetings.adopt()
+    meetings.decide(joining.submit(draft, draft.applicant), coordinator)
+    take(desk, draft, "admit")
+    assert draft.member.logo

@@ -12,7 +12,8 @@ from django.utils import timezone, translation
 
 from applications import tasks
 from applications.form import views
-from applications.form.forms import SECTION_FORMS, OrganisationForm
+from applications.form.forms import OrganisationForm
+from applications.form.sections import SECTION_FORMS
 from applications.models import Application, Status
 from applications.workflow import admission, balloting, closing, joining, voting
 from applications.workflow.joining import PROMPTS

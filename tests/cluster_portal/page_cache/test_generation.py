@@ -13,7 +13,7 @@ from django.db import connection, transaction
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
-from applications.models import AdmissionTerms, Application, DecisionRule
+from applications.models import AdmissionTerms, Application, DecisionRule, FormQuestion
 from applications.workflow import admission
 from cluster_portal.base.required import require_not_none
 from cluster_portal.identity.models import Identity
@@ -75,6 +75,7 @@ CHANGES = {
     "class of fee": lambda: FeeClass.objects.create(amount=600),
     "entry fee": lambda: FeeSettings.objects.update(entry_fee=50),
     "terms of admission": lambda: AdmissionTerms.objects.create(pk=1, asks_papers=True),
+    "question for applicants": lambda: FormQuestion.objects.create(label_lt="Kas?"),
     "a command": lambda: call_command("make_members", 1, stdout=io.StringIO()),
     "SQL": lambda: sql("UPDATE members_member SET website = 'https://alfa.lt'"),
     "COPY": copy_in,

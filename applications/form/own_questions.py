@@ -1,0 +1,83 @@
+"""The section of the application form that has the cluster's own questions."""
+
+import json
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext as _
+
+from applications.form.forms import SectionForm
+from applications.form.uploads import AttachmentField, describe_accepted_files
+from applications.models import Application, Attachment, FormQuestion
+from applications.models.own_questions import ANSWER_LENGTH_MAX, OwnAnswer, own_answers_of
+from cluster_portal.base.forms.editing import hash_field_values
+from cluster_portal.base.uploads.attachments import ACCEPT
+
+
+class OwnQuestionsForm(SectionForm):
+    """The answers share one column, but each is guarded against a colleague's edit as if it had its own."""
+
+    class Meta:
+        model = Application
+        fields = ()
+
+    def __init__(self, *args: Any, lenient: bool = False, **kwargs: Any) -> None:
+        self.answers: dict[str, OwnAnswer] = {}
+        super().__init__(*args, **kwargs)
+        for answer in own_answers_of(self.instance):
+            self.answers[answer.question.field_name] = answer
+            self.fields[answer.question.field_name] = self._build_field(answer)
+        self.set_fields_required(not lenient)
+        self.prompt_fields()
+        self.names = [name for name in self.answers if not isinstance(self.fields[name], AttachmentField)]
+        self.stored = self.values_in(self.instance)
+        self.initial.update(self.stored, seen=json.dumps(hash_field_values(self.stored)))
+
+    def _build_field(self, answer: OwnAnswer) -> forms.Field:
+        question = answer.question
+        if question.kind == FormQuestion.Kind.DOCUMENT:
+            unsaved = Attachment(application=self.instance, role=Attachment.Role.ANSWER, question_id=question.pk)
+            return AttachmentField(answer.file or unsaved, question.label, describe_accepted_files(), ACCEPT["accept"])
+        if question.kind == FormQuestion.Kind.TICK:
+            return forms.BooleanField(label=question.label, error_messages={"required": _("Tick this to apply.")})
+        if question.kind == FormQuestion.Kind.CHOICE:
+            choices = question.choices
+            if not question.is_required:
+                choices[""] = _("Not chosen")
+            return forms.ChoiceField(
+                label=question.label,
+                choices=choices,
+                widget=forms.RadioSelect,
+                error_messages=dict.fromkeys(["required", "invalid_choice"], _("Choose one of the answers.")),
+            )
+        return forms.CharField(
+            label=question.label,
+            max_length=ANSWER_LENGTH_MAX,
+            widget=forms.Textarea({"rows": 3}),
+            error_messages={"required": _("Write your answer.")},
+        )
+
+    def set_fields_required(self, required: bool) -> None:
+        for name, answer in self.answers.items():
+            self.fields[name].required = required and answer.question.is_required
+
+    def values_in(self, application: Application) -> dict[str, object]:
+        values = {answer.question.field_name: answer.value for answer in own_answers_of(application)}
+        return {name: self.fields[name].to_python(values.get(name)) for name in self.names}
+
+    def stored_in_words(self, name: str) -> str:
+        return self.answers[name].text
+
+    def restore(self, name: str) -> None:
+        """Do nothing, because validation writes no answer into the application."""
+
+    def changed_fields(self) -> set[str]:
+        return {"own_answers"} if super().changed_fields() else set()
+
+    def save_application(self) -> None:
+        self.instance.own_answers = []
+        for name, answer in self.answers.items():
+            if name in self.names and name in self.cleaned_data:
+                answer = answer._replace(value=self.cleaned_data[name])
+            self.instance.own_answers.append(answer.as_stored())
+        super().save_application()
