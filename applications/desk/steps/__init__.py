@@ -11,6 +11,7 @@ from applications.desk.steps.admitting import Admit
 from applications.desk.steps.ballot import CloseVoting, ExtendVoting, OpenVoting, RemindVoters, ReopenVoting
 from applications.desk.steps.base import ApplicationStep
 from applications.desk.steps.ending import Close, CloseOverdue, Reject, Reopen, WithdrawForApplicant
+from applications.desk.steps.entering import CorrectLetter
 from applications.desk.steps.meetings import RecordMeeting, TakeBackRecord
 from applications.desk.steps.questions import RecordAnswer, RequestInformation
 from applications.desk.steps.recording import RecordVotes
@@ -24,6 +25,7 @@ __all__ = ["IN_ORDER", "STEPS", "ApplicationStep", "grouped_step_links", "next_s
 IN_ORDER: list[type[ApplicationStep]] = [
     RequestInformation,
     RecordAnswer,
+    CorrectLetter,
     OpenVoting,
     CloseVoting,
     RemindVoters,

@@ -1,4 +1,7 @@
-"""The step that enters an application which came on paper or by email."""
+"""The steps that enter an application which came on paper or by email, and correct the entry."""
+
+from copy import copy
+from typing import Any, cast
 
 from django import forms
 from django.conf import settings
@@ -9,28 +12,27 @@ from django.utils.html import format_html
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from applications.desk.steps.base import date_picker_field
+from applications.desk.steps.base import ApplicationStep, date_picker_field
 from applications.exceptions import AlreadyKnown
 from applications.models import Application, Attachment
 from applications.workflow import admission, joining
 from applications.workflow.transitions import save_fields
 from cluster_portal.base.database import lock_table
 from cluster_portal.base.forms.changes import get_forward_field
+from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.uploads.attachments import CheckedFile
-from cluster_portal.base.uploads.documents import SignedDocumentsField
+from cluster_portal.base.uploads.documents import RemovedFilesField, SignedDocumentsField
 from cluster_portal.country.lt.names import short_and_legal_names
 from cluster_portal.desk.navigation import Subject
 from cluster_portal.desk.steps import Preview, Step
 from members.models import User
-from members.organisation.forms import ADDRESS_HINT
+from members.organisation.forms import ADDRESS_HINT, OFFERS_HINT, TagsField
 from members.people.entered import EnteredPerson
 
+OPTIONAL = ["contact_phone", "company_code", "municipality", "address", "website", "summary_lt", "offers"]
 
-class EnterApplication(Step[Application], forms.ModelForm):
-    """Make an application from a letter. Its `record` and its `instance` are one new `Application`."""
 
-    title = _("Enter an application")
-    template = "admin/applications/application/enter.html"
+class LetterForm(Prompts, forms.ModelForm):
     prompts = {**joining.PROMPTS, "received_on": _("Enter the day on which the application came.")}
 
     received_on = date_picker_field(label=_("Day received"))
@@ -38,48 +40,49 @@ class EnterApplication(Step[Application], forms.ModelForm):
         label=_("The letter"),
         help_text=_("PDFs, photos or signed documents. Save an email as PDF. The founders will read them."),
     )
-    name = forms.CharField(label=_("Organisation"), help_text=_("As in the letter, for example, UAB „Alfa“."))
     contact_name = forms.CharField(label=_("Contact person"))
-    contact_email = forms.EmailField(label=_("Email"))
-    language = forms.ChoiceField(label=_("Language of emails"), choices=settings.LANGUAGES)
+    offers = TagsField(label=_("Offers"), required=False, help_text=OFFERS_HINT)
 
     class Meta:
         model = Application
-        fields = [
-            "received_on",
-            "document",
-            "name",
-            "kind",
-            "contact_name",
-            "contact_email",
-            "language",
-            "contact_phone",
-            "company_code",
-            "municipality",
-            "address",
-            "website",
-            "summary_lt",
-        ]
+        fields = OPTIONAL
         help_texts = {"address": ADDRESS_HINT}
         widgets = {"summary_lt": forms.Textarea(attrs={"rows": 2})}
 
     def clean_document(self) -> list[CheckedFile]:
         files = self.cleaned_data["document"]
-        if not 1 <= len(files) <= settings.ATTACHMENTS_MAX:
+        count = len(files)
+        if self.instance.pk:
+            count += self.instance.extra_files.exclude(pk__in=self.cleaned_data.get("removed", [])).count()
+        if not 1 <= count <= settings.ATTACHMENTS_MAX:
             raise forms.ValidationError(gettext("Choose from 1 to %(max)d files.") % {"max": settings.ATTACHMENTS_MAX})
         return files
-
-    def clean_name(self) -> str:
-        """Return the name without its legal form, and keep the whole of it as the legal name."""
-        name, legal_name = short_and_legal_names(self.cleaned_data["name"])
-        self.record.legal_name = get_forward_field(Application, "legal_name").clean(legal_name, self.record)
-        return name
 
     def clean_company_code(self) -> str:
         code = self.cleaned_data["company_code"]
         if message := admission.already_member_message(Application(company_code=code)):
             raise forms.ValidationError(message)
         return code
+
+
+class EnterApplication(Step[Application], LetterForm):
+    """Make an application from a letter. Its `record` and its `instance` are one new `Application`."""
+
+    title = _("Enter an application")
+    template = "admin/applications/application/enter.html"
+
+    name = forms.CharField(label=_("Organisation"), help_text=_("As in the letter, for example, UAB „Alfa“."))
+    contact_email = forms.EmailField(label=_("Email"))
+    language = forms.ChoiceField(label=_("Language of emails"), choices=settings.LANGUAGES)
+
+    class Meta(LetterForm.Meta):
+        fields = ["received_on", "document", "name", "kind", "contact_name", "contact_email", "language", *OPTIONAL]
+
+    def clean_name(self) -> str:
+        """Return the name without its legal form, and keep the whole of it as the legal name."""
+        name, legal_name = short_and_legal_names(self.cleaned_data["name"])
+        self.record.legal_name = get_forward_field(Application, "legal_name").clean(legal_name, self.record)
+        return name
 
     def clean_contact_email(self) -> str:
         return EnteredPerson.find(self.cleaned_data["contact_email"]).email
@@ -112,6 +115,9 @@ class EnterApplication(Step[Application], forms.ModelForm):
         ]
         if Application.objects.open().with_code_of(self.record).exists():
             sentences.append(gettext("This organisation already has an open application."))
+        if not self.record.summary and not self.record.offers:
+            warning = gettext("Nothing says what the organisation does. Add a summary or offers for the directory.")
+            sentences.append(format_html("<strong>{}</strong>", warning))
         return Preview(sentences)
 
     @transaction.atomic
@@ -138,3 +144,38 @@ class EnterApplication(Step[Application], forms.ModelForm):
 
     def success_url(self) -> str:
         return Subject(Application, self.record.pk).url
+
+
+class CorrectLetter(ApplicationStep, LetterForm):
+    verb = joining.correct
+    title = _("Correct the entry")
+    button = _("Save")
+    done = _("Saved.")
+
+    removed = RemovedFilesField(label=_("Remove files"))
+
+    class Meta(LetterForm.Meta):
+        fields = ["received_on", "name", "legal_name", "kind", "contact_name", *OPTIONAL, "removed", "document"]
+
+    def __init__(self, *args: Any, record: Application, **kwargs: Any) -> None:
+        # Validation writes into the instance, but the page must go on showing what is stored.
+        super().__init__(*args, record=record, instance=copy(record), **kwargs)
+        self.fields["name"].required = True
+        self.fields["document"].required = False
+        self.fields["document"].label = _("Attach other files")
+        cast(RemovedFilesField, self.fields["removed"]).choices = record.extra_files.values_list("pk", "name")
+
+    def state(self) -> str:
+        """Also notice the edits of an applicant who is answering a question, which the history lacks."""
+        return self.record.updated_at.isoformat()
+
+    def why_stale(self) -> str:
+        return gettext("The application has changed since you opened this page. Saving again replaces those changes.")
+
+    def preview(self) -> Preview:
+        return Preview(
+            [
+                _("The applicant gets no email, and finds the corrected copy on the application’s page."),
+                _("To correct the email address or the name of the account, go back and press the person’s name."),
+            ]
+        )

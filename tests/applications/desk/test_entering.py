@@ -10,14 +10,19 @@ from django.utils import timezone
 from applications.desk.log import history_entries
 from applications.models import Application, Status
 from applications.permissions import may_see_attachments
+from applications.submitted_copy import render_revision_pdf
 from applications.workflow import admission, balloting, closing, joining, voting
 from applications.workflow.minutes import word_content
 from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Member, User
 from tests.support import factories
-from tests.support.applications.verbs import record
+from tests.support.applications.desk import url
+from tests.support.applications.own_questions import ask
+from tests.support.applications.terms import pdf, take
+from tests.support.applications.verbs import record, steps
 from tests.support.forms import filled_in
 from tests.support.members.accounts import by_code
+from tests.support.pdf import text as pdf_text
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("cast")]
 ENTER = "/admin/applications/application/enter/"
@@ -106,6 +111,53 @@ def test_a_corrected_address_gets_the_application_its_receipt_and_the_question(d
         ("tikra@example.org", "application_entered"),
         ("tikra@example.org", "information_requested"),
     }
+
+
+def test_the_preview_warns_if_nothing_says_what_the_firm_does(desk):
+    pages = [
+        desk.post(ENTER, letter(previewed="", **more)) for more in ({}, {"offers": "stalai"}, {"summary_lt": "A."})
+    ]
+    assert ["ką organizacija veikia" in page.text for page in pages] == [True, False, False]
+
+
+def test_a_letter_is_asked_no_questions_and_its_copy_is_no_request(desk):
+    ask("tick")
+    desk.post(ENTER, letter(offers="stalai"))
+    text = pdf_text(render_revision_pdf(Application.objects.get().revisions.get(), "lt").content)
+    assert [word in text for word in ("stalai", "Laikysimės", "Prašome priimti")] == [True, False, False]
+
+
+def test_a_correction_is_recorded_as_a_new_copy_and_emails_nobody(desk, coordinator):
+    desk.post(ENTER, letter())
+    entered = joining.request_information(Application.objects.get(), coordinator, "Ką gaminate?")
+    joining.record_answer(entered, coordinator, "Stalus.")
+    emails = OutgoingMail.objects.count()
+    day = timezone.localdate() - timedelta(days=9)
+    wrong_file = entered.attachments.get().pk
+    take(desk, entered, "correct", name="Gamyba", offers="stalai", received_on=day, removed=wrong_file, document=pdf())
+    assert (entered.name, entered.offers, entered.attachments.get().name) == ("Gamyba", ["stalai"], "pasirašyta.pdf")
+    assert {timezone.localdate(entered.submitted_at), timezone.localdate(entered.consented_at)} == {day}
+    copies = [(copy.answers["name"], copy.answer) for copy in entered.revisions.all()]
+    assert copies == [("Prekyba", ""), ("Prekyba", "Stalus."), ("Gamyba", "")]
+    assert history_entries(entered)[-1].what == "Įvesti duomenys pataisyti"
+    assert OutgoingMail.objects.count() == emails
+
+
+def test_a_correction_must_leave_a_letter_and_does_not_silently_undo_another(desk):
+    desk.post(ENTER, letter())
+    entered = Application.objects.get()
+    opened_before = filled_in(desk.get(url(entered, "correct")), "seen")
+    refused = take(desk, entered, "correct", name="", received_on="", removed=entered.attachments.get().pk)
+    assert set(refused.context["step"].errors) == {"name", "received_on", "document"}
+    take(desk, entered, "correct", name="Gamyba")
+    assert desk.post(url(entered, "correct"), opened_before).context["step"].non_field_errors()
+
+
+def test_only_a_letter_can_be_corrected_and_only_before_the_vote(desk, applicant, coordinator, founders):
+    desk.post(ENTER, letter())
+    entered = Application.objects.get()
+    cases = [entered, balloting.open_voting(entered, coordinator), factories.submitted(applicant)]
+    assert ["correct" in steps(application) for application in cases] == [True, False, False]
 
 
 def test_a_second_press_enters_nothing(desk):
