@@ -106,8 +106,10 @@ AS_TOLD = {
     "told_reason": Case(When(UNTOLD, then=Value("")), default=F("rejection_reason"), output_field=TextField()),
 }
 IMPERSONAL = " ".join(field.name for field in ANSWERS if field.name not in (*PERSONAL_FIELDS, "municipality", "areas"))
-ORGANISATION = f"{IMPERSONAL} municipality__name_lt created_at submitted_at public_status told_on told_reason"
-ORGANISATION += " own_answers undertaking_lt undertaking_en"
+ORGANISATION = (
+    f"{IMPERSONAL} municipality__name_lt created_at submitted_at public_status told_on told_reason"
+    " own_answers undertaking_lt undertaking_en"
+)
 PERSONAL = " ".join(PERSONAL_FIELDS)
 TABLES = [
     PersonalDataTable(

@@ -35,13 +35,14 @@ def answers_by_section(revision: Revision) -> list[tuple[str, list[Answer]]]:
 def describe_submission(revision: Revision) -> str:
     """Return the sentence that says when and how this version arrived."""
     received_on = revision.application.received_on
-    if received_on and revision.number == 1:
-        day = formats.date_format(received_on, "DATE_FORMAT")
-        return _("Received on %(day)s, and entered by the coordinator.") % {"day": day}
     moment = formats.date_format(timezone.localtime(revision.submitted_at), "DATETIME_FORMAT")
-    if received_on and not revision.question:
-        return _("Corrected by the coordinator on %(moment)s.") % {"moment": moment}
-    return _("Submitted on %(moment)s.") % {"moment": moment}
+    if not received_on or revision.question:
+        return _("Submitted on %(moment)s.") % {"moment": moment}
+    day = formats.date_format(received_on, "DATE_FORMAT")
+    sentences = [_("Received on %(day)s, and entered by the coordinator.") % {"day": day}]
+    if revision.number > 1:
+        sentences.append(_("Corrected on %(moment)s.") % {"moment": moment})
+    return " ".join(sentences)
 
 
 def _word_request(revision: Revision) -> dict[str, str | list[str]]:

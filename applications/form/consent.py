@@ -5,12 +5,13 @@ from hashlib import sha256
 from django import forms
 from django.http import QueryDict
 from django.utils import timezone, translation
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from applications.models import Application, Status
 from applications.models.own_questions import own_answers_of
 from applications.workflow.joining import CONFIRM
-from cluster_portal.base.forms.editing import OptimisticLockForm
+from cluster_portal.base.forms.editing import OptimisticLockForm, copy_data_with_value
 from cluster_portal.base.text.cleaning import lines
 from cluster_portal.identity.current import identity
 
@@ -24,10 +25,14 @@ UNDERTAKING = _("If admitted, the organisation undertakes to follow the cluster�
 def _describe_undertaking(language: str) -> str:
     """Return the tick's words with the rules that the cluster has published, or "" if it has published none."""
     with translation.override(language):
-        rules = lines(f"{identity().duties}\n{identity().statutes_url}")
+        rules = [f"– {duty}" for duty in lines(identity().duties)]
+        if rules:
+            rules.insert(0, gettext("Members’ obligations") + ":")
+        if url := identity().statutes_url:
+            rules.append(gettext("The rules are published at %(url)s") % {"url": url})
         if not rules:
             return ""
-        return "\n– ".join([f"{CONFIRMATION}. {UNDERTAKING}:", *rules])
+        return "\n".join([f"{CONFIRMATION}. {UNDERTAKING}.", *rules])
 
 
 class ConsentForm(OptimisticLockForm):
@@ -45,6 +50,14 @@ class ConsentForm(OptimisticLockForm):
             self.fields["consent"].label = f"{CONFIRMATION}. {UNDERTAKING}"
         else:
             self.initial["consent"] = bool(application.consented_at)
+
+    def clean(self) -> dict[str, object]:
+        try:
+            return super().clean()
+        except forms.ValidationError:
+            # The tick was given to other words.
+            self.data = copy_data_with_value(self.data, "consent", "")
+            raise
 
     def save(self) -> None:
         undertaking = self.undertaking

@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 from applications.form.forms import SectionForm
 from applications.form.uploads import AttachmentField, describe_accepted_files
 from applications.models import Application, Attachment, FormQuestion
-from applications.models.own_questions import ANSWER_LENGTH_MAX, OwnAnswer, own_answers_of
+from applications.models.own_questions import ANSWER_LENGTH_MAX, OwnAnswer, load_answers, own_answers_of
 from cluster_portal.base.forms.editing import hash_field_values
 from cluster_portal.base.uploads.attachments import ACCEPT
 
@@ -75,9 +75,11 @@ class OwnQuestionsForm(SectionForm):
         return {"own_answers"} if super().changed_fields() else set()
 
     def save_application(self) -> None:
-        self.instance.own_answers = []
-        for name, answer in self.answers.items():
-            if name in self.names and name in self.cleaned_data:
-                answer = answer._replace(value=self.cleaned_data[name])
-            self.instance.own_answers.append(answer.as_stored())
+        # A draft keeps its answer to a retired question, which may be brought back.
+        answers = {answer.question.field_name: answer for answer in load_answers(self.instance.own_answers)}
+        answers |= self.answers
+        for name in self.names:
+            if name in self.cleaned_data:
+                answers[name] = answers[name]._replace(value=self.cleaned_data[name])
+        self.instance.own_answers = [answer.as_stored() for answer in answers.values()]
         super().save_application()

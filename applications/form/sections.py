@@ -62,8 +62,8 @@ def previous_page_url(application: Application, section: str) -> str:
 def _incomplete_sections(application: Application) -> set[str]:
     """Return the sections that lack required data. The cluster's optional questions must at least have been seen."""
     incomplete = {_section_of_field(name) for name in missing_field_errors(application)}
-    seen = {answer.question.pk for answer in load_answers(application.own_answers)}
-    if any(answer.question.pk not in seen for answer in own_answers_of(application)):
+    seen = {answer.question.field_name for answer in load_answers(application.own_answers)}
+    if any(answer.question.field_name not in seen for answer in own_answers_of(application)):
         incomplete.add("questions")
     return incomplete
 

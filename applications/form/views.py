@@ -121,7 +121,8 @@ def start_application_view(request: HttpRequest) -> HttpResponse:
         earlier = application_to_copy(request, person)
         if earlier:
             initial = {answer.name: getattr(earlier, answer.name) for answer in ANSWERS if answer.name != "areas"}
-            initial["own_answers"] = earlier.own_answers
+            # A tick or a choice may no longer be true.
+            initial["own_answers"] = [entry for entry in earlier.own_answers if entry["question"]["kind"] == "text"]
         else:
             initial = {"contact_email": person.email}
         return _render_or_save_section(

@@ -2,6 +2,7 @@
 
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple, TypedDict
+from zlib import crc32
 
 from django.db import models
 from django.forms import model_to_dict
@@ -53,6 +54,10 @@ class FormQuestion(models.Model):
 
     @property
     def field_name(self) -> str:
+        """The key of the answer. A reworded statement gets a new one, because nobody has ticked those words."""
+        if self.kind == self.Kind.TICK:
+            words = f"{self.label_lt} {self.label_en}"
+            return f"question_{self.pk}_{crc32(words.encode())}"
         return f"question_{self.pk}"
 
     @property
@@ -80,12 +85,6 @@ class OwnAnswer(NamedTuple):
         text = str(self.value)
         return self.question.choices.get(text, text)
 
-    def fits(self, question: FormQuestion) -> bool:
-        """Return whether this still answers the question as it now is. Nobody has ticked a reworded statement."""
-        if question.kind == FormQuestion.Kind.TICK:
-            return (question.label_lt, question.label_en) == (self.question.label_lt, self.question.label_en)
-        return question.kind != FormQuestion.Kind.CHOICE or self.value in question.choices
-
     def as_stored(self) -> StoredAnswer:
         return {"question": model_to_dict(self.question, exclude=["is_asked", "position"]), "value": self.value}
 
@@ -103,7 +102,7 @@ class OwnAnswersField(PlainInMigrations, models.JSONField):
 
 def own_answers_of(application: "Application") -> list[OwnAnswer]:
     """Return an answer for each question. A draft has the current questions, and others those of their submission."""
-    given = {answer.question.pk: answer for answer in load_answers(application.own_answers)}
+    given = {answer.question.field_name: answer for answer in load_answers(application.own_answers)}
     questions = [answer.question for answer in given.values()]
     if not application.submitted_at and not application.received_on:
         questions = list(FormQuestion.asked())
@@ -112,11 +111,11 @@ def own_answers_of(application: "Application") -> list[OwnAnswer]:
         files = {file.question_id: file for file in application.attachments.all()}
     answers = []
     for question in questions:
-        if question.kind == FormQuestion.Kind.DOCUMENT:
-            file = files.get(question.pk)
-            answers.append(OwnAnswer(question, file.name if file else "", file))
-        elif question.pk in given and given[question.pk].fits(question):
-            answers.append(OwnAnswer(question, given[question.pk].value))
-        else:
-            answers.append(OwnAnswer(question))
+        value = given.get(question.field_name, OwnAnswer(question)).value
+        file = files.get(question.pk)
+        if question.kind == FormQuestion.Kind.DOCUMENT and application.is_editable:
+            value = file.name if file else ""
+        elif question.kind == FormQuestion.Kind.CHOICE and value not in question.choices:
+            value = ""
+        answers.append(OwnAnswer(question, value, file))
     return answers

@@ -128,12 +128,20 @@ def enter(application: Application, by: User) -> Application:
     return application
 
 
+def _why_cannot_correct(application: Application) -> str:
+    """Keep a correction from overwriting the applicant's unsent changes, or passing them off as the coordinator's."""
+    if application.is_editable and application.edits.filter(at__gt=application.revisions.latest("number").submitted_at):
+        return gettext("The applicant is changing the application. Correct it after the answer.")
+    return ""
+
+
 @verb(
     Actor.COORDINATOR,
     sources=(Status.SUBMITTED, Status.INFORMATION_REQUESTED),
     targets=(Status.SUBMITTED, Status.INFORMATION_REQUESTED),
     history_line=HistoryLine(_("The entry was corrected")),
     holds=lambda application: application.received_on is not None,
+    obstacle=_why_cannot_correct,
 )
 def correct(
     application: Application,
@@ -287,8 +295,8 @@ def _save_answer_and_resubmit(application: Application, answer: str) -> None:
     if missing := missing_field_errors(application):
         raise Incomplete(missing)
     answer = require_non_blank_text(answer, gettext("Write your answer."))
-    set_status_unless_duplicate(application, Status.SUBMITTED, answer=answer, answer_by=None)
     _freeze_own_answers(application)
+    set_status_unless_duplicate(application, Status.SUBMITTED, answer=answer, answer_by=None)
     Revision.keep(application)
     emails.cancel_unsent_emails(application, *emails.QUESTIONS)
 

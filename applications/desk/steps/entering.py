@@ -150,7 +150,6 @@ class CorrectLetter(ApplicationStep, LetterForm):
     verb = joining.correct
     title = _("Correct the entry")
     button = _("Save")
-    done = _("Saved.")
 
     removed = RemovedFilesField(label=_("Remove files"))
 
@@ -165,13 +164,6 @@ class CorrectLetter(ApplicationStep, LetterForm):
         self.fields["document"].label = _("Attach other files")
         cast(RemovedFilesField, self.fields["removed"]).choices = record.extra_files.values_list("pk", "name")
 
-    def state(self) -> str:
-        """Also notice the edits of an applicant who is answering a question, which the history lacks."""
-        return self.record.updated_at.isoformat()
-
-    def why_stale(self) -> str:
-        return gettext("The application has changed since you opened this page. Saving again replaces those changes.")
-
     def preview(self) -> Preview:
         return Preview(
             [
@@ -179,3 +171,10 @@ class CorrectLetter(ApplicationStep, LetterForm):
                 _("To correct the email address or the name of the account, go back and press the person’s name."),
             ]
         )
+
+    def take(self, by: User) -> str:
+        corrected = joining.correct(self.record, by, **self.cleaned_data)
+        if corrected.reference == self.record.reference:
+            return gettext("Saved.")
+        message = gettext("Saved. Tell the applicant that the application’s number is now %(number)s.")
+        return message % {"number": corrected.reference}

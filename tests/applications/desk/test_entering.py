@@ -17,7 +17,7 @@ from cluster_portal.mail.models import OutgoingMail
 from members.models import Area, Member, User
 from tests.support import factories
 from tests.support.applications.desk import url
-from tests.support.applications.own_questions import ask
+from tests.support.applications.own_questions import ask, save_section
 from tests.support.applications.terms import pdf, take
 from tests.support.applications.verbs import record, steps
 from tests.support.forms import filled_in
@@ -151,6 +151,21 @@ def test_a_correction_must_leave_a_letter_and_does_not_silently_undo_another(des
     assert set(refused.context["step"].errors) == {"name", "received_on", "document"}
     take(desk, entered, "correct", name="Gamyba")
     assert desk.post(url(entered, "correct"), opened_before).context["step"].non_field_errors()
+
+
+def test_a_day_in_another_year_is_in_the_copy_and_the_desk_hears_of_the_new_number(desk):
+    desk.post(ENTER, letter())
+    entered = Application.objects.get()
+    assert f"yra P-2020-{entered.pk}" in desk.get(take(desk, entered, "correct", received_on="2020-03-09").url).text
+    assert "9 March 2020" in pdf_text(render_revision_pdf(entered.revisions.last(), "en").content)
+
+
+def test_a_correction_waits_while_the_applicant_has_unsent_changes(desk, coordinator):
+    desk.post(ENTER, letter())
+    entered = joining.request_information(Application.objects.get(), coordinator, "Kur esate?")
+    assert "correct" in steps(entered)
+    save_section(entered, "organisation", {"address": "Sodų g. 1"})
+    assert "correct" not in steps(entered)
 
 
 def test_only_a_letter_can_be_corrected_and_only_before_the_vote(desk, applicant, coordinator, founders):

@@ -71,4 +71,5 @@ def test_what_changed_during_the_review_is_shown_before_it_binds(draft, change):
     change()
     page = client.post(path, typed)
     assert "ką tik pakeitė" in page.text
-    assert client.post(path, filled_in(page, "consent")).status_code == 302
+    assert "consent" not in filled_in(page, "consent")
+    assert client.post(path, filled_in(page, "consent") | {"consent": "on"}).status_code == 302

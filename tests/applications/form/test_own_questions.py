@@ -120,8 +120,27 @@ def test_a_draft_follows_the_questions_and_gains_no_answer_that_it_did_not_give(
     added = change_every_question()
     assert values(draft) == ["Alfa ir Beta", "", "", ""]
     save_section(draft, "questions", {names["choice"]: "maža", names["tick"]: "on", added.field_name: "Taip"})
+    assert values(draft) == ["Alfa ir Beta", "maža", "", "Taip"]
+    save_section(draft, "questions", {FormQuestion.objects.get(kind="tick").field_name: "on"})
     assert submit(draft).status_code == 302
     assert not draft.attachments.exists()
+
+
+def test_a_question_that_is_brought_back_finds_its_answer(draft, names):
+    answer_all(draft, names)
+    FormQuestion.objects.filter(kind="text").update(is_asked=False)
+    save_section(draft, "questions", {})
+    FormQuestion.objects.update(is_asked=True)
+    assert values(draft) == GIVEN
+
+
+def test_applying_again_copies_only_texts_and_an_erased_document_keeps_its_name(draft, names):
+    answer_all(draft, names)
+    submit(draft)
+    joining.withdraw(draft, draft.applicant).attachments.all().delete()
+    assert values(draft) == GIVEN
+    logged_in(draft.applicant).post(f"/prasymai/naujas/?from={draft.pk}", {"later": "1"})
+    assert values(draft.applicant.applications.get(status="draft")) == ["Alfa ir Beta", "", "", ""]
 
 
 def test_a_submitted_application_and_its_resubmission_keep_their_questions(draft, names, coordinator):
