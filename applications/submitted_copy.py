@@ -1,5 +1,6 @@
 """A readable copy of a submitted application, for a web page or as a PDF."""
 
+from django.http import HttpResponse
 from django.utils import formats, timezone, translation
 from django.utils.translation import gettext as _
 
@@ -8,6 +9,7 @@ from applications.models.own_questions import load_answers
 from applications.models.revision import load_related_objects
 from applications.shown_answers import Answer, format_answers, format_own_answers
 from cluster_portal.base.dates import localize_stored_date
+from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.identity.current import identity
 from cluster_portal.mail.outbox import AttachedFile
 from cluster_portal.reports import documents
@@ -81,3 +83,9 @@ def render_revision_pdf(revision: Revision, language: str) -> AttachedFile:
             words["request"] = _word_request(revision)
         content = documents.render_branded_pdf("record.typ", words)
     return AttachedFile(revision.file_name, content)
+
+
+def revision_pdf_response(revision: Revision) -> HttpResponse:
+    name, content = render_revision_pdf(revision, current_language())
+    headers = {"Content-Disposition": f'attachment; filename="{name}"'}
+    return HttpResponse(content, content_type="application/pdf", headers=headers)

@@ -19,6 +19,7 @@ from applications.desk.steps.entering import EnterApplication
 from applications.desk.steps.meetings import AddMinutes, RecordMeeting
 from applications.models import Application, Meeting, Status
 from applications.models.application import ApplicationQuerySet
+from applications.submitted_copy import revision_pdf_response
 from cluster_portal.base.dates import day_in_words
 from cluster_portal.desk.admin import parse_pk, submitted_data
 from cluster_portal.desk.filter_bar import FilterValues, values_if_several
@@ -111,6 +112,7 @@ class ApplicationAdmin(AdminWithOverview[Application]):
             self.page("open/", self.open_list_view, "open"),
             self.page("enter/", self.enter_view, "enter"),
             self.page("meeting/", self.meeting_view, "meeting"),
+            self.page("<int:pk>/pdf/", self.pdf_view, "pdf"),
             self.page("<int:pk>/minutes/", partial(self.step_view, step=AddMinutes), "minutes"),
         ]
         for verb_name, step in STEPS.items():
@@ -130,6 +132,12 @@ class ApplicationAdmin(AdminWithOverview[Application]):
     def meeting_view(self, request: HttpRequest) -> HttpResponse:
         files = RecordMeeting.read(request.FILES) or None
         return self.run_step(request, RecordMeeting(submitted_data(request), files, record=Meeting()))
+
+    def pdf_view(self, request: HttpRequest, pk: int) -> HttpResponse:
+        revision = self.get_or_404(request, pk).revisions.last()
+        if revision is None:
+            raise Http404
+        return revision_pdf_response(revision)
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Application | None:
         """Return the submitted application with this primary key and its ballot prefetched, or None."""

@@ -23,13 +23,16 @@ from cluster_portal.desk.navigation import Link
 class FormQuestionForm(EditForm):
     class Meta:
         widgets = {
+            "kind": forms.RadioSelect({"class": "radiolist"}),
             **dict.fromkeys(["label_lt", "label_en"], forms.Textarea({"rows": 2})),
             **dict.fromkeys(["options_lt", "options_en"], forms.Textarea({"rows": 5})),
         }
         help_texts = {
             "kind": _("It cannot be changed later."),
             "label_lt": _("Do not ask for personal data, because submitted answers cannot be erased."),
-            "options_lt": _("One to a line, in the same order in both languages."),
+            "options_lt": _(
+                "One to a line, in the same order in both languages. A draft loses a choice that you reword."
+            ),
             "is_asked": _("Untick it to retire the question. Submitted applications keep their answers."),
         }
 
@@ -60,7 +63,6 @@ class FormQuestionAdmin(DeskAdmin):
     list_display = ["__str__", "kind", "is_required", "is_asked", "position"]
     list_editable = ["position"]
     sortable_by = ()
-    radio_fields = {"kind": admin.VERTICAL}
     actions = None
 
     class Media:

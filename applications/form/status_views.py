@@ -41,7 +41,6 @@ from cluster_portal.base.forms import unsent
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.forms.unsent import preserves_unsent_input
 from cluster_portal.base.requests.rate_limits import DAY, count_and_check_limit
-from cluster_portal.base.text.bilingual import current_language
 from cluster_portal.mail.models import LETTER, OutgoingMail
 from members.directory import member_page
 from members.models import User
@@ -255,10 +254,7 @@ def submitted_revision_view(request: HttpRequest, pk: int, number: int, as_pdf: 
     application = get_own_application_or_404(request, pk)
     revision = get_object_or_404(application.revisions, number=number)
     if as_pdf:
-        name, content = submitted_copy.render_revision_pdf(revision, current_language())
-        return HttpResponse(
-            content, content_type="application/pdf", headers={"Content-Disposition": f'attachment; filename="{name}"'}
-        )
+        return submitted_copy.revision_pdf_response(revision)
     context = {
         "application": application,
         "revision": revision,

@@ -135,8 +135,8 @@ class Revision(models.Model):
         for old, new in zip(load_answers(earlier.own_answers), load_answers(self.own_answers), strict=True):
             if old.text != new.text:
                 answer_changes.append(Change(models.TextField(new.question.label, "own_answers"), old.text, new.text))
-        files_before = [localize_stored_date(file) for file in earlier.files]
-        files_now = [localize_stored_date(file) for file in self.files]
+        files_before = [localize_stored_date(file) for file in earlier.files if file not in self.files]
+        files_now = [localize_stored_date(file) for file in self.files if file not in earlier.files]
         return answer_changes + diff_field_values(Revision, {"files": files_before}, {"files": files_now})
 
 

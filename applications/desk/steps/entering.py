@@ -14,10 +14,11 @@ from django.utils.translation import gettext_lazy as _
 
 from applications.desk.steps.base import ApplicationStep, date_picker_field
 from applications.exceptions import AlreadyKnown
-from applications.models import Application, Attachment
+from applications.models import Application, Attachment, FormQuestion
 from applications.workflow import admission, joining
 from applications.workflow.transitions import save_fields
 from cluster_portal.base.database import lock_table
+from cluster_portal.base.dates import day_until_now
 from cluster_portal.base.forms.changes import get_forward_field
 from cluster_portal.base.forms.prompts import Prompts
 from cluster_portal.base.uploads.attachments import CheckedFile
@@ -35,10 +36,10 @@ OPTIONAL = ["contact_phone", "company_code", "municipality", "address", "website
 class LetterForm(Prompts, forms.ModelForm):
     prompts = {**joining.PROMPTS, "received_on": _("Enter the day on which the application came.")}
 
-    received_on = date_picker_field(label=_("Day received"))
+    received_on = date_picker_field(label=_("Day received"), validators=[day_until_now])
     document = SignedDocumentsField(
         label=_("The letter"),
-        help_text=_("PDFs, photos or signed documents. Save an email as PDF. The founders will read them."),
+        help_text=_("PDFs, photos or signed documents. Save an email as PDF. Those who decide will read them."),
     )
     contact_name = forms.CharField(label=_("Contact person"))
     offers = TagsField(label=_("Offers"), required=False, help_text=OFFERS_HINT)
@@ -118,6 +119,8 @@ class EnterApplication(Step[Application], LetterForm):
         if not self.record.summary and not self.record.offers:
             warning = gettext("Nothing says what the organisation does. Add a summary or offers for the directory.")
             sentences.append(format_html("<strong>{}</strong>", warning))
+        for question in FormQuestion.asked().filter(is_required=True):
+            sentences.append(gettext("Check that the letter covers this: %(question)s") % {"question": question})
         return Preview(sentences)
 
     @transaction.atomic
@@ -168,6 +171,7 @@ class CorrectLetter(ApplicationStep, LetterForm):
         return Preview(
             [
                 _("The applicant gets no email, and finds the corrected copy on the application’s page."),
+                _("Admission publishes the address, the summary and the offers, so tell the applicant if you add any."),
                 _("To correct the email address or the name of the account, go back and press the person’s name."),
             ]
         )

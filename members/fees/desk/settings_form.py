@@ -168,7 +168,7 @@ class FeeSettingsForm(OptimisticLockForm):
         """Add an error to each row that cannot be told from another, or that leaves small members without a class."""
         rows = self.class_rows
         if not rows:
-            self.add_error(None, _("Enter the yearly fee."))
+            self.add_error(None, _("Enter the yearly fee, or 0 if there is none."))
         names = set()
         rows_by_size: dict[int, FeeClassRow] = {}
         for row in rows:

@@ -122,6 +122,7 @@ def test_the_preview_warns_if_nothing_says_what_the_firm_does(desk):
 
 def test_a_letter_is_asked_no_questions_and_its_copy_is_no_request(desk):
     ask("tick")
+    assert "Laikysimės" in desk.post(ENTER, letter(previewed="")).text
     desk.post(ENTER, letter(offers="stalai"))
     text = pdf_text(render_revision_pdf(Application.objects.get().revisions.get(), "lt").content)
     assert [word in text for word in ("stalai", "Laikysimės", "Prašome priimti")] == [True, False, False]

@@ -67,10 +67,17 @@ def test_back_attaches_a_chosen_file(client, draft):
 def test_optional_questions_come_last_with_examples_and_are_folded_until_they_are_used(client, draft):
     form = open_section(client, draft, "activity").xpath("//main//form")[0]
     folded, quotation = form.xpath(".//details[not(@open)]")
-    assert field_names(folded) == ["offers", "seeks", "description_lt"]
-    assert field_names(form) == ["summary_lt", "motivation", "areas", *field_names(folded), *field_names(quotation)]
+    assert field_names(folded) == ["seeks", "description_lt"]
+    assert field_names(form) == [
+        "summary_lt",
+        "offers",
+        "motivation",
+        "areas",
+        *field_names(folded),
+        *field_names(quotation),
+    ]
     assert quotation.xpath(".//@name") == ["quotation", "quotation_speaker"]
-    assert folded.text_content().count("for example") == 3
+    assert folded.text_content().count("for example") == 2
     Application.objects.update(seeks=["dažymas"])
     assert open_section(client, draft, "activity").xpath("//main//form//details[@open]")
 

@@ -145,6 +145,7 @@ def test_applying_again_copies_only_texts_and_an_erased_document_keeps_its_name(
 
 def test_a_submitted_application_and_its_resubmission_keep_their_questions(draft, names, coordinator):
     answer_all(draft, names)
+    save_section(draft, "organisation", {"logo": jpeg("red")})
     submit(draft)
     change_every_question()
     assert values(draft) == GIVEN
@@ -156,6 +157,7 @@ def test_a_submitted_application_and_its_resubmission_keep_their_questions(draft
         ("Praėjusių metų apyvarta", "1–5 mln. €", "per 20 mln. €"),
         ("Registro išrašas", "išrašas.pdf", "naujas.pdf"),
     ]
+    assert "red.png" not in clarification.changes[-1].old
     assert "turnover: €1–5m" in pdf_text(render_revision_pdf(draft.revisions.first(), "en").content)
 
 
@@ -181,7 +183,7 @@ def test_voters_and_the_desk_read_the_answers_as_text(draft, names, desk, coordi
         assert page.xpath("normalize-space(//dt[.='<i>Kas</i>?']/following::dd)") == markup
         [link] = page.xpath("//dt[.='Registro išrašas']/following::dd[1]//@href")
         assert b"".join(reader.get(link)) == PDF
-    assert f"<i>Kas</i>? {markup}" in pdf_text(render_revision_pdf(draft.revisions.get(), "lt").content)
+    assert f"<i>Kas</i>? {markup}" in pdf_text(desk.get(url(draft, "pdf")).content)
     assert markup not in [answer.text for answer in present_answers(draft, Readers.PUBLIC).values()]
 
 

@@ -68,7 +68,7 @@ def test_a_flat_fee_needs_only_an_amount_and_a_double_press_saves_it_once(desk):
     [
         ({**rows(("600",)), "iban": "LT12 1000 0111 0100 1001"}, "not a valid IBAN"),
         ({**rows(("600",)), "days_to_pay": "0"}, "from 1 to 365"),
-        ({}, "Enter the yearly fee."),
+        ({}, "Enter the yearly fee, or 0 if there is none."),
         (rows(("600", "A"), ("", "B")), "or 0 if these members pay none"),
         (rows(("600", "A"), ("six", "B")), "Enter an amount in euros"),
         (rows(("600", "A"), ("300",)), "a name of its own"),
