@@ -27,7 +27,7 @@ TYPED: dict[str, dict[str, Any]] = {
     "record_answer": {"answer": "Dvidešimt."},
     "close": {"reason": "silent"},
     "withdraw_for_applicant": {"requested_on": "2026-01-15", "reference": "El. laiškas"},
-    "record_votes": {"decided_on": timezone.localdate(), "reference": "Posėdžio protokolas Nr. 3"},
+    "record_votes": {"reference": "Posėdžio protokolas Nr. 3"},
     "extend_voting": {"days": 7, "reason": "Atostogų metas."},
     "reopen_voting": {"days": 7, "reason": "Paaiškėjo naujų aplinkybių."},
     "reject": {"reason": "Steigėjai nepritarė."},
@@ -97,10 +97,9 @@ def test_a_step_says_what_it_does_and_only_its_post_does_it(verb, desk, standing
     assert desk.get(url(application, verb)).status_code == 200
     application.refresh_from_db()
     assert application.status == status
-    typed: dict[str, Any] = {
-        **TYPED.get(verb, {}),
-        **({f"vote_{founders[0].pk}": "for"} if verb == "record_votes" else {}),
-    }
+    typed = dict(TYPED.get(verb, {}))
+    if verb == "record_votes":
+        typed |= {f"vote_{founders[0].pk}": "for", "decided_on": timezone.localdate()}
     assert desk.post(url(application, verb), typed).url == url(application)
     application.refresh_from_db()
     assert application.status == LEADS_TO[verb, status]
